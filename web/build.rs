@@ -10,6 +10,7 @@ fn main() {
     for source in interpreter::SOURCES {
         println!("cargo::rerun-if-changed={}", root.join(source).display());
     }
-    let name = interpreter::file_name(&root).unwrap_or_else(|e| panic!("cannot read the interpreter's sources: {e}"));
+    let name = interpreter::file_name(&root)
+        .unwrap_or_else(|e| panic!("cannot read the interpreter's sources: {e}"));
     println!("cargo::rustc-env=LIGHTCONE_PYTHON_FILE={name}");
 }

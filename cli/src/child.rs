@@ -1,7 +1,9 @@
-//! Runs students' work in a child process, so that work that hangs, panics or exhausts memory affects nobody else.
+//! Runs students' work in a child process, so that work that hangs, panics or exhausts memory
+//! affects nobody else.
 //!
-//! Each message is one line of JSON, and the first is the [`Limits`]. The child enforces them itself, because only it
-//! can measure its processor time and memory on every platform. Its exit status says which one it exceeded.
+//! Each message is one line of JSON, and the first is the [`Limits`]. The child enforces them
+//! itself, because only it can measure its processor time and memory on every platform. Its exit
+//! status says which one it exceeded.
 
 use crate::option_parsers::{count, seconds};
 use crate::output::{STDOUT, print};
@@ -40,7 +42,8 @@ impl Limits {
         self.timeout.unwrap_or(TIMEOUT_DEFAULT)
     }
 
-    /// A blocked child uses no processor time, so real time is limited too, with room for a very busy machine.
+    /// A blocked child uses no processor time, so real time is limited too, with room for a very
+    /// busy machine.
     fn silence(&self) -> Duration {
         self.time().max(TIMEOUT_DEFAULT).saturating_mul(10)
     }
@@ -61,9 +64,14 @@ impl Stop {
     /// A clause about `subject`, such as "the test".
     pub(crate) fn describe(&self, subject: &str) -> String {
         match self {
-            Stop::Time(time) => format!("{subject} was stopped after {} s; --timeout allows more", time.as_secs_f64()),
+            Stop::Time(time) => format!(
+                "{subject} was stopped after {} s; --timeout allows more",
+                time.as_secs_f64()
+            ),
             Stop::Memory { megabytes } => {
-                format!("{subject} was stopped at {megabytes} MB of memory; --max-memory allows more")
+                format!(
+                    "{subject} was stopped at {megabytes} MB of memory; --max-memory allows more"
+                )
             }
             Stop::Watchdog(sentence) => match sentence.strip_prefix("Stopped: ") {
                 Some(cause) => format!("{subject} was stopped because {cause}"),
@@ -96,12 +104,22 @@ impl Child {
             .stdout(Stdio::piped())
             .stderr(Stdio::piped())
             .spawn()?;
-        let pipes = process.stdin.take().zip(process.stdout.take()).zip(process.stderr.take());
+        let pipes = process
+            .stdin
+            .take()
+            .zip(process.stdout.take())
+            .zip(process.stderr.take());
         let ((requests, output), errors) = pipes.expect("the child was spawned with three pipes");
         let ((reply_sender, replies), (error_sender, last_error_line)) = (channel(), channel());
         std::thread::spawn(move || lines(output).try_for_each(|line| reply_sender.send(line)));
         std::thread::spawn(move || error_sender.send(lines(errors).last().unwrap_or_default()));
-        let mut child = Child { process, limits, requests, replies, last_error_line };
+        let mut child = Child {
+            process,
+            limits,
+            requests,
+            replies,
+            last_error_line,
+        };
         child.send(&limits);
         Ok(child)
     }
@@ -114,7 +132,11 @@ impl Child {
     /// The next message. The child cannot be used after an error.
     pub(crate) fn receive<T: DeserializeOwned>(&mut self) -> Result<T, Stop> {
         loop {
-            match self.replies.recv_timeout(self.limits.silence()).map(|line| serde_json::from_str(&line)) {
+            match self
+                .replies
+                .recv_timeout(self.limits.silence())
+                .map(|line| serde_json::from_str(&line))
+            {
                 Ok(Ok(message)) => return Ok(message),
                 // A child that is stopped while it writes leaves half a line.
                 Ok(Err(_)) => {}
@@ -127,10 +149,16 @@ impl Child {
     fn stop_reason(&mut self) -> Stop {
         match self.process.wait().ok().and_then(|status| status.code()) {
             Some(TIME_STATUS) => Stop::Time(self.limits.time()),
-            Some(MEMORY_STATUS) => Stop::Memory { megabytes: self.limits.max_megabytes },
-            Some(WATCHDOG_STATUS) => {
-                Stop::Watchdog(self.last_error_line.recv().unwrap_or_default().trim_end_matches('.').into())
-            }
+            Some(MEMORY_STATUS) => Stop::Memory {
+                megabytes: self.limits.max_megabytes,
+            },
+            Some(WATCHDOG_STATUS) => Stop::Watchdog(
+                self.last_error_line
+                    .recv()
+                    .unwrap_or_default()
+                    .trim_end_matches('.')
+                    .into(),
+            ),
             _ => Stop::Crash,
         }
     }
@@ -163,14 +191,21 @@ impl Parent {
             // The parent is gone, and the main thread may be stuck in a program.
             exit(0)
         });
-        let parent = Parent { requests, clock_start: Arc::default() };
+        let parent = Parent {
+            requests,
+            clock_start: Arc::default(),
+        };
         let (limits, clock_start) = (parent.receive()?, Arc::clone(&parent.clock_start));
         std::thread::spawn(move || enforce(limits, &clock_start));
         Ok(parent)
     }
 
     pub(crate) fn receive<T: DeserializeOwned>(&self) -> Result<T, Failure> {
-        self.requests.recv().ok().and_then(|line| serde_json::from_str(&line).ok()).ok_or_else(Parent::misuse)
+        self.requests
+            .recv()
+            .ok()
+            .and_then(|line| serde_json::from_str(&line).ok())
+            .ok_or_else(Parent::misuse)
     }
 
     pub(crate) fn send(&self, message: &impl Serialize) -> Result<(), Failure> {
@@ -179,7 +214,10 @@ impl Parent {
 
     /// Gives the work that follows the whole time limit.
     pub(crate) fn restart_clock(&self) {
-        *self.clock_start.lock().unwrap_or_else(PoisonError::into_inner) = Some(ProcessTime::now());
+        *self
+            .clock_start
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner) = Some(ProcessTime::now());
     }
 
     /// The failure for a message that no parent sends.
@@ -196,7 +234,9 @@ fn enforce(limits: Limits, clock_start: &Mutex<Option<ProcessTime>>) {
         if start.elapsed() > limits.time() {
             exit(TIME_STATUS);
         }
-        if memory_stats::memory_stats().is_some_and(|used| used.physical_mem as u64 > limits.max_megabytes << 20) {
+        if memory_stats::memory_stats()
+            .is_some_and(|used| used.physical_mem as u64 > limits.max_megabytes << 20)
+        {
             exit(MEMORY_STATUS);
         }
     }

@@ -15,12 +15,15 @@ use std::io::Read;
 use std::path::Path;
 
 /// The help for every argument that [`scenario`] reads.
-pub(crate) const SCENARIO_HELP: &str = "A script, a scenario file, a Python program, an exported SVG figure, a built-in scenario as LAB/ID, or - for standard input";
+pub(crate) const SCENARIO_HELP: &str = "A script, a scenario file, a Python program, an exported \
+                                        SVG figure, a built-in scenario as LAB/ID, or - for \
+                                        standard input";
 
 /// Bytes that are read at a time.
 pub(crate) const CHUNK_BYTES: usize = 64 << 10;
 
-/// Opens a file, or standard input for `-`, and returns it with its name for messages. All input is opened here.
+/// Opens a file, or standard input for `-`, and returns it with its name for messages. All input is
+/// opened here.
 pub(crate) fn open(path: &Path) -> Result<(String, Box<dyn Read>), Failure> {
     if path.as_os_str() == "-" {
         return Ok(("standard input".into(), Box::new(std::io::stdin().lock())));
@@ -38,13 +41,18 @@ pub(crate) fn open(path: &Path) -> Result<(String, Box<dyn Read>), Failure> {
 /// Reads the next [`CHUNK_BYTES`] bytes. A shorter piece is the last one.
 pub(crate) fn read_chunk(reader: &mut dyn Read) -> Result<Vec<u8>, String> {
     let mut chunk = Vec::with_capacity(CHUNK_BYTES);
-    reader.take(CHUNK_BYTES as u64).read_to_end(&mut chunk).map_err(|e| e.to_string())?;
+    reader
+        .take(CHUNK_BYTES as u64)
+        .read_to_end(&mut chunk)
+        .map_err(|e| e.to_string())?;
     Ok(chunk)
 }
 
 /// Prints warnings about how a file was read.
 pub(crate) fn warn_about(name: &str, notes: impl IntoIterator<Item = impl std::fmt::Display>) {
-    notes.into_iter().for_each(|note| warn(format!("{name}: {note}")));
+    notes
+        .into_iter()
+        .for_each(|note| warn(format!("{name}: {note}")));
 }
 
 /// Reads a whole file that need not be text, and returns it with its name for messages.
@@ -53,7 +61,10 @@ pub(crate) fn read_bytes(path: &Path) -> Result<(String, Vec<u8>), Failure> {
     let to_failure = |message| input_error(format!("{name}: {message}"));
     check_size(path.metadata().map_or(0, |file| file.len())).map_err(to_failure)?;
     let mut bytes = Vec::new();
-    reader.take(BYTES_MAX as u64 + 1).read_to_end(&mut bytes).map_err(|e| to_failure(e.to_string()))?;
+    reader
+        .take(BYTES_MAX as u64 + 1)
+        .read_to_end(&mut bytes)
+        .map_err(|e| to_failure(e.to_string()))?;
     check_size(bytes.len() as u64).map_err(to_failure)?;
     Ok((name, bytes))
 }
@@ -77,12 +88,21 @@ pub(crate) fn read_text(path: impl AsRef<Path>) -> Result<String, Failure> {
 
 /// The failure for a script that a command has tried to read as something else.
 pub(crate) fn misplaced_script(name: &str, text: &str) -> Option<Failure> {
-    is_script_file(name, text)
-        .then(|| input_error(format!("{name}: this seems to be a script: run it with lightcone run")))
+    is_script_file(name, text).then(|| {
+        input_error(format!(
+            "{name}: this seems to be a script: run it with lightcone run"
+        ))
+    })
 }
 
-/// The failure for a text that could not be read as the `expected` kind. If it is of another kind, says so instead.
-pub(crate) fn parse_failure(name: &str, text: &str, expected: FileKind, error: impl std::fmt::Display) -> Failure {
+/// The failure for a text that could not be read as the `expected` kind. If it is of another kind,
+/// says so instead.
+pub(crate) fn parse_failure(
+    name: &str,
+    text: &str,
+    expected: FileKind,
+    error: impl std::fmt::Display,
+) -> Failure {
     if let Some(failure) = misplaced_script(name, text) {
         return failure;
     }
@@ -110,7 +130,8 @@ impl ScenarioOptions {
         self.apply(name, read_scenario(name)?)
     }
 
-    /// Like [`ScenarioOptions::read`], but a gallery program is read in the edition with this text, if it has one.
+    /// Like [`ScenarioOptions::read`], but a gallery program is read in the edition with this text,
+    /// if it has one.
     pub(crate) fn read_in_edition(&self, name: &str, source: &str) -> Result<Scenario, Failure> {
         let scenario = read_scenario(name)?;
         let in_other_edition = || {
@@ -121,7 +142,9 @@ impl ScenarioOptions {
             } else {
                 edition.counterpart(&scenario)?
             };
-            warn(format!("{name}: using {edition}, the edition that the search began with"));
+            warn(format!(
+                "{name}: using {edition}, the edition that the search began with"
+            ));
             Some(other)
         };
         self.apply(name, in_other_edition().unwrap_or(scenario))
@@ -129,16 +152,26 @@ impl ScenarioOptions {
 
     fn apply(&self, name: &str, mut scenario: Scenario) -> Result<Scenario, Failure> {
         let spec = scenario.lab.spec();
-        let disabled = spec.program.filter(|_| language_of(name).is_some()).map_or(&[][..], |p| p.disabled_scenarios);
+        let disabled = spec
+            .program
+            .filter(|_| language_of(name).is_some())
+            .map_or(&[][..], |p| p.disabled_scenarios);
         match &self.scenario_id {
             None => warn_about(name, disabled),
-            Some(id) if let Some(scenario) = disabled.iter().find(|scenario| scenario.id == id.replace('_', "-")) => {
+            Some(id)
+                if let Some(scenario) = disabled
+                    .iter()
+                    .find(|scenario| scenario.id == id.replace('_', "-")) =>
+            {
                 return Err(input_error(format!("{name}: {scenario}")));
             }
             Some(_) => {}
         }
         let unknown = |option: &str, noun: &str, id: &str, known: Vec<&str>| {
-            input_error(format!("{option}: {name} has no {noun} {id:?} (available: {})", known.join(", ")))
+            input_error(format!(
+                "{option}: {name} has no {noun} {id:?} (available: {})",
+                known.join(", ")
+            ))
         };
         if let Some(id) = &self.scenario_id {
             if spec.program.is_none() {
@@ -148,7 +181,8 @@ impl ScenarioOptions {
             }
             if language_of(name).is_none() && find_builtin(name)?.is_none() {
                 return Err(input_error(format!(
-                    "--scenario: {name} is a scenario already; the option selects one from a Python file"
+                    "--scenario: {name} is a scenario already; the option selects one from a \
+                     Python file"
                 )));
             }
             let builtin = spec.scenario(&id.replace('_', "-"));
@@ -159,13 +193,17 @@ impl ScenarioOptions {
         let has_script = scenario.script().is_some();
         for id in &self.switches {
             let ids = || spec.switches.iter().map(|switch| switch.name);
-            let switch =
-                ids().find(|known| known == id).ok_or_else(|| unknown("--break", "switch", id, ids().collect()))?;
+            let switch = ids()
+                .find(|known| known == id)
+                .ok_or_else(|| unknown("--break", "switch", id, ids().collect()))?;
             if !scenario.setup.broken.contains(&switch) {
                 scenario.setup.broken.push(switch);
             }
         }
-        scenario.lab.machine(&scenario.setup).map_err(|error| input_error(format!("--break: {error}")))?;
+        scenario
+            .lab
+            .machine(&scenario.setup)
+            .map_err(|error| input_error(format!("--break: {error}")))?;
         if has_script {
             return script::edit::recompile(scenario)
                 .map_err(|error| input_error(format!("{name}: with --break: {error}")));
@@ -186,8 +224,17 @@ impl ScenarioOptions {
 
     /// The options as they were typed, each after a space, for suggested commands.
     pub(crate) fn to_arguments(&self) -> String {
-        let scenario = self.scenario_id.iter().map(|id| format!(" --scenario {}", shell_quote(id)));
-        scenario.chain(self.switches.iter().map(|id| format!(" --break {}", shell_quote(id)))).collect()
+        let scenario = self
+            .scenario_id
+            .iter()
+            .map(|id| format!(" --scenario {}", shell_quote(id)));
+        scenario
+            .chain(
+                self.switches
+                    .iter()
+                    .map(|id| format!(" --break {}", shell_quote(id))),
+            )
+            .collect()
     }
 }
 
@@ -200,8 +247,12 @@ fn language_of(name: &str) -> Option<&'static Language> {
 
 /// Loads a program, if `name` has the extension of one.
 pub(crate) fn load_program(name: &str) -> Result<Option<&'static dyn Lab>, Failure> {
-    let Some(language) = language_of(name) else { return Ok(None) };
-    (language.load)(&read_text(name)?, None).map(Some).map_err(|error| input_error(format!("{name}: {error}")))
+    let Some(language) = language_of(name) else {
+        return Ok(None);
+    };
+    (language.load)(&read_text(name)?, None)
+        .map(Some)
+        .map_err(|error| input_error(format!("{name}: {error}")))
 }
 
 /// Reads a scenario in any of the forms that [`SCENARIO_HELP`] lists.
@@ -219,8 +270,12 @@ pub(crate) fn read_scenario(name: &str) -> Result<Scenario, Failure> {
         None => read_text(name)?,
     };
     if is_script_file(name, &source) || (may_be_script(&source) && !is_other_kind(name, &source)) {
-        let compiled = script::compile(&source, None).map_err(|error| input_error(format!("{name}: {error}")))?;
-        warn_about(name, compiled.notes.iter().chain(&compiled.scenario.warnings()));
+        let compiled = script::compile(&source, None)
+            .map_err(|error| input_error(format!("{name}: {error}")))?;
+        warn_about(
+            name,
+            compiled.notes.iter().chain(&compiled.scenario.warnings()),
+        );
         return Ok(compiled.scenario);
     }
     if source.trim_start().starts_with('<') {
@@ -229,16 +284,21 @@ pub(crate) fn read_scenario(name: &str) -> Result<Scenario, Failure> {
             parse_failure(name, &source, FileKind::Svg, message)
         })?;
     }
-    let repaired = repair(&source).map_err(|e| parse_failure(name, &source, FileKind::Scenario, e))?;
-    let scenario = labs::parse(&repaired.text).map_err(|e| parse_failure(name, &source, FileKind::Scenario, e))?;
+    let repaired =
+        repair(&source).map_err(|e| parse_failure(name, &source, FileKind::Scenario, e))?;
+    let scenario = labs::parse(&repaired.text)
+        .map_err(|e| parse_failure(name, &source, FileKind::Scenario, e))?;
     warn_about(name, repaired.notes);
     warn_about(name, scenario.warnings());
     Ok(scenario)
 }
 
-/// A script with a mistake looks like a log without clocks, so such a log needs a telling name or a timestamp.
+/// A script with a mistake looks like a log without clocks, so such a log needs a telling name or a
+/// timestamp.
 fn is_other_kind(name: &str, text: &str) -> bool {
-    let is_log = [".log", ".csv"].iter().any(|extension| name.ends_with(extension))
+    let is_log = [".log", ".csv"]
+        .iter()
+        .any(|extension| name.ends_with(extension))
         || text.starts_with(|c: char| c.is_ascii_digit());
     is_log
         || FileKind::detect(text).is_some()
@@ -246,7 +306,8 @@ fn is_other_kind(name: &str, text: &str) -> bool {
         || LogFormat::detect(text).is_some_and(|format| !matches!(format, LogFormat::WithoutClocks))
 }
 
-/// The built-in scenario `LAB/ID`, or `None` if `name` refers to a file. An existing file takes precedence.
+/// The built-in scenario `LAB/ID`, or `None` if `name` refers to a file. An existing file takes
+/// precedence.
 pub(crate) fn find_builtin(name: &str) -> Result<Option<&'static BuiltinScenario>, Failure> {
     if Path::new(name).metadata().is_ok_and(|file| !file.is_dir()) {
         return Ok(None);
@@ -260,7 +321,11 @@ pub(crate) fn find_builtin(name: &str) -> Result<Option<&'static BuiltinScenario
     let Some(spec) = find(lab).map(|lab| lab.spec()) else {
         let hint = did_you_mean(lab, labs::all().map(|lab| lab.spec().id));
         let is_misspelt_lab = !hint.is_empty() && !name.contains('.');
-        return if is_misspelt_lab { Err(input_error(format!("{name}: no such file or lab{hint}"))) } else { Ok(None) };
+        return if is_misspelt_lab {
+            Err(input_error(format!("{name}: no such file or lab{hint}")))
+        } else {
+            Ok(None)
+        };
     };
     spec.scenario(id).map(Some).ok_or_else(|| {
         let problem = if id.is_empty() {
@@ -274,7 +339,12 @@ pub(crate) fn find_builtin(name: &str) -> Result<Option<&'static BuiltinScenario
 }
 
 fn format_scenario_list(lab: &str, spec: &LabSpec) -> String {
-    let width = spec.scenarios.iter().map(|builtin| builtin.id.len()).max().unwrap_or(0);
+    let width = spec
+        .scenarios
+        .iter()
+        .map(|builtin| builtin.id.len())
+        .max()
+        .unwrap_or(0);
     let row = |builtin: &BuiltinScenario| {
         let scenario = labs::parse(&builtin.json()).expect("built-in scenarios are valid");
         format!("  {lab}/{:width$}  {}\n", builtin.id, scenario.name())
@@ -284,5 +354,7 @@ fn format_scenario_list(lab: &str, spec: &LabSpec) -> String {
 
 /// The name of a file without its folders, for titles.
 pub(crate) fn file_name(path: &str) -> String {
-    Path::new(path).file_name().map_or(path.into(), |name| name.to_string_lossy().into_owned())
+    Path::new(path)
+        .file_name()
+        .map_or(path.into(), |name| name.to_string_lossy().into_owned())
 }

@@ -1,6 +1,7 @@
 //! `lightcone`: run, render and check simulated distributed systems from the command line.
 //!
-//! Data goes to standard output, messages for people to standard error. [`Failure`] defines the exit status.
+//! Data goes to standard output, messages for people to standard error. [`Failure`] defines the
+//! exit status.
 
 mod apng;
 mod child;
@@ -16,7 +17,10 @@ mod testing;
 mod usage;
 
 use clap::{CommandFactory, FromArgMatches, Parser};
-use commands::{about, exercise, explore, grade, guide, history, import, labs, memory_trace, render, run, sheet, test};
+use commands::{
+    about, exercise, explore, grade, guide, history, import, labs, memory_trace, render, run,
+    sheet, test,
+};
 use std::process::ExitCode;
 use terminal::{Failure, input_error};
 use usage::CommandGroup;
@@ -60,21 +64,44 @@ enum Command {
 
 /// The commands by task, as `--help` lists them.
 const GROUPS: &[CommandGroup] = &[
-    CommandGroup { heading: "Simulate", commands: &["labs", "run", "explore"] },
-    CommandGroup { heading: "Make figures and teach", commands: &["render", "exercise", "sheet", "guide", "grade"] },
-    CommandGroup { heading: "Check your own programs", commands: &["test", "import", "history", "memory-trace"] },
-    CommandGroup { heading: "Set up your shell", commands: &["completions", "man"] },
+    CommandGroup {
+        heading: "Simulate",
+        commands: &["labs", "run", "explore"],
+    },
+    CommandGroup {
+        heading: "Make figures and teach",
+        commands: &["render", "exercise", "sheet", "guide", "grade"],
+    },
+    CommandGroup {
+        heading: "Check your own programs",
+        commands: &["test", "import", "history", "memory-trace"],
+    },
+    CommandGroup {
+        heading: "Set up your shell",
+        commands: &["completions", "man"],
+    },
 ];
 
-/// The interpreter frees nested values recursively, and a stack overflow aborts. Only the part in use takes memory.
-const STACK_BYTES: usize = if cfg!(all(feature = "python", target_pointer_width = "64")) { 512 << 20 } else { 8 << 20 };
+/// The interpreter frees nested values recursively, and a stack overflow aborts. Only the part in
+/// use takes memory.
+const STACK_BYTES: usize = if cfg!(all(feature = "python", target_pointer_width = "64")) {
+    512 << 20
+} else {
+    8 << 20
+};
 
 fn main() -> ExitCode {
     #[cfg(feature = "python")]
     python::install();
     let run = || dispatch().map_or_else(Failure::report, |()| ExitCode::SUCCESS);
-    match std::thread::Builder::new().name("main".into()).stack_size(STACK_BYTES).spawn(run) {
-        Ok(thread) => thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)),
+    match std::thread::Builder::new()
+        .name("main".into())
+        .stack_size(STACK_BYTES)
+        .spawn(run)
+    {
+        Ok(thread) => thread
+            .join()
+            .unwrap_or_else(|panic| std::panic::resume_unwind(panic)),
         // The address space may be limited.
         Err(_) => run(),
     }
@@ -82,7 +109,9 @@ fn main() -> ExitCode {
 
 fn dispatch() -> Result<(), Failure> {
     let parser = || usage::configure(Command::command(), GROUPS);
-    let Some(matches) = usage::parse(parser())? else { return Ok(()) };
+    let Some(matches) = usage::parse(parser())? else {
+        return Ok(());
+    };
     match Command::from_arg_matches(&matches).map_err(|e| input_error(e.to_string()))? {
         Command::Labs(options) => labs::command(&options),
         Command::Run(options) => run::command(&options),
@@ -105,7 +134,9 @@ fn dispatch() -> Result<(), Failure> {
 #[test]
 fn the_help_lists_every_command_once() {
     let parser = Command::command();
-    let grouped = GROUPS.iter().flat_map(|group| group.commands.iter().copied());
+    let grouped = GROUPS
+        .iter()
+        .flat_map(|group| group.commands.iter().copied());
     // The help must fit on one screen, so its footer names this command.
     let listed = grouped.chain(["licences"]);
     assert!(listed.eq(parser.get_subcommands().map(clap::Command::get_name)));
@@ -116,19 +147,41 @@ fn the_logical_axis_has_two_names() {
     use lightcone_core::diagram::Axis;
     for command in ["render", "import"] {
         for name in ["logical", "order"] {
-            let matches = Command::command().get_matches_from(["lightcone", command, "in", "-o", "-", "--axis", name]);
-            assert_eq!(matches.subcommand_matches(command).and_then(|m| m.get_one("axis")), Some(&Axis::Logical));
+            let matches = Command::command().get_matches_from([
+                "lightcone",
+                command,
+                "in",
+                "-o",
+                "-",
+                "--axis",
+                name,
+            ]);
+            assert_eq!(
+                matches
+                    .subcommand_matches(command)
+                    .and_then(|m| m.get_one("axis")),
+                Some(&Axis::Logical)
+            );
         }
     }
 }
 
 #[test]
 fn the_fault_limit_has_two_names_and_the_help_shows_both() {
-    let help =
-        Command::command().find_subcommand_mut("explore").expect("explore is a command").render_help().to_string();
+    let help = Command::command()
+        .find_subcommand_mut("explore")
+        .expect("explore is a command")
+        .render_help()
+        .to_string();
     for option in ["--max-faults", "--most-faults"] {
-        let matches = Command::command().get_matches_from(["lightcone", "explore", "in", option, "2"]);
-        assert_eq!(matches.subcommand_matches("explore").and_then(|m| m.get_one("max_faults")), Some(&2_u64));
+        let matches =
+            Command::command().get_matches_from(["lightcone", "explore", "in", option, "2"]);
+        assert_eq!(
+            matches
+                .subcommand_matches("explore")
+                .and_then(|m| m.get_one("max_faults")),
+            Some(&2_u64)
+        );
         assert!(help.contains(option), "{help}");
     }
 }

@@ -12,8 +12,8 @@ pub(crate) fn is_stdout(path: &Path) -> bool {
     path.as_os_str() == STDOUT
 }
 
-/// A buffered file or standard output. If a pipe's reader closes it, the rest is discarded: the command still writes
-/// its other files and exits with its usual status.
+/// A buffered file or standard output. If a pipe's reader closes it, the rest is discarded: the
+/// command still writes its other files and exits with its usual status.
 pub(crate) struct Sink {
     name: String,
     /// `None` after the pipe was closed.
@@ -25,11 +25,17 @@ impl Sink {
         if is_stdout(path) {
             return Ok(Sink::new("standard output", io::stdout()));
         }
-        Ok(Sink::new(&path.to_string_lossy(), File::create(path).map_err(|e| file_error(path, e))?))
+        Ok(Sink::new(
+            &path.to_string_lossy(),
+            File::create(path).map_err(|e| file_error(path, e))?,
+        ))
     }
 
     fn new(name: &str, writer: impl Write + 'static) -> Sink {
-        Sink { name: name.into(), writer: Some(BufWriter::new(Box::new(writer))) }
+        Sink {
+            name: name.into(),
+            writer: Some(BufWriter::new(Box::new(writer))),
+        }
     }
 
     pub(crate) fn write(&mut self, bytes: &[u8]) -> Result<(), Failure> {
@@ -40,8 +46,15 @@ impl Sink {
         self.attempt(|writer| writer.flush())
     }
 
-    fn attempt(&mut self, operation: impl FnOnce(&mut dyn Write) -> io::Result<()>) -> Result<(), Failure> {
-        match self.writer.as_mut().map_or(Ok(()), |writer| operation(writer)) {
+    fn attempt(
+        &mut self,
+        operation: impl FnOnce(&mut dyn Write) -> io::Result<()>,
+    ) -> Result<(), Failure> {
+        match self
+            .writer
+            .as_mut()
+            .map_or(Ok(()), |writer| operation(writer))
+        {
             Err(e) if e.kind() == ErrorKind::BrokenPipe => self.writer = None,
             result => result.map_err(|e| input_error(format!("{}: {e}", self.name)))?,
         }
@@ -56,12 +69,14 @@ pub(crate) fn write_file(path: &Path, bytes: &[u8]) -> Result<(), Failure> {
     sink.finish()
 }
 
-/// Whether writing to `path` a second time replaces the first content. Pipes and devices would get both.
+/// Whether writing to `path` a second time replaces the first content. Pipes and devices would get
+/// both.
 pub(crate) fn is_replaceable(path: &Path) -> bool {
     !is_stdout(path) && path.metadata().map_or(true, |file| file.is_file())
 }
 
-/// Like [`write_file`], but keeps the old content if the program is killed or the disk fills up while it writes.
+/// Like [`write_file`], but keeps the old content if the program is killed or the disk fills up
+/// while it writes.
 pub(crate) fn replace_file(path: &Path, bytes: &[u8]) -> Result<(), Failure> {
     if !is_replaceable(path) || path.is_symlink() {
         return write_file(path, bytes);
@@ -76,10 +91,13 @@ pub(crate) fn replace_file(path: &Path, bytes: &[u8]) -> Result<(), Failure> {
     if let Ok(old) = path.metadata() {
         let _ = file.set_permissions(old.permissions());
     }
-    file.write_all(bytes).and_then(|()| file.sync_all()).and_then(|()| fs::rename(&temporary, path)).map_err(|e| {
-        let _ = fs::remove_file(&temporary);
-        file_error(path, e)
-    })
+    file.write_all(bytes)
+        .and_then(|()| file.sync_all())
+        .and_then(|()| fs::rename(&temporary, path))
+        .map_err(|e| {
+            let _ = fs::remove_file(&temporary);
+            file_error(path, e)
+        })
 }
 
 /// Writes to standard output.
@@ -87,7 +105,8 @@ pub(crate) fn print(text: &str) -> Result<(), Failure> {
     write_file(Path::new(STDOUT), text.as_bytes())
 }
 
-/// Writes text with ANSI styles to standard output. The styles are removed for pipes and if `NO_COLOR` is set.
+/// Writes text with ANSI styles to standard output. The styles are removed for pipes and if
+/// `NO_COLOR` is set.
 pub(crate) fn print_styled(text: &str) -> Result<(), Failure> {
     let mut sink = Sink::new("standard output", anstream::stdout());
     sink.write(text.as_bytes())?;
@@ -113,22 +132,34 @@ impl ResultStream {
 
     /// Prints text with ANSI styles.
     pub(crate) fn print_styled(self, text: &str) -> Result<(), Failure> {
-        if self == ResultStream::Stdout { print_styled(text) } else { self.print(text) }
+        if self == ResultStream::Stdout {
+            print_styled(text)
+        } else {
+            self.print(text)
+        }
     }
 }
 
-/// Checks that no output overwrites an input or another output, and returns the stream that is left for the result.
+/// Checks that no output overwrites an input or another output, and returns the stream that is left
+/// for the result.
 pub(crate) fn check_outputs(
     inputs: impl IntoIterator<Item = impl AsRef<Path>>,
     outputs: &[Option<&PathBuf>],
 ) -> Result<ResultStream, Failure> {
     let resolve = |path: &Path| fs::canonicalize(path).unwrap_or_else(|_| path.to_path_buf());
-    let mut used: Vec<PathBuf> = inputs.into_iter().map(|path| resolve(path.as_ref())).collect();
-    let (piped, files): (Vec<&PathBuf>, Vec<&PathBuf>) = outputs.iter().flatten().partition(|path| is_stdout(path));
+    let mut used: Vec<PathBuf> = inputs
+        .into_iter()
+        .map(|path| resolve(path.as_ref()))
+        .collect();
+    let (piped, files): (Vec<&PathBuf>, Vec<&PathBuf>) =
+        outputs.iter().flatten().partition(|path| is_stdout(path));
     for path in files {
         let resolved = resolve(path);
         if used.contains(&resolved) && is_replaceable(&resolved) {
-            return Err(file_error(path, "this file is already an input or output and would be overwritten"));
+            return Err(file_error(
+                path,
+                "this file is already an input or output and would be overwritten",
+            ));
         }
         used.push(resolved);
     }

@@ -19,8 +19,13 @@ use std::io::IsTerminal;
 use std::path::Path;
 use std::sync::{Arc, Mutex, OnceLock};
 
-pub(crate) const PICTURE_FORMATS: [ExportFormat; 5] =
-    [ExportFormat::Svg, ExportFormat::Png, ExportFormat::Pdf, ExportFormat::Tex, ExportFormat::Typst];
+pub(crate) const PICTURE_FORMATS: [ExportFormat; 5] = [
+    ExportFormat::Svg,
+    ExportFormat::Png,
+    ExportFormat::Pdf,
+    ExportFormat::Tex,
+    ExportFormat::Typst,
+];
 /// PNG pixels per picture unit: the default, and 300 dpi for print.
 const SCALE: f32 = 2.0;
 const PRINT_SCALE: f32 = 300.0 / 96.0;
@@ -30,14 +35,20 @@ static REGULAR: &[u8] = include_bytes!("../../static/fonts/lightcone-sans-400.tt
 static SEMIBOLD: &[u8] = include_bytes!("../../static/fonts/lightcone-sans-600.ttf");
 
 /// The fonts to embed in a PDF.
-pub(crate) const PDF_FONTS: FontFiles = FontFiles { regular: REGULAR, semibold: SEMIBOLD, rasterise: rasterise_text };
+pub(crate) const PDF_FONTS: FontFiles = FontFiles {
+    regular: REGULAR,
+    semibold: SEMIBOLD,
+    rasterise: rasterise_text,
+};
 
 /// The largest width or height that common viewers can open.
 const SIDE_PX_MAX: f32 = 16_384.0;
 
 /// Writes an SVG as a PNG.
 pub(crate) fn encode_png(scene: &Scene, svg: &str, scale: f32) -> Result<Vec<u8>, Failure> {
-    render_svg(svg, &load_fonts(scene), scale)?.encode_png().map_err(|e| write_error(&e))
+    render_svg(svg, &load_fonts(scene), scale)?
+        .encode_png()
+        .map_err(|e| write_error(&e))
 }
 
 pub(crate) fn write_error(error: &dyn std::fmt::Display) -> Failure {
@@ -51,11 +62,14 @@ pub(crate) fn encode_pdf(scene: &Scene, theme: Theme, title: &str) -> Vec<u8> {
 
 /// Writes TikZ, and warns about the characters that LaTeX lacks.
 pub(crate) fn encode_tex(scene: &Scene, theme: Theme, title: &str) -> Vec<u8> {
-    text_warning(&[scene], ExportFormat::Tex, &|_| true).into_iter().for_each(warn);
+    text_warning(&[scene], ExportFormat::Tex, &|_| true)
+        .into_iter()
+        .for_each(warn);
     tex::write(scene, theme, title).into_bytes()
 }
 
-/// Writes Typst, and warns about the characters that the installed fonts lack, because Typst does not.
+/// Writes Typst, and warns about the characters that the installed fonts lack, because Typst does
+/// not.
 pub(crate) fn encode_typst(scene: &Scene, theme: Theme, title: &str) -> Vec<u8> {
     if pdf::first_missing_char(scene, REGULAR).is_some()
         && let Ok(tree) = parse_svg(&write_plain(scene, theme, ""), &load_fonts(scene))
@@ -68,19 +82,33 @@ pub(crate) fn encode_typst(scene: &Scene, theme: Theme, title: &str) -> Vec<u8> 
 /// Paints a line of a PDF with the system's fonts.
 fn rasterise_text(scene: &Scene, scale: f32) -> Option<Vec<u8>> {
     static FONTS: OnceLock<Arc<usvg::fontdb::Database>> = OnceLock::new();
-    let (fonts, svg) = (FONTS.get_or_init(|| load_fonts(scene)), write_plain(scene, Theme::Print, ""));
-    render_svg(&svg, fonts, scale).ok().map(tiny_skia::Pixmap::take)
+    let (fonts, svg) = (
+        FONTS.get_or_init(|| load_fonts(scene)),
+        write_plain(scene, Theme::Print, ""),
+    );
+    render_svg(&svg, fonts, scale)
+        .ok()
+        .map(tiny_skia::Pixmap::take)
 }
 
 /// Names each character once, however many slides or frames have it.
 fn warn_about_missing_glyphs(tree: &usvg::Tree) {
     static WARNED: Mutex<BTreeSet<char>> = Mutex::new(BTreeSet::new());
     let mut warned = WARNED.lock().expect("no thread panics while it warns");
-    let spans = texts_in(tree.root()).into_iter().flat_map(usvg::Text::layouted);
-    let boxes = spans.flat_map(|span| &span.positioned_glyphs).filter(|glyph| glyph.id.0 == 0);
-    let missing =
-        Vec::from_iter(boxes.flat_map(|glyph| glyph.text.chars()).filter(|&c| !c.is_ascii() && warned.insert(c)));
-    missing_characters_warning(&missing, ExportFormat::Png).into_iter().for_each(warn);
+    let spans = texts_in(tree.root())
+        .into_iter()
+        .flat_map(usvg::Text::layouted);
+    let boxes = spans
+        .flat_map(|span| &span.positioned_glyphs)
+        .filter(|glyph| glyph.id.0 == 0);
+    let missing = Vec::from_iter(
+        boxes
+            .flat_map(|glyph| glyph.text.chars())
+            .filter(|&c| !c.is_ascii() && warned.insert(c)),
+    );
+    missing_characters_warning(&missing, ExportFormat::Png)
+        .into_iter()
+        .for_each(warn);
 }
 
 fn texts_in(group: &usvg::Group) -> Vec<&usvg::Text> {
@@ -96,13 +124,26 @@ fn texts_in(group: &usvg::Group) -> Vec<&usvg::Text> {
 }
 
 fn parse_svg(svg: &str, fonts: &Arc<usvg::fontdb::Database>) -> Result<usvg::Tree, Failure> {
-    let options =
-        usvg::Options { fontdb: Arc::clone(fonts), font_family: "Lightcone Sans".into(), ..usvg::Options::default() };
+    let options = usvg::Options {
+        fontdb: Arc::clone(fonts),
+        font_family: "Lightcone Sans".into(),
+        ..usvg::Options::default()
+    };
     let parse = |svg: &str| usvg::Tree::from_str(svg, &options);
-    let measure = |svg: &str| Some(texts_in(parse(svg).ok()?.root()).first()?.bounding_box().width());
+    let measure = |svg: &str| {
+        Some(
+            texts_in(parse(svg).ok()?.root())
+                .first()?
+                .bounding_box()
+                .width(),
+        )
+    };
     let has_system_fonts = fonts.len() > [REGULAR, SEMIBOLD].len();
-    let split = has_system_fonts.then(|| text_runs::split_texts(svg, &measure)).flatten();
-    parse(split.as_deref().unwrap_or(svg)).map_err(|e| input_error(format!("cannot render the figure: {e}")))
+    let split = has_system_fonts
+        .then(|| text_runs::split_texts(svg, &measure))
+        .flatten();
+    parse(split.as_deref().unwrap_or(svg))
+        .map_err(|e| input_error(format!("cannot render the figure: {e}")))
 }
 
 /// The bundled font, plus the system's fonts if the scene needs characters that it lacks.
@@ -113,16 +154,26 @@ pub(crate) fn load_fonts(scene: &Scene) -> Arc<usvg::fontdb::Database> {
     if pdf::first_missing_char(scene, REGULAR).is_some() {
         let mut system = usvg::fontdb::Database::new();
         system.load_system_fonts();
-        // Fallback takes the first face that has the character, whatever its style, so keep only regular faces, sans-serif
-        // ones of normal width first.
+        // Fallback takes the first face that has the character, whatever its style, so keep only
+        // regular faces, sans-serif ones of normal width first.
         let is_plain = |face: &usvg::fontdb::FaceInfo| {
             face.style == usvg::fontdb::Style::Normal && face.weight == usvg::fontdb::Weight::NORMAL
         };
-        let mut faces: Vec<_> = system.faces().filter(|face| is_plain(face)).cloned().collect();
+        let mut faces: Vec<_> = system
+            .faces()
+            .filter(|face| is_plain(face))
+            .cloned()
+            .collect();
         faces.sort_by_key(|face| {
-            (!face.post_script_name.contains("Sans"), face.monospaced, face.stretch != usvg::fontdb::Stretch::Normal)
+            (
+                !face.post_script_name.contains("Sans"),
+                face.monospaced,
+                face.stretch != usvg::fontdb::Stretch::Normal,
+            )
         });
-        faces.into_iter().for_each(|face| _ = fonts.push_face_info(face));
+        faces
+            .into_iter()
+            .for_each(|face| _ = fonts.push_face_info(face));
     }
     Arc::new(fonts)
 }
@@ -136,21 +187,30 @@ pub(crate) fn render_svg(
     let tree = parse_svg(svg, fonts)?;
     let (w, h) = (tree.size().width() * scale, tree.size().height() * scale);
     if w > SIDE_PX_MAX || h > SIDE_PX_MAX {
-        return Err(input_error(format!("the PNG would be {w} × {h} px, but the limit is {SIDE_PX_MAX} px per side")));
+        return Err(input_error(format!(
+            "the PNG would be {w} × {h} px, but the limit is {SIDE_PX_MAX} px per side"
+        )));
     }
     warn_about_missing_glyphs(&tree);
     let mut pixmap = tiny_skia::Pixmap::new(w.ceil() as u32, h.ceil() as u32)
         .ok_or_else(|| input_error("the figure has zero width or height"))?;
     // Stretch to whole pixels, or the last row and column would be partly transparent.
-    let (scale_x, scale_y) =
-        (pixmap.width() as f32 / tree.size().width(), pixmap.height() as f32 / tree.size().height());
-    resvg::render(&tree, tiny_skia::Transform::from_scale(scale_x, scale_y), &mut pixmap.as_mut());
+    let (scale_x, scale_y) = (
+        pixmap.width() as f32 / tree.size().width(),
+        pixmap.height() as f32 / tree.size().height(),
+    );
+    resvg::render(
+        &tree,
+        tiny_skia::Transform::from_scale(scale_x, scale_y),
+        &mut pixmap.as_mut(),
+    );
     Ok(pixmap)
 }
 
 pub(crate) const FORMAT_HELP: &str = "File format [default: the file's extension, or svg for -]";
 
-// The `--format` option of the commands that write only pictures. A doc comment would end up in their help.
+// The `--format` option of the commands that write only pictures. A doc comment would end up in
+// their help.
 #[derive(clap::Args)]
 pub(crate) struct FormatOption {
     #[arg(long, help = FORMAT_HELP, value_parser = one_of(PICTURE_FORMATS.map(ExportFormat::extension), PICTURE_FORMATS))]
@@ -175,7 +235,12 @@ pub(crate) struct SizeOptions {
     #[arg(long, value_parser = one_of(FigurePreset::ALL.map(FigurePreset::name), FigurePreset::ALL), help_heading = "Size")]
     pub(crate) preset: Option<FigurePreset>,
     /// The width at which the figure wraps [default: 1200, or up to 1800 if it then has one row]
-    #[arg(long, value_name = "PIXELS", conflicts_with = "preset", help_heading = "Size")]
+    #[arg(
+        long,
+        value_name = "PIXELS",
+        conflicts_with = "preset",
+        help_heading = "Size"
+    )]
     #[arg(value_parser = number(200, 8000).map(|n| n as f32))]
     pub(crate) width: Option<f32>,
     /// Pixel density of a PNG, from 1 to 4
@@ -197,34 +262,58 @@ impl SizeOptions {
         if format != ExportFormat::Png {
             return save(out, format, scene, theme, title, svg);
         }
-        let side_px = scene.width.max(scene.height) * scene.millimetres.map_or(1.0, |mm| mm * PX_PER_MM / scene.width);
-        let (wanted, largest) = (self.scale.unwrap_or(default_scale(self.preset)), (SIDE_PX_MAX - 1.0) / side_px);
+        let side_px = scene.width.max(scene.height)
+            * scene
+                .millimetres
+                .map_or(1.0, |mm| mm * PX_PER_MM / scene.width);
+        let (wanted, largest) = (
+            self.scale.unwrap_or(default_scale(self.preset)),
+            (SIDE_PX_MAX - 1.0) / side_px,
+        );
         if largest < wanted {
             warn(format!(
-                "the PNG's density is {largest:.2} instead of {wanted}, to stay within {SIDE_PX_MAX} px per side"
+                "the PNG's density is {largest:.2} instead of {wanted}, to stay within \
+                 {SIDE_PX_MAX} px per side"
             ));
         }
         write_file(out, &encode_png(scene, &svg(), wanted.min(largest))?)
     }
 }
 
-/// The format in which to write `out`: the chosen one, or else the one of `allowed` that matches the file's extension.
+/// The format in which to write `out`: the chosen one, or else the one of `allowed` that matches
+/// the file's extension.
 pub(crate) fn output_format(
     out: &Path,
     requested: Option<ExportFormat>,
     allowed: &[ExportFormat],
 ) -> Result<ExportFormat, Failure> {
     if is_stdout(out) {
-        if matches!(requested, Some(ExportFormat::Png | ExportFormat::Pdf)) && std::io::stdout().is_terminal() {
-            return Err(input_error("--format: a terminal cannot show binary data; redirect it to a file or a pipe"));
+        if matches!(requested, Some(ExportFormat::Png | ExportFormat::Pdf))
+            && std::io::stdout().is_terminal()
+        {
+            return Err(input_error(
+                "--format: a terminal cannot show binary data; redirect it to a file or a pipe",
+            ));
         }
         return Ok(requested.unwrap_or(ExportFormat::Svg));
     }
-    let by_extension = out.extension().and_then(|extension| ExportFormat::from_extension(&extension.to_string_lossy()));
-    requested.or(by_extension).filter(|format| allowed.contains(format)).ok_or_else(|| {
-        let extensions: Vec<String> = allowed.iter().map(|format| format!(".{}", format.extension())).collect();
-        input_error(format!("{}: the file extension must be one of {}", out.display(), extensions.join(" ")))
-    })
+    let by_extension = out
+        .extension()
+        .and_then(|extension| ExportFormat::from_extension(&extension.to_string_lossy()));
+    requested
+        .or(by_extension)
+        .filter(|format| allowed.contains(format))
+        .ok_or_else(|| {
+            let extensions: Vec<String> = allowed
+                .iter()
+                .map(|format| format!(".{}", format.extension()))
+                .collect();
+            input_error(format!(
+                "{}: the file extension must be one of {}",
+                out.display(),
+                extensions.join(" ")
+            ))
+        })
 }
 
 /// Writes a picture other than a run's diagram. The caller supplies its SVG.

@@ -16,12 +16,16 @@ pub(crate) fn install() {
         let _first = FIRST.lock();
         show_progress("");
         print_message(format!("{}.", reason.describe(line)));
-        // `std::process::exit` would run the destructors of an interpreter that is in the middle of a call.
+        // `std::process::exit` would run the destructors of an interpreter that is in the middle of
+        // a call.
         signal_hook::low_level::exit(2)
     });
     let call = |request: &[u8]| {
         watchdog::start_thread();
         lightcone_python::call_natively(request)
     };
-    program::install(Interpreter { is_available: || true, call });
+    program::install(Interpreter {
+        is_available: || true,
+        call,
+    });
 }

@@ -1,4 +1,5 @@
-//! Messages for people: failures, warnings and progress on standard error, and text that is safe to show.
+//! Messages for people: failures, warnings and progress on standard error, and text that is safe to
+//! show.
 
 use anstyle::{AnsiColor, Style};
 use lightcone_core::base::format::shorten;
@@ -56,14 +57,22 @@ pub(crate) fn file_error(path: &Path, message: impl Display) -> Failure {
 
 /// "; did you mean …?" if one of `known` is close to `word`, otherwise empty.
 pub(crate) fn did_you_mean<'a>(word: &str, known: impl IntoIterator<Item = &'a str>) -> String {
-    let scored = known
-        .into_iter()
-        .map(|candidate| (strsim::normalized_damerau_levenshtein(&word.to_lowercase(), candidate), candidate));
-    let best = scored.filter(|(score, _)| *score > SIMILARITY_MIN).max_by(|a, b| a.0.total_cmp(&b.0));
-    best.map_or(String::new(), |(_, candidate)| format!("; did you mean {candidate}?"))
+    let scored = known.into_iter().map(|candidate| {
+        (
+            strsim::normalized_damerau_levenshtein(&word.to_lowercase(), candidate),
+            candidate,
+        )
+    });
+    let best = scored
+        .filter(|(score, _)| *score > SIMILARITY_MIN)
+        .max_by(|a, b| a.0.total_cmp(&b.0));
+    best.map_or(String::new(), |(_, candidate)| {
+        format!("; did you mean {candidate}?")
+    })
 }
 
-/// Spells out control characters and bidirectional overrides, so that text from a file cannot control the terminal.
+/// Spells out control characters and bidirectional overrides, so that text from a file cannot
+/// control the terminal.
 pub(crate) fn escape_controls(text: &str) -> String {
     let mut safe = String::with_capacity(text.len());
     for c in text.chars() {
@@ -78,8 +87,14 @@ pub(crate) fn escape_controls(text: &str) -> String {
 
 /// Quotes a word so that it can be pasted into a shell.
 pub(crate) fn shell_quote(word: &str) -> String {
-    let is_plain = word.chars().all(|c| c.is_alphanumeric() || "/._-+:".contains(c));
-    if is_plain { word.into() } else { format!("'{}'", escape_controls(word).replace('\'', r"'\''")) }
+    let is_plain = word
+        .chars()
+        .all(|c| c.is_alphanumeric() || "/._-+:".contains(c));
+    if is_plain {
+        word.into()
+    } else {
+        format!("'{}'", escape_controls(word).replace('\'', r"'\''"))
+    }
 }
 
 /// The number of columns at which text is wrapped.
@@ -114,5 +129,8 @@ pub(crate) fn show_progress_bar(done: usize, total: usize, label: &str) {
     const BAR_COLUMNS: usize = 20;
     const LABEL_CHARS_MAX: usize = 26;
     let filled = "#".repeat(BAR_COLUMNS * done.min(total) / total.max(1));
-    show_progress(&format!("[{filled:BAR_COLUMNS$}] {}", shorten(&escape_controls(label), LABEL_CHARS_MAX)));
+    show_progress(&format!(
+        "[{filled:BAR_COLUMNS$}] {}",
+        shorten(&escape_controls(label), LABEL_CHARS_MAX)
+    ));
 }

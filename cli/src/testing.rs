@@ -1,4 +1,5 @@
-//! What `test` and `grade --tests` share: testing one program in a child process, and describing the results.
+//! What `test` and `grade --tests` share: testing one program in a child process, and describing
+//! the results.
 
 pub(crate) mod worker;
 
@@ -11,7 +12,8 @@ use lightcone_guides::link_packing::{READ_CHARS_MAX, run_link};
 use std::io::Read;
 use std::path::Path;
 
-/// Far more than a program may have, so that the interpreter reports its own limit for anything plausible.
+/// Far more than a program may have, so that the interpreter reports its own limit for anything
+/// plausible.
 pub(crate) const PROGRAM_BYTES_MAX: u64 = 1 << 20;
 
 /// A tests file that loads.
@@ -32,32 +34,55 @@ impl TestsFile {
 /// Reads a student's program. The error is a clause that says why it is unreadable.
 pub(crate) fn read_program(reader: impl Read) -> Result<String, String> {
     let mut bytes = Vec::new();
-    reader.take(PROGRAM_BYTES_MAX + 1).read_to_end(&mut bytes).map_err(|e| e.to_string())?;
+    reader
+        .take(PROGRAM_BYTES_MAX + 1)
+        .read_to_end(&mut bytes)
+        .map_err(|e| e.to_string())?;
     let too_large = || format!("it is larger than {} MB", PROGRAM_BYTES_MAX >> 20);
     if bytes.len() as u64 > PROGRAM_BYTES_MAX {
         return Err(too_large());
     }
     // Decoding also unpacks gzip.
-    Some(decode(&bytes)?.text).filter(|text| text.len() as u64 <= PROGRAM_BYTES_MAX).ok_or_else(too_large)
+    Some(decode(&bytes)?.text)
+        .filter(|text| text.len() as u64 <= PROGRAM_BYTES_MAX)
+        .ok_or_else(too_large)
 }
 
 /// Whole points have no decimals, and a sum such as 0.1 + 0.2 has no rounding error.
 pub(crate) fn format_points(points: f64) -> String {
     // Adding zero turns the -0 of an empty sum into 0.
-    format!("{:.6}", points + 0.0).trim_end_matches('0').trim_end_matches('.').into()
+    format!("{:.6}", points + 0.0)
+        .trim_end_matches('0')
+        .trim_end_matches('.')
+        .into()
 }
 
 /// Such as "2 of 3 points".
 pub(crate) fn format_score(points: f64, max_points: f64) -> String {
     let [points, max_points] = [points, max_points].map(format_points);
-    format!("{points} of {max_points} {}", if max_points == "1" { "point" } else { "points" })
+    format!(
+        "{points} of {max_points} {}",
+        if max_points == "1" { "point" } else { "points" }
+    )
 }
 
 /// Such as "1 of 2 tests passed, 3 of 4 points".
 pub(crate) fn format_total(report: &TestReport) -> String {
-    let is_unchecked = report.points() > 0.0 && report.tests.iter().all(|test| test.is_unchecked() || !test.passed());
-    let reason = if is_unchecked { " for raising no exception" } else { "" };
-    format!("{}, {}{reason}", report.summary(), format_score(report.points(), report.max_points()))
+    let is_unchecked = report.points() > 0.0
+        && report
+            .tests
+            .iter()
+            .all(|test| test.is_unchecked() || !test.passed());
+    let reason = if is_unchecked {
+        " for raising no exception"
+    } else {
+        ""
+    };
+    format!(
+        "{}, {}{reason}",
+        report.summary(),
+        format_score(report.points(), report.max_points())
+    )
 }
 
 #[derive(Clone, Copy)]
@@ -107,29 +132,54 @@ pub(crate) fn paragraphs(test: &TestResult) -> Vec<String> {
         TestStatus::Passed { notes } => notes.clone(),
         TestStatus::Failed { explain, run } => {
             // The story ends with the violation, which has just been explained.
-            let sentences = run.iter().flat_map(|run| &run.story).filter(|sentence| !explain.contains(*sentence));
+            let sentences = run
+                .iter()
+                .flat_map(|run| &run.story)
+                .filter(|sentence| !explain.contains(*sentence));
             let story = sentences.map(String::as_str).collect::<Vec<_>>().join(" ");
-            [explain.clone(), story].into_iter().filter(|paragraph| !paragraph.is_empty()).collect()
+            [explain.clone(), story]
+                .into_iter()
+                .filter(|paragraph| !paragraph.is_empty())
+                .collect()
         }
     }
 }
 
-/// A link that opens a failing run at its violation, in the page at `site`. `None` if the page would refuse its length.
+/// A link that opens a failing run at its violation, in the page at `site`. `None` if the page
+/// would refuse its length.
 pub(crate) fn replay_link(site: &str, run: &FailingRun) -> Option<String> {
     let fields = [("moment", "violation.1".into())];
-    let fragment = run_link::write_fragment(PROGRAMMABLE[0].spec().id, &run.public_scenario, &fields);
-    (fragment.len() <= READ_CHARS_MAX).then(|| format!("{}#{fragment}", site.split('#').next().unwrap_or(site)))
+    let fragment =
+        run_link::write_fragment(PROGRAMMABLE[0].spec().id, &run.public_scenario, &fields);
+    (fragment.len() <= READ_CHARS_MAX)
+        .then(|| format!("{}#{fragment}", site.split('#').next().unwrap_or(site)))
 }
 
 /// Turns any text into a file name that is valid everywhere and cannot leave its folder.
 pub(crate) fn safe_file_stem(text: &str) -> String {
     const BYTES_MAX: usize = 180;
-    let safe: String = text.chars().map(|c| if c.is_alphanumeric() || " -_.".contains(c) { c } else { '_' }).collect();
+    let safe: String = text
+        .chars()
+        .map(|c| {
+            if c.is_alphanumeric() || " -_.".contains(c) {
+                c
+            } else {
+                '_'
+            }
+        })
+        .collect();
     let stem = safe[..safe.floor_char_boundary(BYTES_MAX)].trim_matches(['.', ' ']);
-    if stem.is_empty() { "_".into() } else { stem.into() }
+    if stem.is_empty() {
+        "_".into()
+    } else {
+        stem.into()
+    }
 }
 
 #[test]
 fn points_are_written_briefly() {
-    assert_eq!([0.0, -0.0, 10.0, 2.5, 0.1 + 0.2].map(format_points), ["0", "0", "10", "2.5", "0.3"]);
+    assert_eq!(
+        [0.0, -0.0, 10.0, 2.5, 0.1 + 0.2].map(format_points),
+        ["0", "0", "10", "2.5", "0.3"]
+    );
 }

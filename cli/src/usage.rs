@@ -17,7 +17,8 @@ Try: lightcone run vector-clocks/textbook --diagram
 More: lightcone help <COMMAND>, lightcone --version, lightcone licences
 Exit status: 0 success, 1 a rule was violated, 2 unusable input";
 
-/// Applies the conventions. As with getopt, the last of a repeated option wins and a value may begin with a hyphen.
+/// Applies the conventions. As with getopt, the last of a repeated option wins and a value may
+/// begin with a hyphen.
 pub(crate) fn configure(parser: Command, groups: &[CommandGroup]) -> Command {
     let allow_hyphens = |arg: Arg| {
         let takes_one_value = !arg.is_positional() && matches!(arg.get_action(), ArgAction::Set);
@@ -38,7 +39,10 @@ fn help_template(parser: &Command, groups: &[CommandGroup]) -> String {
     let mut template = String::from("{about}\n{usage-heading} {usage} [OPTIONS]");
     for CommandGroup { heading, commands } in groups {
         template += &format!("\n{style}{heading}:{style:#}");
-        for command in commands.iter().filter_map(|name| parser.find_subcommand(name)) {
+        for command in commands
+            .iter()
+            .filter_map(|name| parser.find_subcommand(name))
+        {
             let about = command.get_about().unwrap_or_default();
             template += &format!("\n  {BOLD}{:<14}{BOLD:#}{about}", command.get_name());
         }
@@ -58,27 +62,45 @@ pub(crate) fn parse(mut parser: Command) -> Result<Option<ArgMatches>, Failure> 
         Ok(matches) => return Ok(Some(matches)),
         Err(error) => error,
     };
-    let command = args.get(1).and_then(|name| parser.find_subcommand(name)).filter(|c| c.get_name() != "help");
-    let command = command.map_or("lightcone".into(), |command| format!("lightcone {}", command.get_name()));
+    let command = args
+        .get(1)
+        .and_then(|name| parser.find_subcommand(name))
+        .filter(|c| c.get_name() != "help");
+    let command = command.map_or("lightcone".into(), |command| {
+        format!("lightcone {}", command.get_name())
+    });
     let problem = match (error.kind(), error.get(ContextKind::InvalidArg)) {
         (ErrorKind::DisplayHelp | ErrorKind::DisplayVersion, _) => {
             return print_styled(&error.render().ansi().to_string()).map(|()| None);
         }
         (ErrorKind::DisplayHelpOnMissingArgumentOrSubcommand, _) => {
-            return Err(Failure::MissingArgument("no command was given".into(), error.render().to_string()));
+            return Err(Failure::MissingArgument(
+                "no command was given".into(),
+                error.render().to_string(),
+            ));
         }
         (ErrorKind::ValueValidation, _) => return Err(input_error(one_line_error(&error))),
         // clap's own suggestion is poor for short words: "render" for "rn".
         (ErrorKind::InvalidSubcommand, _) => {
-            let name = error.get(ContextKind::InvalidSubcommand).map(ToString::to_string).unwrap_or_default();
+            let name = error
+                .get(ContextKind::InvalidSubcommand)
+                .map(ToString::to_string)
+                .unwrap_or_default();
             format!(
                 "there is no command {name:?}{}",
                 did_you_mean(&name, parser.get_subcommands().map(Command::get_name))
             )
         }
         (ErrorKind::MissingRequiredArgument, Some(ContextValue::Strings(missing))) => {
-            let missing: Vec<String> = missing.iter().map(|arg| format_missing_argument(arg)).collect();
-            format!("{} needs {}", command.trim_start_matches("lightcone "), missing.join(", "))
+            let missing: Vec<String> = missing
+                .iter()
+                .map(|arg| format_missing_argument(arg))
+                .collect();
+            format!(
+                "{} needs {}",
+                command.trim_start_matches("lightcone "),
+                missing.join(", ")
+            )
         }
         _ => one_line_error(&error),
     };
@@ -88,13 +110,20 @@ pub(crate) fn parse(mut parser: Command) -> Result<Option<ArgMatches>, Failure> 
 /// Turns `<SCENARIO>` into "a scenario" and `--size <BYTES>` into "--size BYTES".
 fn format_missing_argument(arg: &str) -> String {
     let bare = arg.replace(['<', '>', '.'], "").replace("--output", "-o");
-    if arg.starts_with('-') { bare } else { format!("a {}", bare.to_lowercase()) }
+    if arg.starts_with('-') {
+        bare
+    } else {
+        format!("a {}", bare.to_lowercase())
+    }
 }
 
 /// clap's message and its spelling suggestion, without the usage text.
 fn one_line_error(error: &clap::Error) -> String {
     let text = error.render().to_string();
-    let message = text.trim_start_matches("error: ").lines().take_while(|line| !line.is_empty());
+    let message = text
+        .trim_start_matches("error: ")
+        .lines()
+        .take_while(|line| !line.is_empty());
     let message = message.map(str::trim).collect::<Vec<_>>().join(" ");
     let kinds = [ContextKind::SuggestedArg, ContextKind::SuggestedValue];
     let suggestion = kinds.into_iter().find_map(|kind| match error.get(kind)? {

@@ -1,12 +1,18 @@
-//! Throughput of the cache model on memory traces: `cargo bench -p lightcone-core --bench coherence`.
+//! Throughput of the cache model on memory traces:
+//! `cargo bench -p lightcone-core --bench coherence`.
 //!
-//! Ten million accesses by four processors with 8 kB, 8-way caches and 64-byte lines, at a 95% hit rate. Without
-//! `--bench`, as in `cargo test --benches`, this is only a smoke test.
-#![allow(clippy::disallowed_types, reason = "a benchmark is about wall-clock time")]
+//! Ten million accesses by four processors with 8 kB, 8-way caches and 64-byte lines, at a 95% hit
+//! rate. Without `--bench`, as in `cargo test --benches`, this is only a smoke test.
+#![allow(
+    clippy::disallowed_types,
+    reason = "a benchmark is about wall-clock time"
+)]
 
 mod xorshift;
 
-use lightcone_core::coherence::{Access, CacheGeometry, CoherenceProtocol, SnoopingBus, TraceReader};
+use lightcone_core::coherence::{
+    Access, CacheGeometry, CoherenceProtocol, SnoopingBus, TraceReader,
+};
 use std::hint::black_box;
 use std::time::Instant;
 use xorshift::Xorshift;
@@ -15,7 +21,8 @@ const CPUS: usize = 4;
 /// Rounds per measurement. The fastest counts, since noise only adds time.
 const ROUNDS: usize = 3;
 
-/// Accesses with a hit rate of about 95%: mostly to a few private lines, some to shared lines, some to new ones.
+/// Accesses with a hit rate of about 95%: mostly to a few private lines, some to shared lines, some
+/// to new ones.
 fn random_accesses(count: usize) -> Vec<Access> {
     let mut rng = Xorshift(88_172_645_463_325_252);
     let mut fresh_address = 0x10_0000_0000;
@@ -40,7 +47,12 @@ fn random_accesses(count: usize) -> Vec<Access> {
             }
             _ => 0x100_0000 * (processor as u64 + 1) + (bits >> 24) % 64 * 64 + word,
         };
-        Access { processor, write, address, escape: None }
+        Access {
+            processor,
+            write,
+            address,
+            escape: None,
+        }
     };
     (0..count).map(|_| next_access()).collect()
 }
@@ -61,8 +73,9 @@ fn measure(count: usize, mut round: impl FnMut() -> SnoopingBus) -> (f64, f64) {
         let start = Instant::now();
         let system = round();
         best = best.min(start.elapsed().as_secs_f64());
-        let sum =
-            |value: fn(&lightcone_core::coherence::Counters) -> u64| system.counters().iter().map(value).sum::<u64>();
+        let sum = |value: fn(&lightcone_core::coherence::Counters) -> u64| {
+            system.counters().iter().map(value).sum::<u64>()
+        };
         assert_eq!(sum(|c| c.reads + c.writes), count as u64);
         hit_percent = 100.0 - 100.0 * sum(|c| c.read_misses + c.write_misses) as f64 / count as f64;
     }
@@ -70,20 +83,37 @@ fn measure(count: usize, mut round: impl FnMut() -> SnoopingBus) -> (f64, f64) {
 }
 
 fn main() {
-    let count = if std::env::args().any(|a| a == "--bench") { 10_000_000 } else { 10_000 };
+    let count = if std::env::args().any(|a| a == "--bench") {
+        10_000_000
+    } else {
+        10_000
+    };
     let accesses = random_accesses(count);
     let mut text = String::new();
-    for Access { processor, write, address, .. } in &accesses {
-        text += &format!("{processor} {} {address:x}\n", if *write { 'w' } else { 'r' });
+    for Access {
+        processor,
+        write,
+        address,
+        ..
+    } in &accesses
+    {
+        text += &format!(
+            "{processor} {} {address:x}\n",
+            if *write { 'w' } else { 'r' }
+        );
     }
     let (direct_rate, hit_percent) = measure(count, || {
         let mut system = new_system();
-        accesses.iter().for_each(|access| apply_access(&mut system, *access));
+        accesses
+            .iter()
+            .for_each(|access| apply_access(&mut system, *access));
         system
     });
     let (parsed_rate, _) = measure(count, || {
         let (mut system, mut reader) = (new_system(), TraceReader::new(CPUS));
-        let read = reader.read(text.as_bytes(), |access| apply_access(&mut system, access)).expect("a trace");
+        let read = reader
+            .read(text.as_bytes(), |access| apply_access(&mut system, access))
+            .expect("a trace");
         assert_eq!(read, text.len());
         system
     });

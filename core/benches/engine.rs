@@ -1,15 +1,21 @@
-//! Engine speed compared with a bare event queue: `cargo bench -p lightcone-core --bench engine [-- PART]`.
+//! Engine speed compared with a bare event queue: `cargo bench -p lightcone-core --bench engine [--
+//! PART]`.
 //!
-//! `PART` is `memory`, `queue`, `seek` or `acts`. Without `--bench`, as in `cargo test --benches`, this is only a smoke
-//! test.
-#![allow(clippy::disallowed_types, reason = "a benchmark is about wall-clock time")]
+//! `PART` is `memory`, `queue`, `seek` or `acts`. Without `--bench`, as in `cargo test --benches`,
+//! this is only a smoke test.
+#![allow(
+    clippy::disallowed_types,
+    reason = "a benchmark is about wall-clock time"
+)]
 
 mod xorshift;
 
 use lightcone_core::base::json::JsonObject;
 use lightcone_core::engine::Run;
 use lightcone_core::labs;
-use lightcone_core::protocol::{Context, Input, InvalidValue, Of, Out, Presentation, ProcessInfo, Protocol};
+use lightcone_core::protocol::{
+    Context, Input, InvalidValue, Of, Out, Presentation, ProcessInfo, Protocol,
+};
 use lightcone_core::scenario::Scenario;
 use lightcone_core::spec::{LabSpec, Values};
 use lightcone_core::trace::{Message, NodeId, Record, RecordKind, Trace};
@@ -29,7 +35,11 @@ const ROUNDS: usize = 12;
 #[derive(Clone, Copy, Debug)]
 struct Relay;
 
-static SPEC: LabSpec = LabSpec { id: "relay", title: "Relay", ..LabSpec::EMPTY };
+static SPEC: LabSpec = LabSpec {
+    id: "relay",
+    title: "Relay",
+    ..LabSpec::EMPTY
+};
 
 static LAB: Of<Relay> = Of::NEW;
 
@@ -52,7 +62,12 @@ impl Protocol for Relay {
     }
 
     fn processes((): &()) -> Vec<ProcessInfo> {
-        (1..=PROCESSES).map(|i| ProcessInfo { name: format!("P{i}"), role: "process" }).collect()
+        (1..=PROCESSES)
+            .map(|i| ProcessInfo {
+                name: format!("P{i}"),
+                role: "process",
+            })
+            .collect()
     }
 
     fn request(_: &Context<Self>, _: NodeId, _: &str, _: Values<'_>) -> Result<(), InvalidValue> {
@@ -69,9 +84,19 @@ impl Protocol for Relay {
         }
     }
 
-    fn step(_: &Context<Self>, me: NodeId, (): &mut (), (): &(), input: Input<'_, Self>, out: &mut Out<Self>) {
+    fn step(
+        _: &Context<Self>,
+        me: NodeId,
+        (): &mut (),
+        (): &(),
+        input: Input<'_, Self>,
+        out: &mut Out<Self>,
+    ) {
         if let Input::Message { message, .. } = input {
-            out.send((me + 1 + (message % 4) as NodeId) % PROCESSES, message.wrapping_add(1));
+            out.send(
+                (me + 1 + (message % 4) as NodeId) % PROCESSES,
+                message.wrapping_add(1),
+            );
         }
     }
 
@@ -86,9 +111,12 @@ impl Presentation for Relay {
     }
 }
 
-/// Pops and pushes 24-byte events, with 100 pending. `on_event` gets each event's time, its next time and its number.
+/// Pops and pushes 24-byte events, with 100 pending. `on_event` gets each event's time, its next
+/// time and its number.
 fn run_bare_queue(events: u64, mut on_event: impl FnMut(u64, u64, u64)) {
-    let mut heap: BinaryHeap<Reverse<(u64, u64, u64)>> = (0..MESSAGES_IN_FLIGHT).map(|i| Reverse((i, i, i))).collect();
+    let mut heap: BinaryHeap<Reverse<(u64, u64, u64)>> = (0..MESSAGES_IN_FLIGHT)
+        .map(|i| Reverse((i, i, i)))
+        .collect();
     let mut rng = Xorshift(1);
     for order in 0..events {
         let Reverse((at_us, _, payload)) = heap.pop().expect("every pop is followed by a push");
@@ -110,14 +138,23 @@ struct PlainTrace {
 
 impl PlainTrace {
     fn push_record(&mut self, record: Record, clock: [u32; PROCESSES as usize]) {
-        self.records.push(Record { stamp: self.stamps.len() as u32, lamport: clock[0], ..record });
+        self.records.push(Record {
+            stamp: self.stamps.len() as u32,
+            lamport: clock[0],
+            ..record
+        });
         self.stamps.push(clock);
     }
 }
 
-/// The bare queue plus the records that the simulator would write: a lower bound for any simulator with this trace.
+/// The bare queue plus the records that the simulator would write: a lower bound for any simulator
+/// with this trace.
 fn run_queue_with_records(trace: &mut PlainTrace, events: u64) {
-    let PlainTrace { records, messages, stamps } = trace;
+    let PlainTrace {
+        records,
+        messages,
+        stamps,
+    } = trace;
     records.clear();
     messages.clear();
     stamps.clear();
@@ -143,8 +180,21 @@ fn run_queue_with_records(trace: &mut PlainTrace, events: u64) {
         clock[usize::from(node)] += 1;
         trace.push_record(blank, *clock);
         clock[usize::from(node)] += 1;
-        trace.push_record(Record { kind: RecordKind::Send, ..blank }, *clock);
-        trace.messages.push(Message { from: node, to: node, send: cause, n: message, sent_us: at_us, due_us });
+        trace.push_record(
+            Record {
+                kind: RecordKind::Send,
+                ..blank
+            },
+            *clock,
+        );
+        trace.messages.push(Message {
+            from: node,
+            to: node,
+            send: cause,
+            n: message,
+            sent_us: at_us,
+            due_us,
+        });
     });
     black_box(trace.records.len());
 }
@@ -169,11 +219,11 @@ fn measure_seconds(mut work: impl FnMut(u64), events: u64) -> f64 {
     start.elapsed().as_secs_f64()
 }
 
-/// Events per second for the bare queue, the queue with records and the simulator. The rounds are interleaved so that
-/// noise affects all three alike.
+/// Events per second for the bare queue, the queue with records and the simulator. The rounds are
+/// interleaved so that noise affects all three alike.
 fn measure_event_rates(events: u64) -> [f64; 3] {
-    // Until a block this large has been freed, glibc returns memory to the system and faults it in again in every
-    // round. The cost of fresh pages is reported separately.
+    // Until a block this large has been freed, glibc returns memory to the system and faults it in
+    // again in every round. The cost of fresh pages is reported separately.
     drop(black_box(vec![1u8; (32 << 20) - (1 << 16)]));
     let mut trace = PlainTrace::default();
     let mut best = [f64::INFINITY; 3];
@@ -199,10 +249,16 @@ fn report_memory(records: u32) {
     let mut run = new_relay_run();
     run.seek_time(u64::MAX, records);
     let n = usize::from(PROCESSES);
-    println!("a record with its stamp        {:>12} bytes", Trace::bytes_per_record(n));
+    println!(
+        "a record with its stamp        {:>12} bytes",
+        Trace::bytes_per_record(n)
+    );
     if let (Some(before), Some(after)) = (before, resident_bytes()) {
         let bytes_per_record = after.saturating_sub(before) / u64::from(run.trace().len());
-        println!("memory of a run, each record   {bytes_per_record:>12} bytes (at most {})", 180 + 4 * n);
+        println!(
+            "memory of a run, each record   {bytes_per_record:>12} bytes (at most {})",
+            180 + 4 * n
+        );
     }
 }
 
@@ -224,7 +280,10 @@ fn median_seek_ms(records: u32, seeks: u64) -> f64 {
         })
         .collect();
     times.sort_by(f64::total_cmp);
-    println!("longest of {seeks} seeks           {:>12.3} ms", times[times.len() - 1]);
+    println!(
+        "longest of {seeks} seeks           {:>12.3} ms",
+        times[times.len() - 1]
+    );
     times[times.len() / 2]
 }
 
@@ -234,14 +293,14 @@ fn parse_time_ms(actions: u64) -> f64 {
         .map(|i| {
             let (from, to) = (i % 5 + 1, (i + 1) % 5 + 1);
             format!(
-                "{{\"at_ms\":{i},\"act\":{{\"request\":{{\"node\":\"P{from}\",\"op\":\"send\",\
-                 \"args\":{{\"to\":\"P{to}\",\"message\":{i}}}}}}}}}"
+                "{{\"at_ms\":{i},\"act\":{{\"request\":{{\"node\":\"P{from}\",\"op\":\"send\",\"\
+                 args\":{{\"to\":\"P{to}\",\"message\":{i}}}}}}}}}"
             )
         })
         .collect();
     let text = format!(
-        "{{\"format\":\"lightcone/1\",\"lab\":\"vector-clocks\",\"setup\":{{\"processes\":5}},\"acts\":[{}],\
-         \"until_ms\":1000}}",
+        "{{\"format\":\"lightcone/1\",\"lab\":\"vector-clocks\",\"setup\":{{\"processes\":5}},\"\
+         acts\":[{}],\"until_ms\":1000}}",
         actions.join(",")
     );
     let measure_once = || {
@@ -249,11 +308,17 @@ fn parse_time_ms(actions: u64) -> f64 {
         black_box(labs::parse(&text).expect("a scenario"));
         start.elapsed().as_secs_f64() * 1e3
     };
-    (0..ROUNDS).map(|_| measure_once()).fold(f64::INFINITY, f64::min)
+    (0..ROUNDS)
+        .map(|_| measure_once())
+        .fold(f64::INFINITY, f64::min)
 }
 
 fn main() {
-    let scale = if std::env::args().any(|a| a == "--bench") { 100 } else { 1 };
+    let scale = if std::env::args().any(|a| a == "--bench") {
+        100
+    } else {
+        1
+    };
     let only = std::env::args().skip(1).find(|a| !a.starts_with("--"));
     let wanted = |part: &str| only.as_ref().is_none_or(|only| only == part);
     if wanted("memory") {
@@ -269,14 +334,27 @@ fn main() {
         println!("bare queue, pop and push       {bare:>12.0} events a second");
         println!("the same with records          {recording:>12.0} events a second");
         println!("simulator, receive and send    {simulated:>12.0} messages a second");
-        println!("beside the bare queue          {:>12.3} (at least 0.2)", simulated / bare);
-        println!("beside the one with records    {:>12.3} (at least 0.35)", simulated / recording);
+        println!(
+            "beside the bare queue          {:>12.3} (at least 0.2)",
+            simulated / bare
+        );
+        println!(
+            "beside the one with records    {:>12.3} (at least 0.35)",
+            simulated / recording
+        );
     }
     if wanted("acts") {
-        println!("reading {:>7} acts           {:>12.0} ms", 1_000 * scale, parse_time_ms(1_000 * scale));
+        println!(
+            "reading {:>7} acts           {:>12.0} ms",
+            1_000 * scale,
+            parse_time_ms(1_000 * scale)
+        );
     }
     if wanted("seek") {
         let median = median_seek_ms(1_000 * scale as u32, 2 * scale);
-        println!("median seek in {:>7} records  {median:>12.3} ms (at most 4)", 1_000 * scale);
+        println!(
+            "median seek in {:>7} records  {median:>12.3} ms (at most 4)",
+            1_000 * scale
+        );
     }
 }

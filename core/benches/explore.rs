@@ -8,7 +8,10 @@
 //!
 //! Without `--bench`, as in `cargo test --benches`, this is only a smoke test.
 
-#![allow(clippy::disallowed_types, reason = "it measures how long a search takes")]
+#![allow(
+    clippy::disallowed_types,
+    reason = "it measures how long a search takes"
+)]
 
 use lightcone_core::engine::explore::systematic::{DEFAULT_DEPTH, StepResult, SystematicSearch};
 use lightcone_core::engine::explore::{BATCH_SIZE, Limits, Search, run_and_settle};
@@ -30,8 +33,15 @@ const TARGET_STATES_PER_S: u64 = 200_000;
 
 fn main() {
     let is_benchmark = std::env::args().any(|a| a == "--bench");
-    let args: Vec<String> = std::env::args().skip(1).filter(|a| !a.starts_with("--")).collect();
-    let number_arg = |index: usize, default: u64| args.get(index).and_then(|a| a.parse().ok()).unwrap_or(default);
+    let args: Vec<String> = std::env::args()
+        .skip(1)
+        .filter(|a| !a.starts_with("--"))
+        .collect();
+    let number_arg = |index: usize, default: u64| {
+        args.get(index)
+            .and_then(|a| a.parse().ok())
+            .unwrap_or(default)
+    };
     match args.first().map(String::as_str) {
         Some("coverage") => report_coverage(number_arg(1, 400)),
         Some("table") => report_switches(number_arg(1, 20), args.get(2), args.get(3)),
@@ -45,7 +55,15 @@ fn report_speed(is_benchmark: bool) {
     let runs = if is_benchmark { 1_000 } else { 2 };
     let start = Instant::now();
     for seed in 0..runs {
-        assert_eq!(run(Scenario { seed, ..raft.clone() }).violations(), [], "nothing is broken");
+        assert_eq!(
+            run(Scenario {
+                seed,
+                ..raft.clone()
+            })
+            .violations(),
+            [],
+            "nothing is broken"
+        );
     }
     let per_s = runs as f64 / start.elapsed().as_secs_f64();
     println!("runs of raft-lock a second     {per_s:>12.0} (at least {TARGET_RAFT_RUNS_PER_S})");
@@ -53,7 +71,10 @@ fn report_speed(is_benchmark: bool) {
     let mut search = SystematicSearch::new(&two_cache_scenario(), Limits::default(), DEFAULT_DEPTH)
         .expect("the scenario has few enough actions to search");
     while !search.is_finished() && search.stats().states < states_max {
-        assert!(!matches!(search.step(), StepResult::Found(_)), "nothing is broken");
+        assert!(
+            !matches!(search.step(), StepResult::Found(_)),
+            "nothing is broken"
+        );
     }
     let per_s = search.stats().states as f64 / start.elapsed().as_secs_f64();
     println!("states of two caches a second  {per_s:>12.0} (at least {TARGET_STATES_PER_S})");
@@ -75,8 +96,11 @@ fn raft_scenario() -> Scenario {
 /// Two caches that read and write one line, three times each.
 fn two_cache_scenario() -> Scenario {
     let access = |cache: u32, i: u32| {
-        let (op, value) =
-            if (cache + i).is_multiple_of(2) { ("write", format!(",\"value\":{i}")) } else { ("read", String::new()) };
+        let (op, value) = if (cache + i).is_multiple_of(2) {
+            ("write", format!(",\"value\":{i}"))
+        } else {
+            ("read", String::new())
+        };
         format!(
             "{{\"at_ms\":{i},\"act\":{{\"request\":{{\"node\":\"C{cache}\",\"op\":\"{op}\",\"args\":{{\"key\":\"x\"{value}}}}}}}}}"
         )
@@ -107,8 +131,14 @@ fn report_coverage(runs: u64) {
 
 fn report_search_without_switches(seconds: u64, lab: Option<&String>) {
     println!("| lab | runs | runs a second | coverage | found |\n| --- | --- | --- | --- | --- |");
-    for lab in LABS.iter().filter(|l| lab.is_none_or(|id| l.spec().id == id)) {
-        let mut search = Search::new(Scenario { seed: 777_000, ..Scenario::empty(*lab) });
+    for lab in LABS
+        .iter()
+        .filter(|l| lab.is_none_or(|id| l.spec().id == id))
+    {
+        let mut search = Search::new(Scenario {
+            seed: 777_000,
+            ..Scenario::empty(*lab)
+        });
         let start = Instant::now();
         let mut found = None;
         while found.is_none() && start.elapsed().as_secs() < seconds {
@@ -117,10 +147,18 @@ fn report_search_without_switches(seconds: u64, lab: Option<&String>) {
         let per_s = search.next_run_number() as f64 / start.elapsed().as_secs_f64();
         let feature_count = search.coverage().len();
         let description = found.map_or("nothing".to_string(), |scenario| {
-            let rules: Vec<&str> = run_and_settle(scenario.clone()).violations().iter().map(|v| v.rule).collect();
+            let rules: Vec<&str> = run_and_settle(scenario.clone())
+                .violations()
+                .iter()
+                .map(|v| v.rule)
+                .collect();
             format!("{}: {}", rules.join(", "), scenario.to_json_line())
         });
-        println!("| {} | {} | {per_s:.0} | {feature_count} | {description} |", lab.spec().id, search.next_run_number());
+        println!(
+            "| {} | {} | {per_s:.0} | {feature_count} | {description} |",
+            lab.spec().id,
+            search.next_run_number()
+        );
         drop(std::io::stdout().flush());
     }
 }
@@ -128,8 +166,16 @@ fn report_search_without_switches(seconds: u64, lab: Option<&String>) {
 fn report_switches(seeds: u64, lab: Option<&String>, switch: Option<&String>) {
     println!("| lab | switch | runs | found | seconds | rule | acts | events | processes |");
     println!("| --- | --- | --- | --- | --- | --- | --- | --- | --- |");
-    for lab in LABS.iter().filter(|l| lab.is_none_or(|id| l.spec().id == id)) {
-        for switch in lab.spec().switches.iter().filter(|s| switch.is_none_or(|name| s.name == name)) {
+    for lab in LABS
+        .iter()
+        .filter(|l| lab.is_none_or(|id| l.spec().id == id))
+    {
+        for switch in lab
+            .spec()
+            .switches
+            .iter()
+            .filter(|s| switch.is_none_or(|name| s.name == name))
+        {
             println!("{}", switch_table_row(*lab, switch, seeds));
             drop(std::io::stdout().flush());
         }
@@ -142,7 +188,10 @@ fn switch_table_row(lab: &'static dyn Lab, switch: &Switch, seeds: u64) -> Strin
     let start = Instant::now();
     let (mut runs, mut first) = (Vec::new(), None);
     for seed in 0..seeds {
-        let mut search = Search::new(Scenario { seed: SEED_STRIDE * seed, ..base.clone() });
+        let mut search = Search::new(Scenario {
+            seed: SEED_STRIDE * seed,
+            ..base.clone()
+        });
         let mut found = None;
         while found.is_none() && search.next_run_number() < RUNS_MAX {
             found = run_batch(&mut search, RUNS_MAX);
@@ -155,12 +204,25 @@ fn switch_table_row(lab: &'static dyn Lab, switch: &Switch, seeds: u64) -> Strin
     let found = runs.iter().filter(|n| **n <= RUNS_MAX).count();
     let median = Some(runs[runs.len() / 2]).filter(|n| *n <= RUNS_MAX);
     let median = median.map_or(format!("over {RUNS_MAX}"), |n| n.to_string());
-    let kind = if switch.sort == RuleKind::Safety { "safety" } else { "liveness" };
-    let sizes =
-        first.and_then(|scenario| shrink(&scenario, DEFAULT_BUDGET)).map_or("– | – | – | –".into(), |s| {
+    let kind = if switch.sort == RuleKind::Safety {
+        "safety"
+    } else {
+        "liveness"
+    };
+    let sizes = first
+        .and_then(|scenario| shrink(&scenario, DEFAULT_BUDGET))
+        .map_or("– | – | – | –".into(), |s| {
             let (a, b) = (s.before, s.after);
-            let sizes = [(a.acts, b.acts), (a.events as usize, b.events as usize), (a.processes, b.processes)];
-            format!("{} | {}", s.violation.rule, sizes.map(|(a, b)| format!("{a} → {b}")).join(" | "))
+            let sizes = [
+                (a.acts, b.acts),
+                (a.events as usize, b.events as usize),
+                (a.processes, b.processes),
+            ];
+            format!(
+                "{} | {}",
+                s.violation.rule,
+                sizes.map(|(a, b)| format!("{a} → {b}")).join(" | ")
+            )
         });
     let head = format!("| {} | {} ({kind})", lab.spec().id, switch.name);
     format!("{head} | {median} | {found}/{seeds} | {seconds:.2} | {sizes} |")
@@ -178,5 +240,7 @@ fn run_batch(search: &mut Search, runs: u64) -> Option<(u64, Scenario)> {
             break;
         }
     }
-    search.merge_batch(batch).map(|found| (found.number, found.scenario))
+    search
+        .merge_batch(batch)
+        .map(|found| (found.number, found.scenario))
 }

@@ -1,8 +1,11 @@
 //! Speed of the Raft lab with trace and checks on: `cargo bench -p lightcone-core --bench raft`.
 //!
-//! Five servers, heartbeats every 50 ms, election timeouts of 150 to 300 ms, 20 requests per second. Without `--bench`,
-//! as in `cargo test --benches`, this is only a smoke test.
-#![allow(clippy::disallowed_types, reason = "a benchmark is about wall-clock time")]
+//! Five servers, heartbeats every 50 ms, election timeouts of 150 to 300 ms, 20 requests per
+//! second. Without `--bench`, as in `cargo test --benches`, this is only a smoke test.
+#![allow(
+    clippy::disallowed_types,
+    reason = "a benchmark is about wall-clock time"
+)]
 
 use lightcone_core::engine::run;
 use lightcone_core::labs;
@@ -16,15 +19,15 @@ fn raft_scenario(seconds: u64) -> Scenario {
     let clients: Vec<String> = ('A'..='J').map(|c| format!("\"client_{c}\"")).collect();
     let workload = |op: &str, at_ms: u64, args: &str| {
         format!(
-            "{{\"at_ms\":{at_ms},\"act\":{{\"workload\":{{\"op\":\"{op}\",\"nodes\":[{}],\"count\":{},\
-             \"every_ms\":100,\"args\":{{{args}}}}}}}}}",
+            "{{\"at_ms\":{at_ms},\"act\":{{\"workload\":{{\"op\":\"{op}\",\"nodes\":[{}],\"count\"\
+             :{},\"every_ms\":100,\"args\":{{{args}}}}}}}}}",
             clients.join(","),
             seconds * 10
         )
     };
     let text = format!(
-        "{{\"format\":\"lightcone/1\",\"lab\":\"raft-lock\",\"setup\":{{\"servers\":5,\"clients\":10,\"heartbeat_ms\":50,\
-         \"election_ms\":[150,300]}},\"acts\":[{},{}],\"until_ms\":{}}}",
+        "{{\"format\":\"lightcone/1\",\"lab\":\"raft-lock\",\"setup\":{{\"servers\":5,\"clients\":\
+         10,\"heartbeat_ms\":50,\"election_ms\":[150,300]}},\"acts\":[{},{}],\"until_ms\":{}}}",
         workload("acquire", 500, "\"lock_type\":\"shared\""),
         workload("release", 550, ""),
         seconds * 1000
@@ -44,6 +47,12 @@ fn main() {
         assert_eq!(run.violations(), [], "nothing is broken");
     }
     println!("records of {seconds} simulated seconds  {records:>12}");
-    println!("records a second               {:>12.0}", f64::from(records) / best);
-    println!("simulated seconds a second     {:>12.0} (at least 2000)", seconds as f64 / best);
+    println!(
+        "records a second               {:>12.0}",
+        f64::from(records) / best
+    );
+    println!(
+        "simulated seconds a second     {:>12.0} (at least 2000)",
+        seconds as f64 / best
+    );
 }

@@ -1,7 +1,11 @@
-//! How the time to compile a script grows with its length: `cargo bench -p lightcone-core --bench script`.
+//! How the time to compile a script grows with its length:
+//! `cargo bench -p lightcone-core --bench script`.
 //!
 //! Without `--bench`, as in `cargo test --benches`, this is only a smoke test.
-#![allow(clippy::disallowed_types, reason = "a benchmark is about wall-clock time")]
+#![allow(
+    clippy::disallowed_types,
+    reason = "a benchmark is about wall-clock time"
+)]
 
 use std::time::Instant;
 
@@ -27,11 +31,17 @@ fn compile_seconds(lab: &str, pair: &str, line_count: usize) -> f64 {
 }
 
 fn main() {
-    let line_count = if std::env::args().any(|arg| arg == "--bench") { 10_000 } else { 8 };
+    let line_count = if std::env::args().any(|arg| arg == "--bench") {
+        10_000
+    } else {
+        8
+    };
     for (lab, pair) in SCRIPTS {
-        let [quarter, whole] = [line_count / 4, line_count].map(|count| compile_seconds(lab, pair, count));
+        let [quarter, whole] =
+            [line_count / 4, line_count].map(|count| compile_seconds(lab, pair, count));
         println!(
-            "{lab:18} {line_count} lines in {whole:5.2} s, {:4.1} times a quarter of them (linear: 4)",
+            "{lab:18} {line_count} lines in {whole:5.2} s, {:4.1} times a quarter of them \
+             (linear: 4)",
             whole / quarter
         );
     }

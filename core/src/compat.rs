@@ -1,7 +1,9 @@
-//! The crates below `lightcone-core`, together with the names that their items had in released versions.
+//! The crates below `lightcone-core`, together with the names that their items had in released
+//! versions.
 //!
-//! Code outside this repository may use the old names; code inside must not. Each module re-exports the real one and adds
-//! hidden aliases. Former names of methods are in each crate's own `compat.rs`.
+//! Code outside this repository may use the old names; code inside must not. Each module re-exports
+//! the real one and adds hidden aliases. Former names of methods are in each crate's own
+//! `compat.rs`.
 
 pub mod base {
     pub use lightcone_base::*;
@@ -16,7 +18,8 @@ pub mod base {
         pub use lightcone_base::json::*;
         #[doc(hidden)]
         pub use lightcone_base::json::{
-            JsonValue as Doc, ObjectReader as Object, humanize as in_words, split_records as records,
+            JsonValue as Doc, ObjectReader as Object, humanize as in_words,
+            split_records as records,
         };
     }
     #[doc(hidden)]
@@ -47,8 +50,8 @@ pub mod base {
         pub use lightcone_base::decode::*;
         #[doc(hidden)]
         pub use lightcone_base::decode::{
-            DecodedText as Decoded, normalize_lines as plain_lines, strip_ansi_escapes as without_colours,
-            truncate_to_bytes as head,
+            DecodedText as Decoded, normalize_lines as plain_lines,
+            strip_ansi_escapes as without_colours, truncate_to_bytes as head,
         };
     }
     #[doc(hidden)]
@@ -66,10 +69,11 @@ pub mod coherence {
     pub use lightcone_coherence::*;
     #[doc(hidden)]
     pub use lightcone_coherence::{
-        AccessList as Accesses, AccessRow as Row, BusOutcome as Outcome, CacheAction as Does, CacheConfig as Shape,
-        CacheEvent as Event, CacheGeometry as Geometry, CacheSlot as Way, CachedLine as Held, CoherenceConfig as Rules,
-        CoherenceProtocol as Family, DataSource as Fetched, DineroEscape as Escape, LineState as State,
-        SnoopingBus as System, Transition as Cell, WRITE_POLICIES as WRITES, access_table as sheet,
+        AccessList as Accesses, AccessRow as Row, BusOutcome as Outcome, CacheAction as Does,
+        CacheConfig as Shape, CacheEvent as Event, CacheGeometry as Geometry, CacheSlot as Way,
+        CachedLine as Held, CoherenceConfig as Rules, CoherenceProtocol as Family,
+        DataSource as Fetched, DineroEscape as Escape, LineState as State, SnoopingBus as System,
+        Transition as Cell, WRITE_POLICIES as WRITES, access_table as sheet,
         config_from_names as rules_of, describe_eviction as gone, lookup_transition as table,
         parse_hex_address as read_address, supplies_line as supplies,
     };
@@ -77,8 +81,9 @@ pub mod coherence {
     #[doc(hidden)]
     pub use lightcone_memory_trace::{
         AccessDetails as Step, AccessFilter as Wanted, AccessKind as Sort, AccessOutcome as Course,
-        LineStats as LineTally, MissCause as Cause, SharingPattern as Pattern, TraceAnalysis as Study,
-        TraceGenerator as Mix, TraceLineError as BadLine, WordAccessCounts as WordUse,
+        LineStats as LineTally, MissCause as Cause, SharingPattern as Pattern,
+        TraceAnalysis as Study, TraceGenerator as Mix, TraceLineError as BadLine,
+        WordAccessCounts as WordUse,
     };
 }
 
@@ -88,16 +93,17 @@ pub mod engine {
         pub use lightcone_engine::explore::*;
         #[doc(hidden)]
         pub use lightcone_engine::explore::{
-            BATCH_SIZE as BATCH, CONDITION_RULE_NAME as CONDITION, FailingRun as Found, RunResult as Tried,
-            make_self_contained as by_itself, scenario_variant as variant, try_variant as attempt,
+            BATCH_SIZE as BATCH, CONDITION_RULE_NAME as CONDITION, FailingRun as Found,
+            RunResult as Tried, make_self_contained as by_itself, scenario_variant as variant,
+            try_variant as attempt,
         };
         #[doc(hidden)]
         pub mod orders {
             pub use lightcone_engine::explore::systematic::*;
             #[doc(hidden)]
             pub use lightcone_engine::explore::systematic::{
-                ACTIONS_MAX as ACTS_MAX, DEFAULT_DEPTH as DEPTH, SearchStats as Seen, StepResult as Next,
-                SystematicSearch as Orders,
+                ACTIONS_MAX as ACTS_MAX, DEFAULT_DEPTH as DEPTH, SearchStats as Seen,
+                StepResult as Next, SystematicSearch as Orders,
             };
         }
     }
@@ -114,9 +120,10 @@ pub mod histories {
     pub use lightcone_consistency::*;
     #[doc(hidden)]
     pub use lightcone_consistency::{
-        CheckResult as Judgement, HeldLock as Held, HistoryPosition as Mark, IncrementalCheck as Judging,
-        LockMode as Mode, SearchLimits as Limits, check_history as judge, describe_operation as in_words,
-        format_report as report, format_summary as sentence, operation_label as named, parse_history as read,
+        CheckResult as Judgement, HeldLock as Held, HistoryPosition as Mark,
+        IncrementalCheck as Judging, LockMode as Mode, SearchLimits as Limits,
+        check_history as judge, describe_operation as in_words, format_report as report,
+        format_summary as sentence, operation_label as named, parse_history as read,
         parse_with_best_model as guess,
     };
 }
@@ -125,11 +132,12 @@ pub mod imports {
     pub use lightcone_log_import::*;
     #[doc(hidden)]
     pub use lightcone_log_import::{
-        ClockKind as Clocks, EventPlacement as Placed, ExecutionMatches as Part, LineTemplate as Layout,
-        LogEvent as Event, LogFormat as Form, LogMatches as Found, LogParser as Expression,
-        PATTERN_LANES_MAX as PATTERN_LANES, PairCounts as Pairs, ParsedLog as Log, ShivizFile as Upload,
-        UNMATCHED as NONE, Warning as Remark, equivalent_format as usual_form, is_log_expression as is_expression,
-        read_log as read, read_matches as read_found, read_split_log as read_parts, read_with_format as read_known,
+        ClockKind as Clocks, EventPlacement as Placed, ExecutionMatches as Part,
+        LineTemplate as Layout, LogEvent as Event, LogFormat as Form, LogMatches as Found,
+        LogParser as Expression, PATTERN_LANES_MAX as PATTERN_LANES, PairCounts as Pairs,
+        ParsedLog as Log, ShivizFile as Upload, UNMATCHED as NONE, Warning as Remark,
+        equivalent_format as usual_form, is_log_expression as is_expression, read_log as read,
+        read_matches as read_found, read_split_log as read_parts, read_with_format as read_known,
         validated_group_names as groups_of,
     };
 }
@@ -170,23 +178,25 @@ pub mod labs {
             pub use lightcone_labs::common::deliveries::*;
             #[doc(hidden)]
             pub use lightcone_labs::common::deliveries::{
-                AtMostOnce as Once, MessageNamer as Called, MessageSets as Known, delivered_message_id as delivered,
-                sent_message_id as sent,
+                AtMostOnce as Once, MessageNamer as Called, MessageSets as Known,
+                delivered_message_id as delivered, sent_message_id as sent,
             };
         }
         pub mod exclusion {
             pub use lightcone_labs::common::exclusion::*;
             #[doc(hidden)]
-            pub use lightcone_labs::common::exclusion::{GrantError as Wrong, LockTracker as Exclusion};
+            pub use lightcone_labs::common::exclusion::{
+                GrantError as Wrong, LockTracker as Exclusion,
+            };
         }
         #[doc(hidden)]
         pub mod group {
             pub use lightcone_labs::common::peers::*;
             #[doc(hidden)]
             pub use lightcone_labs::common::peers::{
-                group_size as size, initial_counters as counters, initial_vectors as vectors, local_operation as local,
-                parse_receivers as receivers, send_to_all as to_all_of, send_to_others as to_others,
-                setup_params as setup,
+                group_size as size, initial_counters as counters, initial_vectors as vectors,
+                local_operation as local, parse_receivers as receivers, send_to_all as to_all_of,
+                send_to_others as to_others, setup_params as setup,
             };
         }
         #[doc(hidden)]
@@ -229,7 +239,9 @@ pub mod labs {
         pub mod guide {
             pub use lightcone_labs::program::guide::*;
             #[doc(hidden)]
-            pub use lightcone_labs::program::guide::{initial_program as start, with_checks_for_step as at_step};
+            pub use lightcone_labs::program::guide::{
+                initial_program as start, with_checks_for_step as at_step,
+            };
         }
         pub mod help {
             #[doc(hidden)]
@@ -240,15 +252,18 @@ pub mod labs {
         pub mod text {
             pub use lightcone_labs::program::source_edit::*;
             #[doc(hidden)]
-            pub use lightcone_labs::program::source_edit::{first_class_line as first_class, insert_example as insert};
+            pub use lightcone_labs::program::source_edit::{
+                first_class_line as first_class, insert_example as insert,
+            };
         }
     }
     pub mod queue {
         pub use lightcone_labs::queue::*;
         #[doc(hidden)]
         pub use lightcone_labs::queue::{
-            BrokerReply as Answer, ClientRequest as Ask, MemberStatus as Standing, MembershipTable as Table,
-            MessagePhase as Phase, MessageStage as Stage, RefusalReason as Refusal, StoredMessage as Item,
+            BrokerReply as Answer, ClientRequest as Ask, MemberStatus as Standing,
+            MembershipTable as Table, MessagePhase as Phase, MessageStage as Stage,
+            RefusalReason as Refusal, StoredMessage as Item,
         };
     }
     pub mod raft_lock {
@@ -272,7 +287,8 @@ pub mod labs {
         pub use lightcone_labs::zk_lock::*;
         #[doc(hidden)]
         pub use lightcone_labs::zk_lock::{
-            OpResult as Answer, ServerState as Standing, SessionVerdict as Word, SyncData as Sync, SyncMode as How,
+            OpResult as Answer, ServerState as Standing, SessionVerdict as Word, SyncData as Sync,
+            SyncMode as How,
         };
     }
 }
@@ -281,9 +297,10 @@ pub mod protocol {
     pub use lightcone_protocol::*;
     #[doc(hidden)]
     pub use lightcone_protocol::{
-        BandFn as BandOf, CheckContext as Watch, CrashNotice as Crash, EffectKind as What, InvalidValue as Misfit,
-        MessageFilter as Wanted, PastSearch as Inquiry, Presentation as Story, ProcessView as Seen, RuleCheck as Guard,
-        RuleViolation as Broken, RuleViolations as Findings, SituationSetup as How, TimingAdvice as Outlook,
+        BandFn as BandOf, CheckContext as Watch, CrashNotice as Crash, EffectKind as What,
+        InvalidValue as Misfit, MessageFilter as Wanted, PastSearch as Inquiry,
+        Presentation as Story, ProcessView as Seen, RuleCheck as Guard, RuleViolation as Broken,
+        RuleViolations as Findings, SituationSetup as How, TimingAdvice as Outlook,
         TypedTrace as Past,
     };
     #[doc(hidden)]
@@ -291,8 +308,9 @@ pub mod protocol {
         pub use lightcone_protocol::erased::*;
         #[doc(hidden)]
         pub use lightcone_protocol::erased::{
-            DetectedViolation as Finding, DynInput as Input, DynProtocol as Machine, DynRequest as Request,
-            DynState as Interior, PendingEffect as Left, RecordsView as Records, StepOutcome as Outcome,
+            DetectedViolation as Finding, DynInput as Input, DynProtocol as Machine,
+            DynRequest as Request, DynState as Interior, PendingEffect as Left,
+            RecordsView as Records, StepOutcome as Outcome,
         };
     }
 }
@@ -301,7 +319,8 @@ pub mod scenario {
     pub use lightcone_scenario::*;
     #[doc(hidden)]
     pub use lightcone_scenario::{
-        ACTIONS_MAX as ACTS_MAX, PROGRAM_KEY as PROGRAM, ParseContext as Cast, read_action as read_act,
+        ACTIONS_MAX as ACTS_MAX, PROGRAM_KEY as PROGRAM, ParseContext as Cast,
+        read_action as read_act,
     };
     pub mod console {
         pub use lightcone_scenario::console::*;
@@ -314,11 +333,12 @@ pub mod tables {
     pub use lightcone_spec::*;
     #[doc(hidden)]
     pub use lightcone_spec::{
-        Aggregation as Fold, BuiltinScenario as Builtin, ExampleProgram as Example, ExerciseSettings as Exercises,
-        HttpRoute as HttpForm, HttpTarget as Performer, LabExercise as OwnExercise, LinkSettings as LinkRule,
-        NodeSelection as Share, ParamType as Takes, RequestTarget as Asked, WorkloadPreset as Load,
-        WorkloadSettings as Loads, WorkloadSpec as Group, random_argument as made_up, specs_json as listing,
-        to_form_text as typed,
+        Aggregation as Fold, BuiltinScenario as Builtin, ExampleProgram as Example,
+        ExerciseSettings as Exercises, HttpRoute as HttpForm, HttpTarget as Performer,
+        LabExercise as OwnExercise, LinkSettings as LinkRule, NodeSelection as Share,
+        ParamType as Takes, RequestTarget as Asked, WorkloadPreset as Load,
+        WorkloadSettings as Loads, WorkloadSpec as Group, random_argument as made_up,
+        specs_json as listing, to_form_text as typed,
     };
 }
 
@@ -327,7 +347,8 @@ pub mod trace {
     #[doc(hidden)]
     pub use lightcone_trace::{
         Action as Act, ActionTime as When, MessageChange as Surgery, MessageSelector as Which,
-        PlannedAction as PlannedAct, RecordKind as Kind, RequestAction as RequestAct, explanation as why,
+        PlannedAction as PlannedAct, RecordKind as Kind, RequestAction as RequestAct,
+        explanation as why,
     };
     pub mod causality {
         pub use lightcone_trace::causality::*;
@@ -341,9 +362,10 @@ pub mod trace {
         #[doc(hidden)]
         pub use lightcone_trace::frame::{
             ActiveTransaction as BusTurn, BadgeStatus as Sign, BusPanelData as BusPicture,
-            CachePanelData as CachePicture, CacheWay as CachePlace, CellStyle as Look, FinishedTransaction as BusPast,
-            Highlight as Mark, InFlightFrame as FlightFrame, PinStyle as PinLook, RingPosition as RingPlace,
-            SelectableRow as ThingRow, caches_as_table as as_table,
+            CachePanelData as CachePicture, CacheWay as CachePlace, CellStyle as Look,
+            FinishedTransaction as BusPast, Highlight as Mark, InFlightFrame as FlightFrame,
+            PinStyle as PinLook, RingPosition as RingPlace, SelectableRow as ThingRow,
+            caches_as_table as as_table,
         };
     }
 }
@@ -358,12 +380,14 @@ pub mod views {
         pub use lightcone_diagram::*;
         #[doc(hidden)]
         pub use lightcone_diagram::{
-            DefaultView as Usual, DiagramIndex as Index, DiagramView as View, FIT_TOLERANCE as WHOLE,
-            FigurePreset as Preset, Highlights as Excerpt, HistoryGeometry as HistoryMap,
-            HistoryViewport as HistoryLook, IdleGap as Fold, KeyMoment as Moment, LogGeometry as LogMap,
-            LogViewport as LogLook, RecordFilter as Only, ResolvedSteps as Script, axis_range as stretch,
-            default_view as usual, figure_view as figure, fit_highlights as excerpt, key_events_view as highlights,
-            landing_time_us as first_moment, message_style_index as look_of_kind, range_with_margins as around,
+            DefaultView as Usual, DiagramIndex as Index, DiagramView as View,
+            FIT_TOLERANCE as WHOLE, FigurePreset as Preset, Highlights as Excerpt,
+            HistoryGeometry as HistoryMap, HistoryViewport as HistoryLook, IdleGap as Fold,
+            KeyMoment as Moment, LogGeometry as LogMap, LogViewport as LogLook,
+            RecordFilter as Only, ResolvedSteps as Script, axis_range as stretch,
+            default_view as usual, figure_view as figure, fit_highlights as excerpt,
+            key_events_view as highlights, landing_time_us as first_moment,
+            message_style_index as look_of_kind, range_with_margins as around,
             trim_judgements as shown_of_history, visible_records as visible,
         };
         pub mod scene {
@@ -371,16 +395,16 @@ pub mod views {
             #[doc(hidden)]
             pub use lightcone_diagram::scene::{
                 ArrowHitbox as ArrowPlace, EventHitbox as EventPlace, GapHitbox as FoldPlace,
-                LabelHitbox as LabelPlace, NameHitbox as NamePlace, SceneItem as Item, ShapeOwner as Part,
-                TextAnchor as Anchor,
+                LabelHitbox as LabelPlace, NameHitbox as NamePlace, SceneItem as Item,
+                ShapeOwner as Part, TextAnchor as Anchor,
             };
         }
         pub mod svg {
             pub use lightcone_diagram::svg::*;
             #[doc(hidden)]
             pub use lightcone_diagram::svg::{
-                END_PAUSE_SECONDS as REST_SECONDS, animation_frame as moment, extract_scenario as scenario_in,
-                write_animated as write_playing,
+                END_PAUSE_SECONDS as REST_SECONDS, animation_frame as moment,
+                extract_scenario as scenario_in, write_animated as write_playing,
             };
         }
         pub mod theme {
@@ -393,8 +417,9 @@ pub mod views {
             pub use lightcone_diagram::tooltips::*;
             #[doc(hidden)]
             pub use lightcone_diagram::tooltips::{
-                describe_event as event, describe_message as message, explain_comparison as comparison,
-                format_event_time as when, format_own_clock as own_clock,
+                describe_event as event, describe_message as message,
+                explain_comparison as comparison, format_event_time as when,
+                format_own_clock as own_clock,
             };
         }
     }
@@ -408,14 +433,17 @@ pub mod views {
             pub use lightcone_exercises::sheet::*;
             #[doc(hidden)]
             pub use lightcone_exercises::sheet::{
-                ClassSheets as Handout, SheetSpec as Plan, TaskSource as Source, parse_students as students,
+                ClassSheets as Handout, SheetSpec as Plan, TaskSource as Source,
+                parse_students as students,
             };
         }
     }
     pub mod export {
         pub use lightcone_export::*;
         #[doc(hidden)]
-        pub use lightcone_export::{ExportFormat as Form, ExportSource as Source, selected_records as chosen};
+        pub use lightcone_export::{
+            ExportFormat as Form, ExportSource as Source, selected_records as chosen,
+        };
         pub mod history {
             #[doc(hidden)]
             pub use lightcone_export::history::ClientHistory as Operations;
@@ -424,12 +452,16 @@ pub mod views {
         pub mod picture {
             pub use lightcone_export::picture::*;
             #[doc(hidden)]
-            pub use lightcone_export::picture::{LegendSymbol as Symbol, lay_out_with_caption as captioned};
+            pub use lightcone_export::picture::{
+                LegendSymbol as Symbol, lay_out_with_caption as captioned,
+            };
             #[cfg(feature = "pdf")]
             pub mod pdf {
                 pub use lightcone_export::picture::pdf::*;
                 #[doc(hidden)]
-                pub use lightcone_export::picture::pdf::{FontFiles as Faces, first_missing_char as lacks};
+                pub use lightcone_export::picture::pdf::{
+                    FontFiles as Faces, first_missing_char as lacks,
+                };
             }
         }
     }
@@ -437,10 +469,14 @@ pub mod views {
     pub mod failure {
         pub use lightcone_diagram::violation_summary::*;
         #[doc(hidden)]
-        pub use lightcone_diagram::violation_summary::{summary_steps as steps, violation_lane_order as lanes};
+        pub use lightcone_diagram::violation_summary::{
+            summary_steps as steps, violation_lane_order as lanes,
+        };
     }
     pub mod glossary {
-        pub use lightcone_guides::glossary::{Glossary, GlossaryEntry, TermMatches, needs_exact_match};
+        pub use lightcone_guides::glossary::{
+            Glossary, GlossaryEntry, TermMatches, needs_exact_match,
+        };
         #[doc(hidden)]
         pub use lightcone_guides::glossary::{
             GlossaryEntry as Entry, TermMatches as Found, needs_exact_match as is_exact,
@@ -450,7 +486,8 @@ pub mod views {
         pub use lightcone_guides::language::*;
         #[doc(hidden)]
         pub use lightcone_guides::language::{
-            CLUSTER_VIEW as CLUSTER, SeekTarget as Place, StepCommand as Move, simulate_to_end as whole,
+            CLUSTER_VIEW as CLUSTER, SeekTarget as Place, StepCommand as Move,
+            simulate_to_end as whole,
         };
     }
     pub mod report {

@@ -1,4 +1,5 @@
-//! Says what a text seems to be, so that a file in the wrong place gets one sentence and not a parser's complaint.
+//! Says what a text seems to be, so that a file in the wrong place gets one sentence and not a
+//! parser's complaint.
 
 use lightcone_labs::BUILT_IN;
 

@@ -1,12 +1,13 @@
-//! The core of Lightcone: a deterministic simulator of distributed systems, the protocols that run in it,
-//! the rules that are checked while they run, and the space-time diagrams drawn from what happened.
+//! The core of Lightcone: a deterministic simulator of distributed systems, the protocols that run
+//! in it, the rules that are checked while they run, and the space-time diagrams drawn from what
+//! happened.
 //!
 //! It uses no threads, clocks, web types or outside randomness, and floats only for drawing.
 //!
 //! Each module depends only on those before it:
-//! [`base`] → [`coherence`], [`consistency`], [`log_import`] → [`spec`] → [`trace`] → [`protocol`] → [`scenario`] →
-//! [`labs`], [`engine`] → [`script`], [`diagram`] → [`export`] → [`exercises`], [`grading`]. Read [`protocol`] first.
-//! [`file_kind`] tells the inputs of all of them apart.
+//! [`base`] → [`coherence`], [`consistency`], [`log_import`] → [`spec`] → [`trace`] → [`protocol`]
+//! → [`scenario`] → [`labs`], [`engine`] → [`script`], [`diagram`] → [`export`] → [`exercises`],
+//! [`grading`]. Read [`protocol`] first. [`file_kind`] tells the inputs of all of them apart.
 //!
 //! # Running a scenario
 //!
@@ -35,8 +36,9 @@
 //!
 //! # Writing a protocol
 //!
-//! A [`Protocol`](protocol::Protocol) is a state machine that turns inputs into effects. Here two processes count down
-//! by sending a number back and forth. `examples/token-ring` is a complete lab, with requests, timers, a disk and rules.
+//! A [`Protocol`](protocol::Protocol) is a state machine that turns inputs into effects. Here two
+//! processes count down by sending a number back and forth. `examples/token-ring` is a complete
+//! lab, with requests, timers, a disk and rules.
 //!
 //! ```
 //! use lightcone_core::protocol::{Context, Input, InvalidValue, LabFor, Out, Presentation, ProcessInfo, Protocol};
@@ -99,8 +101,9 @@
 //!
 //! # Drawing a figure
 //!
-//! A run is laid out once, into a [`Scene`](diagram::scene::Scene). Every picture format is written from that scene:
-//! SVG by [`diagram::svg`], and TikZ, Typst and PDF by [`export::picture`]. PDF needs the `pdf` feature.
+//! A run is laid out once, into a [`Scene`](diagram::scene::Scene). Every picture format is written
+//! from that scene: SVG by [`diagram::svg`], and TikZ, Typst and PDF by [`export::picture`]. PDF
+//! needs the `pdf` feature.
 //!
 //! ```
 //! use lightcone_core::diagram::{Axis, DiagramIndex, FigurePreset, figure_view, lay_out, svg, theme::Theme};
@@ -119,8 +122,8 @@
 //!
 //! # Checking a history
 //!
-//! Process 1 reads the register's initial value after process 0 has finished a write. Linearizability forbids this
-//! stale read, but sequential consistency allows it.
+//! Process 1 reads the register's initial value after process 0 has finished a write.
+//! Linearizability forbids this stale read, but sequential consistency allows it.
 //!
 //! ```
 //! use lightcone_core::consistency::{Consistency, Model, SearchLimits, Verdict, check_history, parse_history};
@@ -148,7 +151,7 @@ pub use compat::{base, coherence, engine, labs, protocol, scenario, trace};
 pub use compat::{histories, imports, tables, views};
 #[doc(inline)]
 pub use {
-    lightcone_consistency as consistency, lightcone_diagram as diagram, lightcone_exercises as exercises,
-    lightcone_export as export, lightcone_grading as grading, lightcone_log_import as log_import,
-    lightcone_spec as spec,
+    lightcone_consistency as consistency, lightcone_diagram as diagram,
+    lightcone_exercises as exercises, lightcone_export as export, lightcone_grading as grading,
+    lightcone_log_import as log_import, lightcone_spec as spec,
 };

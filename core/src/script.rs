@@ -1,4 +1,5 @@
-//! Scripts: runs that are described by the order of their events. `docs/scripts.md` defines the language.
+//! Scripts: runs that are described by the order of their events. `docs/scripts.md` defines the
+//! language.
 
 use lightcone_labs::BUILT_IN;
 use lightcone_scenario::Scenario;

@@ -1,5 +1,5 @@
-//! The Lightcone page. Its state and logic are in [`lightcone_model`]. [`platform`] wraps browser APIs, and [`ui`] has the
-//! components.
+//! The Lightcone page. Its state and logic are in [`lightcone_model`]. [`platform`] wraps browser
+//! APIs, and [`ui`] has the components.
 
 mod platform;
 mod ui;

@@ -21,35 +21,39 @@ mod worker;
 
 pub(crate) use api::{install_api, publish_api};
 pub(crate) use browser_history::{
-    ensure_history_entry_id, history_entry_id, push_history_entry, remove_query_string, replace_fragment,
+    ensure_history_entry_id, history_entry_id, push_history_entry, remove_query_string,
+    replace_fragment,
 };
 pub(crate) use canvas::{fit_canvas, offscreen_canvas, size_canvas};
 pub(crate) use download::{
-    copy_png, copy_to_clipboard, download_bytes, download_pdf, download_png, download_slides, download_text,
-    fetch_files, has_glyph,
+    copy_png, copy_to_clipboard, download_bytes, download_pdf, download_png, download_slides,
+    download_text, fetch_files, has_glyph,
 };
 pub(crate) use editor::Editor;
 pub(crate) use files::{
-    Decode, file_name_and_size, read_and_decode, read_chunk, read_texts, register_file, release_file,
+    Decode, file_name_and_size, read_and_decode, read_chunk, read_texts, register_file,
+    release_file,
 };
 pub(crate) use focus::{
-    blur_button, focus_element, focus_selector, handle_menu_arrow_key, install_focus_recovery, is_check_box,
-    is_form_field, is_keyboard_focused_button, is_scrollable, is_text_input, nothing_has_focus, select_text_area,
-    use_focus,
+    blur_button, focus_element, focus_selector, handle_menu_arrow_key, install_focus_recovery,
+    is_check_box, is_form_field, is_keyboard_focused_button, is_scrollable, is_text_input,
+    nothing_has_focus, select_text_area, use_focus,
 };
 pub(crate) use folders::{dropped_with_folders, file_of, list_files};
 pub(crate) use paint::{paint, paint_area};
 pub(crate) use parts::{has_part, install_part_loader, load_part, report_failed_start};
 pub(crate) use python::{
-    NonBlockingGuard, allow_unfinished_program, install_python, load_recording, on_python_resume, take_stopped_load,
+    NonBlockingGuard, allow_unfinished_program, install_python, load_recording, on_python_resume,
+    take_stopped_load,
 };
 pub(crate) use regex_worker::RegexWorker;
 pub(crate) use site::{fetch_text, point_link_at_full_page, post_to_parent, query_param};
 pub(crate) use storage::WebStorage;
 pub(crate) use window::{
-    FrameScheduler, ResizeWatcher, add_window_listener, app_root, base_url, clear_loading_screen, current_url,
-    document, install_panic_hook, is_narrow_screen, is_reload_or_history_navigation, is_tab_hidden, matches_media,
-    now_ms, print, set_crash_report_scenario, set_print_html, set_root_attribute, set_title, url_fragment,
-    when_fonts_are_ready, window, window_height, window_width,
+    FrameScheduler, ResizeWatcher, add_window_listener, app_root, base_url, clear_loading_screen,
+    current_url, document, install_panic_hook, is_narrow_screen, is_reload_or_history_navigation,
+    is_tab_hidden, matches_media, now_ms, print, set_crash_report_scenario, set_print_html,
+    set_root_attribute, set_title, url_fragment, when_fonts_are_ready, window, window_height,
+    window_width,
 };
 pub(crate) use worker::{WorkerHandle, run_if_worker};

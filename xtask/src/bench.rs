@@ -1,4 +1,5 @@
-//! `cargo xtask bench`: runs the benchmarks for Python programs, the page, the simulator and grading.
+//! `cargo xtask bench`: runs the benchmarks for Python programs, the page, the simulator and
+//! grading.
 
 use crate::bundle::{self, BuildKind};
 use crate::process::{Failure, cargo, command, on_path, output, run as run_command};
@@ -10,31 +11,56 @@ const PARTS: [&str; 4] = ["programs", "page", "simulator", "grading"];
 
 pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
     if let Some(arg) = args.iter().find(|arg| !PARTS.contains(&arg.as_str())) {
-        return Err(Failure::Usage(format!("unknown argument `{arg}` for bench: expected {}", PARTS.join(", "))));
+        return Err(Failure::Usage(format!(
+            "unknown argument `{arg}` for bench: expected {}",
+            PARTS.join(", ")
+        )));
     }
-    for part in PARTS.into_iter().filter(|part| args.is_empty() || args.iter().any(|arg| arg == part)) {
+    for part in PARTS
+        .into_iter()
+        .filter(|part| args.is_empty() || args.iter().any(|arg| arg == part))
+    {
         match part {
             "programs" => programs(root)?,
             "page" => page(root)?,
             "simulator" => run_command(&mut cargo(root, &["bench", "-p", "lightcone-core"]))?,
-            _ => run_command(&mut cargo(root, &["bench", "-p", "lightcone", "--bench", "grading"]))?,
+            _ => run_command(&mut cargo(
+                root,
+                &["bench", "-p", "lightcone", "--bench", "grading"],
+            ))?,
         }
     }
     Ok(ExitCode::SUCCESS)
 }
 
-/// A cargo subcommand for the program that runs anysystem; `None` without the CPython that it needs.
+/// A cargo subcommand for the program that runs anysystem; `None` without the CPython that it
+/// needs.
 pub(crate) fn anysystem_cargo(root: &Path, subcommand: &str) -> Option<Command> {
     on_path("python3")?;
     let manifest = "cli/benches/anysystem-ring/Cargo.toml";
-    Some(cargo(root, &[subcommand, "--locked", "--manifest-path", manifest, "--target-dir", "target"]))
+    Some(cargo(
+        root,
+        &[
+            subcommand,
+            "--locked",
+            "--manifest-path",
+            manifest,
+            "--target-dir",
+            "target",
+        ],
+    ))
 }
 
 fn programs(root: &Path) -> Result<(), String> {
     let mut bench = cargo(root, &["bench", "-p", "lightcone", "--bench", "programs"]);
     // The build fails if CPython has no library to link.
-    if anysystem_cargo(root, "build").is_some_and(|mut build| run_command(build.arg("--release")).is_ok()) {
-        bench.env("LIGHTCONE_ANYSYSTEM", root.join("target/release/anysystem-ring"));
+    if anysystem_cargo(root, "build")
+        .is_some_and(|mut build| run_command(build.arg("--release")).is_ok())
+    {
+        bench.env(
+            "LIGHTCONE_ANYSYSTEM",
+            root.join("target/release/anysystem-ring"),
+        );
         let script = "import sysconfig; print(sysconfig.get_config_var('LIBDIR'))";
         bench.envs(
             output(&mut command(root, "python3", &["-c", script]))

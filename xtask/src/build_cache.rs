@@ -1,7 +1,9 @@
-//! Keeps compiled third-party crates in the cache folder, so that a machine compiles them once for all its clones.
+//! Keeps compiled third-party crates in the cache folder, so that a machine compiles them once for
+//! all its clones.
 //!
-//! A profile's first build in a clone starts from a copy of them, and Cargo still decides what is up to date. Sharing a
-//! target folder would not do: Cargo would take one clone's crates for another's.
+//! A profile's first build in a clone starts from a copy of them, and Cargo still decides what is
+//! up to date. Sharing a target folder would not do: Cargo would take one clone's crates for
+//! another's.
 
 use crate::files::{self, fingerprint};
 use crate::process::command_line;
@@ -21,9 +23,12 @@ const HASHES_FILE: &str = "hashes.txt";
 const HASH_DIGITS: usize = 16;
 /// Local stand-ins for third-party crates. RustPython depends on them, so they are cached too.
 const PATCHED_PACKAGES: [&str; 2] = ["unicode_names2@", "rustpython-common"];
-/// Cargo judges those by their files' times, which say nothing about a copy, so their sources name the cache.
-const PATCHES: [&[u8]; 2] =
-    [include_bytes!("../../core/python/unicode-names/src/lib.rs"), refcount_patch::NEW_LINE.as_bytes()];
+/// Cargo judges those by their files' times, which say nothing about a copy, so their sources name
+/// the cache.
+const PATCHES: [&[u8]; 2] = [
+    include_bytes!("../../core/python/unicode-names/src/lib.rs"),
+    refcount_patch::NEW_LINE.as_bytes(),
+];
 
 /// What Cargo has reported.
 pub(crate) struct Build {
@@ -40,23 +45,43 @@ pub(crate) fn build(cargo: &mut Command, target: &Path, profile: &str) -> Build 
     let name = format!("crates-{profile}-{key}");
     let cached = install::cache_folder().map(|cache| cache.join(&name)).ok();
     // A copy must not be mixed with other builds of the same crates.
-    if let Some(cached) = cached.as_ref().filter(|cached| cached.is_dir() && !target.join(profile).exists()) {
-        println!("Copying the compiled third-party crates from {}.", cached.display());
+    if let Some(cached) = cached
+        .as_ref()
+        .filter(|cached| cached.is_dir() && !target.join(profile).exists())
+    {
+        println!(
+            "Copying the compiled third-party crates from {}.",
+            cached.display()
+        );
         // Cargo would trust the files of an interrupted copy.
         let temporary = files::temporary_beside(&target.join(profile));
-        let result = restore(cached, &temporary, target, profile).and(files::remove_folder(&temporary));
+        let result =
+            restore(cached, &temporary, target, profile).and(files::remove_folder(&temporary));
         result.unwrap_or_else(|error| println!("Compiling them instead: {error}."));
     }
     println!("$ {}", command_line(cargo));
     let build = match cargo.stderr(Stdio::inherit()).output() {
         Ok(output) => Build {
-            messages: output.stdout.split(|byte| *byte == b'\n').flat_map(serde_json::from_slice).collect(),
-            result: output.status.success().then_some(()).ok_or(format!("`{}` failed", command_line(cargo))),
+            messages: output
+                .stdout
+                .split(|byte| *byte == b'\n')
+                .flat_map(serde_json::from_slice)
+                .collect(),
+            result: output
+                .status
+                .success()
+                .then_some(())
+                .ok_or(format!("`{}` failed", command_line(cargo))),
         },
-        Err(error) => Build { messages: Vec::new(), result: Err(format!("cannot start cargo: {error}")) },
+        Err(error) => Build {
+            messages: Vec::new(),
+            result: Err(format!("cannot start cargo: {error}")),
+        },
     };
     let hashes = third_party_hashes(&build.messages);
-    let known = cached.and_then(|cached| fs::read_to_string(cached.join(HASHES_FILE)).ok()).unwrap_or_default();
+    let known = cached
+        .and_then(|cached| fs::read_to_string(cached.join(HASHES_FILE)).ok())
+        .unwrap_or_default();
     if build.result.is_ok()
         && !hashes.iter().all(|hash| known.contains(hash))
         && let Err(error) = install::install(&name, |to| save(target, profile, &hashes, to))
@@ -68,24 +93,43 @@ pub(crate) fn build(cargo: &mut Command, target: &Path, profile: &str) -> Build 
 
 /// A profile's folders for the host and for the page.
 fn profile_folders(profile: &str) -> [PathBuf; 2] {
-    [profile.into(), Path::new(crate::tools::WASM_TARGET).join(profile)]
+    [
+        profile.into(),
+        Path::new(crate::tools::WASM_TARGET).join(profile),
+    ]
 }
 
 fn hashes_in(text: &str) -> impl Iterator<Item = &str> {
     text.split(|c: char| !c.is_ascii_alphanumeric())
-        .filter(|word| word.len() == HASH_DIGITS && word.bytes().all(|byte| byte.is_ascii_hexdigit()))
+        .filter(|word| {
+            word.len() == HASH_DIGITS && word.bytes().all(|byte| byte.is_ascii_hexdigit())
+        })
 }
 
 fn third_party_hashes(messages: &[Value]) -> BTreeSet<&str> {
-    let is_third_party = |id: &str| !id.starts_with("path+") || PATCHED_PACKAGES.iter().any(|name| id.contains(name));
-    let messages = messages.iter().filter(|message| message["package_id"].as_str().is_some_and(is_third_party));
-    let paths =
-        messages.flat_map(|message| message["filenames"].as_array().into_iter().flatten().chain([&message["out_dir"]]));
-    paths.filter_map(|path| hashes_in(path.as_str()?).last()).collect()
+    let is_third_party = |id: &str| {
+        !id.starts_with("path+") || PATCHED_PACKAGES.iter().any(|name| id.contains(name))
+    };
+    let messages = messages
+        .iter()
+        .filter(|message| message["package_id"].as_str().is_some_and(is_third_party));
+    let paths = messages.flat_map(|message| {
+        message["filenames"]
+            .as_array()
+            .into_iter()
+            .flatten()
+            .chain([&message["out_dir"]])
+    });
+    paths
+        .filter_map(|path| hashes_in(path.as_str()?).last())
+        .collect()
 }
 
 fn save(target: &Path, profile: &str, hashes: &BTreeSet<&str>, to: &Path) -> Result<(), String> {
-    for folder in profile_folders(profile).into_iter().filter(|folder| target.join(folder).is_dir()) {
+    for folder in profile_folders(profile)
+        .into_iter()
+        .filter(|folder| target.join(folder).is_dir())
+    {
         for name in files::names(&target.join(&folder))? {
             if hashes_in(&name).any(|hash| hashes.contains(hash)) {
                 let file = folder.join(name);
@@ -93,7 +137,10 @@ fn save(target: &Path, profile: &str, hashes: &BTreeSet<&str>, to: &Path) -> Res
             }
         }
     }
-    files::write(&to.join(HASHES_FILE), Vec::from_iter(hashes.iter().copied()).join("\n"))
+    files::write(
+        &to.join(HASHES_FILE),
+        Vec::from_iter(hashes.iter().copied()).join("\n"),
+    )
 }
 
 fn restore(cached: &Path, temporary: &Path, target: &Path, profile: &str) -> Result<(), String> {
@@ -108,13 +155,21 @@ fn restore(cached: &Path, temporary: &Path, target: &Path, profile: &str) -> Res
     if files::read(&cached.join(HASHES_FILE))? != hashes {
         return Err("another build has replaced them".into());
     }
-    for folder in profile_folders(profile).into_iter().filter(|folder| temporary.join(folder).is_dir()) {
+    for folder in profile_folders(profile)
+        .into_iter()
+        .filter(|folder| temporary.join(folder).is_dir())
+    {
         files::rename(&temporary.join(&folder), &target.join(&folder))?;
     }
     Ok(())
 }
 
 fn set_modified(file: &Path, time: SystemTime) -> io::Result<()> {
-    // Only Windows needs write access for this. Elsewhere, a build script may have made a file read-only.
-    fs::File::options().read(true).write(cfg!(windows)).open(file)?.set_modified(time)
+    // Only Windows needs write access for this. Elsewhere, a build script may have made a file
+    // read-only.
+    fs::File::options()
+        .read(true)
+        .write(cfg!(windows))
+        .open(file)?
+        .set_modified(time)
 }

@@ -1,5 +1,5 @@
-//! Assembles the site from the `data-trunk` links in `index.html`, as trunk would. This avoids building trunk, which
-//! takes longer than building the page.
+//! Assembles the site from the `data-trunk` links in `index.html`, as trunk would. This avoids
+//! building trunk, which takes longer than building the page.
 
 mod wasm;
 
@@ -29,7 +29,11 @@ pub(crate) enum BuildKind {
 
 /// Builds into a folder of its own, which leaves `dist` and the served site alone.
 pub(crate) fn build_for_tests(root: &Path, kind: BuildKind) -> Result<PathBuf, String> {
-    let site = root.join(if kind == BuildKind::Dev { "target/page" } else { "target/site" });
+    let site = root.join(if kind == BuildKind::Dev {
+        "target/page"
+    } else {
+        "target/site"
+    });
     build(root, kind, &site).map(|()| site)
 }
 
@@ -39,7 +43,11 @@ pub(crate) fn build(root: &Path, kind: BuildKind, site: &Path) -> Result<(), Str
     let fresh = site.with_extension("new");
     files::remove_folder(&fresh)?;
     copy_guides(root, &fresh)?;
-    let bundler = Bundler { root, kind, site: &fresh };
+    let bundler = Bundler {
+        root,
+        kind,
+        site: &fresh,
+    };
     if kind == BuildKind::Dev {
         files::write(&fresh.join("index.html"), bundler.build_assets()?)?;
     } else {
@@ -61,7 +69,12 @@ fn in_parallel<A, B: Send>(
 ) -> Result<(A, B), String> {
     std::thread::scope(|scope| {
         let second = scope.spawn(second);
-        Ok((first()?, second.join().map_err(|_| "a step of the build panicked")??))
+        Ok((
+            first()?,
+            second
+                .join()
+                .map_err(|_| "a step of the build panicked")??,
+        ))
     })
 }
 
@@ -70,14 +83,20 @@ pub(crate) fn copy_guides(root: &Path, site: &Path) -> Result<(), String> {
     let names = files::names(&root.join("guides"))?;
     let ids = names.iter().filter_map(|name| name.strip_suffix(".md"));
     for id in ids.filter(|id| *id != "glossary") {
-        files::copy(&root.join(format!("guides/{id}.md")), &site.join(format!("guides/{id}.txt")))?;
+        files::copy(
+            &root.join(format!("guides/{id}.md")),
+            &site.join(format!("guides/{id}.txt")),
+        )?;
     }
     Ok(())
 }
 
 /// The page looks for them under the interpreter's name, and leaves compression to the host.
 fn copy_recordings(root: &Path, site: &Path) -> Result<(), String> {
-    let folder = site.join(RECORDINGS_FOLDER).join(python::file_name(root)?).with_extension("");
+    let folder = site
+        .join(RECORDINGS_FOLDER)
+        .join(python::file_name(root)?)
+        .with_extension("");
     for file in files::below(&root.join("static/generated").join(RECORDINGS_FOLDER))? {
         let mut contents = Vec::new();
         GzDecoder::new(&*files::read(&file)?)
@@ -96,8 +115,8 @@ struct Bundler<'a> {
 }
 
 impl Bundler<'_> {
-    /// Returns the page without its `data-trunk` links. The style sheets become one, since a browser may fetch only six
-    /// files at a time.
+    /// Returns the page without its `data-trunk` links. The style sheets become one, since a
+    /// browser may fetch only six files at a time.
     fn build_assets(self) -> Result<String, String> {
         const STYLES_MARK: &str = "<!--styles-->";
         let mut styles = Vec::new();
@@ -106,10 +125,22 @@ impl Bundler<'_> {
                 return self.build_asset(link);
             }
             styles.push(files::read_text(&self.root.join(link.get("href")?))?);
-            Ok(if styles.len() == 1 { STYLES_MARK.into() } else { String::new() })
+            Ok(if styles.len() == 1 {
+                STYLES_MARK.into()
+            } else {
+                String::new()
+            })
         })?;
-        let file = write_with_hash(self.site, "style.css".as_ref(), styles.join("\n").as_bytes())?;
-        Ok(page.replacen(STYLES_MARK, &format!("<link rel=\"stylesheet\" href=\"./{file}\">"), 1))
+        let file = write_with_hash(
+            self.site,
+            "style.css".as_ref(),
+            styles.join("\n").as_bytes(),
+        )?;
+        Ok(page.replacen(
+            STYLES_MARK,
+            &format!("<link rel=\"stylesheet\" href=\"./{file}\">"),
+            1,
+        ))
     }
 
     /// Builds one asset and returns the HTML that replaces its link.
@@ -117,18 +148,31 @@ impl Bundler<'_> {
         let source = self.root.join(link.get("href")?);
         match link.get("rel")? {
             "copy-file" => {
-                let folder = self.site.join(link.get("data-target-path").unwrap_or_default());
-                files::copy(&source, &folder.join(source.file_name().unwrap_or_default()))?;
+                let folder = self
+                    .site
+                    .join(link.get("data-target-path").unwrap_or_default());
+                files::copy(
+                    &source,
+                    &folder.join(source.file_name().unwrap_or_default()),
+                )?;
                 Ok(String::new())
             }
             "icon" => {
                 let file = write_with_hash(self.site, &source, &files::read(&source)?)?;
-                Ok(format!("<link rel=\"icon\" href=\"./{file}\" type=\"{}\">", link.get("type")?))
+                Ok(format!(
+                    "<link rel=\"icon\" href=\"./{file}\" type=\"{}\">",
+                    link.get("type")?
+                ))
             }
             // With `async`, it does not wait for the app's script.
-            "inline" => Ok(format!("<script type=\"module\" async>{}</script>", files::read_text(&source)?)),
+            "inline" => Ok(format!(
+                "<script type=\"module\" async>{}</script>",
+                files::read_text(&source)?
+            )),
             "rust" => self.build_wasm(link),
-            other => Err(format!("index.html: xtask does not support rel=\"{other}\"")),
+            other => Err(format!(
+                "index.html: xtask does not support rel=\"{other}\""
+            )),
         }
     }
 }
@@ -139,18 +183,25 @@ struct Link<'a>(BTreeMap<&'a str, &'a str>);
 
 impl<'a> Link<'a> {
     fn get(&self, name: &str) -> Result<&'a str, String> {
-        self.0
-            .get(name)
-            .copied()
-            .ok_or_else(|| format!("index.html: a link with data-trunk lacks `{name}`: {:?}", self.0))
+        self.0.get(name).copied().ok_or_else(|| {
+            format!(
+                "index.html: a link with data-trunk lacks `{name}`: {:?}",
+                self.0
+            )
+        })
     }
 }
 
 /// Replaces each `data-trunk` link with the result of `part`.
-fn replace_links(text: &str, mut part: impl FnMut(&Link<'_>) -> Result<String, String>) -> Result<String, String> {
+fn replace_links(
+    text: &str,
+    mut part: impl FnMut(&Link<'_>) -> Result<String, String>,
+) -> Result<String, String> {
     let (mut page, mut rest) = (String::new(), text);
     while let Some((before, after)) = rest.split_once(TRUNK_LINK) {
-        let (inside, behind) = after.split_once('>').ok_or("index.html: a link with data-trunk is not closed")?;
+        let (inside, behind) = after
+            .split_once('>')
+            .ok_or("index.html: a link with data-trunk is not closed")?;
         // `name="value" name="value"`: every second piece between quotes is a value.
         let mut pieces = inside.split('"');
         let mut attributes = BTreeMap::new();
@@ -167,8 +218,14 @@ fn replace_links(text: &str, mut part: impl FnMut(&Link<'_>) -> Result<String, S
 
 /// Writes a file with a content hash in its name, so that browsers can cache it indefinitely.
 fn write_with_hash(site: &Path, source: &Path, bytes: &[u8]) -> Result<String, String> {
-    let part = |part: Option<&std::ffi::OsStr>| part.unwrap_or_default().to_string_lossy().into_owned();
-    let name = format!("{}-{}.{}", part(source.file_stem()), fingerprint(&[bytes]), part(source.extension()));
+    let part =
+        |part: Option<&std::ffi::OsStr>| part.unwrap_or_default().to_string_lossy().into_owned();
+    let name = format!(
+        "{}-{}.{}",
+        part(source.file_stem()),
+        fingerprint(&[bytes]),
+        part(source.extension())
+    );
     files::write(&site.join(&name), bytes)?;
     Ok(name)
 }
@@ -179,17 +236,26 @@ mod tests {
 
     #[test]
     fn links_for_trunk_are_replaced_and_others_stay() {
-        let text = "<a>\n<link data-trunk rel=\"css\" href=\"a b.css\" data-integrity=\"none\">\n<link rel=\"preload\" href=\"x\">";
-        let page = replace_links(text, |link| Ok(format!("[{} {}]", link.get("rel")?, link.get("href")?)));
-        assert_eq!(page.as_deref(), Ok("<a>\n[css a b.css]\n<link rel=\"preload\" href=\"x\">"));
-        let lacking = replace_links("<link data-trunk rel=\"css\">", |link| link.get("href").map(String::from));
+        let text = "<a>\n<link data-trunk rel=\"css\" href=\"a b.css\" \
+                    data-integrity=\"none\">\n<link rel=\"preload\" href=\"x\">";
+        let page = replace_links(text, |link| {
+            Ok(format!("[{} {}]", link.get("rel")?, link.get("href")?))
+        });
+        assert_eq!(
+            page.as_deref(),
+            Ok("<a>\n[css a b.css]\n<link rel=\"preload\" href=\"x\">")
+        );
+        let lacking = replace_links("<link data-trunk rel=\"css\">", |link| {
+            link.get("href").map(String::from)
+        });
         assert!(lacking.is_err_and(|e| e.contains("lacks `href`")));
     }
 
     #[test]
     fn every_link_of_the_page_is_known() {
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
-        let text = std::fs::read_to_string(root.join("index.html")).expect("index.html is readable");
+        let text =
+            std::fs::read_to_string(root.join("index.html")).expect("index.html is readable");
         let mut kinds = Vec::new();
         let page = replace_links(&text, |link| {
             kinds.push(link.get("rel")?.to_string());
@@ -197,6 +263,9 @@ mod tests {
         });
         assert!(page.is_ok_and(|page| !page.contains("data-trunk")));
         let known = ["copy-file", "css", "icon", "inline", "rust"];
-        assert!(kinds.len() > 10 && kinds.iter().all(|kind| known.contains(&kind.as_str())), "{kinds:?}");
+        assert!(
+            kinds.len() > 10 && kinds.iter().all(|kind| known.contains(&kind.as_str())),
+            "{kinds:?}"
+        );
     }
 }

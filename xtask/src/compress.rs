@@ -33,24 +33,40 @@ pub(crate) fn unhashed_names(site: &Path) -> Result<BTreeSet<String>, String> {
         name.split('-')
             .map(|part| {
                 let end = part.find(['.', '_']).unwrap_or(part.len());
-                if is_hash(&part[..end]) { part[end..].to_string() } else { format!("-{part}") }
+                if is_hash(&part[..end]) {
+                    part[end..].to_string()
+                } else {
+                    format!("-{part}")
+                }
             })
             .collect()
     };
     Ok(files::names(site)?.iter().map(name).collect())
 }
 
-/// Writes `.gz` and `.br` versions of each file that compresses well, and prints a table of sizes in bytes.
+/// Writes `.gz` and `.br` versions of each file that compresses well, and prints a table of sizes
+/// in bytes.
 pub(crate) fn compress(root: &Path, site: &Path) -> Result<(), String> {
     let files = files::below(site)?;
-    let sizes = if node::present(root) { compress_files(root, &files) } else { None };
+    let sizes = if node::present(root) {
+        compress_files(root, &files)
+    } else {
+        None
+    };
     println!("{:>10} {:>10} {:>10}", "bytes", "gzip", "brotli");
     let mut total_bytes = 0;
     for (i, file) in files.iter().enumerate() {
         let bytes = std::fs::metadata(file).map_or(0, |m| m.len());
         total_bytes += bytes;
-        let name = file.strip_prefix(site).unwrap_or(file).display().to_string();
-        println!("{}", row(bytes, sizes.as_ref().map(|sizes| sizes[i]), &name));
+        let name = file
+            .strip_prefix(site)
+            .unwrap_or(file)
+            .display()
+            .to_string();
+        println!(
+            "{}",
+            row(bytes, sizes.as_ref().map(|sizes| sizes[i]), &name)
+        );
     }
     let total = sizes.map(|sizes| CompressedSize {
         gzip: sizes.iter().map(|size| size.gzip).sum(),
@@ -62,7 +78,9 @@ pub(crate) fn compress(root: &Path, site: &Path) -> Result<(), String> {
 
 fn row(bytes: u64, compressed: Option<CompressedSize>, name: &str) -> String {
     match compressed {
-        Some(CompressedSize { gzip, brotli }) => format!("{bytes:>10} {gzip:>10} {brotli:>10}  {name}"),
+        Some(CompressedSize { gzip, brotli }) => {
+            format!("{bytes:>10} {gzip:>10} {brotli:>10}  {name}")
+        }
         None => format!("{bytes:>10} {:>10} {:>10}  {name}", "?", "?"),
     }
 }
@@ -75,7 +93,10 @@ fn compress_files(root: &Path, files: &[PathBuf]) -> Option<Vec<CompressedSize>>
 
 fn parse_size(line: &str) -> Option<CompressedSize> {
     let (gzip, brotli) = line.split_once(' ')?;
-    Some(CompressedSize { gzip: gzip.parse().ok()?, brotli: brotli.trim().parse().ok()? })
+    Some(CompressedSize {
+        gzip: gzip.parse().ok()?,
+        brotli: brotli.trim().parse().ok()?,
+    })
 }
 
 #[cfg(test)]
@@ -84,7 +105,13 @@ mod tests {
 
     #[test]
     fn sizes_without_node_are_unknown() {
-        assert_eq!(row(1, parse_size("2 3"), "a"), "         1          2          3  a");
-        assert_eq!(row(1, parse_size("2"), "a"), "         1          ?          ?  a");
+        assert_eq!(
+            row(1, parse_size("2 3"), "a"),
+            "         1          2          3  a"
+        );
+        assert_eq!(
+            row(1, parse_size("2"), "a"),
+            "         1          ?          ?  a"
+        );
     }
 }

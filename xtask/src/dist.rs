@@ -11,8 +11,8 @@ use std::process::{Command, ExitCode};
 /// The version of the npm package with wasm-opt, and the minimum version accepted from PATH.
 const BINARYEN: (&str, u32) = ("132.0.0", 132);
 
-/// The features of rustc's wasm target, without which wasm-opt rejects the file. `--all-features` would rewrite imports
-/// into types that browsers reject.
+/// The features of rustc's wasm target, without which wasm-opt rejects the file. `--all-features`
+/// would rewrite imports into types that browsers reject.
 const FEATURES: [&str; 8] = [
     "--enable-bulk-memory",
     "--enable-bulk-memory-opt",
@@ -24,8 +24,8 @@ const FEATURES: [&str; 8] = [
     "--enable-sign-ext",
 ];
 
-/// Sorting by name puts the copies of a generic function side by side, where gzip finds them. The download is 7% smaller
-/// than with `-Oz`, whose inlining makes the code less repetitive.
+/// Sorting by name puts the copies of a generic function side by side, where gzip finds them. The
+/// download is 7% smaller than with `-Oz`, whose inlining makes the code less repetitive.
 const PASSES: [&str; 2] = ["-O1", "--reorder-functions-by-name"];
 
 pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
@@ -53,49 +53,87 @@ pub(crate) fn check_download_size(root: &Path, site: &Path) -> Result<bool, Stri
     download_size::check(site, download_size::BYTES_MAX).map(|()| true)
 }
 
-/// Loads the site in a browser, since the other browser tests do not run on wasm-opt's output by default.
+/// Loads the site in a browser, since the other browser tests do not run on wasm-opt's output by
+/// default.
 fn smoke_test(root: &Path, site: &Path) -> Result<(), String> {
     if !root.join("e2e/node_modules").is_dir() {
-        println!("Skipped the smoke test: `cargo xtask test` has not installed the browser tests yet.");
+        println!(
+            "Skipped the smoke test: `cargo xtask test` has not installed the browser tests yet."
+        );
         return Ok(());
     }
     let mut playwright = node::playwright(root, &["test", "--project=desktop", "smoke.spec.ts"])?;
     run_command(playwright.env("LIGHTCONE_SITE", site))
 }
 
-/// Checks that trunk builds the same files. Returns false if trunk is missing, since xtask does not need it.
+/// Checks that trunk builds the same files. Returns false if trunk is missing, since xtask does not
+/// need it.
 pub(crate) fn compare_with_trunk(root: &Path, site: &Path) -> Result<bool, String> {
     let Some(trunk) = on_path("trunk") else {
         println!("Skipped the comparison with trunk's build: trunk is not on PATH.");
         return Ok(false);
     };
     let other = root.join("target/site-by-trunk");
-    let folders = WASM_BINDGEN.find(root)?.parent().map(PathBuf::from).into_iter();
+    let folders = WASM_BINDGEN
+        .find(root)?
+        .parent()
+        .map(PathBuf::from)
+        .into_iter();
     let path = std::env::var_os("PATH").unwrap_or_default();
     let path = std::env::join_paths(folders.chain(std::env::split_paths(&path))).unwrap_or(path);
-    let mut build = command(root, trunk, &["build", "--release", "--dist", &other.to_string_lossy()]);
-    build.env("PATH", path).env("TRUNK_SKIP_VERSION_CHECK", "true");
+    let mut build = command(
+        root,
+        trunk,
+        &["build", "--release", "--dist", &other.to_string_lossy()],
+    );
+    build
+        .env("PATH", path)
+        .env("TRUNK_SKIP_VERSION_CHECK", "true");
     // The convention is NO_COLOR=1; trunk 0.21 understands only `true` and stops otherwise.
     build.env_remove("NO_COLOR");
     // Use the same flags to avoid recompiling.
     run_command(build.envs(bundle::release_flags()))?;
 
-    let (ours, trunks) = (compress::unhashed_names(site)?, compress::unhashed_names(&other)?);
+    let (ours, trunks) = (
+        compress::unhashed_names(site)?,
+        compress::unhashed_names(&other)?,
+    );
     // Only xtask joins the style sheets, splits the page and lists the files for offline use.
-    let only_trunk = trunks.difference(&ours).filter(|name| !name.ends_with(".css"));
-    let is_extra = |name: &str| ["files.js", "parts/", "recordings/"].iter().any(|extra| name.contains(extra));
-    let missing = Vec::from_iter(only_trunk.chain(ours.difference(&trunks).filter(|name| !is_extra(name))));
-    if missing.is_empty() { Ok(true) } else { Err(format!("trunk and xtask build different pages: {missing:?}")) }
+    let only_trunk = trunks
+        .difference(&ours)
+        .filter(|name| !name.ends_with(".css"));
+    let is_extra = |name: &str| {
+        ["files.js", "parts/", "recordings/"]
+            .iter()
+            .any(|extra| name.contains(extra))
+    };
+    let missing =
+        Vec::from_iter(only_trunk.chain(ours.difference(&trunks).filter(|name| !is_extra(name))));
+    if missing.is_empty() {
+        Ok(true)
+    } else {
+        Err(format!(
+            "trunk and xtask build different pages: {missing:?}"
+        ))
+    }
 }
 
 /// Shrinks a wasm file if wasm-opt is available.
 pub(crate) fn optimise(root: &Path, wasm: &Path) -> Result<(), String> {
     let Some(mut wasm_opt) = wasm_opt(root)? else {
-        println!("The site is larger than necessary: wasm-opt is not on PATH, and installing it requires Node.");
+        println!(
+            "The site is larger than necessary: wasm-opt is not on PATH, and installing it \
+             requires Node."
+        );
         return Ok(());
     };
     let smaller = wasm.with_extension("wasm.tmp");
-    wasm_opt.args(PASSES).args(FEATURES).arg(wasm).arg("-o").arg(&smaller);
+    wasm_opt
+        .args(PASSES)
+        .args(FEATURES)
+        .arg(wasm)
+        .arg("-o")
+        .arg(&smaller);
     run_command(&mut wasm_opt)?;
     files::rename(&smaller, wasm)
 }
@@ -104,7 +142,10 @@ pub(crate) fn optimise(root: &Path, wasm: &Path) -> Result<(), String> {
 fn wasm_opt(root: &Path) -> Result<Option<Command>, String> {
     if let Some(found) = on_path("wasm-opt") {
         let printed = output(&mut command(root, &found, &["--version"]));
-        if printed.and_then(|text| binaryen_version(&text)).is_some_and(|v| v >= BINARYEN.1) {
+        if printed
+            .and_then(|text| binaryen_version(&text))
+            .is_some_and(|v| v >= BINARYEN.1)
+        {
             return Ok(Some(command(root, &found, &[])));
         }
     }
@@ -112,7 +153,10 @@ fn wasm_opt(root: &Path) -> Result<Option<Command>, String> {
         return Ok(None);
     }
     let name = format!("binaryen-{}", BINARYEN.0);
-    let inside = Path::new("node_modules").join("binaryen").join("bin").join("wasm-opt");
+    let inside = Path::new("node_modules")
+        .join("binaryen")
+        .join("bin")
+        .join("wasm-opt");
     let script = install::cache_folder()?.join(&name).join(&inside);
     if !script.is_file() {
         println!("wasm-opt is missing: installing the npm package binaryen in the cache.");
@@ -132,14 +176,21 @@ fn wasm_opt(root: &Path) -> Result<Option<Command>, String> {
 
 /// Reads `wasm-opt version 132 (version_132)`.
 fn binaryen_version(printed: &str) -> Option<u32> {
-    printed.strip_prefix("wasm-opt version ")?.split_whitespace().next()?.parse().ok()
+    printed
+        .strip_prefix("wasm-opt version ")?
+        .split_whitespace()
+        .next()?
+        .parse()
+        .ok()
 }
 
 /// Rejects absolute paths, since the site must work under any sub-path.
 fn check_paths(site: &Path) -> Result<(), String> {
     let page = files::read_text(&site.join("index.html"))?;
     match absolute_path(&page) {
-        Some(found) => Err(format!("dist/index.html contains an absolute path: {found}")),
+        Some(found) => Err(format!(
+            "dist/index.html contains an absolute path: {found}"
+        )),
         None => Ok(()),
     }
 }
@@ -150,7 +201,8 @@ fn absolute_path(page: &str) -> Option<&str> {
         page.match_indices(quote).find_map(|(at, _)| {
             let rest = &page[at + 1..];
             let path = &rest[..rest.find(quote)?];
-            let root = path.starts_with('/') && path.len() > 1 && !path.contains([' ', '\n', '<', '>']);
+            let root =
+                path.starts_with('/') && path.len() > 1 && !path.contains([' ', '\n', '<', '>']);
             root.then_some(path)
         })
     })
@@ -165,12 +217,18 @@ mod tests {
         assert_eq!(absolute_path(r#"<link href="./a.css"><a href='b'>"#), None);
         assert_eq!(absolute_path(r#"<link href="/a.css">"#), Some("/a.css"));
         assert_eq!(absolute_path("import x from '/a.js';"), Some("/a.js"));
-        assert_eq!(absolute_path(r#"<script src="//host/a.js">"#), Some("//host/a.js"));
+        assert_eq!(
+            absolute_path(r#"<script src="//host/a.js">"#),
+            Some("//host/a.js")
+        );
     }
 
     #[test]
     fn wasm_opt_tells_its_version() {
-        assert_eq!(binaryen_version("wasm-opt version 132 (version_132)\n"), Some(132));
+        assert_eq!(
+            binaryen_version("wasm-opt version 132 (version_132)\n"),
+            Some(132)
+        );
         assert_eq!(binaryen_version("wasm-opt"), None);
     }
 }

@@ -30,7 +30,9 @@ pub(crate) fn write(file: &Path, contents: impl AsRef<[u8]>) -> Result<(), Strin
 
 pub(crate) fn copy(from: &Path, to: &Path) -> Result<(), String> {
     make_parent(to)?;
-    fs::copy(from, to).map(drop).map_err(|e| error("copy", from, &e))
+    fs::copy(from, to)
+        .map(drop)
+        .map_err(|e| error("copy", from, &e))
 }
 
 pub(crate) fn rename(from: &Path, to: &Path) -> Result<(), String> {
@@ -41,7 +43,11 @@ pub(crate) fn rename(from: &Path, to: &Path) -> Result<(), String> {
 /// A path beside this one that no other thread or process uses.
 pub(crate) fn temporary_beside(path: &Path) -> PathBuf {
     static COUNT: AtomicU32 = AtomicU32::new(0);
-    path.with_added_extension(format!("tmp-{}-{}", std::process::id(), COUNT.fetch_add(1, Relaxed)))
+    path.with_added_extension(format!(
+        "tmp-{}-{}",
+        std::process::id(),
+        COUNT.fetch_add(1, Relaxed)
+    ))
 }
 
 /// Does nothing if the folder is missing.
@@ -75,7 +81,12 @@ pub(crate) fn below(folder: &Path) -> Result<Vec<PathBuf>, String> {
 
 /// The same as relative paths, with `/` on every system.
 pub(crate) fn names(folder: &Path) -> Result<Vec<String>, String> {
-    let name = |file: &PathBuf| file.strip_prefix(folder).unwrap_or(file).to_string_lossy().replace('\\', "/");
+    let name = |file: &PathBuf| {
+        file.strip_prefix(folder)
+            .unwrap_or(file)
+            .to_string_lossy()
+            .replace('\\', "/")
+    };
     Ok(below(folder)?.iter().map(name).collect())
 }
 

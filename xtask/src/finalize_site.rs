@@ -1,5 +1,5 @@
-//! The last build step, which depends on all other files: adds the content security policy with the hashes of inline
-//! scripts, and the list of files to cache for offline use.
+//! The last build step, which depends on all other files: adds the content security policy with the
+//! hashes of inline scripts, and the list of files to cache for offline use.
 
 use crate::bundle::RECORDINGS_FOLDER;
 use crate::files::{self, fingerprint};
@@ -25,22 +25,32 @@ pub(crate) fn finalize(site: &Path) -> Result<(), String> {
         return Err(format!("{} is already finalized", site.display()));
     }
     let page = page.replacen("</body>", &format!("{START}\n</body>"), 1);
-    let policy = format!("<meta http-equiv=\"Content-Security-Policy\" content=\"{}\">\n", policy(&page));
+    let policy = format!(
+        "<meta http-equiv=\"Content-Security-Policy\" content=\"{}\">\n",
+        policy(&page)
+    );
     let at = page.find(BEFORE).ok_or("index.html has no viewport tag")?;
     files::write(&file, format!("{}{policy}{}", &page[..at], &page[at..]))?;
     files::write(&site.join(LIST), list(site)?)
 }
 
-/// Allows no other hosts, and only the site's own scripts. Inline styles are allowed because positions and colours are
-/// computed from the run.
+/// Allows no other hosts, and only the site's own scripts. Inline styles are allowed because
+/// positions and colours are computed from the run.
 fn policy(page: &str) -> String {
     // Browsers hash a script after the HTML parser has normalised its line ends.
     let page = page.replace("\r\n", "\n").replace('\r', "\n");
-    let own: Vec<String> =
-        scripts(&page).map(|text| format!("'sha256-{}'", STANDARD.encode(Sha256::digest(text.as_bytes())))).collect();
+    let own: Vec<String> = scripts(&page)
+        .map(|text| {
+            format!(
+                "'sha256-{}'",
+                STANDARD.encode(Sha256::digest(text.as_bytes()))
+            )
+        })
+        .collect();
     format!(
-        "default-src 'self'; script-src 'self' 'wasm-unsafe-eval' {}; style-src 'self' 'unsafe-inline'; \
-         connect-src 'self' data: blob:; img-src 'self' data: blob:; font-src 'self' data:; object-src 'none'; base-uri 'none'; form-action 'none'",
+        "default-src 'self'; script-src 'self' 'wasm-unsafe-eval' {}; style-src 'self' \
+         'unsafe-inline'; connect-src 'self' data: blob:; img-src 'self' data: blob:; font-src \
+         'self' data:; object-src 'none'; base-uri 'none'; form-action 'none'",
         own.join(" ")
     )
 }
@@ -59,12 +69,18 @@ fn list(site: &Path) -> Result<String, String> {
     for name in files::names(site)? {
         // Recordings only bridge the download of the interpreter.
         if name != LIST && name != WORKER && !name.starts_with(RECORDINGS_FOLDER) {
-            prints.push(fingerprint(&[name.as_bytes(), &files::read(&site.join(&name))?]));
+            prints.push(fingerprint(&[
+                name.as_bytes(),
+                &files::read(&site.join(&name))?,
+            ]));
             names.push(format!("  './{name}',\n"));
         }
     }
     let version = fingerprint(&[prints.concat().as_bytes()]);
-    Ok(format!("self.VERSION = '{version}';\nself.FILES = [\n{}];\n", names.concat()))
+    Ok(format!(
+        "self.VERSION = '{version}';\nself.FILES = [\n{}];\n",
+        names.concat()
+    ))
 }
 
 #[cfg(test)]
@@ -73,8 +89,8 @@ mod tests {
 
     #[test]
     fn the_page_names_its_own_scripts_by_hash() {
-        let page = "<script>a</script><script type=\"module\">b</script><script src=\"c.js\"></script>\
-                    <script type=\"application/json\">{}</script>";
+        let page = "<script>a</script><script type=\"module\">b</script><script \
+                    src=\"c.js\"></script><script type=\"application/json\">{}</script>";
         assert_eq!(scripts(page).collect::<Vec<_>>(), ["a", "b"]);
         // SHA-256 of the letter a, in base64.
         assert!(policy(page).contains("'sha256-ypeBEsobvcr6wjGzmiPcTaeG7/gUfE5yuYB3ha/uSLs='"));
@@ -82,6 +98,9 @@ mod tests {
 
     #[test]
     fn line_ends_do_not_change_the_policy() {
-        assert_eq!(policy("<script>a\r\nb\rc</script>"), policy("<script>a\nb\nc</script>"));
+        assert_eq!(
+            policy("<script>a\r\nb\rc</script>"),
+            policy("<script>a\nb\nc</script>")
+        );
     }
 }

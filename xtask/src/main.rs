@@ -1,10 +1,11 @@
 //! The project's build tasks. `cargo xtask --help` lists them.
 //!
-//! They are written in Rust so that they work on Linux, macOS and Windows. They have few dependencies, so that xtask
-//! itself builds quickly.
+//! They are written in Rust so that they work on Linux, macOS and Windows. They have few
+//! dependencies, so that xtask itself builds quickly.
 #![allow(
     clippy::disallowed_types,
-    reason = "the ban on clocks keeps the simulator deterministic; build tasks report how long they took"
+    reason = "the ban on clocks keeps the simulator deterministic; build tasks report how long \
+              they took"
 )]
 
 mod bench;
@@ -78,8 +79,8 @@ set LIGHTCONE_TOOLS to use another folder. LIGHTCONE_CHROMIUM selects the browse
 /// The project's folder: the parent of this crate's.
 fn project_root() -> PathBuf {
     // Prefer the run-time value, which is still correct after the project has been moved.
-    let own =
-        std::env::var_os("CARGO_MANIFEST_DIR").map_or_else(|| PathBuf::from(env!("CARGO_MANIFEST_DIR")), PathBuf::from);
+    let own = std::env::var_os("CARGO_MANIFEST_DIR")
+        .map_or_else(|| PathBuf::from(env!("CARGO_MANIFEST_DIR")), PathBuf::from);
     own.parent().map_or(own.clone(), PathBuf::from)
 }
 
@@ -88,7 +89,12 @@ fn dispatch(args: &[String]) -> Result<ExitCode, Failure> {
         print!("{HELP}");
         return Err(Failure::Usage("missing command".into()));
     };
-    if name == "help" || args.iter().take_while(|a| *a != "--").any(|a| a == "--help" || a == "-h") {
+    if name == "help"
+        || args
+            .iter()
+            .take_while(|a| *a != "--")
+            .any(|a| a == "--help" || a == "-h")
+    {
         print!("{HELP}");
         return Ok(ExitCode::SUCCESS);
     }
@@ -107,8 +113,8 @@ fn dispatch(args: &[String]) -> Result<ExitCode, Failure> {
         "licences" | "licenses" => licences::run(&root, rest),
         "new-lab" => new_lab::run(&root, rest),
         other => Err(Failure::Usage(format!(
-            "unknown command `{other}`: expected serve, test, dist, release, bench, python, manual, pictures, \
-             generate, licences or new-lab"
+            "unknown command `{other}`: expected serve, test, dist, release, bench, python, \
+             manual, pictures, generate, licences or new-lab"
         ))),
     }
 }

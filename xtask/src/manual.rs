@@ -1,6 +1,8 @@
-//! `cargo xtask manual` builds the manual with mdBook, and `cargo xtask pictures` redraws its pictures.
+//! `cargo xtask manual` builds the manual with mdBook, and `cargo xtask pictures` redraws its
+//! pictures.
 //!
-//! The documents are written to be read in the repository, so mdBook gets a copy whose links suit the site.
+//! The documents are written to be read in the repository, so mdBook gets a copy whose links suit
+//! the site.
 
 mod links;
 
@@ -34,19 +36,27 @@ type Files = BTreeMap<String, Vec<u8>>;
 pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
     match args {
         [site] if !site.starts_with('-') => build(root, Path::new(site))?,
-        _ => return Err(Failure::Usage("manual takes one argument: the folder of the site".into())),
+        _ => {
+            return Err(Failure::Usage(
+                "manual takes one argument: the folder of the site".into(),
+            ));
+        }
     }
     Ok(ExitCode::SUCCESS)
 }
 
-/// Replaces `site/manual`, and writes the redirect to it. Fails on a dead link, and then leaves the site as it was.
+/// Replaces `site/manual`, and writes the redirect to it. Fails on a dead link, and then leaves the
+/// site as it was.
 pub(crate) fn build(root: &Path, site: &Path) -> Result<(), String> {
     let manual = render(root)?;
     links::check(&manual)?;
     let folder = site.join("manual");
     files::remove_folder(&folder)?;
     write_files(&folder, &manual)?;
-    write_files(site, &Files::from([(FORMER_LOGS_PAGE.into(), LOGS_REDIRECT.into())]))
+    write_files(
+        site,
+        &Files::from([(FORMER_LOGS_PAGE.into(), LOGS_REDIRECT.into())]),
+    )
 }
 
 /// Runs mdBook in a temporary folder, and returns what it wrote.
@@ -58,30 +68,54 @@ fn render(root: &Path) -> Result<Files, String> {
     let manual = built.and_then(|()| read_files(&folder.join("book")));
     files::remove_folder(&folder)?;
     // Hosts may refuse to serve hidden files, and `.nojekyll` has no effect in a subfolder.
-    Ok(manual?.into_iter().filter(|(name, _)| !name.starts_with('.')).collect())
+    Ok(manual?
+        .into_iter()
+        .filter(|(name, _)| !name.starts_with('.'))
+        .collect())
 }
 
 /// The documents and the theme, arranged as mdBook expects.
 fn sources(root: &Path) -> Result<Files, String> {
     let read = |name: &str| files::read(&root.join(name));
-    let page = |text: &[u8], folder: &str| links::for_site(&String::from_utf8_lossy(text), folder).into_bytes();
+    let page = |text: &[u8], folder: &str| {
+        links::for_site(&String::from_utf8_lossy(text), folder).into_bytes()
+    };
     let mut book = Files::from(UNUSED_STYLES.map(|name| (format!("theme/{name}"), Vec::new())));
     book.insert("theme/favicon.svg".into(), read("static/favicon.svg")?);
-    book.insert("src/contributing.md".into(), page(&read("CONTRIBUTING.md")?, ""));
+    book.insert(
+        "src/contributing.md".into(),
+        page(&read("CONTRIBUTING.md")?, ""),
+    );
     for (name, content) in read_files(&root.join("docs"))? {
-        let content = if name.ends_with(".md") { page(&content, "docs/") } else { content };
+        let content = if name.ends_with(".md") {
+            page(&content, "docs/")
+        } else {
+            content
+        };
         let is_setup = name == "book.toml" || name.starts_with("theme/");
-        book.insert(if is_setup { name } else { format!("src/{name}") }, content);
+        book.insert(
+            if is_setup {
+                name
+            } else {
+                format!("src/{name}")
+            },
+            content,
+        );
     }
     Ok(book)
 }
 
 fn read_files(folder: &Path) -> Result<Files, String> {
-    files::names(folder)?.into_iter().map(|name| Ok((name.clone(), files::read(&folder.join(name))?))).collect()
+    files::names(folder)?
+        .into_iter()
+        .map(|name| Ok((name.clone(), files::read(&folder.join(name))?)))
+        .collect()
 }
 
 fn write_files(folder: &Path, contents: &Files) -> Result<(), String> {
-    contents.iter().try_for_each(|(name, content)| files::write(&folder.join(name), content))
+    contents
+        .iter()
+        .try_for_each(|(name, content)| files::write(&folder.join(name), content))
 }
 
 /// Runs `e2e/pictures`, which writes to `docs/figures`.
@@ -89,9 +123,11 @@ pub(crate) fn pictures(root: &Path, args: &[String]) -> Result<ExitCode, Failure
     refuse_arguments("pictures", args)?;
     // Playwright has another working directory, so the paths must be absolute.
     let given = |name: &str| std::path::absolute(std::env::var_os(name)?).ok();
-    let mut playwright = node::playwright(root, &["test", "--config", "playwright.pictures.config.ts"])?;
+    let mut playwright =
+        node::playwright(root, &["test", "--config", "playwright.pictures.config.ts"])?;
     playwright.envs(given("LIGHTCONE_CLI").map(|cli| ("LIGHTCONE_CLI", cli)));
-    let site = given("LIGHTCONE_SITE").map_or_else(|| bundle::build_for_tests(root, BuildKind::Test), Ok)?;
+    let site = given("LIGHTCONE_SITE")
+        .map_or_else(|| bundle::build_for_tests(root, BuildKind::Test), Ok)?;
     run_command(playwright.env("LIGHTCONE_SITE", site))?;
     Ok(ExitCode::SUCCESS)
 }

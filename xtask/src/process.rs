@@ -22,7 +22,11 @@ impl From<String> for Failure {
 }
 
 pub(crate) fn refuse_arguments(task: &str, args: &[String]) -> Result<(), Failure> {
-    args.first().map_or(Ok(()), |arg| Err(Failure::Usage(format!("unknown argument `{arg}` for {task}"))))
+    args.first().map_or(Ok(()), |arg| {
+        Err(Failure::Usage(format!(
+            "unknown argument `{arg}` for {task}"
+        )))
+    })
 }
 
 /// A command that runs in the project's folder.
@@ -53,7 +57,9 @@ pub(crate) fn target_folder(root: &Path) -> PathBuf {
 /// A low-priority cargo, which uses the cores that a longer build leaves idle.
 pub(crate) fn background_cargo(root: &Path, args: &[&str]) -> Command {
     let cargo = cargo(root, args);
-    let Some(nice) = on_path("nice").filter(|_| cfg!(unix)) else { return cargo };
+    let Some(nice) = on_path("nice").filter(|_| cfg!(unix)) else {
+        return cargo;
+    };
     let mut niced = command(root, nice, &["-n", "19"]);
     niced.arg(cargo.get_program()).args(args);
     niced
@@ -62,7 +68,11 @@ pub(crate) fn background_cargo(root: &Path, args: &[&str]) -> Command {
 /// Formats a command as it would be typed.
 pub(crate) fn command_line(command: &Command) -> String {
     let program = Path::new(command.get_program());
-    let mut text = program.file_stem().unwrap_or(program.as_os_str()).to_string_lossy().into_owned();
+    let mut text = program
+        .file_stem()
+        .unwrap_or(program.as_os_str())
+        .to_string_lossy()
+        .into_owned();
     for arg in command.get_args() {
         text.push(' ');
         text.push_str(&arg.to_string_lossy());
@@ -71,20 +81,30 @@ pub(crate) fn command_line(command: &Command) -> String {
 }
 
 fn cannot_start(command: &Command, error: &std::io::Error) -> String {
-    format!("cannot start `{}`: {error}", command.get_program().to_string_lossy())
+    format!(
+        "cannot start `{}`: {error}",
+        command.get_program().to_string_lossy()
+    )
 }
 
 /// Runs a command with its output on the screen; an exit status other than 0 is an error.
 pub(crate) fn run(command: &mut Command) -> Result<(), String> {
     println!("$ {}", command_line(command));
     let status = command.status().map_err(|e| cannot_start(command, &e))?;
-    if status.success() { Ok(()) } else { Err(format!("`{}` failed ({status})", command_line(command))) }
+    if status.success() {
+        Ok(())
+    } else {
+        Err(format!("`{}` failed ({status})", command_line(command)))
+    }
 }
 
 /// Like [`run`], but also passes each line of standard output to `each`.
 pub(crate) fn run_lines(command: &mut Command, mut each: impl FnMut(&str)) -> Result<(), String> {
     println!("$ {}", command_line(command));
-    let mut child = command.stdout(Stdio::piped()).spawn().map_err(|e| cannot_start(command, &e))?;
+    let mut child = command
+        .stdout(Stdio::piped())
+        .spawn()
+        .map_err(|e| cannot_start(command, &e))?;
     if let Some(stdout) = child.stdout.take() {
         let mut reader = BufReader::new(stdout);
         let mut bytes = Vec::new();
@@ -97,13 +117,19 @@ pub(crate) fn run_lines(command: &mut Command, mut each: impl FnMut(&str)) -> Re
         }
     }
     let status = child.wait().map_err(|e| cannot_start(command, &e))?;
-    if status.success() { Ok(()) } else { Err(format!("`{}` failed ({status})", command_line(command))) }
+    if status.success() {
+        Ok(())
+    } else {
+        Err(format!("`{}` failed ({status})", command_line(command)))
+    }
 }
 
 /// Runs a command silently and returns its standard output if it succeeds.
 pub(crate) fn output(command: &mut Command) -> Option<String> {
     let out = command.stderr(Stdio::null()).output().ok()?;
-    out.status.success().then(|| String::from_utf8_lossy(&out.stdout).into_owned())
+    out.status
+        .success()
+        .then(|| String::from_utf8_lossy(&out.stdout).into_owned())
 }
 
 /// Finds a program on PATH.

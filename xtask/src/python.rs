@@ -16,14 +16,22 @@ use wasmparser::{Parser, Payload};
 pub(crate) const FOLDER: &str = "python";
 const SYNCHRONOUS_BYTES_MAX: usize = 8 << 20;
 const PROFILE: &str = "python";
-const FLAGS: [&str; 3] =
-    ["--cfg=getrandom_backend=\"custom\"", "-Clink-arg=-zstack-size=8388608", "-Clink-arg=--max-memory=1073741824"];
+const FLAGS: [&str; 3] = [
+    "--cfg=getrandom_backend=\"custom\"",
+    "-Clink-arg=-zstack-size=8388608",
+    "-Clink-arg=--max-memory=1073741824",
+];
 /// The tag in `index.html` that tells `static/python.js` how large the download is.
 /// `trunk build --release` removes the quotes.
-const META_TAGS: [&str; 2] = ["<meta name=\"lightcone-python\"", "<meta name=lightcone-python"];
+const META_TAGS: [&str; 2] = [
+    "<meta name=\"lightcone-python\"",
+    "<meta name=lightcone-python",
+];
 
 pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
-    let [site] = args else { return Err(Failure::Usage("python takes one folder".into())) };
+    let [site] = args else {
+        return Err(Failure::Usage("python takes one folder".into()));
+    };
     build(root)?.copy_to(site.as_ref())?;
     Ok(ExitCode::SUCCESS)
 }
@@ -34,7 +42,15 @@ pub(crate) fn file_name(root: &Path) -> Result<String, String> {
 
 /// A cargo subcommand, such as `build`, with the interpreter's flags and a clean environment.
 pub(crate) fn cargo_command(root: &Path, subcommand: &str) -> Result<Command, String> {
-    let args = [subcommand, "--package", "lightcone-python-wasm", "--target", WASM_TARGET, "--profile", PROFILE];
+    let args = [
+        subcommand,
+        "--package",
+        "lightcone-python-wasm",
+        "--target",
+        WASM_TARGET,
+        "--profile",
+        PROFILE,
+    ];
     let mut command = clean_cargo(root, &args, &FLAGS)?;
     command.arg(refcount_patch::prepare(root)?);
     Ok(command)
@@ -49,45 +65,71 @@ pub(crate) struct Interpreter {
 /// Takes the interpreter from the cache, or compiles it.
 pub(crate) fn build(root: &Path) -> Result<Interpreter, String> {
     let name = file_name(root)?;
-    // The name leaves out the compiler and its settings, which do not change the interpreter's behaviour.
+    // The name leaves out the compiler and its settings, which do not change the interpreter's
+    // behaviour.
     let compiler = output(&mut command(root, "rustc", &["--version"])).unwrap_or_default();
     let profile = profile_settings(&files::read_text(&root.join("Cargo.toml"))?);
-    let settings = format!("{name} {compiler} {profile} {FLAGS:?} {:?} {VARIABLES}", clean_build::path_flags());
+    let settings = format!(
+        "{name} {compiler} {profile} {FLAGS:?} {:?} {VARIABLES}",
+        clean_build::path_flags()
+    );
     let key = files::fingerprint(&[settings.as_bytes()]);
     let folder = format!("python-{key}");
     let cached = install::cache_folder()?.join(&folder).join(&name);
     if !cached.is_file() {
         install::install(&folder, |to| files::write(&to.join(&name), compile(root)?))?;
     }
-    Ok(Interpreter { name, module: files::read(&cached)? })
+    Ok(Interpreter {
+        name,
+        module: files::read(&cached)?,
+    })
 }
 
 /// The interpreter's profile and the one that it inherits, without comments.
 fn profile_settings(manifest: &str) -> String {
     let is_used = |table: &&str| table.starts_with(PROFILE) || table.starts_with("release");
-    let lines = manifest.split("\n[profile.").filter(is_used).flat_map(str::lines);
+    let lines = manifest
+        .split("\n[profile.")
+        .filter(is_used)
+        .flat_map(str::lines);
     lines.filter(|line| !line.starts_with('#')).collect()
 }
 
-/// wasm-opt is left out: it makes the compressed file at most 2% smaller, and `-Oz` makes it larger.
+/// wasm-opt is left out: it makes the compressed file at most 2% smaller, and `-Oz` makes it
+/// larger.
 fn compile(root: &Path) -> Result<Vec<u8>, String> {
     tools::wasm_target(root)?;
     let target = root.join(clean_build::TARGET_FOLDER);
-    build_cache::build(cargo_command(root, "build")?.arg(build_cache::MESSAGE_FORMAT), &target, PROFILE).result?;
-    let built = target.join(WASM_TARGET).join(PROFILE).join("lightcone_python_wasm.wasm");
-    let module = loop_hook::insert(&files::read(&built)?).map_err(|e| format!("{}: {e}", built.display()))?;
+    build_cache::build(
+        cargo_command(root, "build")?.arg(build_cache::MESSAGE_FORMAT),
+        &target,
+        PROFILE,
+    )
+    .result?;
+    let built = target
+        .join(WASM_TARGET)
+        .join(PROFILE)
+        .join("lightcone_python_wasm.wasm");
+    let module = loop_hook::insert(&files::read(&built)?)
+        .map_err(|e| format!("{}: {e}", built.display()))?;
     check_code_size(&module).map(|()| module)
 }
 
-/// `static/python.js` instantiates everything but the data synchronously, and most tests turn Chromium's limit for that off.
+/// `static/python.js` instantiates everything but the data synchronously, and most tests turn
+/// Chromium's limit for that off.
 fn check_code_size(module: &[u8]) -> Result<(), String> {
-    let data_start = Parser::new(0).parse_all(module).find_map(|payload| match payload {
-        Ok(Payload::DataSection(section)) => Some(section.range().start),
-        _ => None,
-    });
+    let data_start = Parser::new(0)
+        .parse_all(module)
+        .find_map(|payload| match payload {
+            Ok(Payload::DataSection(section)) => Some(section.range().start),
+            _ => None,
+        });
     match data_start.unwrap_or(module.len()) {
         ..=SYNCHRONOUS_BYTES_MAX => Ok(()),
-        bytes => Err(format!("the interpreter has {bytes} bytes of code, and Chromium allows {SYNCHRONOUS_BYTES_MAX}")),
+        bytes => Err(format!(
+            "the interpreter has {bytes} bytes of code, and Chromium allows \
+             {SYNCHRONOUS_BYTES_MAX}"
+        )),
     }
 }
 
@@ -104,7 +146,15 @@ impl Interpreter {
     pub(crate) fn announce(&self, page: &str) -> Result<String, String> {
         let tag = META_TAGS.into_iter().find(|tag| page.contains(tag));
         let tag = tag.ok_or("index.html has no meta tag named lightcone-python")?;
-        Ok(page.replacen(tag, &format!("{tag} content=\"{}\" data-bytes=\"{}\"", self.name, self.module.len()), 1))
+        Ok(page.replacen(
+            tag,
+            &format!(
+                "{tag} content=\"{}\" data-bytes=\"{}\"",
+                self.name,
+                self.module.len()
+            ),
+            1,
+        ))
     }
 }
 
@@ -116,12 +166,19 @@ mod tests {
     #[test]
     fn only_its_own_profiles_rebuild_the_interpreter() {
         let manifest = include_str!("../../Cargo.toml");
-        for (table, line, rebuilds) in
-            [("python", "a = 1", true), ("release", "a = 1", true), ("python", "# a", false), ("web", "a = 1", false)]
-        {
+        for (table, line, rebuilds) in [
+            ("python", "a = 1", true),
+            ("release", "a = 1", true),
+            ("python", "# a", false),
+            ("web", "a = 1", false),
+        ] {
             let heading = format!("[profile.{table}]");
             let changed = manifest.replace(&heading, &format!("{heading}\n{line}"));
-            assert_eq!(profile_settings(&changed) != profile_settings(manifest), rebuilds, "{table}: {line}");
+            assert_eq!(
+                profile_settings(&changed) != profile_settings(manifest),
+                rebuilds,
+                "{table}: {line}"
+            );
         }
     }
 
@@ -137,9 +194,19 @@ mod tests {
 
     #[test]
     fn the_interpreter_is_announced_in_a_minified_page_too() {
-        let interpreter = Interpreter { name: "a.wasm".into(), module: vec![0; 3] };
-        for page in [include_str!("../../index.html"), "<meta name=lightcone-python><script defer src=python.js>"] {
-            assert!(interpreter.announce(page).is_ok_and(|page| page.contains(r#" content="a.wasm" data-bytes="3">"#)));
+        let interpreter = Interpreter {
+            name: "a.wasm".into(),
+            module: vec![0; 3],
+        };
+        for page in [
+            include_str!("../../index.html"),
+            "<meta name=lightcone-python><script defer src=python.js>",
+        ] {
+            assert!(
+                interpreter
+                    .announce(page)
+                    .is_ok_and(|page| page.contains(r#" content="a.wasm" data-bytes="3">"#))
+            );
         }
         assert!(interpreter.announce("<meta name=viewport>").is_err());
     }

@@ -29,7 +29,11 @@ struct Options {
 }
 
 fn parse(args: &[String]) -> Result<Options, String> {
-    let mut options = Options { open: false, port: PORT, release: false };
+    let mut options = Options {
+        open: false,
+        port: PORT,
+        release: false,
+    };
     let mut args = args.iter();
     while let Some(arg) = args.next() {
         let (name, value) = match arg.split_once('=') {
@@ -52,7 +56,11 @@ fn parse(args: &[String]) -> Result<Options, String> {
 
 pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
     let options = parse(args).map_err(Failure::Usage)?;
-    let kind = if options.release { BuildKind::Release } else { BuildKind::Dev };
+    let kind = if options.release {
+        BuildKind::Release
+    } else {
+        BuildKind::Dev
+    };
     // Do not overwrite the output of `cargo xtask dist`.
     let site = root.join("target").join("serve");
     let watched = watched(&std::fs::read_to_string(root.join("Trunk.toml")).unwrap_or_default());
@@ -60,12 +68,17 @@ pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
     bundle::build(root, kind, &site)?;
     let port = (options.port..=options.port.saturating_add(EXTRA_PORTS))
         .find(|port| is_free(*port))
-        .ok_or_else(|| format!("port {} and the next {EXTRA_PORTS} ports are in use", options.port))?;
+        .ok_or_else(|| {
+            format!(
+                "port {} and the next {EXTRA_PORTS} ports are in use",
+                options.port
+            )
+        })?;
     if port != options.port {
         println!("Port {} is in use; using {port} instead.", options.port);
     }
-    let listener =
-        TcpListener::bind((Ipv4Addr::LOCALHOST, port)).map_err(|e| format!("cannot listen on port {port}: {e}"))?;
+    let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, port))
+        .map_err(|e| format!("cannot listen on port {port}: {e}"))?;
     let builds = Arc::new(BuildState::default());
     let (shared, folder) = (Arc::clone(&builds), site.clone());
     std::thread::spawn(move || http_server::serve(&listener, &folder, &shared));
@@ -117,15 +130,26 @@ pub(crate) fn add_python_and_manual(root: &Path, site: &Path) {
 
 /// The `watch` list in the text of Trunk.toml.
 fn watched(trunk: &str) -> Vec<String> {
-    let list = trunk.lines().find_map(|line| line.strip_prefix("watch = ["));
-    list.unwrap_or_default().split('"').skip(1).step_by(2).map(String::from).collect()
+    let list = trunk
+        .lines()
+        .find_map(|line| line.strip_prefix("watch = ["));
+    list.unwrap_or_default()
+        .split('"')
+        .skip(1)
+        .step_by(2)
+        .map(String::from)
+        .collect()
 }
 
 /// The latest modification time, and the number of files, which reveals deletions.
 fn newest(root: &Path, watched: &[String]) -> (Option<SystemTime>, usize) {
     let mut found = (None, 0);
     for path in watched.iter().map(|name| root.join(name)) {
-        let files = if path.is_dir() { files::below(&path).unwrap_or_default() } else { vec![path] };
+        let files = if path.is_dir() {
+            files::below(&path).unwrap_or_default()
+        } else {
+            vec![path]
+        };
         for file in files {
             found.0 = found.0.max(file.metadata().and_then(|m| m.modified()).ok());
             found.1 += 1;
@@ -164,12 +188,26 @@ mod tests {
 
     #[test]
     fn the_command_line_is_read() {
-        let options = Options { open: true, port: 9000, release: false };
+        let options = Options {
+            open: true,
+            port: 9000,
+            release: false,
+        };
         assert_eq!(parsed(&["--open", "--port", "9000"]).as_ref(), Ok(&options));
         assert_eq!(parsed(&["--port=9000", "--open"]).as_ref(), Ok(&options));
-        let options = Options { open: false, port: 8080, release: true };
+        let options = Options {
+            open: false,
+            port: 8080,
+            release: true,
+        };
         assert_eq!(parsed(&["--release"]), Ok(options));
-        for wrong in [&["--port"][..], &["--port", "0"], &["--port=x"], &["--opne"], &["--open=1"]] {
+        for wrong in [
+            &["--port"][..],
+            &["--port", "0"],
+            &["--port=x"],
+            &["--opne"],
+            &["--open=1"],
+        ] {
             assert!(parsed(wrong).is_err(), "{wrong:?}");
         }
     }
@@ -178,7 +216,10 @@ mod tests {
     fn what_trunk_watches_is_watched() {
         let trunk = include_str!("../../Trunk.toml");
         let watched = watched(trunk);
-        assert!(watched.contains(&"web".to_string()) && watched.contains(&"index.html".to_string()), "{watched:?}");
+        assert!(
+            watched.contains(&"web".to_string()) && watched.contains(&"index.html".to_string()),
+            "{watched:?}"
+        );
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
         let (time, count) = newest(&root, &watched);
         assert!(time.is_some() && count > 100);
@@ -193,7 +234,12 @@ mod tests {
 
     #[test]
     fn newer_versions_of_trunk_are_accepted() {
-        let line = include_str!("../../Trunk.toml").lines().find(|line| line.starts_with("trunk-version"));
-        assert!(line.is_some_and(|line| line.contains(">=") && !line.contains('<')), "{line:?}");
+        let line = include_str!("../../Trunk.toml")
+            .lines()
+            .find(|line| line.starts_with("trunk-version"));
+        assert!(
+            line.is_some_and(|line| line.contains(">=") && !line.contains('<')),
+            "{line:?}"
+        );
     }
 }

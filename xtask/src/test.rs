@@ -36,7 +36,14 @@ enum Stage {
 }
 
 impl Stage {
-    const ALL: [Stage; 6] = [Stage::Rust, Stage::Browser, Stage::Lint, Stage::Exports, Stage::Site, Stage::Semver];
+    const ALL: [Stage; 6] = [
+        Stage::Rust,
+        Stage::Browser,
+        Stage::Lint,
+        Stage::Exports,
+        Stage::Site,
+        Stage::Semver,
+    ];
 
     fn name(self) -> String {
         format!("{self:?}").to_lowercase()
@@ -57,13 +64,21 @@ impl Depth {
             Depth::Quick => vec![Stage::Rust, Stage::Lint, Stage::Browser],
             Depth::Normal => vec![Stage::Rust, Stage::Browser],
             // All browser tests run on the site.
-            Depth::Full => vec![Stage::Rust, Stage::Lint, Stage::Exports, Stage::Site, Stage::Semver],
+            Depth::Full => vec![
+                Stage::Rust,
+                Stage::Lint,
+                Stage::Exports,
+                Stage::Site,
+                Stage::Semver,
+            ],
         }
     }
 
     /// The value for `LIGHTCONE_CASES`; `None` leaves the user's.
     fn cases_percent(self) -> Option<&'static str> {
-        let percent = std::env::var(CASES).ok().and_then(|text| text.parse::<u64>().ok());
+        let percent = std::env::var(CASES)
+            .ok()
+            .and_then(|text| text.parse::<u64>().ok());
         match self {
             Depth::Quick => Some("1"),
             Depth::Normal => None,
@@ -83,8 +98,12 @@ struct Options {
 }
 
 fn parse(args: &[String]) -> Result<Options, String> {
-    let mut options =
-        Options { stages: Vec::new(), depth: Depth::Normal, without_browser: false, playwright: Vec::new() };
+    let mut options = Options {
+        stages: Vec::new(),
+        depth: Depth::Normal,
+        without_browser: false,
+        playwright: Vec::new(),
+    };
     let mut args = args.iter();
     while let Some(arg) = args.next() {
         match arg.as_str() {
@@ -120,14 +139,30 @@ struct Suite<'a> {
 
 pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
     let mut options = parse(args).map_err(Failure::Usage)?;
-    let change = (options.depth == Depth::Quick).then(|| Change::find(root)).transpose()?;
-    if options.without_browser || change.as_ref().is_some_and(|change| change.specs.is_empty()) {
+    let change = (options.depth == Depth::Quick)
+        .then(|| Change::find(root))
+        .transpose()?;
+    if options.without_browser
+        || change
+            .as_ref()
+            .is_some_and(|change| change.specs.is_empty())
+    {
         options.stages.retain(|stage| *stage != Stage::Browser);
     }
     // Two rustup processes must not install at once.
     crate::tools::component(root, "clippy", "clippy")?;
-    let (stages, pages) = (options.stages.clone(), build_pages_in_background(root, &options)?);
-    let mut suite = Suite { root, options, change, pages, count: TestCounts::default(), skipped: Vec::new() };
+    let (stages, pages) = (
+        options.stages.clone(),
+        build_pages_in_background(root, &options)?,
+    );
+    let mut suite = Suite {
+        root,
+        options,
+        change,
+        pages,
+        count: TestCounts::default(),
+        skipped: Vec::new(),
+    };
     let (mut rows, mut errors, mut total) = (String::new(), String::new(), TestCounts::default());
     for stage in stages {
         println!("\n== {} ==", stage.name());
@@ -137,35 +172,60 @@ pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
             // A stage can fail without a failed test, for example on a compile error.
             suite.count.failed = suite.count.failed.max(1);
         }
-        rows += &format!("{:<8} {:>7.1}  {}\n", stage.name(), start.elapsed().as_secs_f64() / 60.0, suite.count);
+        rows += &format!(
+            "{:<8} {:>7.1}  {}\n",
+            stage.name(),
+            start.elapsed().as_secs_f64() / 60.0,
+            suite.count
+        );
         total += std::mem::take(&mut suite.count);
     }
     print!("\nstage    minutes\n{rows}{errors}");
     suite.print_omissions();
     println!("{total}");
-    Ok(if total.failed == 0 { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+    Ok(if total.failed == 0 {
+        ExitCode::SUCCESS
+    } else {
+        ExitCode::FAILURE
+    })
 }
 
 /// `cargo xtask generate`: the tests that check `static/generated` can also rewrite it.
 pub(crate) fn generate(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
     crate::process::refuse_arguments("generate", args)?;
     let program = TestBuild::run(root, &["--test=all"])?.program_of("lightcone-model")?;
-    run_command(program.command().env("UPDATE_EXPECT", "1").arg("are_current"))?;
+    run_command(
+        program
+            .command()
+            .env("UPDATE_EXPECT", "1")
+            .arg("are_current"),
+    )?;
     Ok(ExitCode::SUCCESS)
 }
 
 /// No stage alone keeps all cores busy.
-fn build_pages_in_background(root: &Path, options: &Options) -> Result<Receiver<Result<PathBuf, String>>, String> {
+fn build_pages_in_background(
+    root: &Path,
+    options: &Options,
+) -> Result<Receiver<Result<PathBuf, String>>, String> {
     let kinds = Vec::from_iter(options.stages.iter().filter_map(|stage| match stage {
         Stage::Browser => Some(BuildKind::Dev),
-        Stage::Site => Some(if options.depth == Depth::Full { BuildKind::Release } else { BuildKind::Test }),
+        Stage::Site => Some(if options.depth == Depth::Full {
+            BuildKind::Release
+        } else {
+            BuildKind::Test
+        }),
         _ => None,
     }));
     if !kinds.is_empty() {
         crate::tools::wasm_target(root)?;
     }
     let (root, (sender, receiver)) = (root.to_path_buf(), mpsc::channel());
-    std::thread::spawn(move || kinds.into_iter().try_for_each(|kind| sender.send(build_page(&root, kind))));
+    std::thread::spawn(move || {
+        kinds
+            .into_iter()
+            .try_for_each(|kind| sender.send(build_page(&root, kind)))
+    });
     Ok(receiver)
 }
 
@@ -194,7 +254,9 @@ impl Suite<'_> {
             Stage::Exports => {
                 typst::fetch(self.root);
                 debian::install_figure_checkers(self.root);
-                let program = self.build_native(&["--test=all"])?.program_of("lightcone")?;
+                let program = self
+                    .build_native(&["--test=all"])?
+                    .program_of("lightcone")?;
                 self.run_program(&program, &[EXPORT_CHECKERS])
             }
             Stage::Site => self.site(),
@@ -207,13 +269,29 @@ impl Suite<'_> {
             println!("skipped: {}: {}", test.name, test.reason);
         }
         if !self.skipped.is_empty() && ignored::data_folder(self.root).is_none() {
-            println!("The tests on public data need its folder, in {} or next to the project.", ignored::DATA);
+            println!(
+                "The tests on public data need its folder, in {} or next to the project.",
+                ignored::DATA
+            );
         }
         if let Some(change) = &self.change {
-            let names = Vec::from_iter(change.affected.iter().chain(&change.labs).chain(&change.specs).cloned());
-            println!("Tested only what the change affects (--quick): {}.", names.join(", "));
+            let names = Vec::from_iter(
+                change
+                    .affected
+                    .iter()
+                    .chain(&change.labs)
+                    .chain(&change.specs)
+                    .cloned(),
+            );
+            println!(
+                "Tested only what the change affects (--quick): {}.",
+                names.join(", ")
+            );
         } else if self.options.depth == Depth::Normal {
-            let others = Stage::ALL.into_iter().filter(|stage| !self.options.stages.contains(stage)).map(Stage::name);
+            let others = Stage::ALL
+                .into_iter()
+                .filter(|stage| !self.options.stages.contains(stage))
+                .map(Stage::name);
             let omitted = others.chain(["the slow tests of --full".into()]);
             println!("Not run: {}.", Vec::from_iter(omitted).join(", "));
         }
@@ -233,11 +311,23 @@ impl Suite<'_> {
 
     fn build_native(&self, targets: &[&str]) -> Result<TestBuild, String> {
         let args = self.cargo_args();
-        TestBuild::run(self.root, &Vec::from_iter(args.iter().map(String::as_str).chain(targets.iter().copied())))
+        TestBuild::run(
+            self.root,
+            &Vec::from_iter(
+                args.iter()
+                    .map(String::as_str)
+                    .chain(targets.iter().copied()),
+            ),
+        )
     }
 
     fn set_cases(&self, command: &mut Command) {
-        command.envs(self.options.depth.cases_percent().map(|percent| (CASES, percent)));
+        command.envs(
+            self.options
+                .depth
+                .cases_percent()
+                .map(|percent| (CASES, percent)),
+        );
     }
 
     fn rust(&mut self) -> Result<(), String> {
@@ -249,19 +339,28 @@ impl Suite<'_> {
                 Some(change) => Vec::from_iter(change.labs.clone()),
                 None => Vec::new(),
             };
-            let filter = Vec::from_iter(names.iter().map(String::as_str).chain(["--skip", EXPORT_CHECKERS]));
+            let filter = Vec::from_iter(
+                names
+                    .iter()
+                    .map(String::as_str)
+                    .chain(["--skip", EXPORT_CHECKERS]),
+            );
             result = result.and(self.run_program(&program, &filter));
         }
         if self.change.is_none() {
-            // Only doctests have this in their names. `--doc` would also start rustdoc for crates with `doctest = false`.
+            // Only doctests have this in their names. `--doc` would also start rustdoc for crates
+            // with `doctest = false`.
             let mut doctests = native::cargo_test(self.root);
-            doctests.args(self.cargo_args()).args(["--quiet", "--", "(line"]);
+            doctests
+                .args(self.cargo_args())
+                .args(["--quiet", "--", "(line"]);
             result = result.and(self.run_libtest(&mut doctests, &mut Vec::new()));
         }
         result
     }
 
-    /// Runs the tests that match a filter, and then the ignored ones among them whose tools or data are present.
+    /// Runs the tests that match a filter, and then the ignored ones among them whose tools or data
+    /// are present.
     fn run_program(&mut self, program: &TestProgram, filter: &[&str]) -> Result<(), String> {
         let mut ignored = Vec::new();
         let result = self.run_libtest(program.command().args(filter), &mut ignored);
@@ -275,11 +374,17 @@ impl Suite<'_> {
             return result;
         }
         let mut second_pass = program.command();
-        second_pass.args(["--ignored", "--exact"]).args(selection.runnable.iter().map(|test| &test.name));
+        second_pass
+            .args(["--ignored", "--exact"])
+            .args(selection.runnable.iter().map(|test| &test.name));
         result.and(self.run_libtest(&mut second_pass, &mut Vec::new()))
     }
 
-    fn run_libtest(&mut self, test: &mut Command, ignored: &mut Vec<IgnoredTest>) -> Result<(), String> {
+    fn run_libtest(
+        &mut self,
+        test: &mut Command,
+        ignored: &mut Vec<IgnoredTest>,
+    ) -> Result<(), String> {
         typst::add_to_python_path(test);
         self.set_cases(test);
         run_lines(test, |line| {
@@ -290,7 +395,11 @@ impl Suite<'_> {
 
     fn lint(&mut self) -> Result<(), String> {
         let (root, depth) = (self.root, self.options.depth);
-        let build = self.build_native(if depth == Depth::Full { &["--tests", "--bench=*"] } else { &[] })?;
+        let build = self.build_native(if depth == Depth::Full {
+            &["--tests", "--bench=*"]
+        } else {
+            &[]
+        })?;
         let mut result = lint::rust(root, &build, &mut self.count);
         if self.change.as_ref().is_none_or(|change| change.has_scripts) {
             result = result.and(lint::scripts(root, &mut self.count));
@@ -305,7 +414,11 @@ impl Suite<'_> {
     }
 
     fn next_page(&mut self) -> Result<PathBuf, String> {
-        self.count.record(self.pages.recv().map_err(|_| "the build of the page panicked")?)
+        self.count.record(
+            self.pages
+                .recv()
+                .map_err(|_| "the build of the page panicked")?,
+        )
     }
 
     fn site(&mut self) -> Result<(), String> {
@@ -313,7 +426,10 @@ impl Suite<'_> {
         let mut result = Ok(());
         match leak_check::marker() {
             Some(marker) => result = self.count.record(leak_check::check(&site, &marker)),
-            None => self.count.skip(1, "Skipped the search for leaked variables: it needs `cargo xtask test`."),
+            None => self.count.skip(
+                1,
+                "Skipped the search for leaked variables: it needs `cargo xtask test`.",
+            ),
         }
         if is_full {
             for check in [dist::check_download_size, dist::compare_with_trunk] {
@@ -338,10 +454,17 @@ impl Suite<'_> {
         // Remove the previous report, in case this run writes none.
         let _ = std::fs::remove_file(&report);
         let mut playwright = node::playwright(self.root, &["test"])?;
-        playwright.args(self.change.iter().map(|change| format!("--grep={}", change.browser_pattern())));
-        playwright.args(&self.options.playwright).env("LIGHTCONE_SELECTION", selection);
+        playwright.args(
+            self.change
+                .iter()
+                .map(|change| format!("--grep={}", change.browser_pattern())),
+        );
+        playwright
+            .args(&self.options.playwright)
+            .env("LIGHTCONE_SELECTION", selection);
         playwright.env("LIGHTCONE_SITE", site);
-        // Use the command line of the Rust tests, which saves a build of the interpreter and has assertions enabled.
+        // Use the command line of the Rust tests, which saves a build of the interpreter and has
+        // assertions enabled.
         self.build_native(&["--test=all"])?;
         playwright.env("LIGHTCONE_CLI", native::command_line_program(self.root));
         self.set_cases(&mut playwright);
@@ -364,20 +487,34 @@ mod tests {
     fn named_stages_replace_the_default_ones() {
         assert_eq!(parsed("").unwrap().stages, [Stage::Rust, Stage::Browser]);
         assert_eq!(parsed("--quick browser").unwrap().stages, [Stage::Browser]);
-        let Options { stages, depth, playwright, .. } = parsed("--full lint site -- --grep x").unwrap();
-        assert_eq!((stages, depth), (vec![Stage::Lint, Stage::Site], Depth::Full));
+        let Options {
+            stages,
+            depth,
+            playwright,
+            ..
+        } = parsed("--full lint site -- --grep x").unwrap();
+        assert_eq!(
+            (stages, depth),
+            (vec![Stage::Lint, Stage::Site], Depth::Full)
+        );
         assert_eq!(playwright, ["--grep", "x"]);
     }
 
     #[test]
     fn ci_runs_every_stage_once_except_semver() {
-        let lines = include_str!("../../.ci/run").lines().filter_map(|line| line.strip_prefix("cargo xtask test"));
+        let lines = include_str!("../../.ci/run")
+            .lines()
+            .filter_map(|line| line.strip_prefix("cargo xtask test"));
         let stages = lines.flat_map(|args| parsed(args).unwrap().stages);
         assert_eq!(Vec::from_iter(stages.chain([Stage::Semver])), Stage::ALL);
     }
 
     #[test]
     fn invalid_arguments_are_rejected() {
-        assert!(["--quick --full", "cores", "--slow"].into_iter().all(|line| parsed(line).is_err()));
+        assert!(
+            ["--quick --full", "cores", "--slow"]
+                .into_iter()
+                .all(|line| parsed(line).is_err())
+        );
     }
 }

@@ -1,5 +1,6 @@
-//! `cargo xtask trunk-hook`: adds the guides, the interpreter and the manual to the site that trunk has built.
-//! `trunk build` waits for all of them, and `trunk serve` only for the guides, which are just copied.
+//! `cargo xtask trunk-hook`: adds the guides, the interpreter and the manual to the site that trunk
+//! has built. `trunk build` waits for all of them, and `trunk serve` only for the guides, which are
+//! just copied.
 
 use crate::process::{Failure, command};
 use crate::serve::{SERVED_FLAG, add_python_and_manual};
@@ -10,9 +11,11 @@ use std::time::Duration;
 
 /// Followed by trunk's `dist` folder.
 const BACKGROUND_OPTION: &str = "--after-trunk";
-/// Trunk does not tell a hook which command is running. But only `trunk serve` adds the script with this placeholder.
+/// Trunk does not tell a hook which command is running. But only `trunk serve` adds the script with
+/// this placeholder.
 const RELOAD_SCRIPT_MARKER: &str = "__TRUNK_ADDRESS__";
-/// The folder in `dist` that trunk builds into. At the end it empties `dist` and moves the files there.
+/// The folder in `dist` that trunk builds into. At the end it empties `dist` and moves the files
+/// there.
 const STAGING_FOLDER: &str = ".stage";
 
 pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
@@ -27,7 +30,9 @@ pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
 }
 
 fn trunk_folder(variable: &str) -> Result<PathBuf, String> {
-    std::env::var_os(variable).map(PathBuf::from).ok_or_else(|| "only trunk can run this task".into())
+    std::env::var_os(variable)
+        .map(PathBuf::from)
+        .ok_or_else(|| "only trunk can run this task".into())
 }
 
 fn add_to_staged_site(root: &Path) -> Result<(), String> {
@@ -36,10 +41,21 @@ fn add_to_staged_site(root: &Path) -> Result<(), String> {
     let page = files::read_text(&index)?;
     bundle::copy_guides(root, &site)?;
     if page.contains(RELOAD_SCRIPT_MARKER) {
-        let xtask = std::env::current_exe().map_err(|e| format!("cannot find xtask's own file: {e}"))?;
+        let xtask =
+            std::env::current_exe().map_err(|e| format!("cannot find xtask's own file: {e}"))?;
         let mut background = command(root, xtask, &["trunk-hook", BACKGROUND_OPTION]);
-        background.arg(trunk_folder("TRUNK_DIST_DIR")?).spawn().map_err(|e| format!("cannot start xtask: {e}"))?;
-        return files::write(&index, page.replacen("<script", &format!("<script>{SERVED_FLAG}</script><script"), 1));
+        background
+            .arg(trunk_folder("TRUNK_DIST_DIR")?)
+            .spawn()
+            .map_err(|e| format!("cannot start xtask: {e}"))?;
+        return files::write(
+            &index,
+            page.replacen(
+                "<script",
+                &format!("<script>{SERVED_FLAG}</script><script"),
+                1,
+            ),
+        );
     }
     let interpreter = python::build(root)?;
     interpreter.copy_to(&site)?;

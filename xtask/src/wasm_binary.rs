@@ -23,7 +23,10 @@ pub(crate) fn push_leb128(mut number: usize, out: &mut Vec<u8>) {
 pub(crate) fn strip_custom_sections(module: &[u8]) -> Result<Vec<u8>, BinaryReaderError> {
     let mut out = HEADER.to_vec();
     for payload in Parser::new(0).parse_all(module) {
-        if let Some((id, range)) = payload?.as_section().filter(|(id, _)| *id != CUSTOM_SECTION) {
+        if let Some((id, range)) = payload?
+            .as_section()
+            .filter(|(id, _)| *id != CUSTOM_SECTION)
+        {
             out.push(id);
             push_sized(&module[range], &mut out);
         }

@@ -1,5 +1,5 @@
-//! The commands that describe Lightcone itself: `completions` and `man`, which are generated from the argument parser,
-//! and `licences`.
+//! The commands that describe Lightcone itself: `completions` and `man`, which are generated from
+//! the argument parser, and `licences`.
 
 use crate::output::{STDOUT, is_stdout, write_file};
 use crate::terminal::{Failure, did_you_mean, file_error, input_error};
@@ -19,7 +19,10 @@ pub(crate) struct CompletionOptions {
 }
 
 #[derive(Args)]
-#[command(after_help = "Examples:\n  lightcone man run | man -l -\n  lightcone man -o ~/.local/share/man/man1")]
+#[command(
+    after_help = "Examples:\n  lightcone man run | man -l -\n  lightcone man -o \
+                  ~/.local/share/man/man1"
+)]
 pub(crate) struct ManOptions {
     /// The command to describe [default: lightcone itself]
     command: Option<String>,
@@ -38,10 +41,17 @@ pub(crate) fn completions(options: &CompletionOptions, mut parser: Command) -> R
 pub(crate) fn man(options: &ManOptions, parser: Command) -> Result<(), Failure> {
     // Man pages join lines unless a blank line separates them.
     let as_paragraphs = |command: Command| match command.get_after_help().map(ToString::to_string) {
-        Some(text) => command.after_help(text.lines().filter(|line| !line.is_empty()).collect::<Vec<_>>().join("\n\n")),
+        Some(text) => command.after_help(
+            text.lines()
+                .filter(|line| !line.is_empty())
+                .collect::<Vec<_>>()
+                .join("\n\n"),
+        ),
         None => command,
     };
-    let mut parser = as_paragraphs(parser).mut_subcommands(as_paragraphs).disable_help_subcommand(true);
+    let mut parser = as_paragraphs(parser)
+        .mut_subcommands(as_paragraphs)
+        .disable_help_subcommand(true);
     parser.build();
     let command = match &options.command {
         Some(name) => parser.find_subcommand(name).cloned().ok_or_else(|| {
@@ -50,15 +60,25 @@ pub(crate) fn man(options: &ManOptions, parser: Command) -> Result<(), Failure> 
         })?,
         None => parser,
     };
-    if let Some(folder) = options.output.as_deref().filter(|folder| !is_stdout(folder)) {
-        let written = std::fs::create_dir_all(folder).and_then(|()| clap_mangen::generate_to(command, folder));
+    if let Some(folder) = options
+        .output
+        .as_deref()
+        .filter(|folder| !is_stdout(folder))
+    {
+        let written = std::fs::create_dir_all(folder)
+            .and_then(|()| clap_mangen::generate_to(command, folder));
         return written.map_err(|e| file_error(folder, e));
     }
     let mut page = Vec::new();
-    Man::new(command).render(&mut page).expect("writing to memory cannot fail");
+    Man::new(command)
+        .render(&mut page)
+        .expect("writing to memory cannot fail");
     write_file(Path::new(STDOUT), &page)
 }
 
 pub(crate) fn licences() -> Result<(), Failure> {
-    write_file(Path::new(STDOUT), LICENCES.trim_start_matches('\u{feff}').as_bytes())
+    write_file(
+        Path::new(STDOUT),
+        LICENCES.trim_start_matches('\u{feff}').as_bytes(),
+    )
 }

@@ -20,7 +20,10 @@ use std::path::{Path, PathBuf};
 const SHEETS_MAX: u64 = 1_000;
 
 #[derive(clap::Args)]
-#[command(after_help = "Example:\n  lightcone exercise vector-clocks --edition 2 -o sheet.pdf --answers key.pdf")]
+#[command(
+    after_help = "Example:\n  lightcone exercise vector-clocks --edition 2 -o sheet.pdf --answers \
+                  key.pdf"
+)]
 pub(crate) struct Options {
     /// Base the questions on a random run of this lab or Python program
     lab: Option<String>,
@@ -61,16 +64,23 @@ pub(crate) struct Options {
 pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     let outputs = [options.output.as_ref(), options.answers.as_ref()];
     if !options.json && outputs.iter().all(Option::is_none) {
-        return Err(input_error("exercise needs -o FILE for a sheet, --answers FILE, or --json"));
+        return Err(input_error(
+            "exercise needs -o FILE for a sheet, --answers FILE, or --json",
+        ));
     }
     let stream = check_outputs(&options.scenario, &outputs)?;
     for out in outputs.iter().flatten() {
         if options.format.for_path(out)? != ExportFormat::Pdf && options.sheet_count > 1 {
-            return Err(input_error(format!("{}: only a PDF can hold several sheets", out.display())));
+            return Err(input_error(format!(
+                "{}: only a PDF can hold several sheets",
+                out.display()
+            )));
         }
     }
     let seeds = options.seed..=options.seed.saturating_add(options.sheet_count - 1);
-    let exercises = seeds.map(|seed| build_exercise(options, seed)).collect::<Result<Vec<_>, _>>()?;
+    let exercises = seeds
+        .map(|seed| build_exercise(options, seed))
+        .collect::<Result<Vec<_>, _>>()?;
     for (out, with_answers) in outputs.iter().zip([false, true]) {
         if let Some(out) = out {
             write_sheets(&exercises, with_answers, out, options)?;
@@ -83,15 +93,26 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
 }
 
 /// Writes the sheets. Only PDF supports more than one.
-fn write_sheets(exercises: &[Exercise], with_answers: bool, out: &Path, options: &Options) -> Result<(), Failure> {
+fn write_sheets(
+    exercises: &[Exercise],
+    with_answers: bool,
+    out: &Path,
+    options: &Options,
+) -> Result<(), Failure> {
     let (format, theme) = (options.format.for_path(out)?, options.theme);
     let title = exercises.first().map_or("", Exercise::title);
-    let pages: Vec<Page> = exercises.iter().map(|exercise| exercise.sheet(with_answers).into()).collect();
+    let pages: Vec<Page> = exercises
+        .iter()
+        .map(|exercise| exercise.sheet(with_answers).into())
+        .collect();
     match pages.as_slice() {
-        [Page { scene, .. }] => {
-            picture::save(out, format, scene, theme, title, || svg::write_plain(scene, theme, title))
-        }
-        pages => write_file(out, &pdf::write_pages(pages, theme, title, picture::PDF_FONTS)),
+        [Page { scene, .. }] => picture::save(out, format, scene, theme, title, || {
+            svg::write_plain(scene, theme, title)
+        }),
+        pages => write_file(
+            out,
+            &pdf::write_pages(pages, theme, title, picture::PDF_FONTS),
+        ),
     }
 }
 
@@ -108,7 +129,12 @@ fn build_exercise(options: &Options, seed: u64) -> Result<Exercise, Failure> {
         })
     });
     let lab = lab.transpose()?;
-    let params = ExerciseParams { kind: options.kind, level: options.level, seed, edition: options.edition };
+    let params = ExerciseParams {
+        kind: options.kind,
+        level: options.level,
+        seed,
+        edition: options.edition,
+    };
     let Some(file) = options.scenario.as_deref() else {
         let lab = lab.ok_or_else(|| input_error("exercise needs a lab, or --run SCENARIO"))?;
         return Exercise::random(lab, params).map_err(input_error);
@@ -116,7 +142,9 @@ fn build_exercise(options: &Options, seed: u64) -> Result<Exercise, Failure> {
     let scenario = read_scenario(file)?;
     if let Some(lab) = lab.filter(|lab| lab.spec().id != scenario.lab.spec().id) {
         let (found, requested) = (scenario.lab.spec().id, lab.spec().id);
-        return Err(input_error(format!("--run: {file} is a scenario for {found}, not {requested}")));
+        return Err(input_error(format!(
+            "--run: {file} is a scenario for {found}, not {requested}"
+        )));
     }
     Exercise::of(&run(scenario), params).map_err(|error| input_error(format!("{file}: {error}")))
 }

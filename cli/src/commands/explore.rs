@@ -58,7 +58,8 @@ pub(crate) struct Options {
     /// Use purely random faults, without learning from earlier runs
     #[arg(long = "plain", help_heading = "Strategy")]
     unguided: bool,
-    /// Try every order of messages and requests; a scenario without actions gets four random requests per run
+    /// Try every order of messages and requests; a scenario without actions gets four random
+    /// requests per run
     #[arg(long, help_heading = "Strategy")]
     systematic: bool,
     /// Maximum number of events per order; implies --systematic [default: 60]
@@ -102,14 +103,26 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     if !options.merge.is_empty() {
         let (text, found) = report::merge(&options.merge)?;
         print(&text)?;
-        return if found { Err(Failure::Violated) } else { Ok(()) };
+        return if found {
+            Err(Failure::Violated)
+        } else {
+            Ok(())
+        };
     }
-    let name = options.scenario.as_ref().ok_or_else(|| input_error("explore needs a scenario"))?;
+    let name = options
+        .scenario
+        .as_ref()
+        .ok_or_else(|| input_error("explore needs a scenario"))?;
     let stream = check_outputs([name], &[options.output.as_ref(), options.report.as_ref()])?;
     if options.resume.as_deref().is_some_and(is_stdout) {
-        return Err(input_error("--resume needs a file that it can both read and write, not -"));
+        return Err(input_error(
+            "--resume needs a file that it can both read and write, not -",
+        ));
     }
-    let depth = options.depth.map(|depth| depth as usize).or(options.systematic.then_some(DEFAULT_DEPTH));
+    let depth = options
+        .depth
+        .map(|depth| depth as usize)
+        .or(options.systematic.then_some(DEFAULT_DEPTH));
     if options.runs.is_none() && options.time_limit.is_none() && depth.is_none() {
         return Err(input_error("explore needs --runs N or --for TIME"));
     }
@@ -121,9 +134,14 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
         base.acts.clear();
     }
     if base.acts.is_empty() {
-        describe_search_scope(base.lab.spec()).into_iter().for_each(print_message);
+        describe_search_scope(base.lab.spec())
+            .into_iter()
+            .for_each(print_message);
     }
-    let inputs = report::SearchInputs { base: &base, limits: &options.limits.to_limits(base.lab.spec())? };
+    let inputs = report::SearchInputs {
+        base: &base,
+        limits: &options.limits.to_limits(base.lab.spec())?,
+    };
     match depth {
         Some(depth) => systematic::explore(options, inputs, depth, stream),
         None => random::explore(options, inputs, stream),
@@ -131,18 +149,29 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
 }
 
 fn duration_parser() -> impl TypedValueParser<Value = Duration> {
-    expecting(format!("a time such as 8h, 30m or 10s, at most {HOURS_MAX}h"), |text| {
-        [("h", 3_600), ("m", 60), ("s", 1)].into_iter().find_map(|(unit, seconds)| {
-            let n: u64 = text.strip_suffix(unit)?.parse().ok()?;
-            n.checked_mul(seconds).filter(|s| (1..=HOURS_MAX * 3_600).contains(s)).map(Duration::from_secs)
-        })
-    })
+    expecting(
+        format!("a time such as 8h, 30m or 10s, at most {HOURS_MAX}h"),
+        |text| {
+            [("h", 3_600), ("m", 60), ("s", 1)]
+                .into_iter()
+                .find_map(|(unit, seconds)| {
+                    let n: u64 = text.strip_suffix(unit)?.parse().ok()?;
+                    n.checked_mul(seconds)
+                        .filter(|s| (1..=HOURS_MAX * 3_600).contains(s))
+                        .map(Duration::from_secs)
+                })
+        },
+    )
 }
 
 fn shard_parser() -> impl TypedValueParser<Value = Shard> {
-    expecting(format!("K/N with K from 1 to N and N at most {SHARDS_MAX}"), |text| {
-        let (number, count) = text.split_once('/')?;
-        let (number, count) = (number.parse().ok()?, count.parse().ok()?);
-        (count <= SHARDS_MAX && (1..=count).contains(&number)).then_some(Shard { number, count })
-    })
+    expecting(
+        format!("K/N with K from 1 to N and N at most {SHARDS_MAX}"),
+        |text| {
+            let (number, count) = text.split_once('/')?;
+            let (number, count) = (number.parse().ok()?, count.parse().ok()?);
+            (count <= SHARDS_MAX && (1..=count).contains(&number))
+                .then_some(Shard { number, count })
+        },
+    )
 }

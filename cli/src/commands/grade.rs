@@ -12,7 +12,9 @@ use super::guide;
 use crate::child::Limits;
 use crate::option_parsers::count;
 use crate::output::{check_outputs, write_file};
-use crate::terminal::{Failure, escape_controls, file_error, input_error, show_progress, show_progress_bar, warn};
+use crate::terminal::{
+    Failure, escape_controls, file_error, input_error, show_progress, show_progress_bar, warn,
+};
 use answers::{AnswerEntry, find_entries};
 use files::HandedIn;
 use lightcone_core::base::format::shorten;
@@ -51,16 +53,36 @@ pub(crate) struct Options {
     #[command(flatten)]
     limits: Limits,
     /// Test every .py file with these tests
-    #[arg(long, value_name = "FILE", conflicts_with = "assignment", help_heading = "Programs")]
+    #[arg(
+        long,
+        value_name = "FILE",
+        conflicts_with = "assignment",
+        help_heading = "Programs"
+    )]
     tests: Option<PathBuf>,
     /// Write each student's feedback here [default: NAME-feedback for -o NAME.csv]
-    #[arg(long, value_name = "FOLDER", requires = "tests", help_heading = "Programs")]
+    #[arg(
+        long,
+        value_name = "FOLDER",
+        requires = "tests",
+        help_heading = "Programs"
+    )]
     feedback: Option<PathBuf>,
     /// Write no feedback, which is faster
-    #[arg(long, requires = "tests", conflicts_with = "feedback", help_heading = "Programs")]
+    #[arg(
+        long,
+        requires = "tests",
+        conflicts_with = "feedback",
+        help_heading = "Programs"
+    )]
     no_feedback: bool,
     /// The address of the page that replays failures [default: that of cargo xtask serve]
-    #[arg(long = "link", value_name = "URL", requires = "tests", help_heading = "Programs")]
+    #[arg(
+        long = "link",
+        value_name = "URL",
+        requires = "tests",
+        help_heading = "Programs"
+    )]
     page_url: Option<String>,
     /// Test this many programs at a time [default: one per processor]
     #[arg(long, value_name = "N", requires = "tests", value_parser = count(256), help_heading = "Programs")]
@@ -81,24 +103,49 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
 fn grade_answers(options: &Options) -> Result<(), Failure> {
     let folder = &options.folder;
     let mut paths = files::list(folder)?;
-    let path = options.assignment.clone().unwrap_or_else(|| folder.join("assignment.md"));
+    let path = options
+        .assignment
+        .clone()
+        .unwrap_or_else(|| folder.join("assignment.md"));
     if options.assignment.is_none() && !path.exists() {
         let hint = "name your assignment with --assignment FILE, or your tests with --tests FILE";
-        return Err(file_error(folder, format!("there is no assignment.md here; {hint}")));
+        return Err(file_error(
+            folder,
+            format!("there is no assignment.md here; {hint}"),
+        ));
     }
     let (assignment, _) = guide::read_and_check(&path)?;
     if !assignment.is_assignment {
-        return Err(file_error(&path, "this is not an assignment; its front matter needs the line kind: assignment"));
+        return Err(file_error(
+            &path,
+            "this is not an assignment; its front matter needs the line kind: assignment",
+        ));
     }
     // The table of an earlier run may be replaced, but an answer may not.
-    let is_table = |path: &&PathBuf| fs::read_to_string(path).is_ok_and(|old| old.contains("Name,Task 1,"));
-    files::exclude(&mut paths, &[Some(&path), options.output.as_ref().filter(|path| path.is_file()).filter(is_table)]);
+    let is_table =
+        |path: &&PathBuf| fs::read_to_string(path).is_ok_and(|old| old.contains("Name,Task 1,"));
+    files::exclude(
+        &mut paths,
+        &[
+            Some(&path),
+            options
+                .output
+                .as_ref()
+                .filter(|path| path.is_file())
+                .filter(is_table),
+        ],
+    );
     let stream = check_outputs(paths.iter().chain([&path]), &[options.output.as_ref()])?;
     let files = answers::UNPACKER.expand(folder, &paths)?;
     if files.is_empty() {
         return Err(file_error(folder, "this folder contains no answers"));
     }
-    let table = Grader { assignment, limits: options.limits, worker: None }.build_table(&files)?;
+    let table = Grader {
+        assignment,
+        limits: options.limits,
+        worker: None,
+    }
+    .build_table(&files)?;
     if let Some(output) = &options.output {
         write_file(output, csv(table.iter()).as_bytes())?;
     }
@@ -108,7 +155,8 @@ fn grade_answers(options: &Options) -> Result<(), Failure> {
 struct Grader {
     assignment: Guide,
     limits: Limits,
-    /// Started when it is first needed, and again after a replay that ran a program or did not finish.
+    /// Started when it is first needed, and again after a replay that ran a program or did not
+    /// finish.
     worker: Option<Worker>,
 }
 
@@ -116,15 +164,27 @@ impl Grader {
     /// A header and one row per answer.
     fn build_table(&mut self, files: &[HandedIn]) -> Result<Vec<Vec<String>>, Failure> {
         let tasks = self.assignment.tasks().count();
-        let max_points: u64 = self.assignment.tasks().map(|task| u64::from(task.check.points)).sum();
+        let max_points: u64 = self
+            .assignment
+            .tasks()
+            .map(|task| u64::from(task.check.points))
+            .sum();
         let mut header = vec!["Name".to_string()];
         header.extend((1..=tasks).map(|task| format!("Task {task}")));
-        header.extend([format!("Total of {max_points}"), "File".into(), "Remarks".into()]);
+        header.extend([
+            format!("Total of {max_points}"),
+            "File".into(),
+            "Remarks".into(),
+        ]);
         let (mut table, mut names) = (vec![header], BTreeSet::new());
         let mut previous = None;
         for (i, file) in files.iter().enumerate() {
             show_progress_bar(i, files.len(), &format!("{i} of {} graded", files.len()));
-            for AnswerEntry { location: place, answer } in find_entries(file) {
+            for AnswerEntry {
+                location: place,
+                answer,
+            } in find_entries(file)
+            {
                 let answer = answer.and_then(|candidate| candidate.read());
                 // Moodle lets a student hand in both the file and the link.
                 if let (Some(student), Ok(answer)) = (layout::moodle_student(&file.name), &answer)
@@ -139,8 +199,13 @@ impl Grader {
                 if !row[0].is_empty() && !names.insert(row[0].clone()) {
                     remarks.push("An earlier row has the same name.".into());
                 }
-                let remarks = place.filter(|_| !remarks.is_empty()).into_iter().chain(remarks);
-                let remarks: Vec<String> = remarks.map(|remark| shorten(&remark, REMARK_CHARS_MAX)).collect();
+                let remarks = place
+                    .filter(|_| !remarks.is_empty())
+                    .into_iter()
+                    .chain(remarks);
+                let remarks: Vec<String> = remarks
+                    .map(|remark| shorten(&remark, REMARK_CHARS_MAX))
+                    .collect();
                 row.extend([file.name.clone(), remarks.join(" ")]);
                 table.push(row);
             }
@@ -150,16 +215,29 @@ impl Grader {
     }
 
     /// The cells from the name to the total, and the remarks.
-    fn grade(&mut self, answer: &AnswerFile, file: &str) -> Result<(Vec<String>, Vec<String>), Failure> {
-        let (mut row, mut remarks, mut total) = (vec![shorten(&answer.name, NAME_CHARS_MAX)], Vec::new(), 0);
-        let max_points: Vec<u32> = self.assignment.tasks().map(|task| task.check.points).collect();
+    fn grade(
+        &mut self,
+        answer: &AnswerFile,
+        file: &str,
+    ) -> Result<(Vec<String>, Vec<String>), Failure> {
+        let (mut row, mut remarks, mut total) =
+            (vec![shorten(&answer.name, NAME_CHARS_MAX)], Vec::new(), 0);
+        let max_points: Vec<u32> = self
+            .assignment
+            .tasks()
+            .map(|task| task.check.points)
+            .collect();
         for (task, max_points) in max_points.into_iter().enumerate() {
             let verdict = match answer.run(task) {
                 Ok(run) => self.replay(task, run, file)?,
                 Err(reason) => Err(reason),
             };
             let points = if verdict.is_ok() { max_points } else { 0 };
-            remarks.extend(verdict.err().map(|reason| format!("Task {}: {reason}", task + 1)));
+            remarks.extend(
+                verdict
+                    .err()
+                    .map(|reason| format!("Task {}: {reason}", task + 1)),
+            );
             total += u64::from(points);
             row.push(points.to_string());
         }
@@ -171,33 +249,64 @@ impl Grader {
     }
 
     /// Whether a run solves a task. Fails only if no run can be replayed at all.
-    fn replay(&mut self, task: usize, run: &SavedRun, file: &str) -> Result<Result<(), String>, Failure> {
-        let worker = self.worker.take().map_or_else(|| Worker::start(&self.assignment, self.limits), Ok);
-        let mut worker =
-            worker.map_err(|e| input_error(format!("cannot start the process that replays answers: {e}")))?;
+    fn replay(
+        &mut self,
+        task: usize,
+        run: &SavedRun,
+        file: &str,
+    ) -> Result<Result<(), String>, Failure> {
+        let worker = self
+            .worker
+            .take()
+            .map_or_else(|| Worker::start(&self.assignment, self.limits), Ok);
+        let mut worker = worker.map_err(|e| {
+            input_error(format!(
+                "cannot start the process that replays answers: {e}"
+            ))
+        })?;
         let problem = match worker.replay(task, run) {
             Ok(verdict) => {
-                // A student's program must not leave anything behind in the interpreter for the next student.
-                let mut starts = self.assignment.steps.iter().filter_map(|step| step.start.as_ref());
-                self.worker = starts.all(|start| start.lab.spec().program.is_none()).then_some(worker);
+                // A student's program must not leave anything behind in the interpreter for the
+                // next student.
+                let mut starts = self
+                    .assignment
+                    .steps
+                    .iter()
+                    .filter_map(|step| step.start.as_ref());
+                self.worker = starts
+                    .all(|start| start.lab.spec().program.is_none())
+                    .then_some(worker);
                 return Ok(verdict);
             }
             Err(stop) => stop.describe("the replay"),
         };
         // This 0 is not a verdict, so it must not go unnoticed.
-        warn(format!("{file}: task {} was not checked: {problem}", task + 1));
+        warn(format!(
+            "{file}: task {} was not checked: {problem}",
+            task + 1
+        ));
         Ok(Err(format!("Not checked: {problem}.")))
     }
 }
 
 fn format_table(table: &[Vec<String>]) -> String {
     let width = |cell: &String| display_width(&escape_controls(cell));
-    let widths: Vec<usize> =
-        (0..table[0].len()).map(|i| table.iter().map(|row| width(&row[i])).max().unwrap_or(0)).collect();
-    let padded =
-        |(cell, column_width): (&String, &usize)| escape_controls(cell) + &" ".repeat(column_width + 2 - width(cell));
+    let widths: Vec<usize> = (0..table[0].len())
+        .map(|i| table.iter().map(|row| width(&row[i])).max().unwrap_or(0))
+        .collect();
+    let padded = |(cell, column_width): (&String, &usize)| {
+        escape_controls(cell) + &" ".repeat(column_width + 2 - width(cell))
+    };
     table
         .iter()
-        .map(|row| row.iter().zip(&widths).map(padded).collect::<String>().trim_end().to_string() + "\n")
+        .map(|row| {
+            row.iter()
+                .zip(&widths)
+                .map(padded)
+                .collect::<String>()
+                .trim_end()
+                .to_string()
+                + "\n"
+        })
         .collect()
 }

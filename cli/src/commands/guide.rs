@@ -31,14 +31,21 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     let stream = check_outputs([&options.file], &[options.output.as_ref()])?;
     let (guide, answers) = read_and_check(&options.file)?;
     if let Some(leak) = &guide.leak {
-        return Err(input_error(format!("{}:{}: {}", options.file.display(), leak.line, leak.message)));
+        return Err(input_error(format!(
+            "{}:{}: {}",
+            options.file.display(),
+            leak.line,
+            leak.message
+        )));
     }
     if let Some(path) = &options.output {
         write_file(path, guide.handout.as_bytes())?;
     }
-    let Some(site) = &options.page_url else { return stream.print(&format_outline(&guide, &answers)) };
-    let link =
-        link_packing::link_with_content(site, &guide.handout).map_err(|error| file_error(&options.file, error))?;
+    let Some(site) = &options.page_url else {
+        return stream.print(&format_outline(&guide, &answers));
+    };
+    let link = link_packing::link_with_content(site, &guide.handout)
+        .map_err(|error| file_error(&options.file, error))?;
     if link.len() > link_packing::WRITTEN_CHARS_MAX {
         warn("the link is so long that mail programs and learning platforms may cut it off");
     }
@@ -48,7 +55,9 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
 /// Parses and rehearses a guide. Also returns the answer to each step's question.
 pub(super) fn read_and_check(path: &Path) -> Result<(Guide, Vec<Option<Answer>>), Failure> {
     let report = |errors: Vec<GuideError>| {
-        let mut lines = errors.iter().map(|e| format!("{}:{}: {}", path.display(), e.line, e.message));
+        let mut lines = errors
+            .iter()
+            .map(|e| format!("{}:{}: {}", path.display(), e.line, e.message));
         let last = lines.next_back().unwrap_or_default();
         lines.for_each(warn);
         input_error(last)
@@ -60,14 +69,20 @@ pub(super) fn read_and_check(path: &Path) -> Result<(Guide, Vec<Option<Answer>>)
         Err(errors) => errors,
     };
     let guide = check_guide(BUILT_IN, &text).map_err(report)?;
-    let mut changed = commands(&guide).zip(commands(&written)).filter(|(new, old)| new != old).peekable();
+    let mut changed = commands(&guide)
+        .zip(commands(&written))
+        .filter(|(new, old)| new != old)
+        .peekable();
     if changed.peek().is_none() {
         return Err(report(errors));
     }
     for (LocatedCommand { line, command }, _) in changed {
         if let StepCommand::Load(name) = command {
             let reason = "the guide only works with an earlier edition of this program";
-            warn(format!("{}:{line}: {reason}, so it loads {name}", path.display()));
+            warn(format!(
+                "{}:{line}: {reason}, so it loads {name}",
+                path.display()
+            ));
         }
     }
     let answers = dry_run(BUILT_IN, &guide).map_err(report)?;
@@ -79,16 +94,24 @@ fn commands(guide: &Guide) -> impl Iterator<Item = &LocatedCommand> {
 }
 
 fn format_outline(guide: &Guide, answers: &[Option<Answer>]) -> String {
-    let mut lines =
-        vec![format!("{}: {}, no errors", guide.title, pluralize(guide.steps.len() as u64, "step", "steps"))];
+    let mut lines = vec![format!(
+        "{}: {}, no errors",
+        guide.title,
+        pluralize(guide.steps.len() as u64, "step", "steps")
+    )];
     for (i, (step, answer)) in guide.steps.iter().zip(answers).enumerate() {
         let result = match (answer, &step.check) {
             (Some(answer), _) => format!(" – answer: {}", answer.text()),
-            (_, Some(check)) if check.solution_commands.is_empty() => " – task without a solution to test".into(),
+            (_, Some(check)) if check.solution_commands.is_empty() => {
+                " – task without a solution to test".into()
+            }
             (_, Some(_)) => " – the solution works".into(),
             _ => String::new(),
         };
         lines.push(format!("{:3}. {}{result}", i + 1, step.title));
     }
-    lines.iter().map(|line| escape_controls(line) + "\n").collect()
+    lines
+        .iter()
+        .map(|line| escape_controls(line) + "\n")
+        .collect()
 }

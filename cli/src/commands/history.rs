@@ -1,13 +1,16 @@
 //! `lightcone history`.
 
-use crate::input::{file_name, find_builtin, load_program, parse_failure, read_scenario, read_text, warn_about};
+use crate::input::{
+    file_name, find_builtin, load_program, parse_failure, read_scenario, read_text, warn_about,
+};
 use crate::option_parsers::{number, one_of, theme};
 use crate::output::check_outputs;
 use crate::picture;
 use crate::terminal::{Failure, escape_controls, input_error, warn};
 use lightcone_core::consistency::{
-    CheckResult, Consistency, History, IncrementalCheck, KNOSSOS_DIFFERENCES, LineError, Model, SearchLimits, Verdict,
-    format_report, format_summary, format_verdict, parse_history, parse_with_best_model,
+    CheckResult, Consistency, History, IncrementalCheck, KNOSSOS_DIFFERENCES, LineError, Model,
+    SearchLimits, Verdict, format_report, format_summary, format_verdict, parse_history,
+    parse_with_best_model,
 };
 use lightcone_core::diagram::theme::Theme;
 use lightcone_core::diagram::{HistoryFigure, svg};
@@ -28,7 +31,8 @@ If the history is not linearizable (status 1), prints the longest linearizable p
 Example:
   lightcone history history.edn --model cas-register -o chart.svg"))]
 pub(crate) struct Options {
-    /// A history from Jepsen, Maelstrom, Porcupine or `run --history`, a built-in scenario as LAB/ID, or - for standard input
+    /// A history from Jepsen, Maelstrom, Porcupine or `run --history`, a built-in scenario as
+    /// LAB/ID, or - for standard input
     #[arg(value_hint = clap::ValueHint::FilePath)]
     file: String,
     /// The data type that the operations act on [default: detected]
@@ -57,20 +61,31 @@ pub(crate) struct Options {
 pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     let name = &options.file;
     let stream = check_outputs([name], &[options.output.as_ref()])?;
-    let limits = SearchLimits { states: options.max_states as usize, ..SearchLimits::default() };
+    let limits = SearchLimits {
+        states: options.max_states as usize,
+        ..SearchLimits::default()
+    };
     let (model, history) = read_history(name, options.model)?;
     if options.consistency == Consistency::Causal && model == Model::Lock {
-        return Err(input_error("--consistency: causal consistency applies to reads and writes, not to locks"));
+        return Err(input_error(
+            "--consistency: causal consistency applies to reads and writes, not to locks",
+        ));
     }
     if options.consistency != Consistency::Linearizable && model == Model::TotalQueue {
-        return Err(input_error("--consistency: the total-queue model does not check ordering; use --model queue"));
+        return Err(input_error(
+            "--consistency: the total-queue model does not check ordering; use --model queue",
+        ));
     }
     if options.consistency != Consistency::Linearizable && model.is_workload() {
-        return Err(input_error(format!("--consistency: the {} model does not check ordering", model.name())));
+        return Err(input_error(format!(
+            "--consistency: the {} model does not check ordering",
+            model.name()
+        )));
     }
     warn_about(name, &history.notes);
     let to_failure = |e: LineError| input_error(format!("{name}: --consistency: {e}"));
-    let mut check = IncrementalCheck::new(&history, model, options.consistency, limits).map_err(to_failure)?;
+    let mut check =
+        IncrementalCheck::new(&history, model, options.consistency, limits).map_err(to_failure)?;
     while check.step(&history) {}
     let judgements = check.into_results(&history);
     let worst = &judgements[0];
@@ -78,12 +93,25 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
         write_figure(&history, &judgements, out, options)?;
     }
     // The report quotes the file, whose lines may have tabs but must not control the terminal.
-    let sanitize = |line: &str| line.split('\t').map(escape_controls).collect::<Vec<_>>().join("\t") + "\n";
-    stream.print(&format_report(&history, worst).lines().map(sanitize).collect::<String>())?;
+    let sanitize = |line: &str| {
+        line.split('\t')
+            .map(escape_controls)
+            .collect::<Vec<_>>()
+            .join("\t")
+            + "\n"
+    };
+    stream.print(
+        &format_report(&history, worst)
+            .lines()
+            .map(sanitize)
+            .collect::<String>(),
+    )?;
     match worst.verdict {
         Verdict::Yes => Ok(()),
         Verdict::No => Err(Failure::Violated),
-        Verdict::Unknown if model.is_workload() => Err(input_error(format!("{name}: this history allows no verdict"))),
+        Verdict::Unknown if model.is_workload() => Err(input_error(format!(
+            "{name}: this history allows no verdict"
+        ))),
         Verdict::Unknown => Err(input_error(format!(
             "{name}: no verdict within the state limit of {}; raise it with --states N",
             limits.states
@@ -97,7 +125,10 @@ fn read_history(name: &str, model: Option<Model>) -> Result<(Model, History), Fa
         let run = run(read_scenario(name)?);
         let lab = run.scenario().lab;
         if !lab.capabilities().history {
-            return Err(input_error(format!("{name}: the {} lab has no operation history to check", lab.spec().id)));
+            return Err(input_error(format!(
+                "{name}: the {} lab has no operation history to check",
+                lab.spec().id
+            )));
         }
         let operations = ClientHistory::of(&run, run.trace().len());
         (operations.text, operations.faults)
@@ -109,7 +140,10 @@ fn read_history(name: &str, model: Option<Model>) -> Result<(Model, History), Fa
         Some(model) => (model, parse_history(&text, model).map_err(to_failure)?),
         None => {
             let (detected, history) = parse_with_best_model(&text).map_err(to_failure)?;
-            warn(format!("{name}: detected the {} model; use --model to override it", detected.name()));
+            warn(format!(
+                "{name}: detected the {} model; use --model to override it",
+                detected.name()
+            ));
             (detected, history)
         }
     };
@@ -118,7 +152,12 @@ fn read_history(name: &str, model: Option<Model>) -> Result<(Model, History), Fa
 }
 
 /// Draws the operations and the verdict.
-fn write_figure(history: &History, judgements: &[CheckResult], out: &Path, options: &Options) -> Result<(), Failure> {
+fn write_figure(
+    history: &History,
+    judgements: &[CheckResult],
+    out: &Path,
+    options: &Options,
+) -> Result<(), Failure> {
     let (name, format, theme) = (&options.file, options.format.for_path(out)?, options.theme);
     let title = format!("{}: {}", file_name(name), format_verdict(&judgements[0]));
     let mut figure = HistoryFigure::default();
@@ -126,5 +165,7 @@ fn write_figure(history: &History, judgements: &[CheckResult], out: &Path, optio
     figure.width = options.size.width;
     figure.title = format!("{title}. {}", format_summary(history, &judgements[0]));
     let scene = figure.lay_out(history, judgements).scene;
-    options.size.save(out, format, &scene, theme, &title, || svg::write_history(&scene, history, theme, &title))
+    options.size.save(out, format, &scene, theme, &title, || {
+        svg::write_history(&scene, history, theme, &title)
+    })
 }

@@ -14,8 +14,8 @@ use lightcone_core::base::decode::strip_ansi_escapes;
 use lightcone_core::base::json::JsonObject;
 use lightcone_core::file_kind::{FileKind, is_script_file};
 use lightcone_core::log_import::{
-    ClockKind, Corrections, Execution, LinePart, LogFormat, LogParser, ParsedLog, Reading, Regex, ShivizFile, Warning,
-    import_log, read_log,
+    ClockKind, Corrections, Execution, LinePart, LogFormat, LogParser, ParsedLog, Reading, Regex,
+    ShivizFile, Warning, import_log, read_log,
 };
 use std::path::PathBuf;
 use std::sync::mpsc::{self, RecvTimeoutError};
@@ -35,25 +35,30 @@ Examples:
   lightcone import server.log -o server.svg
   lightcone import node*.log --band term -o raft.png")]
 pub(crate) struct Options {
-    /// A log with or without clocks, an OpenTelemetry, Jaeger or Zipkin trace, a Maelstrom store folder, or - for standard input
+    /// A log with or without clocks, an OpenTelemetry, Jaeger or Zipkin trace, a Maelstrom store
+    /// folder, or - for standard input
     #[arg(value_hint = clap::ValueHint::AnyPath)]
     log: String,
     /// Further files of the same run
     #[arg(value_name = "LOG", value_hint = clap::ValueHint::FilePath)]
     more: Vec<String>,
-    /// The word before each line's process, its position among the words, or file [default: guessed]
+    /// The word before each line's process, its position among the words, or file [default:
+    /// guessed]
     #[arg(long, value_name = "WORD", conflicts_with_all = ["parser", "delimiter"])]
     process: Option<String>,
     /// The word before each line's time, its position among the numbers, or none [default: guessed]
     #[arg(long, value_name = "WORD", conflicts_with_all = ["parser", "delimiter"])]
     time: Option<String>,
-    /// A word before each line's vector or Lamport clock, its position among the clocks, or none [default: guessed]
+    /// A word before each line's vector or Lamport clock, its position among the clocks, or none
+    /// [default: guessed]
     #[arg(long, value_name = "WORD", conflicts_with_all = ["parser", "delimiter"])]
     clock: Option<String>,
-    /// Show the value of this word in bands, such as role, term or state; none shows no bands [default: role or term]
+    /// Show the value of this word in bands, such as role, term or state; none shows no bands
+    /// [default: role or term]
     #[arg(long, value_name = "WORD")]
     band: Option<String>,
-    /// A JavaScript regular expression with the groups host and event, and perhaps clock or time [default: detected]
+    /// A JavaScript regular expression with the groups host and event, and perhaps clock or time
+    /// [default: detected]
     #[arg(long, value_name = "REGEX")]
     parser: Option<String>,
     /// A regular expression that separates executions
@@ -80,23 +85,40 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     let unless_script = |failure| misplaced_script(name, &files.text).unwrap_or(failure);
     let (mut log, reading) = load_log(&files, options).map_err(unless_script)?;
     if !log.has_events() {
-        let first = log.executions.iter().find_map(|execution| execution.impossible.first());
+        let first = log
+            .executions
+            .iter()
+            .find_map(|execution| execution.impossible.first());
         let reason = match (first, &options.process) {
             (Some(warning), _) => format!("line {}: {}", warning.line, warning.what),
             (None, Some(word)) => format!("--process {} matches no line", shell_quote(word)),
             (None, None) => "the expression matches nothing".into(),
         };
-        return Err(unless_script(input_error(format!("{name}: this log has no events: {reason}"))));
+        return Err(unless_script(input_error(format!(
+            "{name}: this log has no events: {reason}"
+        ))));
     }
     if is_script_file(name, &files.text) {
-        warn_about(name, ["read as a log; if it is a script, use lightcone run or lightcone render"]);
+        warn_about(
+            name,
+            ["read as a log; if it is a script, use lightcone run or lightcone render"],
+        );
     }
     if let Some(word) = &options.band {
         set_bands(&mut log, word)?;
     }
-    warn_about(name, log.prefix_warning().into_iter().chain(notes::about_order(&log)));
+    warn_about(
+        name,
+        log.prefix_warning()
+            .into_iter()
+            .chain(notes::about_order(&log)),
+    );
     if let Some((line, count)) = log.left_over {
-        warn(format!("{}: {} not part of any event", files.locate(line, ""), format_line_count(count)));
+        warn(format!(
+            "{}: {} not part of any event",
+            files.locate(line, ""),
+            format_line_count(count)
+        ));
     }
     for (n, execution) in log.executions.iter().enumerate() {
         print_warnings(&files, n + 1, log.executions.len(), execution);
@@ -104,10 +126,20 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     warn_about(name, notes::about_reading(&log, reading.as_ref()));
     if let Some(out) = &options.output {
         let count = log.executions.len();
-        let selected = log.executions.get(options.execution as usize - 1).ok_or_else(|| {
-            let noun = if count == 1 { "execution" } else { "executions" };
-            input_error(format!("--execution: {name} has only {count} {noun}, not {}", options.execution))
-        })?;
+        let selected = log
+            .executions
+            .get(options.execution as usize - 1)
+            .ok_or_else(|| {
+                let noun = if count == 1 {
+                    "execution"
+                } else {
+                    "executions"
+                };
+                input_error(format!(
+                    "--execution: {name} has only {count} {noun}, not {}",
+                    options.execution
+                ))
+            })?;
         options.figure.write(selected, name, &files.starts, out)?;
     }
     let lines: Vec<String> = log.executions.iter().map(summary_json).collect();
@@ -116,13 +148,31 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
 
 fn set_bands(log: &mut ParsedLog, word: &str) -> Result<(), Failure> {
     let shown = if word == "none" { "" } else { word };
-    log.executions.iter_mut().for_each(|execution| execution.set_bands(shown));
-    if shown.is_empty() || log.executions.iter().any(|execution| !execution.bands.is_empty()) {
+    log.executions
+        .iter_mut()
+        .for_each(|execution| execution.set_bands(shown));
+    if shown.is_empty()
+        || log
+            .executions
+            .iter()
+            .any(|execution| !execution.bands.is_empty())
+    {
         return Ok(());
     }
-    let words = log.executions.first().map(Execution::band_words).unwrap_or_default();
-    let advice = if words.is_empty() { String::new() } else { format!("; try {}", words.join(", ")) };
-    Err(input_error(format!("--band: no line has a value for {}{advice}", shell_quote(word))))
+    let words = log
+        .executions
+        .first()
+        .map(Execution::band_words)
+        .unwrap_or_default();
+    let advice = if words.is_empty() {
+        String::new()
+    } else {
+        format!("; try {}", words.join(", "))
+    };
+    Err(input_error(format!(
+        "--band: no line has a value for {}{advice}",
+        shell_quote(word)
+    )))
 }
 
 fn format_line_count(count: usize) -> String {
@@ -139,7 +189,9 @@ fn with_timeout<T>(work: impl FnOnce() -> T) -> T {
     thread::spawn(move || {
         if finished.recv_timeout(REGEX_TIMEOUT) == Err(RecvTimeoutError::Timeout) {
             let seconds = REGEX_TIMEOUT.as_secs();
-            warn(format!("parsing timed out after {seconds} s; check for nested repetition such as (a+)+"));
+            warn(format!(
+                "parsing timed out after {seconds} s; check for nested repetition such as (a+)+"
+            ));
             process::exit(2);
         }
     });
@@ -149,14 +201,21 @@ fn with_timeout<T>(work: impl FnOnce() -> T) -> T {
 }
 
 /// Reads the log without its colours, unless the user's expression matches only with them.
-fn load_log(files: &JoinedFiles, options: &Options) -> Result<(ParsedLog, Option<Reading>), Failure> {
+fn load_log(
+    files: &JoinedFiles,
+    options: &Options,
+) -> Result<(ParsedLog, Option<Reading>), Failure> {
     let (name, text) = (&options.log, &files.text);
     // With an expression or a word for the process, the user has said what the file is.
     let is_described = options.parser.is_some() || options.process.is_some();
-    if let Some(kind) = FileKind::detect(text).filter(|kind| *kind != FileKind::Spans && !is_described) {
+    if let Some(kind) =
+        FileKind::detect(text).filter(|kind| *kind != FileKind::Spans && !is_described)
+    {
         return Err(input_error(format!("{name}: {}", kind.explain())));
     }
-    let Some(plain) = strip_ansi_escapes(text) else { return parse_log(files, text, options) };
+    let Some(plain) = strip_ansi_escapes(text) else {
+        return parse_log(files, text, options);
+    };
     let (log, reading) = parse_log(files, &plain, options)?;
     if !log.has_events() {
         return parse_log(files, text, options);
@@ -166,24 +225,54 @@ fn load_log(files: &JoinedFiles, options: &Options) -> Result<(ParsedLog, Option
 }
 
 /// Parses with `--parser`, the expression in the log's first line, or a detected format.
-fn parse_log(files: &JoinedFiles, text: &str, options: &Options) -> Result<(ParsedLog, Option<Reading>), Failure> {
+fn parse_log(
+    files: &JoinedFiles,
+    text: &str,
+    options: &Options,
+) -> Result<(ParsedLog, Option<Reading>), Failure> {
     let name = &options.log;
     let mut corrections = Corrections::default();
-    for (part, rule) in LinePart::ALL.into_iter().zip([&options.process, &options.time, &options.clock]) {
+    for (part, rule) in
+        LinePart::ALL
+            .into_iter()
+            .zip([&options.process, &options.time, &options.clock])
+    {
         corrections.set(part, rule.as_deref());
     }
-    let regex = |origin: &str, source: &str| Regex::new(source).map_err(|e| input_error(format!("{origin}: {e}")));
-    let mut delimiter = options.delimiter.as_deref().map(|source| regex("--delimiter", source)).transpose()?;
+    let regex = |origin: &str, source: &str| {
+        Regex::new(source).map_err(|e| input_error(format!("{origin}: {e}")))
+    };
+    let mut delimiter = options
+        .delimiter
+        .as_deref()
+        .map(|source| regex("--delimiter", source))
+        .transpose()?;
     if let Some(source) = &options.parser {
         let parser = LogParser::new(source).map_err(|e| input_error(format!("--parser: {e}")))?;
-        return Ok((with_timeout(|| read_log(text, 1, &parser, delimiter.as_ref())), None));
+        return Ok((
+            with_timeout(|| read_log(text, 1, &parser, delimiter.as_ref())),
+            None,
+        ));
     }
-    if let Some(shiviz_file) = ShivizFile::parse(text).filter(|_| corrections == Corrections::default()) {
-        let parser = LogParser::new(shiviz_file.parser).map_err(|e| input_error(format!("{name}: line 1: {e}")))?;
+    if let Some(shiviz_file) =
+        ShivizFile::parse(text).filter(|_| corrections == Corrections::default())
+    {
+        let parser = LogParser::new(shiviz_file.parser)
+            .map_err(|e| input_error(format!("{name}: line 1: {e}")))?;
         if let Some(source) = shiviz_file.delimiter.filter(|_| delimiter.is_none()) {
             delimiter = Some(regex(&format!("{name}: line 2"), &source)?);
         }
-        return Ok((with_timeout(|| read_log(shiviz_file.log, ShivizFile::LINE, &parser, delimiter.as_ref())), None));
+        return Ok((
+            with_timeout(|| {
+                read_log(
+                    shiviz_file.log,
+                    ShivizFile::LINE,
+                    &parser,
+                    delimiter.as_ref(),
+                )
+            }),
+            None,
+        ));
     }
     if delimiter.is_none()
         && let Some(imported) = import_log(text, &files.starts, &corrections)
@@ -200,10 +289,13 @@ fn parse_log(files: &JoinedFiles, text: &str, options: &Options) -> Result<(Pars
 fn summary_json(execution: &Execution) -> String {
     let pairs = execution.pairs();
     let mut o = JsonObject::new();
-    o.int("hosts", execution.hosts.len() as u64).int("events", execution.events.len() as u64);
-    o.int("happens_before_pairs", pairs.happens_before).int("concurrent_pairs", pairs.concurrent);
+    o.int("hosts", execution.hosts.len() as u64)
+        .int("events", execution.events.len() as u64);
+    o.int("happens_before_pairs", pairs.happens_before)
+        .int("concurrent_pairs", pairs.concurrent);
     if execution.clocks == ClockKind::Inferred {
-        o.int("undecided_pairs", pairs.open).int("inferred_messages", execution.inferred.len() as u64);
+        o.int("undecided_pairs", pairs.open)
+            .int("inferred_messages", execution.inferred.len() as u64);
     }
     o.end()
 }
@@ -218,16 +310,25 @@ fn print_warnings(files: &JoinedFiles, number: usize, total: usize, execution: &
     };
     let print_all = |warnings: &[Warning]| {
         for warning in warnings.iter().take(WARNINGS_MAX) {
-            warn(format!("{}: {}", files.locate(warning.line, &prefix), warning.what));
+            warn(format!(
+                "{}: {}",
+                files.locate(warning.line, &prefix),
+                warning.what
+            ));
         }
-        if let Some(more) = warnings.len().checked_sub(WARNINGS_MAX).filter(|more| *more > 0) {
+        if let Some(more) = warnings
+            .len()
+            .checked_sub(WARNINGS_MAX)
+            .filter(|more| *more > 0)
+        {
             warn(format!("{name}: {prefix}and {more} more like these"));
         }
     };
     match execution.clocks {
         ClockKind::Vector | ClockKind::Messages | ClockKind::Inferred => {}
         ClockKind::Lamport => warn(format!(
-            "{name}: {prefix}Lamport clocks alone leave happened-before undecided for {} of the event pairs",
+            "{name}: {prefix}Lamport clocks alone leave happened-before undecided for {} of the \
+             event pairs",
             execution.pairs().open
         )),
     }

@@ -25,8 +25,13 @@ pub(crate) struct Options {
 
 pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     let labs = match &options.lab {
-        Some(name) => vec![labs::find(name).map_or_else(|| read_scenario(name).map(|scenario| scenario.lab), Ok)?],
-        None => labs::all().filter_map(|lab| labs::find(lab.spec().id)).collect(),
+        Some(name) => vec![
+            labs::find(name)
+                .map_or_else(|| read_scenario(name).map(|scenario| scenario.lab), Ok)?,
+        ],
+        None => labs::all()
+            .filter_map(|lab| labs::find(lab.spec().id))
+            .collect(),
     };
     if options.json {
         return print(&format!("{}\n", list(labs.into_iter().map(lab_json))));
@@ -35,9 +40,26 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     for lab in labs {
         let spec = lab.spec();
         let is_user_program = spec.program.is_some() && options.lab.is_some();
-        describe_lab(lab, &if is_user_program { String::new() } else { format!("{}/", spec.id) }, &mut text);
-        for example in lab.language().filter(|_| !is_user_program).map_or(&[][..], |language| language.examples) {
-            let _ = writeln!(text, "  example {:<32} {}", format!("{}/{}", spec.id, example.id), example.topic);
+        describe_lab(
+            lab,
+            &if is_user_program {
+                String::new()
+            } else {
+                format!("{}/", spec.id)
+            },
+            &mut text,
+        );
+        for example in lab
+            .language()
+            .filter(|_| !is_user_program)
+            .map_or(&[][..], |language| language.examples)
+        {
+            let _ = writeln!(
+                text,
+                "  example {:<32} {}",
+                format!("{}/{}", spec.id, example.id),
+                example.topic
+            );
         }
     }
     print(&text)
@@ -51,11 +73,22 @@ fn view_names(lab: &'static dyn Lab) -> Vec<ViewName> {
 
 fn lab_json(lab: &'static dyn Lab) -> String {
     let spec = lab.spec().json();
-    let fields = spec.strip_suffix('}').expect("a specification is a JSON object");
-    let messages = list(lab.script_profile().message_names.iter().map(|name| quote(name)));
-    let views = list(
-        view_names(lab).iter().map(|view| format!(r#"{{"id":{},"title":{}}}"#, quote(&view.id), quote(&view.title))),
+    let fields = spec
+        .strip_suffix('}')
+        .expect("a specification is a JSON object");
+    let messages = list(
+        lab.script_profile()
+            .message_names
+            .iter()
+            .map(|name| quote(name)),
     );
+    let views = list(view_names(lab).iter().map(|view| {
+        format!(
+            r#"{{"id":{},"title":{}}}"#,
+            quote(&view.id),
+            quote(&view.title)
+        )
+    }));
     format!("{fields},\"messages\":{messages},\"views\":{views}}}")
 }
 
@@ -68,7 +101,12 @@ fn describe_lab(lab: &'static dyn Lab, prefix: &str, text: &mut String) {
     }
     for o in spec.operations {
         let args: Vec<String> = o.args.iter().map(format_param).collect();
-        let _ = writeln!(text, "  op    {:<22} {}", format!("{} {}", o.name, args.join(" ")), o.says);
+        let _ = writeln!(
+            text,
+            "  op    {:<22} {}",
+            format!("{} {}", o.name, args.join(" ")),
+            o.says
+        );
     }
     for route in spec.http {
         let _ = writeln!(text, "  http  {:<22} {}", route.operation, route.usage());
@@ -77,16 +115,38 @@ fn describe_lab(lab: &'static dyn Lab, prefix: &str, text: &mut String) {
     if !messages.is_empty() {
         let _ = writeln!(text, "  messages {}", messages.join(", "));
     }
-    let _ = writeln!(text, "  views {}", Vec::from_iter(view_names(lab).into_iter().map(|view| view.id)).join(", "));
+    let _ = writeln!(
+        text,
+        "  views {}",
+        Vec::from_iter(view_names(lab).into_iter().map(|view| view.id)).join(", ")
+    );
     for r in spec.rules {
-        let _ = writeln!(text, "  rule  {:<22} {} ({}, {})", r.name, r.says, r.sort.name(), r.source);
+        let _ = writeln!(
+            text,
+            "  rule  {:<22} {} ({}, {})",
+            r.name,
+            r.says,
+            r.sort.name(),
+            r.source
+        );
     }
     for s in spec.switches {
         let example = format!(" (violates {}; see {prefix}{})", s.rule, s.scenario);
-        let _ = writeln!(text, "  break {:<22} {}{}", s.name, s.says, if s.rule.is_empty() { "" } else { &example });
+        let _ = writeln!(
+            text,
+            "  break {:<22} {}{}",
+            s.name,
+            s.says,
+            if s.rule.is_empty() { "" } else { &example }
+        );
     }
     for b in spec.scenarios {
-        let _ = writeln!(text, "  scenario {:<19} {}", format!("{prefix}{}", b.id), b.watch);
+        let _ = writeln!(
+            text,
+            "  scenario {:<19} {}",
+            format!("{prefix}{}", b.id),
+            b.watch
+        );
     }
     text.push('\n');
 }

@@ -8,8 +8,8 @@ use lightcone_core::base::decode::Decoder;
 use lightcone_core::base::json::list;
 use lightcone_core::base::table::csv_line;
 use lightcone_core::coherence::{
-    Access, AccessRow, CacheGeometry, PROTOCOLS, SUPPLIERS, SnoopingBus, TraceError, TraceFile, TraceReader,
-    WRITE_POLICIES, access_table, config_from_names,
+    Access, AccessRow, CacheGeometry, PROTOCOLS, SUPPLIERS, SnoopingBus, TraceError, TraceFile,
+    TraceReader, WRITE_POLICIES, access_table, config_from_names,
 };
 use lightcone_core::file_kind::FileKind;
 use std::collections::VecDeque;
@@ -33,7 +33,8 @@ Each line has the form `cpu r|w hexaddress`. Dinero files, Valgrind's lackey out
 Example:
   lightcone memory-trace trace.txt --cpus 4 --size 8192 --ways 8 --line 64")]
 pub(crate) struct Options {
-    /// One trace (- for standard input), or one per processor without the cpu column; the processors then take turns
+    /// One trace (- for standard input), or one per processor without the cpu column; the
+    /// processors then take turns
     #[arg(value_name = "FILE", required = true)]
     files: Vec<PathBuf>,
     /// Number of processors, each with its own cache
@@ -72,19 +73,33 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     let (files, cpus) = (&options.files, options.cpus as usize);
     let geometry = CacheGeometry::new(options.cache_bytes, options.ways, options.line_bytes)
         .map_err(|problem| input_error(format!("--size, --ways, --line: {problem}")))?;
-    let config = config_from_names(if options.msi { "msi" } else { options.protocol }, options.write, options.supplier)
-        .map_err(|(option_index, problem)| {
-            input_error(format!("{}: {problem}", ["--protocol", "--write", "--supplier"][option_index]))
-        })?;
+    let config = config_from_names(
+        if options.msi { "msi" } else { options.protocol },
+        options.write,
+        options.supplier,
+    )
+    .map_err(|(option_index, problem)| {
+        input_error(format!(
+            "{}: {problem}",
+            ["--protocol", "--write", "--supplier"][option_index]
+        ))
+    })?;
     if files.len() > cpus {
-        let message = format!("{} files were given, one per processor, but --cpus is {cpus}", files.len());
+        let message = format!(
+            "{} files were given, one per processor, but --cpus is {cpus}",
+            files.len()
+        );
         return Err(input_error(message));
     }
     if files.iter().filter(|file| file.as_os_str() == "-").count() > 1 {
         return Err(input_error("only one file can be - (standard input)"));
     }
     let stream = check_outputs(files, &[options.table.as_ref()])?;
-    let mut caches = CacheSimulation { system: SnoopingBus::new(cpus, geometry, config), table: None, access_count: 0 };
+    let mut caches = CacheSimulation {
+        system: SnoopingBus::new(cpus, geometry, config),
+        table: None,
+        access_count: 0,
+    };
     if let Some(path) = &options.table {
         caches.open_table(path)?;
     }
@@ -94,7 +109,10 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
             let mut source = TraceSource::open(file, reader)?;
             while source.read_next_chunk(|access| caches.serve(access))? {}
             if cpus > 1 && source.trace.is_single_processor() {
-                warn_about(&source.name, ["the trace has no cpu column, so all accesses belong to processor 0"]);
+                warn_about(
+                    &source.name,
+                    ["the trace has no cpu column, so all accesses belong to processor 0"],
+                );
             }
         }
         files => interleave_traces(files, reader, &mut caches)?,
@@ -111,7 +129,16 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
         table.write_result?;
         table.sink.finish()?;
     }
-    stream.print(&format!("{}\n", list(caches.system.counters().iter().map(|c| c.json(config.family)))))
+    stream.print(&format!(
+        "{}\n",
+        list(
+            caches
+                .system
+                .counters()
+                .iter()
+                .map(|c| c.json(config.family))
+        )
+    ))
 }
 
 /// The caches, and the file that gets a row for each access.
@@ -129,8 +156,13 @@ struct TableWriter {
 
 impl CacheSimulation {
     fn open_table(&mut self, path: &Path) -> Result<(), Failure> {
-        let names: Vec<String> = (0..self.system.processors()).map(|p| format!("P{p}")).collect();
-        let mut table = TableWriter { sink: Sink::create(path)?, write_result: Ok(()) };
+        let names: Vec<String> = (0..self.system.processors())
+            .map(|p| format!("P{p}"))
+            .collect();
+        let mut table = TableWriter {
+            sink: Sink::create(path)?,
+            write_result: Ok(()),
+        };
         table.write_row(&access_table("access number", &names, false, &[]).columns);
         self.table = Some(table);
         Ok(())
@@ -140,7 +172,9 @@ impl CacheSimulation {
         let outcome = self.system.serve(access);
         self.access_count += 1;
         if let Some(table) = &mut self.table {
-            table.write_row(&AccessRow::from_access(&self.system, self.access_count, access, outcome).cells());
+            table.write_row(
+                &AccessRow::from_access(&self.system, self.access_count, access, outcome).cells(),
+            );
         }
     }
 }
@@ -165,12 +199,24 @@ struct TraceSource {
 impl TraceSource {
     fn open(file: &Path, reader: TraceReader) -> Result<TraceSource, Failure> {
         let (name, file) = input::open(file)?;
-        Ok(TraceSource { name, file, trace: TraceFile::new(reader), started: false, ended: false })
+        Ok(TraceSource {
+            name,
+            file,
+            trace: TraceFile::new(reader),
+            started: false,
+            ended: false,
+        })
     }
 
     /// Calls `on_access` for every access in the next piece. Returns false at the end.
     fn read_next_chunk(&mut self, on_access: impl FnMut(Access)) -> Result<bool, Failure> {
-        let TraceSource { name, file, trace, started, ended } = self;
+        let TraceSource {
+            name,
+            file,
+            trace,
+            started,
+            ended,
+        } = self;
         if *ended {
             return Ok(false);
         }
@@ -182,9 +228,15 @@ impl TraceSource {
             TraceError::Line(error) => {
                 // Only the first piece of a file shows its kind.
                 let mut head = String::new();
-                let is_head = !*started && Decoder::default().push(&chunk, *ended, &mut head).is_ok();
+                let is_head =
+                    !*started && Decoder::default().push(&chunk, *ended, &mut head).is_ok();
                 let message = format!("line {}: {}", error.number, error.what);
-                input::parse_failure(name, if is_head { &head } else { "" }, FileKind::MemoryTrace, message)
+                input::parse_failure(
+                    name,
+                    if is_head { &head } else { "" },
+                    FileKind::MemoryTrace,
+                    message,
+                )
             }
         })?;
         *started = true;
@@ -196,7 +248,11 @@ impl TraceSource {
 }
 
 /// Interleaves one file per processor round-robin, skipping those that have ended.
-fn interleave_traces(files: &[PathBuf], reader: TraceReader, caches: &mut CacheSimulation) -> Result<(), Failure> {
+fn interleave_traces(
+    files: &[PathBuf],
+    reader: TraceReader,
+    caches: &mut CacheSimulation,
+) -> Result<(), Failure> {
     let mut sources = Vec::new();
     for (processor, file) in files.iter().enumerate() {
         let source = TraceSource::open(file, reader.clone().for_processor(processor))?;
@@ -205,7 +261,9 @@ fn interleave_traces(files: &[PathBuf], reader: TraceReader, caches: &mut CacheS
     while !sources.is_empty() {
         let mut remaining = Vec::new();
         for (mut source, mut waiting) in sources {
-            while waiting.is_empty() && source.read_next_chunk(|access| waiting.push_back(access))? {}
+            while waiting.is_empty()
+                && source.read_next_chunk(|access| waiting.push_back(access))?
+            {}
             if let Some(access) = waiting.pop_front() {
                 caches.serve(access);
                 remaining.push((source, waiting));

@@ -13,8 +13,8 @@ use lightcone_core::base::json::millis_text;
 use lightcone_core::diagram::scene::Scene;
 use lightcone_core::diagram::theme::Theme;
 use lightcone_core::diagram::{
-    self, Axis, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset, FigureRequest, FigureSize,
-    Orientation, RecordFilter, ResolvedSteps, fit_story_figure, is_dense, lay_out, svg,
+    self, Axis, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset, FigureRequest,
+    FigureSize, Orientation, RecordFilter, ResolvedSteps, fit_story_figure, is_dense, lay_out, svg,
 };
 use lightcone_core::engine::story::Story;
 use lightcone_core::engine::{Run, run};
@@ -78,7 +78,8 @@ pub(crate) struct Options {
     /// Clocks to show beside the events [default: depends on the lab]
     #[arg(long, value_parser = clock_labels(), help_heading = "Appearance")]
     labels: Option<ClockLabels>,
-    /// A summary hides bookkeeping; an overview also closes rounds into bars [default: all, or what fits a --preset or rows]
+    /// A summary hides bookkeeping; an overview also closes rounds into bars [default: all, or what
+    /// fits a --preset or rows]
     #[arg(long, value_parser = one_of(["overview", "summary", "all"], [Detail::Overview, Detail::Summary, Detail::All]), help_heading = "Appearance")]
     detail: Option<Detail>,
     /// Draw these steps of an overview with all their arrows, such as 2,5
@@ -87,12 +88,18 @@ pub(crate) struct Options {
     /// Colour theme
     #[arg(long, default_value = "light", value_parser = theme(), help_heading = "Appearance")]
     theme: Theme,
-    /// Axis type; order is logical; story compresses idle time [default: time, or story for a summary or a preset]
+    /// Axis type; order is logical; story compresses idle time [default: time, or story for a
+    /// summary or a preset]
     #[arg(long, help_heading = "Appearance")]
     #[arg(value_parser = one_of(["time", "logical", "order", "story"], AXES))]
     axis: Option<Axis>,
     /// The direction of time
-    #[arg(long, value_name = "DIR", default_value = "right", help_heading = "Appearance")]
+    #[arg(
+        long,
+        value_name = "DIR",
+        default_value = "right",
+        help_heading = "Appearance"
+    )]
     #[arg(value_parser = one_of(["right", "down"], [Orientation::Right, Orientation::Down]))]
     orientation: Orientation,
     /// Add a caption with the lab, title, seed, steps and outcome
@@ -122,8 +129,14 @@ impl Options {
 pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     let (name, out) = (&options.scenario, &options.output);
     check_outputs([name], &[Some(out)])?;
-    if options.preset.is_some() && (options.orientation == Orientation::Down || options.width.is_some()) {
-        let option = if options.width.is_some() { "--width" } else { "--orientation down" };
+    if options.preset.is_some()
+        && (options.orientation == Orientation::Down || options.width.is_some())
+    {
+        let option = if options.width.is_some() {
+            "--width"
+        } else {
+            "--orientation down"
+        };
         return Err(input_error(format!(
             "{option}: cannot be used with --preset, which sets the size and orientation"
         )));
@@ -132,14 +145,20 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
         return views::command(options);
     }
     let format = picture::output_format(out, options.format, &ExportFormat::ALL)?;
-    if options.animation_seconds.is_some() && !matches!(format, ExportFormat::Svg | ExportFormat::Png) {
-        return Err(input_error(format!("--play: only .svg and .png can be animated, not .{}", format.extension())));
+    if options.animation_seconds.is_some()
+        && !matches!(format, ExportFormat::Svg | ExportFormat::Png)
+    {
+        return Err(input_error(format!(
+            "--play: only .svg and .png can be animated, not .{}",
+            format.extension()
+        )));
     }
     let run = run(options.scenario_options.read_to_play(name)?);
     let index = match &options.story_of {
         Some(selector) => DiagramIndex::filtered(
             &run,
-            parse_record_filter(&run, selector).map_err(|problem| input_error(format!("--story-of: {problem}")))?,
+            parse_record_filter(&run, selector)
+                .map_err(|problem| input_error(format!("--story-of: {problem}")))?,
         ),
         None => DiagramIndex::of(&run),
     };
@@ -148,18 +167,34 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     }
     let scene = build_scene(&run, &index, options)?;
     let (theme, title) = (options.theme, &Story::of(&run).title);
-    let has_notes = run.scenario().steps.iter().any(|step| !step.notes.is_empty());
+    let has_notes = run
+        .scenario()
+        .steps
+        .iter()
+        .any(|step| !step.notes.is_empty());
     if has_notes && format == ExportFormat::Svg && options.animation_seconds.is_none() {
-        crate::terminal::warn("the SVG file contains the scenario with its speaker notes; a PDF or PNG file does not");
+        crate::terminal::warn(
+            "the SVG file contains the scenario with its speaker notes; a PDF or PNG file does not",
+        );
     }
     let svg = || match options.animation_seconds {
         Some(seconds) => svg::write_animated(&scene, &run, &index, theme, title, seconds as f32),
-        None => svg::write(&scene, &run, &index, theme, title, &run.scenario().to_json()),
+        None => svg::write(
+            &scene,
+            &run,
+            &index,
+            theme,
+            title,
+            &run.scenario().to_json(),
+        ),
     };
     let bytes = match format {
-        ExportFormat::Png if options.animation_seconds.is_some() => {
-            apng::encode(&scene, theme, options.animation_seconds.unwrap_or(1), options.scale.unwrap_or(1.0))?
-        }
+        ExportFormat::Png if options.animation_seconds.is_some() => apng::encode(
+            &scene,
+            theme,
+            options.animation_seconds.unwrap_or(1),
+            options.scale.unwrap_or(1.0),
+        )?,
         ExportFormat::Tex => picture::encode_tex(&scene, theme, title),
         ExportFormat::Typst => picture::encode_typst(&scene, theme, title),
         ExportFormat::Pdf => picture::encode_pdf(&scene, theme, title),
@@ -169,8 +204,16 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     write_file(out, &bytes)
 }
 
-fn records_text(run: &Run, index: &DiagramIndex, format: ExportFormat, options: &Options) -> Result<String, Failure> {
-    let (from_us, to_us) = (options.from_us.unwrap_or(0), options.to_us.unwrap_or(u64::MAX));
+fn records_text(
+    run: &Run,
+    index: &DiagramIndex,
+    format: ExportFormat,
+    options: &Options,
+) -> Result<String, Failure> {
+    let (from_us, to_us) = (
+        options.from_us.unwrap_or(0),
+        options.to_us.unwrap_or(u64::MAX),
+    );
     if from_us >= to_us {
         return Err(input_error(INVALID_RANGE_MESSAGE));
     }
@@ -189,44 +232,89 @@ fn records_text(run: &Run, index: &DiagramIndex, format: ExportFormat, options: 
 fn build_view(run: &Run, index: &DiagramIndex, options: &Options) -> Result<DiagramView, Failure> {
     let detail = detail_request(run, options)?;
     let has_only_order = run.scenario().setup.is_always_holding();
-    let is_summary = options
-        .detail
-        .map_or(has_only_order || options.preset.is_some() || !detail.open.is_empty(), |detail| detail != Detail::All);
+    let is_summary = options.detail.map_or(
+        has_only_order || options.preset.is_some() || !detail.open.is_empty(),
+        |detail| detail != Detail::All,
+    );
     // The timers of anysystem take seconds, and its messages milliseconds.
-    let is_anysystem = run.scenario().lab.spec().program.is_some_and(|program| program.takes_any_request());
+    let is_anysystem = run
+        .scenario()
+        .lab
+        .spec()
+        .program
+        .is_some_and(|program| program.takes_any_request());
     let is_compressed = options.preset.is_some() || is_summary || is_anysystem;
-    let axis = options.axis.unwrap_or(if is_compressed { Axis::Story } else { Axis::Time });
+    let axis = options.axis.unwrap_or(if is_compressed {
+        Axis::Story
+    } else {
+        Axis::Time
+    });
     let shows_steps = options.preset.is_some() || is_summary;
     if shows_steps {
-        ResolvedSteps::with_story(run, &Story::of(run)).problems.into_iter().for_each(warn);
+        ResolvedSteps::with_story(run, &Story::of(run))
+            .problems
+            .into_iter()
+            .for_each(warn);
     }
     let has_range = options.from_us.is_some() || options.to_us.is_some();
-    let range =
-        if has_range || options.preset.is_none() { Some(requested_range(run, index, axis, options)?) } else { None };
+    let range = if has_range || options.preset.is_none() {
+        Some(requested_range(run, index, axis, options)?)
+    } else {
+        None
+    };
     let size = match (options.preset, options.width) {
         (Some(preset), _) => FigureSize::Preset(preset),
         (None, Some(_)) => FigureSize::FixedWidth,
         (None, None) => FigureSize::Growing,
     };
-    let request = FigureRequest { size, range, may_skip: range.is_none(), shows_steps, has_caption: options.caption };
-    Ok(fit_story_figure(run, index, base_view(run, index, axis, is_summary, options), request, &detail))
+    let request = FigureRequest {
+        size,
+        range,
+        may_skip: range.is_none(),
+        shows_steps,
+        has_caption: options.caption,
+    };
+    Ok(fit_story_figure(
+        run,
+        index,
+        base_view(run, index, axis, is_summary, options),
+        request,
+        &detail,
+    ))
 }
 
 fn build_scene(run: &Run, index: &DiagramIndex, options: &Options) -> Result<Scene, Failure> {
     let view = build_view(run, index, options)?;
     let scene = if options.caption {
-        lay_out_with_caption(run, index, view.clone(), &run.frame(), &caption_words(run, None))
+        lay_out_with_caption(
+            run,
+            index,
+            view.clone(),
+            &run.frame(),
+            &caption_words(run, None),
+        )
     } else {
         lay_out(run, index, &view, &run.frame())
     };
     if is_dense(run, index, &view) {
         warn(
-            "there are too many events to draw, so the lanes show their density; use --from-ms and --to-ms to zoom in",
+            "there are too many events to draw, so the lanes show their density; use --from-ms \
+             and --to-ms to zoom in",
         );
     } else if scene.clockless > 0 {
-        let noun = if view.labels == ClockLabels::None { "name" } else { "clock" };
-        let subject = pluralize(scene.clockless, &format!("{noun} has"), &format!("{noun}s have"));
-        warn(format!("{subject} no room; use --axis story, or --from-ms and --to-ms to zoom in"));
+        let noun = if view.labels == ClockLabels::None {
+            "name"
+        } else {
+            "clock"
+        };
+        let subject = pluralize(
+            scene.clockless,
+            &format!("{noun} has"),
+            &format!("{noun}s have"),
+        );
+        warn(format!(
+            "{subject} no room; use --axis story, or --from-ms and --to-ms to zoom in"
+        ));
     }
     Ok(scene)
 }
@@ -236,7 +324,9 @@ fn detail_request(run: &Run, options: &Options) -> Result<DetailRequest, Failure
     let level = match (options.detail, options.open_steps.is_empty()) {
         (Some(Detail::Overview), _) | (None, false) => DetailLevel::Overview,
         (Some(_), false) => {
-            return Err(input_error("--open: only an overview has closed steps; use --detail overview"));
+            return Err(input_error(
+                "--open: only an overview has closed steps; use --detail overview",
+            ));
         }
         (None, true) if !has_range => DetailLevel::Automatic,
         _ => DetailLevel::Summary,
@@ -250,9 +340,19 @@ fn detail_request(run: &Run, options: &Options) -> Result<DetailRequest, Failure
                 pluralize(steps.len() as u64, "step", "steps")
             ))
         };
-        steps.get(number as usize - 1).map(|event| event.id).ok_or_else(missing)
+        steps
+            .get(number as usize - 1)
+            .map(|event| event.id)
+            .ok_or_else(missing)
     };
-    Ok(DetailRequest::new(level, options.open_steps.iter().map(record).collect::<Result<_, _>>()?))
+    Ok(DetailRequest::new(
+        level,
+        options
+            .open_steps
+            .iter()
+            .map(record)
+            .collect::<Result<_, _>>()?,
+    ))
 }
 
 /// Parses `--story-of`: an event id (`333`), `request 12` or `key x`.
@@ -260,23 +360,44 @@ fn parse_record_filter(run: &Run, selector: &str) -> Result<RecordFilter, String
     let parse_event_id = |text: &str| {
         let id = text.trim().parse::<u32>();
         let known = id.ok().filter(|&id| id < run.trace().len());
-        known.ok_or_else(|| format!("there is no event {:?}; the run has {} events", text.trim(), run.trace().len()))
+        known.ok_or_else(|| {
+            format!(
+                "there is no event {:?}; the run has {} events",
+                text.trim(),
+                run.trace().len()
+            )
+        })
     };
     match selector.trim().split_once(' ') {
         Some(("request", id)) => RecordFilter::request(run, parse_event_id(id)?),
         Some(("key", key)) => RecordFilter::key(run, key.trim()),
-        None if selector.trim().parse::<u32>().is_ok() => Ok(RecordFilter::past_of(run, &[parse_event_id(selector)?])),
-        _ => Err(format!("expected an event number, \"request ID\" or \"key K\", found {selector:?}")),
+        None if selector.trim().parse::<u32>().is_ok() => {
+            Ok(RecordFilter::past_of(run, &[parse_event_id(selector)?]))
+        }
+        _ => Err(format!(
+            "expected an event number, \"request ID\" or \"key K\", found {selector:?}"
+        )),
     }
 }
 
 /// The requested range, in axis units.
-fn requested_range(run: &Run, index: &DiagramIndex, axis: Axis, options: &Options) -> Result<(f64, f64), Failure> {
+fn requested_range(
+    run: &Run,
+    index: &DiagramIndex,
+    axis: Axis,
+    options: &Options,
+) -> Result<(f64, f64), Failure> {
     let until_us = run.scenario().until_us;
     // Even a run of zero length gets a picture.
-    let (from_us, to_us) = (options.from_us.unwrap_or(0), options.to_us.unwrap_or(until_us.max(1)));
+    let (from_us, to_us) = (
+        options.from_us.unwrap_or(0),
+        options.to_us.unwrap_or(until_us.max(1)),
+    );
     if options.from_us.is_some() && options.to_us.is_none() && from_us >= until_us {
-        return Err(input_error(format!("--from-ms: the run ends at {} ms", millis_text(until_us))));
+        return Err(input_error(format!(
+            "--from-ms: the run ends at {} ms",
+            millis_text(until_us)
+        )));
     }
     if from_us >= to_us {
         return Err(input_error(INVALID_RANGE_MESSAGE));
@@ -285,12 +406,30 @@ fn requested_range(run: &Run, index: &DiagramIndex, axis: Axis, options: &Option
 }
 
 /// The size, the detail and the clocks that the options ask for.
-fn base_view(run: &Run, index: &DiagramIndex, axis: Axis, is_summary: bool, options: &Options) -> DiagramView {
-    let lanes = run.names().len() - index.filter().map_or(0, |filter| filter.excluded_lanes().len());
+fn base_view(
+    run: &Run,
+    index: &DiagramIndex,
+    axis: Axis,
+    is_summary: bool,
+    options: &Options,
+) -> DiagramView {
+    let lanes = run.names().len()
+        - index
+            .filter()
+            .map_or(0, |filter| filter.excluded_lanes().len());
     let mut view = DiagramView::whole(options.width.unwrap_or(WIDTH_DEFAULT), lanes, 0.0, 1.0);
     if options.orientation == Orientation::Down {
         view = view.down(lanes);
     }
-    let clocks = if is_summary { index.summary_clocks(run) } else { run.scenario().lab.spec().clocks };
-    DiagramView { axis, folded: is_summary, labels: options.labels.unwrap_or(clocks), ..view }
+    let clocks = if is_summary {
+        index.summary_clocks(run)
+    } else {
+        run.scenario().lab.spec().clocks
+    };
+    DiagramView {
+        axis,
+        folded: is_summary,
+        labels: options.labels.unwrap_or(clocks),
+        ..view
+    }
 }

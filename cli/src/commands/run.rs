@@ -7,7 +7,9 @@ mod summary;
 use crate::input::{SCENARIO_HELP, ScenarioOptions};
 use crate::option_parsers::{millis, number};
 use crate::output::{ResultStream, Sink, check_outputs, is_stdout, print_styled, write_file};
-use crate::terminal::{self, Failure, input_error, print_message, show_progress, warn, write_stderr};
+use crate::terminal::{
+    self, Failure, input_error, print_message, show_progress, warn, write_stderr,
+};
 use json::RecordStats;
 use lightcone_core::diagram::{KeyEvent, ResolvedSteps};
 use lightcone_core::engine::story::Story;
@@ -41,8 +43,8 @@ pub(crate) struct Options {
     /// Stop at this time instead of the scenario's own end
     #[arg(long = "until-ms", value_name = "MS", value_parser = millis())]
     until_us: Option<u64>,
-    /// At the end, clear all faults, run until idle and check liveness (at most 120 s of virtual time, or 20 min while there is
-    /// progress)
+    /// At the end, clear all faults, run until idle and check liveness (at most 120 s of virtual
+    /// time, or 20 min while there is progress)
     #[arg(long)]
     settle: bool,
     /// Keep only the last N records in memory; the result is the same [default: 1000000]
@@ -67,12 +69,15 @@ pub(crate) struct Options {
 
 impl Options {
     fn records_to_keep(&self) -> Result<u32, Failure> {
-        let need_all =
-            [("--history", self.history.is_some()), ("--table", self.table.is_some()), ("--diagram", self.diagram)];
+        let need_all = [
+            ("--history", self.history.is_some()),
+            ("--table", self.table.is_some()),
+            ("--diagram", self.diagram),
+        ];
         match (need_all.iter().find(|(_, given)| *given), self.max_records) {
-            (Some((option, _)), Some(_)) => {
-                Err(input_error(format!("{option} needs all records, but --keep discards them")))
-            }
+            (Some((option, _)), Some(_)) => Err(input_error(format!(
+                "{option} needs all records, but --keep discards them"
+            ))),
             (Some(_), None) => Ok(u32::MAX),
             (None, keep) => Ok(keep.map_or(KEPT_RECORDS_DEFAULT, |keep| keep as u32)),
         }
@@ -83,11 +88,17 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     let outputs = [&options.trace, &options.history, &options.table].map(Option::as_ref);
     let stream = check_outputs([&options.scenario], &outputs)?;
     let scenario = match options.until_us {
-        Some(until_us) => Scenario { until_us, ..options.scenario_options.read(&options.scenario)? },
+        Some(until_us) => Scenario {
+            until_us,
+            ..options.scenario_options.read(&options.scenario)?
+        },
         None => options.scenario_options.read_to_play(&options.scenario)?,
     };
     let mut run = Run::new(scenario);
-    if let Some(advice) = run.timing_advice().filter(|advice| advice.mark == Highlight::Bad) {
+    if let Some(advice) = run
+        .timing_advice()
+        .filter(|advice| advice.mark == Highlight::Bad)
+    {
         warn(advice.says);
     }
     let stats = play_to_end(&mut run, options)?;
@@ -101,7 +112,11 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     if let Some(advice) = advice_without_scenarios(&run) {
         print_message(advice);
     }
-    let result = if run.violations().is_empty() { Ok(()) } else { Err(Failure::Violated) };
+    let result = if run.violations().is_empty() {
+        Ok(())
+    } else {
+        Err(Failure::Violated)
+    };
     // Exiting frees a million small allocations faster than dropping them.
     std::mem::forget(run);
     result
@@ -110,9 +125,14 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
 /// What to do next with homework for anysystem that has no scenario. The page shows the same text.
 fn advice_without_scenarios(run: &Run) -> Option<&'static str> {
     let (scenario, spec) = (run.scenario(), run.scenario().lab.spec());
-    let program = spec.program.filter(|program| program.requested_operations.is_none() && program.tests.is_none())?;
+    let program = spec
+        .program
+        .filter(|program| program.requested_operations.is_none() && program.tests.is_none())?;
     let is_waiting = scenario.acts.is_empty() && program.takes_any_request();
-    spec.scenarios.first().filter(|_| is_waiting).map(|stand_in| stand_in.watch)
+    spec.scenarios
+        .first()
+        .filter(|_| is_waiting)
+        .map(|stand_in| stand_in.watch)
 }
 
 /// Plays the run to its end and writes the trace along the way.
@@ -125,8 +145,13 @@ fn play_to_end(run: &mut Run, options: &Options) -> Result<RecordStats, Failure>
         for id in std::mem::replace(&mut next_id, run.position())..run.position() {
             stats.add(run, id);
             // In a program's scenario, a refused action is nearly always a mistake.
-            if run.trace().record(id).kind == RecordKind::Refused && std::mem::take(&mut warns_of_refusal) {
-                warn(format!("event {id}: an action was {}", run.display_label(id)));
+            if run.trace().record(id).kind == RecordKind::Refused
+                && std::mem::take(&mut warns_of_refusal)
+            {
+                warn(format!(
+                    "event {id}: an action was {}",
+                    run.display_label(id)
+                ));
             }
             if let Some(trace) = &mut trace {
                 trace.write((run.json_line(id) + "\n").as_bytes())?;
@@ -139,7 +164,11 @@ fn play_to_end(run: &mut Run, options: &Options) -> Result<RecordStats, Failure>
     let until_ms = run.scenario().until_us / 1_000;
     let played = run.play(keep, |run| {
         if shows_progress {
-            show_progress(&format!("{} records, {} of {until_ms} ms", run.position(), run.now_us() / 1_000));
+            show_progress(&format!(
+                "{} records, {} of {until_ms} ms",
+                run.position(),
+                run.now_us() / 1_000
+            ));
         }
         collect(run)
     });
@@ -148,10 +177,16 @@ fn play_to_end(run: &mut Run, options: &Options) -> Result<RecordStats, Failure>
     }
     played?;
     if run.position() >= RECORDS_MAX {
-        warn(format!("the run reached the limit of {RECORDS_MAX} records and stopped at {} ms", run.now_us() / 1_000));
+        warn(format!(
+            "the run reached the limit of {RECORDS_MAX} records and stopped at {} ms",
+            run.now_us() / 1_000
+        ));
     }
     if options.settle && !run.settle() {
-        warn(format!("the run is still not idle at {} ms, long after the last fault", run.now_us() / 1_000));
+        warn(format!(
+            "the run is still not idle at {} ms, long after the last fault",
+            run.now_us() / 1_000
+        ));
     }
     collect(run)?;
     trace.map(Sink::finish).transpose()?;
@@ -160,7 +195,11 @@ fn play_to_end(run: &mut Run, options: &Options) -> Result<RecordStats, Failure>
 
 /// If the run has discarded its start, that is simulated again.
 fn story_and_steps(run: &Run) -> (Story, Vec<KeyEvent>) {
-    let mut start = if run.trace().first() > 0 { Run::new(run.scenario().clone()) } else { run.fork() };
+    let mut start = if run.trace().first() > 0 {
+        Run::new(run.scenario().clone())
+    } else {
+        run.fork()
+    };
     start.seek(run.trace().len().min(Story::RECORDS_MAX));
     start.discard_future();
     let story = Story::of(&start);
@@ -168,21 +207,38 @@ fn story_and_steps(run: &Run) -> (Story, Vec<KeyEvent>) {
     (story, steps)
 }
 
-fn print_result(run: &Run, stats: &RecordStats, options: &Options, stream: ResultStream) -> Result<(), Failure> {
+fn print_result(
+    run: &Run,
+    stats: &RecordStats,
+    options: &Options,
+    stream: ResultStream,
+) -> Result<(), Failure> {
     let width = terminal::width();
-    let diagram = if options.diagram { diagram::format_diagram(run, width) } else { String::new() };
-    let human_readable = options.diagram || stream == ResultStream::Stderr || std::io::stdout().is_terminal();
+    let diagram = if options.diagram {
+        diagram::format_diagram(run, width)
+    } else {
+        String::new()
+    };
+    let human_readable =
+        options.diagram || stream == ResultStream::Stderr || std::io::stdout().is_terminal();
     if human_readable && !options.json {
         let (story, steps) = story_and_steps(run);
         let text = diagram + &summary::format_summary(run, &story, &steps, options, width);
-        return if stream == ResultStream::Stdout { print_styled(&text) } else { stream.print(&text) };
+        return if stream == ResultStream::Stdout {
+            print_styled(&text)
+        } else {
+            stream.print(&text)
+        };
     }
     write_stderr(&diagram);
     let with_ids = run.with_ids();
     let (story, steps) = story_and_steps(&with_ids);
     stream.print(&(json::result_json(&with_ids, stats, &story, &steps) + "\n"))?;
     for violation in run.violations() {
-        print_message(format!("{} violated at event {}: {}", violation.rule, violation.id, violation.explain));
+        print_message(format!(
+            "{} violated at event {}: {}",
+            violation.rule, violation.id, violation.explain
+        ));
     }
     Ok(())
 }

@@ -6,7 +6,9 @@ use crate::picture::PDF_FONTS;
 use crate::terminal::{Failure, file_error, input_error};
 use lightcone_core::base::json::repair;
 use lightcone_core::diagram::theme::Theme;
-use lightcone_core::exercises::sheet::{ClassSheets, Roster, RosterColumns, SheetSpec, decode_class_list};
+use lightcone_core::exercises::sheet::{
+    ClassSheets, Roster, RosterColumns, SheetSpec, decode_class_list,
+};
 use lightcone_core::export::picture::pdf::write_pages;
 use lightcone_core::labs;
 use std::path::{Path, PathBuf};
@@ -15,12 +17,16 @@ type Exporter = fn(&ClassSheets) -> Vec<u8>;
 
 /// The formats of the sheets and of the key, by file extension.
 const SHEET_FORMATS: &[(&str, Exporter)] = &[
-    ("pdf", |sheets| write_pages(&sheets.pages(), Theme::Print, sheets.title(), PDF_FONTS)),
+    ("pdf", |sheets| {
+        write_pages(&sheets.pages(), Theme::Print, sheets.title(), PDF_FONTS)
+    }),
     ("xml", |sheets| sheets.moodle().into_bytes()),
     ("zip", ClassSheets::qti),
 ];
 const ANSWER_KEY_FORMATS: &[(&str, Exporter)] = &[
-    ("pdf", |sheets| write_pages(&sheets.key_pages(), Theme::Print, sheets.title(), PDF_FONTS)),
+    ("pdf", |sheets| {
+        write_pages(&sheets.key_pages(), Theme::Print, sheets.title(), PDF_FONTS)
+    }),
     ("csv", |sheets| sheets.key().csv().into_bytes()),
 ];
 
@@ -37,7 +43,8 @@ pub(crate) struct Options {
     /// Use this class list: a CSV, .xlsx or .ods table, or a name and an optional seed per line
     #[arg(long, value_name = "FILE")]
     names: Option<PathBuf>,
-    /// Take the names from this column ("Column 2" without a header); repeat it for names in several parts
+    /// Take the names from this column ("Column 2" without a header); repeat it for names in
+    /// several parts
     #[arg(long, value_name = "HEADER")]
     name_column: Vec<String>,
     /// Take the seeds from this column
@@ -52,16 +59,29 @@ pub(crate) struct Options {
 }
 
 pub(crate) fn command(options: &Options) -> Result<(), Failure> {
-    let Options { file, names, name_column, seed_column, output, answers } = options;
+    let Options {
+        file,
+        names,
+        name_column,
+        seed_column,
+        output,
+        answers,
+    } = options;
     let paths: Vec<Option<&PathBuf>> = output.iter().chain(answers).map(Some).collect();
     if paths.is_empty() {
-        return Err(input_error("sheet needs -o FILE for the sheets, or --answers FILE for the key"));
+        return Err(input_error(
+            "sheet needs -o FILE for the sheets, or --answers FILE for the key",
+        ));
     }
     check_outputs(names.iter().chain([file]), &paths)?;
     let exporters = output
         .iter()
         .map(|path| exporter_for(path, SHEET_FORMATS))
-        .chain(answers.iter().map(|path| exporter_for(path, ANSWER_KEY_FORMATS)));
+        .chain(
+            answers
+                .iter()
+                .map(|path| exporter_for(path, ANSWER_KEY_FORMATS)),
+        );
     let exporters = exporters.collect::<Result<Vec<_>, _>>()?;
     let repaired = repair(&read_text(file)?).map_err(|error| file_error(file, error))?;
     let mut spec = SheetSpec::parse(&repaired.text).map_err(|error| file_error(file, error))?;
@@ -73,22 +93,38 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
         spec.columns.name.clone_from(name_column);
     }
     spec.columns.seed = seed_column.clone().or(spec.columns.seed);
-    let list_name =
-        names.as_ref().map_or_else(|| format!("{}, names", file.display()), |path| path.display().to_string());
+    let list_name = names.as_ref().map_or_else(
+        || format!("{}, names", file.display()),
+        |path| path.display().to_string(),
+    );
     let roster = spec.roster().map_err(|error| {
-        let may_choose = spec.columns == RosterColumns::default() && !Roster::column_choices(&spec.names).is_empty();
-        let hint = if may_choose { " (to use other columns, pass --name-column and --seed-column)" } else { "" };
+        let may_choose = spec.columns == RosterColumns::default()
+            && !Roster::column_choices(&spec.names).is_empty();
+        let hint = if may_choose {
+            " (to use other columns, pass --name-column and --seed-column)"
+        } else {
+            ""
+        };
         input_error(format!("{list_name}: {error}{hint}"))
     })?;
     if names.is_some() && roster.students.is_empty() {
-        return Err(input_error(format!("{list_name}: this file contains no names")));
+        return Err(input_error(format!(
+            "{list_name}: this file contains no names"
+        )));
     }
     warn_about(&list_name, roster.summary.iter().chain(&roster.warnings));
     let is_guessable = spec.seed == SheetSpec::default().seed;
-    let mut sheets =
-        ClassSheets::new(spec, &labs::all().collect::<Vec<_>>()).map_err(|error| file_error(file, error))?;
-    while sheets.generate_next().map_err(|error| file_error(file, error))? {}
-    paths.iter().flatten().zip(exporters).try_for_each(|(path, write)| write_file(path, &write(&sheets)))?;
+    let mut sheets = ClassSheets::new(spec, &labs::all().collect::<Vec<_>>())
+        .map_err(|error| file_error(file, error))?;
+    while sheets
+        .generate_next()
+        .map_err(|error| file_error(file, error))?
+    {}
+    paths
+        .iter()
+        .flatten()
+        .zip(exporters)
+        .try_for_each(|(path, write)| write_file(path, &write(&sheets)))?;
     let warning = "without a secret “seed”, students can generate the key themselves";
     warn_about(&file.to_string_lossy(), is_guessable.then_some(warning));
     Ok(())
@@ -96,16 +132,26 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
 
 fn read_class_list(path: &Path) -> Result<String, Failure> {
     let (name, bytes) = read_bytes(path)?;
-    let list = decode_class_list(&bytes).map_err(|error| input_error(format!("{name}: {error}")))?;
+    let list =
+        decode_class_list(&bytes).map_err(|error| input_error(format!("{name}: {error}")))?;
     warn_about(&name, list.notes);
     Ok(list.text)
 }
 
 fn exporter_for(path: &Path, formats: &[(&str, Exporter)]) -> Result<Exporter, Failure> {
-    let found = formats
-        .iter()
-        .find(|(extension, _)| path.extension().is_some_and(|actual| actual.eq_ignore_ascii_case(extension)));
+    let found = formats.iter().find(|(extension, _)| {
+        path.extension()
+            .is_some_and(|actual| actual.eq_ignore_ascii_case(extension))
+    });
     let extensions: Vec<&str> = formats.iter().map(|(extension, _)| *extension).collect();
-    let to_failure = || file_error(path, format!("the file extension must be one of .{}", extensions.join(" .")));
+    let to_failure = || {
+        file_error(
+            path,
+            format!(
+                "the file extension must be one of .{}",
+                extensions.join(" .")
+            ),
+        )
+    };
     found.map(|(_, exporter)| *exporter).ok_or_else(to_failure)
 }

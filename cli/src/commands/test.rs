@@ -6,12 +6,13 @@ use crate::child::Limits;
 use crate::input::{file_name, open, read_text};
 use crate::output::{check_outputs, write_file};
 use crate::terminal::{
-    BOLD, ERROR_STYLE, FAINT, Failure, SUCCESS_STYLE, escape_controls, file_error, input_error, shell_quote,
-    show_progress, show_progress_bar, width,
+    BOLD, ERROR_STYLE, FAINT, Failure, SUCCESS_STYLE, escape_controls, file_error, input_error,
+    shell_quote, show_progress, show_progress_bar, width,
 };
 use crate::testing::worker::{self, Extras, Outcome, Tester};
 use crate::testing::{
-    TestsFile, Verdict, failing_run, format_score, format_total, paragraphs, read_program, replay_link, safe_file_stem,
+    TestsFile, Verdict, failing_run, format_score, format_total, paragraphs, read_program,
+    replay_link, safe_file_stem,
 };
 use lightcone_core::base::json::pretty;
 use lightcone_core::grading::{TestReport, TestResult};
@@ -60,7 +61,10 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
         return worker::serve();
     }
     let inputs = [&options.program].into_iter().chain(&options.tests);
-    let stream = check_outputs(inputs, &[options.junit.as_ref(), options.gradescope.as_ref()])?;
+    let stream = check_outputs(
+        inputs,
+        &[options.junit.as_ref(), options.gradescope.as_ref()],
+    )?;
     let tests = options.tests.as_deref().map(TestsFile::read).transpose()?;
     let report = match &tests {
         Some(tests) => run_tests_file(tests, options)?,
@@ -75,25 +79,45 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     } else {
         stream.print_styled(&format_results(&report, options))?;
     }
-    if report.all_passed() { Ok(()) } else { Err(Failure::Violated) }
+    if report.all_passed() {
+        Ok(())
+    } else {
+        Err(Failure::Violated)
+    }
 }
 
 fn run_tests(program: &str, tests: Option<&TestsFile>, limits: Limits) -> Result<Outcome, Failure> {
-    let tester = Tester { tests, limits, extras: Extras { shrink_budget: None, draws_figure: false } };
-    let outcome =
-        tester.test(program, |test| show_progress_bar(test.runs as usize, test.max_runs as usize, &test.name));
+    let tester = Tester {
+        tests,
+        limits,
+        extras: Extras {
+            shrink_budget: None,
+            draws_figure: false,
+        },
+    };
+    let outcome = tester.test(program, |test| {
+        show_progress_bar(test.runs as usize, test.max_runs as usize, &test.name)
+    });
     show_progress("");
     outcome
 }
 
 /// As for `run`, a program that does not load or is stopped is unusable input.
 fn run_own_tests(options: &Options) -> Result<TestReport, Failure> {
-    let limits = Limits { timeout: options.limits.timeout.or(Some(Duration::MAX)), ..options.limits };
-    let Outcome { report, problem, .. } = run_tests(&read_text(&options.program)?, None, limits)?;
-    problem.map_or(Ok(report), |problem| Err(file_error(&options.program, problem)))
+    let limits = Limits {
+        timeout: options.limits.timeout.or(Some(Duration::MAX)),
+        ..options.limits
+    };
+    let Outcome {
+        report, problem, ..
+    } = run_tests(&read_text(&options.program)?, None, limits)?;
+    problem.map_or(Ok(report), |problem| {
+        Err(file_error(&options.program, problem))
+    })
 }
 
-/// An autograder needs results whatever the student hands in, so every problem of the program fails tests.
+/// An autograder needs results whatever the student hands in, so every problem of the program fails
+/// tests.
 fn run_tests_file(tests: &TestsFile, options: &Options) -> Result<TestReport, Failure> {
     let outcome = match open(&options.program).map(|(_, reader)| read_program(reader)) {
         Ok(Ok(program)) => run_tests(&program, Some(tests), options.limits)?,
@@ -115,7 +139,10 @@ fn run_tests_file(tests: &TestsFile, options: &Options) -> Result<TestReport, Fa
 fn write_reports(report: &TestReport, options: &Options) -> Result<(), Failure> {
     let site = options.page_url.as_deref();
     if let Some(path) = &options.junit {
-        write_file(path, formats::junit(report, &file_name(&options.program.to_string_lossy()), site).as_bytes())?;
+        write_file(
+            path,
+            formats::junit(report, &file_name(&options.program.to_string_lossy()), site).as_bytes(),
+        )?;
     }
     if let Some(path) = &options.gradescope {
         write_file(path, formats::gradescope(report, site).as_bytes())?;
@@ -128,9 +155,16 @@ fn failing_run_path(folder: &Path, test: &TestResult) -> PathBuf {
 }
 
 fn save_failing_runs(report: &TestReport, folder: &Path) -> Result<(), Failure> {
-    for (test, run) in report.tests.iter().filter_map(|test| Some((test, failing_run(test)?))) {
+    for (test, run) in report
+        .tests
+        .iter()
+        .filter_map(|test| Some((test, failing_run(test)?)))
+    {
         std::fs::create_dir_all(folder).map_err(|e| file_error(folder, e))?;
-        write_file(&failing_run_path(folder, test), pretty(&run.public_scenario).as_bytes())?;
+        write_file(
+            &failing_run_path(folder, test),
+            pretty(&run.public_scenario).as_bytes(),
+        )?;
     }
     Ok(())
 }
@@ -145,33 +179,52 @@ fn format_results(report: &TestReport, options: &Options) -> String {
     for test in &report.tests {
         let verdict = Verdict::of(test);
         let mark = verdict.symbol();
-        let (name, score) = (escape_controls(&test.name), format_score(test.points(), test.max_points));
+        let (name, score) = (
+            escape_controls(&test.name),
+            format_score(test.points(), test.max_points),
+        );
         let (style, score) = match verdict {
             Verdict::NotChecked => (BOLD, verdict.label().into()),
             Verdict::Passed => (SUCCESS_STYLE, score),
             Verdict::Failed => (ERROR_STYLE, score),
         };
-        lines.push(format!("{style}{mark} {name}{style:#} {FAINT}({score}){FAINT:#}"));
-        let description = [test.description.clone()].into_iter().filter(|_| !test.passed());
+        lines.push(format!(
+            "{style}{mark} {name}{style:#} {FAINT}({score}){FAINT:#}"
+        ));
+        let description = [test.description.clone()]
+            .into_iter()
+            .filter(|_| !test.passed());
         for paragraph in description.chain(paragraphs(test)) {
-            lines.extend(paragraph.lines().map(|line| textwrap::fill(&escape_controls(line), &wrapping)));
+            lines.extend(
+                paragraph
+                    .lines()
+                    .map(|line| textwrap::fill(&escape_controls(line), &wrapping)),
+            );
         }
         // Commands and links are not wrapped, so that they can be copied.
-        let Some(run) = failing_run(test) else { continue };
+        let Some(run) = failing_run(test) else {
+            continue;
+        };
         if let Some(folder) = &options.output {
             let path = shell_quote(&failing_run_path(folder, test).to_string_lossy());
             lines.push(format!("  Replay: lightcone run {path} --diagram"));
         }
         if let Some(site) = &options.page_url {
             let link = replay_link(site, run);
-            lines.push(link.map_or("  The run is too long for a link.".into(), |link| format!("  Replay: {link}")));
+            lines.push(
+                link.map_or("  The run is too long for a link.".into(), |link| {
+                    format!("  Replay: {link}")
+                }),
+            );
         }
     }
     lines.push(format!("\n{BOLD}{}{BOLD:#}", format_total(report)));
     let has_failing_run = report.tests.iter().any(|test| failing_run(test).is_some());
     if has_failing_run && options.output.is_none() && options.page_url.is_none() {
         lines.push(
-            "To replay a failure, add -o FOLDER. Then drop its file on the page, or pass it to lightcone run.".into(),
+            "To replay a failure, add -o FOLDER. Then drop its file on the page, or pass it to \
+             lightcone run."
+                .into(),
         );
     }
     lines.join("\n") + "\n"

@@ -1,7 +1,7 @@
 //! Splits the texts of an SVG into runs of one script.
 //!
-//! usvg shapes a whole text by the rules of its first script, and cannot mix fonts that have different ligatures.
-//! A `tspan` with a coordinate is shaped on its own.
+//! usvg shapes a whole text by the rules of its first script, and cannot mix fonts that have
+//! different ligatures. A `tspan` with a coordinate is shaped on its own.
 
 use lightcone_core::diagram::svg::escape;
 use resvg::usvg::roxmltree::{Document, Node};
@@ -13,7 +13,10 @@ use unicode_segmentation::UnicodeSegmentation;
 pub(super) fn split_texts(svg: &str, measure: &dyn Fn(&str) -> Option<f32>) -> Option<String> {
     let document = Document::parse(svg).ok()?;
     let (mut out, mut copied) = (String::new(), 0);
-    for element in document.descendants().filter(|node| node.has_tag_name("text")) {
+    for element in document
+        .descendants()
+        .filter(|node| node.has_tag_name("text"))
+    {
         if text_nodes(element).any(|(_, text)| runs(text).len() > 1) {
             out += &svg[copied..element.range().start];
             out += &split_element(element, measure).unwrap_or_else(|| svg[element.range()].into());
@@ -24,38 +27,63 @@ pub(super) fn split_texts(svg: &str, measure: &dyn Fn(&str) -> Option<f32>) -> O
 }
 
 fn text_nodes<'a>(element: Node<'a, 'a>) -> impl Iterator<Item = (Node<'a, 'a>, &'a str)> {
-    element.descendants().filter(Node::is_text).filter_map(|node| Some((node, node.text()?)))
+    element
+        .descendants()
+        .filter(Node::is_text)
+        .filter_map(|node| Some((node, node.text()?)))
 }
 
 fn split_element(element: Node<'_, '_>, measure: &dyn Fn(&str) -> Option<f32>) -> Option<String> {
-    let (x, y) = (element.attribute("x")?.parse::<f32>().ok()?, element.attribute("y")?);
+    let (x, y) = (
+        element.attribute("x")?.parse::<f32>().ok()?,
+        element.attribute("y")?,
+    );
     let mut spans = String::new();
     for (node, text) in text_nodes(element) {
-        let style = node.parent().filter(|span| *span != element).map(|span| attributes(span, &[])).unwrap_or_default();
-        spans.extend(runs(text).into_iter().map(|run| format!("<tspan y=\"{y}\"{style}>{}</tspan>", escape(run))));
+        let style = node
+            .parent()
+            .filter(|span| *span != element)
+            .map(|span| attributes(span, &[]))
+            .unwrap_or_default();
+        spans.extend(
+            runs(text)
+                .into_iter()
+                .map(|run| format!("<tspan y=\"{y}\"{style}>{}</tspan>", escape(run))),
+        );
     }
     let text = |x: f32, omitted: &str| {
         let style = attributes(element, &["x", "text-anchor", omitted]);
         format!("<text xml:space=\"preserve\" x=\"{x}\"{style}>{spans}</text>")
     };
     // An anchor would apply to each run.
-    let width = || measure(&format!("<svg xmlns=\"http://www.w3.org/2000/svg\">{}</svg>", text(0.0, "")));
+    let width = || {
+        measure(&format!(
+            "<svg xmlns=\"http://www.w3.org/2000/svg\">{}</svg>",
+            text(0.0, "")
+        ))
+    };
     let left = match element.attribute("text-anchor") {
         Some("middle") => x - width()? / 2.0,
         Some("end") => x - width()?,
         _ => x,
     };
     // All halos come first, or each would cover the end of the previous run.
-    let halo = element.has_attribute("stroke").then(|| format!("<g fill=\"none\">{}</g>", text(left, "fill")));
+    let halo = element
+        .has_attribute("stroke")
+        .then(|| format!("<g fill=\"none\">{}</g>", text(left, "fill")));
     Some(halo.unwrap_or_default() + &text(left, "stroke"))
 }
 
 fn attributes(element: Node<'_, '_>, omitted: &[&str]) -> String {
-    let kept = element.attributes().filter(|attribute| !omitted.contains(&attribute.name()));
-    kept.map(|attribute| format!(" {}=\"{}\"", attribute.name(), escape(attribute.value()))).collect()
+    let kept = element
+        .attributes()
+        .filter(|attribute| !omitted.contains(&attribute.name()));
+    kept.map(|attribute| format!(" {}=\"{}\"", attribute.name(), escape(attribute.value())))
+        .collect()
 }
 
-/// Each symbol is a run too. Right-to-left text stays whole with its numbers and symbols, because usvg reorders them.
+/// Each symbol is a run too. Right-to-left text stays whole with its numbers and symbols, because
+/// usvg reorders them.
 fn runs(text: &str) -> Vec<&str> {
     let mut runs = Vec::new();
     let (mut start, mut current, mut is_right_to_left) = (0, Script::Latin, false);
@@ -64,7 +92,11 @@ fn runs(text: &str) -> Vec<&str> {
         if is_right_to_left && bidi_class(first) != BidiClass::L {
             continue;
         }
-        let script = if grapheme.is_ascii() { Script::Latin } else { first.script() };
+        let script = if grapheme.is_ascii() {
+            Script::Latin
+        } else {
+            first.script()
+        };
         if at > 0 && (script != current || script == Script::Common) {
             runs.push(&text[start..at]);
             start = at;
@@ -91,8 +123,7 @@ mod tests {
     fn a_split_text_keeps_its_centre_and_stays_text() {
         let svg = r#"<svg><text x="50" y="9" text-anchor="middle">&lt;я</text><text x="1" y="2">a b</text></svg>"#;
         let split = split_texts(svg, &|_| Some(20.0)).expect("the SVG is valid");
-        let end =
-            r#"x="40" y="9"><tspan y="9">&lt;</tspan><tspan y="9">я</tspan></text><text x="1" y="2">a b</text></svg>"#;
+        let end = r#"x="40" y="9"><tspan y="9">&lt;</tspan><tspan y="9">я</tspan></text><text x="1" y="2">a b</text></svg>"#;
         assert!(split.ends_with(end), "{split}");
     }
 }

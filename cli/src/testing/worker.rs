@@ -1,11 +1,14 @@
-//! Tests one program in a fresh [child process](crate::child), so that nothing leaks from one program to the next.
+//! Tests one program in a fresh [child process](crate::child), so that nothing leaks from one
+//! program to the next.
 
 use super::{TestsFile, failing_run};
 use crate::child::{Child, Limits, Parent, Stop};
 use crate::terminal::{Failure, input_error};
 use lightcone_core::base::format::capitalised;
 use lightcone_core::diagram::theme::Theme;
-use lightcone_core::diagram::{Axis, DiagramIndex, DiagramView, FigureRequest, FigureSize, fit_figure, lay_out, svg};
+use lightcone_core::diagram::{
+    Axis, DiagramIndex, DiagramView, FigureRequest, FigureSize, fit_figure, lay_out, svg,
+};
 use lightcone_core::grading::{InputError, TestReport, TestResult, TestRunner, TestStatus};
 use lightcone_core::{engine, labs};
 use serde::{Deserialize, Serialize};
@@ -20,7 +23,10 @@ pub(crate) struct Extras {
 }
 
 impl Extras {
-    pub(crate) const NONE: Extras = Extras { shrink_budget: Some(0), draws_figure: false };
+    pub(crate) const NONE: Extras = Extras {
+        shrink_budget: Some(0),
+        draws_figure: false,
+    };
 }
 
 #[derive(Serialize, Deserialize)]
@@ -56,7 +62,12 @@ pub(crate) struct Outcome {
 impl Outcome {
     fn new(tests: Option<&TestsFile>) -> Outcome {
         let report = tests.map_or(TestReport::default(), |tests| tests.listing.clone());
-        Outcome { report, figures: BTreeMap::new(), problem: None, tests_error: None }
+        Outcome {
+            report,
+            figures: BTreeMap::new(),
+            problem: None,
+            tests_error: None,
+        }
     }
 
     /// Fails every test, because the program cannot be read.
@@ -69,7 +80,13 @@ impl Outcome {
 
     /// Fails the first pending test with one clause, and the others with another.
     fn fail_pending(&mut self, first: &str, others: &str) {
-        for (i, test) in self.report.tests.iter_mut().filter(|test| is_pending(test)).enumerate() {
+        for (i, test) in self
+            .report
+            .tests
+            .iter_mut()
+            .filter(|test| is_pending(test))
+            .enumerate()
+        {
             let explain = capitalised(if i == 0 { first } else { others }) + ".";
             test.status = TestStatus::Failed { explain, run: None };
             self.problem = Some(first.into());
@@ -82,7 +99,9 @@ impl Outcome {
                 let cause = stop.describe(&format!("the test “{}”", test.name));
                 self.fail_pending(&cause, &format!("not run: {cause}"));
             }
-            None if self.report.tests.is_empty() => self.problem = Some(stop.describe("the program")),
+            None if self.report.tests.is_empty() => {
+                self.problem = Some(stop.describe("the program"))
+            }
             None => {}
         }
     }
@@ -101,11 +120,18 @@ pub(crate) struct Tester<'a> {
 
 impl Tester<'_> {
     /// Fails only if no child process can be started.
-    pub(crate) fn test(&self, program: &str, on_progress: impl Fn(&TestResult)) -> Result<Outcome, Failure> {
+    pub(crate) fn test(
+        &self,
+        program: &str,
+        on_progress: impl Fn(&TestResult),
+    ) -> Result<Outcome, Failure> {
         let mut outcome = Outcome::new(self.tests);
         let mut stop = self.attempt(program, self.extras, &mut outcome, &on_progress)?;
         // Minimising and drawing run the program too, and must not cost it any points.
-        if stop.is_some() && self.extras != Extras::NONE && outcome.report.tests.iter().any(is_pending) {
+        if stop.is_some()
+            && self.extras != Extras::NONE
+            && outcome.report.tests.iter().any(is_pending)
+        {
             stop = self.attempt(program, Extras::NONE, &mut outcome, &on_progress)?;
         }
         if let Some(stop) = stop {
@@ -122,9 +148,14 @@ impl Tester<'_> {
         outcome: &mut Outcome,
         on_progress: &impl Fn(&TestResult),
     ) -> Result<Option<Stop>, Failure> {
-        let mut child = Child::start("test", self.limits)
-            .map_err(|e| input_error(format!("cannot start the process that runs the tests: {e}")))?;
-        child.send(&Request { program: program.into(), tests: self.tests.map(|tests| tests.source.clone()), extras });
+        let mut child = Child::start("test", self.limits).map_err(|e| {
+            input_error(format!("cannot start the process that runs the tests: {e}"))
+        })?;
+        child.send(&Request {
+            program: program.into(),
+            tests: self.tests.map(|tests| tests.source.clone()),
+            extras,
+        });
         loop {
             match child.receive() {
                 Ok(Reply::Test(index, test)) => {
@@ -141,7 +172,10 @@ impl Tester<'_> {
                     return Ok(None);
                 }
                 Ok(Reply::UnusableTests(error)) => {
-                    let problem = format!("the tests file has an error in {}", error.trim_end_matches('.'));
+                    let problem = format!(
+                        "the tests file has an error in {}",
+                        error.trim_end_matches('.')
+                    );
                     outcome.fail_pending(&problem, &problem);
                     outcome.tests_error = Some(error);
                     return Ok(None);
@@ -156,12 +190,20 @@ impl Tester<'_> {
 /// The child's side.
 pub(crate) fn serve() -> Result<(), Failure> {
     let parent = Parent::connect()?;
-    let Request { program, tests, extras } = parent.receive()?;
+    let Request {
+        program,
+        tests,
+        extras,
+    } = parent.receive()?;
     parent.restart_clock();
     let mut runner = match TestRunner::new(&program, None, tests.as_deref()) {
         Ok(runner) => runner,
-        Err(InputError::Program(error)) => return parent.send(&Reply::UnusableProgram(error.to_string())),
-        Err(InputError::Tests(error)) => return parent.send(&Reply::UnusableTests(error.to_string())),
+        Err(InputError::Program(error)) => {
+            return parent.send(&Reply::UnusableProgram(error.to_string()));
+        }
+        Err(InputError::Tests(error)) => {
+            return parent.send(&Reply::UnusableTests(error.to_string()));
+        }
     };
     if let Some(runs) = extras.shrink_budget {
         runner = runner.with_shrink_budget(runs);
@@ -194,8 +236,26 @@ fn draw(scenario: &str) -> Option<String> {
     let run = engine::run(labs::parse(scenario).ok()?);
     let index = DiagramIndex::of(&run);
     let size = FigureSize::FixedWidth;
-    let request = FigureRequest { size, range: None, may_skip: true, shows_steps: false, has_caption: false };
-    let view = fit_figure(&run, &index, DiagramView::summary(&run, &index, Axis::Story), request);
+    let request = FigureRequest {
+        size,
+        range: None,
+        may_skip: true,
+        shows_steps: false,
+        has_caption: false,
+    };
+    let view = fit_figure(
+        &run,
+        &index,
+        DiagramView::summary(&run, &index, Axis::Story),
+        request,
+    );
     let scene = lay_out(&run, &index, &view, &run.frame());
-    Some(svg::write(&scene, &run, &index, Theme::Light, run.scenario().name(), scenario))
+    Some(svg::write(
+        &scene,
+        &run,
+        &index,
+        Theme::Light,
+        run.scenario().name(),
+        scenario,
+    ))
 }

@@ -12,13 +12,20 @@ pub(crate) fn lightcone_command() -> Command {
 
 /// Runs the program.
 pub(crate) fn lightcone(args: &[&str]) -> Output {
-    lightcone_command().args(args).output().expect("the program starts")
+    lightcone_command()
+        .args(args)
+        .output()
+        .expect("the program starts")
 }
 
 /// Starts the program with pipes for its input and output.
 pub(crate) fn spawn_with_pipes(args: &[&str]) -> Child {
     let mut command = lightcone_command();
-    command.args(args).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
+    command
+        .args(args)
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .stderr(Stdio::piped());
     command.spawn().expect("the program starts")
 }
 
@@ -26,15 +33,23 @@ pub(crate) fn spawn_with_pipes(args: &[&str]) -> Child {
 pub(crate) fn lightcone_with_stdin(args: &[&str], input: impl AsRef<[u8]>) -> Output {
     let mut child = spawn_with_pipes(args);
     // The write may fail if the program rejects its arguments and exits.
-    let _ = child.stdin.take().expect("standard input is piped").write_all(input.as_ref());
+    let _ = child
+        .stdin
+        .take()
+        .expect("standard input is piped")
+        .write_all(input.as_ref());
     child.wait_with_output().expect("the program ends")
 }
 
-/// The temporary folder of the running test's module. Modules run concurrently and may use the same file names.
+/// The temporary folder of the running test's module. Modules run concurrently and may use the same
+/// file names.
 pub(crate) fn temp_folder() -> PathBuf {
     // The test harness names each thread after its test.
     let thread = std::thread::current();
-    let module = thread.name().and_then(|test| test.split("::").next()).unwrap_or("main");
+    let module = thread
+        .name()
+        .and_then(|test| test.split("::").next())
+        .unwrap_or("main");
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(module);
     std::fs::create_dir_all(&folder).expect("the temporary folder is writable");
     folder
@@ -61,8 +76,13 @@ pub(crate) fn zip_archive(files: &[(&str, &[u8])]) -> Vec<u8> {
                 continue;
             }
             let file = archive.new_file(rawzip::path::EntryPath::verbatim(name.as_bytes()));
-            let (mut entry, config) = file.compression_method(rawzip::CompressionMethod::DEFLATE).start()?;
-            let mut writer = config.wrap(flate2::write::DeflateEncoder::new(&mut entry, flate2::Compression::fast()));
+            let (mut entry, config) = file
+                .compression_method(rawzip::CompressionMethod::DEFLATE)
+                .start()?;
+            let mut writer = config.wrap(flate2::write::DeflateEncoder::new(
+                &mut entry,
+                flate2::Compression::fast(),
+            ));
             writer.write_all(bytes)?;
             let (encoder, descriptor) = writer.finish()?;
             encoder.finish()?;
@@ -76,15 +96,36 @@ pub(crate) fn zip_archive(files: &[(&str, &[u8])]) -> Vec<u8> {
 /// An Excel workbook with one sheet of text cells.
 pub(crate) fn xlsx_workbook(rows: &[&[&str]]) -> Vec<u8> {
     let cell = |text: &&str| format!(r#"<c t="inlineStr"><is><t>{text}</t></is></c>"#);
-    let rows: Vec<String> = rows.iter().map(|row| row.iter().map(cell).collect()).collect();
+    let rows: Vec<String> = rows
+        .iter()
+        .map(|row| row.iter().map(cell).collect())
+        .collect();
     let relationship = |kind: &str, path: &str| {
-        format!(r#"<Relationships><Relationship Id="a" Type="/relationships/{kind}" Target="{path}"/></Relationships>"#)
+        format!(
+            r#"<Relationships><Relationship Id="a" Type="/relationships/{kind}" Target="{path}"/></Relationships>"#
+        )
     };
     zip_archive(&[
-        ("xl/workbook.xml", br#"<workbook><sheet name="A" r:id="a"/></workbook>"#),
-        ("_rels/.rels", relationship("officeDocument", "xl/workbook.xml").as_bytes()),
-        ("xl/_rels/workbook.xml.rels", relationship("worksheet", "a.xml").as_bytes()),
-        ("xl/a.xml", format!("<sheetData><row>{}</row></sheetData>", rows.join("</row><row>")).as_bytes()),
+        (
+            "xl/workbook.xml",
+            br#"<workbook><sheet name="A" r:id="a"/></workbook>"#,
+        ),
+        (
+            "_rels/.rels",
+            relationship("officeDocument", "xl/workbook.xml").as_bytes(),
+        ),
+        (
+            "xl/_rels/workbook.xml.rels",
+            relationship("worksheet", "a.xml").as_bytes(),
+        ),
+        (
+            "xl/a.xml",
+            format!(
+                "<sheetData><row>{}</row></sheetData>",
+                rows.join("</row><row>")
+            )
+            .as_bytes(),
+        ),
     ])
 }
 
@@ -97,11 +138,14 @@ pub(crate) fn stderr(output: &Output) -> String {
 }
 
 pub(crate) fn stdout_json(output: &Output) -> Value {
-    serde_json::from_slice(&output.stdout).unwrap_or_else(|e| panic!("{e}: {}{}", stdout(output), stderr(output)))
+    serde_json::from_slice(&output.stdout)
+        .unwrap_or_else(|e| panic!("{e}: {}{}", stdout(output), stderr(output)))
 }
 
 /// The path of a file in the external test data, located as in the core tests.
 pub(crate) fn shared_data(file: &str) -> PathBuf {
     let default_folder = || Path::new(env!("CARGO_MANIFEST_DIR")).join("../../shared/data");
-    std::env::var_os("LIGHTCONE_DATA").map_or_else(default_folder, PathBuf::from).join(file)
+    std::env::var_os("LIGHTCONE_DATA")
+        .map_or_else(default_folder, PathBuf::from)
+        .join(file)
 }

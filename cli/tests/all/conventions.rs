@@ -8,7 +8,12 @@ const LOG: &str = "a {\"a\":1}\nsend\nb {\"a\":1,\"b\":1}\nreceive\n";
 
 /// Runs a line of words, in which `FILE` stands for `path`.
 fn run_line(line: &str, path: &str) -> Output {
-    lightcone(&line.split(' ').map(|word| if word == "FILE" { path } else { word }).collect::<Vec<_>>())
+    lightcone(
+        &line
+            .split(' ')
+            .map(|word| if word == "FILE" { path } else { word })
+            .collect::<Vec<_>>(),
+    )
 }
 
 fn run_successfully(line: &str, path: &str) -> String {
@@ -20,22 +25,45 @@ fn run_successfully(line: &str, path: &str) -> String {
 #[test]
 fn the_help_fits_one_screen_and_every_command_has_help_and_a_man_page() {
     let help = run_successfully("--help", "");
-    assert!(help.lines().count() < 24 && help.lines().all(|line| line.chars().count() <= 80), "{help}");
+    assert!(
+        help.lines().count() < 24 && help.lines().all(|line| line.chars().count() <= 80),
+        "{help}"
+    );
     let folder = format!("{}/man", temp_folder().display());
     run_successfully("man -o FILE", &folder);
-    for name in ["labs", "run", "explore", "render", "exercise", "test", "import", "history", "memory-trace"] {
+    for name in [
+        "labs",
+        "run",
+        "explore",
+        "render",
+        "exercise",
+        "test",
+        "import",
+        "history",
+        "memory-trace",
+    ] {
         let command_help = run_successfully(&format!("help {name}"), "");
         assert!(
-            help.contains(&format!("\n  {name} ")) && command_help.contains(&format!("Usage: lightcone {name}")),
+            help.contains(&format!("\n  {name} "))
+                && command_help.contains(&format!("Usage: lightcone {name}")),
             "{command_help}"
         );
-        assert_eq!(command_help, run_successfully(&format!("{name} --help"), ""));
-        let page = std::fs::read_to_string(format!("{folder}/lightcone-{name}.1")).expect("a man page");
-        assert!(page.contains(".SH OPTIONS") && page == run_successfully(&format!("man {name}"), ""));
+        assert_eq!(
+            command_help,
+            run_successfully(&format!("{name} --help"), "")
+        );
+        let page =
+            std::fs::read_to_string(format!("{folder}/lightcone-{name}.1")).expect("a man page");
+        assert!(
+            page.contains(".SH OPTIONS") && page == run_successfully(&format!("man {name}"), "")
+        );
     }
     for shell in ["bash", "zsh", "fish"] {
         let script = run_successfully(&format!("completions {shell}"), "");
-        assert!(script.contains("until-ms") && script.contains("cas-register"), "{shell}");
+        assert!(
+            script.contains("until-ms") && script.contains("cas-register"),
+            "{shell}"
+        );
     }
 }
 
@@ -43,7 +71,12 @@ fn the_help_fits_one_screen_and_every_command_has_help_and_a_man_page() {
 fn licences_are_printed_under_both_spellings() {
     let text = run_successfully("licences", "");
     assert!(text.starts_with("Licences of Lightcone") && text == run_successfully("licenses", ""));
-    for part in ["\nrustpython-vm ", "github.com/mhogrefe/malachite", "GNU LESSER GENERAL", "GNU GENERAL PUBLIC"] {
+    for part in [
+        "\nrustpython-vm ",
+        "github.com/mhogrefe/malachite",
+        "GNU LESSER GENERAL",
+        "GNU GENERAL PUBLIC",
+    ] {
         assert!(text.contains(part), "{part}");
     }
     assert!(run_successfully("--help", "").contains("lightcone licences"));
@@ -63,21 +96,39 @@ fn a_misspelt_word_gets_a_suggestion() {
     ] {
         let output = run_line(line, "");
         assert_eq!(output.status.code(), Some(2));
-        assert!(stderr(&output).contains(&format!("did you mean {suggestion}?")), "{}", stderr(&output));
+        assert!(
+            stderr(&output).contains(&format!("did you mean {suggestion}?")),
+            "{}",
+            stderr(&output)
+        );
     }
 }
 
 #[test]
 fn the_last_option_wins_and_values_may_begin_with_a_hyphen() {
-    let twice = run_successfully("run --until-ms 5 --settle vector-clocks/textbook --settle --until-ms=20", "");
-    assert_eq!(twice, run_successfully("run vector-clocks/textbook --until-ms 20 --settle", ""));
+    let twice = run_successfully(
+        "run --until-ms 5 --settle vector-clocks/textbook --settle --until-ms=20",
+        "",
+    );
+    assert_eq!(
+        twice,
+        run_successfully("run vector-clocks/textbook --until-ms 20 --settle", "")
+    );
     let log = temp_file("hyphens.log", &format!("{LOG}--\n{LOG}"));
     for delimiter in ["--", "-+", "--+"] {
-        assert_eq!(run_successfully(&format!("import --delimiter {delimiter} FILE"), &log).lines().count(), 2);
+        assert_eq!(
+            run_successfully(&format!("import --delimiter {delimiter} FILE"), &log)
+                .lines()
+                .count(),
+            2
+        );
     }
     let trace = temp_file("override.trace", "0 r 0\n0 w 0\n");
     let with = |extra_args: &str| {
-        run_successfully(&format!("memory-trace FILE --cpus 2 --size 64 --ways 1 --line 64 {extra_args}"), &trace)
+        run_successfully(
+            &format!("memory-trace FILE --cpus 2 --size 64 --ways 1 --line 64 {extra_args}"),
+            &trace,
+        )
     };
     assert_ne!(with("--msi"), with("--protocol mesi"));
     assert_eq!(with("--msi --protocol mesi"), with("--protocol mesi"));
@@ -86,7 +137,8 @@ fn the_last_option_wins_and_values_may_begin_with_a_hyphen() {
 
 #[test]
 fn a_hyphen_sends_the_file_and_nothing_else_to_standard_output() {
-    let broken = r#"{"format":"lightcone/1","lab":"vector-clocks","setup":{"broken":["no-merge"]}}"#;
+    let broken =
+        r#"{"format":"lightcone/1","lab":"vector-clocks","setup":{"broken":["no-merge"]}}"#;
     for (line, input) in [
         ("render vector-clocks/textbook -o", ""),
         ("render vector-clocks/textbook --format pdf -o", ""),
@@ -98,13 +150,27 @@ fn a_hyphen_sends_the_file_and_nothing_else_to_standard_output() {
         ("run mesi/owner --trace", ""),
         ("run mesi/owner --history", ""),
         ("run mesi/owner --table", ""),
-        ("memory-trace FILE --cpus 1 --size 64 --ways 1 --line 64 --table", "0 r 0\n"),
+        (
+            "memory-trace FILE --cpus 1 --size 64 --ways 1 --line 64 --table",
+            "0 r 0\n",
+        ),
     ] {
         let (input, out) = (temp_file("hyphen.in", input), temp_file("hyphen.svg", ""));
-        let args: Vec<&str> = line.split(' ').map(|word| if word == "FILE" { &input } else { word }).collect();
-        let [piped, written] = ["-", &out].map(|target| lightcone(&[&args[..], &[target]].concat()));
-        assert!(!piped.stdout.is_empty() && piped.status == written.status, "{line}: {}", stderr(&piped));
-        assert!(piped.stdout == std::fs::read(out).expect("the file"), "{line}");
+        let args: Vec<&str> = line
+            .split(' ')
+            .map(|word| if word == "FILE" { &input } else { word })
+            .collect();
+        let [piped, written] =
+            ["-", &out].map(|target| lightcone(&[&args[..], &[target]].concat()));
+        assert!(
+            !piped.stdout.is_empty() && piped.status == written.status,
+            "{line}: {}",
+            stderr(&piped)
+        );
+        assert!(
+            piped.stdout == std::fs::read(out).expect("the file"),
+            "{line}"
+        );
     }
 }
 
@@ -123,31 +189,58 @@ fn a_closed_pipe_does_not_change_the_exit_status() {
     ] {
         let (_, pipe) = std::io::pipe().expect("the stream is piped");
         let mut command = lightcone_command();
-        command.args(line.split(' ')).stdout(pipe.try_clone().expect("a second handle")).stderr(pipe);
-        assert_eq!(command.status().expect("the program starts").code(), Some(status), "{line}");
+        command
+            .args(line.split(' '))
+            .stdout(pipe.try_clone().expect("a second handle"))
+            .stderr(pipe);
+        assert_eq!(
+            command.status().expect("the program starts").code(),
+            Some(status),
+            "{line}"
+        );
     }
 }
 
 #[test]
 fn a_figure_runs_as_the_scenario_inside_it() {
-    let figure = temp_file("inside.svg", &run_successfully("render mesi/owner -o -", ""));
-    assert_eq!(run_successfully("run FILE", &figure), run_successfully("run mesi/owner", ""));
-    assert!(stderr(&run_line("run FILE", &temp_file("foreign.svg", "<svg/>"))).contains("contains no scenario"));
+    let figure = temp_file(
+        "inside.svg",
+        &run_successfully("render mesi/owner -o -", ""),
+    );
+    assert_eq!(
+        run_successfully("run FILE", &figure),
+        run_successfully("run mesi/owner", "")
+    );
+    assert!(
+        stderr(&run_line("run FILE", &temp_file("foreign.svg", "<svg/>")))
+            .contains("contains no scenario")
+    );
 }
 
 #[test]
 fn a_lab_without_a_scenario_lists_its_scenarios() {
     for spec in lightcone_core::labs::LABS.iter().map(|lab| lab.spec()) {
         let list = stderr(&lightcone(&["run", spec.id]));
-        assert!(spec.scenarios.iter().all(|builtin| list.contains(&format!("{}/{} ", spec.id, builtin.id))), "{list}");
+        assert!(
+            spec.scenarios
+                .iter()
+                .all(|builtin| list.contains(&format!("{}/{} ", spec.id, builtin.id))),
+            "{list}"
+        );
     }
 }
 
 #[test]
 fn messages_per_command_are_reported_under_both_names() {
-    let result: Value =
-        serde_json::from_str(&run_successfully("run raft-lock/first-election", "")).expect("the text is valid JSON");
+    let result: Value = serde_json::from_str(&run_successfully("run raft-lock/first-election", ""))
+        .expect("the text is valid JSON");
     let metric = |name: &str| result["metrics"][name].as_u64().expect(name);
-    assert_eq!(metric("messages_a_command_percent"), 100 * metric("requests_between_servers") / metric("commands"));
-    assert_eq!(metric("messages_a_command"), metric("messages_a_command_percent") / 100);
+    assert_eq!(
+        metric("messages_a_command_percent"),
+        100 * metric("requests_between_servers") / metric("commands")
+    );
+    assert_eq!(
+        metric("messages_a_command"),
+        metric("messages_a_command_percent") / 100
+    );
 }

@@ -22,19 +22,32 @@ fn every_example_file_gives_its_expected_result() {
     let table = std::fs::read_to_string(shared_data("files/EXPECTED.tsv")).expect("the table");
     let mut failures = Vec::new();
     for row in table.lines().skip(1) {
-        let [name, command, expected, status, _] = row.split('\t').collect::<Vec<_>>()[..] else { panic!("{row}") };
-        let output = run(command, shared_data(&format!("files/{name}")).to_str().expect("the path is UTF-8"));
-        // The table lets some files be refused, but all of them can be read, with a note that names the cause.
+        let [name, command, expected, status, _] = row.split('\t').collect::<Vec<_>>()[..] else {
+            panic!("{row}")
+        };
+        let output = run(
+            command,
+            shared_data(&format!("files/{name}"))
+                .to_str()
+                .expect("the path is UTF-8"),
+        );
+        // The table lets some files be refused, but all of them can be read, with a note that names
+        // the cause.
         let (status, cause) = status.split_once('|').unwrap_or((status, ""));
         let note = stderr(&output).replace(name, "");
         // A history's commas and `None` are part of its syntax and need no note.
         let has_note = note.contains(cause) || command == "history";
-        let is_right = output.status.code() == status.parse().ok() && stdout(&output).contains(expected) && has_note;
+        let is_right = output.status.code() == status.parse().ok()
+            && stdout(&output).contains(expected)
+            && has_note;
         if !is_right {
             failures.push(format!("{name}: {}: {note}", output.status));
         }
     }
-    assert!(table.lines().count() > 1 && failures.is_empty(), "{failures:#?}");
+    assert!(
+        table.lines().count() > 1 && failures.is_empty(),
+        "{failures:#?}"
+    );
 }
 
 #[test]
@@ -43,19 +56,38 @@ fn every_command_reads_gzip_and_other_encodings_from_files_and_standard_input() 
         ("import", "A {\"A\":1} grüßt\n"),
         ("history", "0 :invoke :write \"ü\"\n0 :ok :write \"ü\"\n"),
         (MEMORY_TRACE_COMMAND, "0 1000 für\n1 1004\n"),
-        ("run", "{\"format\":\"lightcone/1\",\"lab\":\"vector-clocks\",\"title\":\"ü\"}\n"),
+        (
+            "run",
+            "{\"format\":\"lightcone/1\",\"lab\":\"vector-clocks\",\"title\":\"ü\"}\n",
+        ),
     ] {
         let expected = stdout(&run(command, &temp_file("utf8.txt", text)));
         let mut gzip = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::default());
         let windows = format!("\u{feff}{}", text.replace('\n', "\r\n"));
-        gzip.write_all(&windows.encode_utf16().flat_map(u16::to_be_bytes).collect::<Vec<_>>()).expect("memory");
-        for (bytes, warns) in [(gzip.finish().expect("memory"), false), (text.chars().map(|c| c as u8).collect(), true)]
-        {
+        gzip.write_all(
+            &windows
+                .encode_utf16()
+                .flat_map(u16::to_be_bytes)
+                .collect::<Vec<_>>(),
+        )
+        .expect("memory");
+        for (bytes, warns) in [
+            (gzip.finish().expect("memory"), false),
+            (text.chars().map(|c| c as u8).collect(), true),
+        ] {
             let path = binary_file("encoded.txt", &bytes);
             let input = std::fs::File::open(&path).expect("it was just written");
-            let piped = lightcone_command().args(command.split(' ')).arg("-").stdin(input).output();
+            let piped = lightcone_command()
+                .args(command.split(' '))
+                .arg("-")
+                .stdin(input)
+                .output();
             for output in [run(command, &path), piped.expect("the program starts")] {
-                assert!(output.status.success() && stdout(&output) == expected, "{command}: {}", stderr(&output));
+                assert!(
+                    output.status.success() && stdout(&output) == expected,
+                    "{command}: {}",
+                    stderr(&output)
+                );
                 assert_eq!(stderr(&output).contains("Windows-1252"), warns, "{command}");
             }
         }
@@ -68,15 +100,23 @@ fn empty_archived_and_oversized_files_are_refused_in_one_sentence() {
         let output = run(command, path);
         let message = stderr(&output);
         assert!(
-            output.status.code() == Some(2) && message.contains(cause) && message.lines().count() == 1,
+            output.status.code() == Some(2)
+                && message.contains(cause)
+                && message.lines().count() == 1,
             "{message}"
         );
     };
     let sparse = temp_file("sparse.txt", "");
-    std::fs::File::create(&sparse).and_then(|file| file.set_len(257 << 20)).expect("the temporary folder is writable");
+    std::fs::File::create(&sparse)
+        .and_then(|file| file.set_len(257 << 20))
+        .expect("the temporary folder is writable");
     for command in ["import", "history", "run", MEMORY_TRACE_COMMAND] {
         assert_rejected(command, &temp_file("nothing.txt", ""), "is empty");
-        assert_rejected(command, &binary_file("packed.txt", b"\xfd7zXZ\0\0"), "xz archive");
+        assert_rejected(
+            command,
+            &binary_file("packed.txt", b"\xfd7zXZ\0\0"),
+            "xz archive",
+        );
         if command != MEMORY_TRACE_COMMAND {
             assert_rejected(command, &sparse, "the limit is 256 MiB");
         }
@@ -89,9 +129,21 @@ fn a_file_for_another_command_or_tool_is_named_in_one_sentence() {
     let spans = r#"[{"traceId":"1","id":"2","name":"a","localEndpoint":{"serviceName":"shop"}}]"#;
     for (text, own_command, advice) in [
         (spans, "import", "lightcone import"),
-        ("0 :invoke :write 1\n0 :ok :write 1\n", "history", "lightcone history"),
-        ("0 r 1000\n0 w 1004\n", MEMORY_TRACE_COMMAND, "lightcone memory-trace"),
-        (r#"{"format":"lightcone/1","lab":"vector-clocks"}"#, "run", "lightcone run"),
+        (
+            "0 :invoke :write 1\n0 :ok :write 1\n",
+            "history",
+            "lightcone history",
+        ),
+        (
+            "0 r 1000\n0 w 1004\n",
+            MEMORY_TRACE_COMMAND,
+            "lightcone memory-trace",
+        ),
+        (
+            r#"{"format":"lightcone/1","lab":"vector-clocks"}"#,
+            "run",
+            "lightcone run",
+        ),
         ("<!DOCTYPE html>\n<p>S1 starts</p>\n", "", "web page"),
         (r#"{"traceEvents":[]}"#, "", "Chrome trace"),
     ] {
@@ -99,25 +151,52 @@ fn a_file_for_another_command_or_tool_is_named_in_one_sentence() {
         for command in ["import", "history", "run", MEMORY_TRACE_COMMAND] {
             let output = run(command, &path);
             let message = stderr(&output);
-            let is_named = output.status.code() == Some(2) && message.contains(advice) && message.lines().count() == 1;
-            assert!(if command == own_command { output.status.success() } else { is_named }, "{command}: {message}");
+            let is_named = output.status.code() == Some(2)
+                && message.contains(advice)
+                && message.lines().count() == 1;
+            assert!(
+                if command == own_command {
+                    output.status.success()
+                } else {
+                    is_named
+                },
+                "{command}: {message}"
+            );
         }
     }
 }
 
 #[test]
 fn many_traces_are_many_executions_with_one_note() {
-    let span = |n| format!(r#"{{"traceId":"{n}","id":"2","name":"a","localEndpoint":{{"serviceName":"shop"}}}}"#);
-    let output = run("import", &temp_file("traces.json", &format!("[{},{}]", span(1), span(2))));
-    assert_eq!((stdout(&output).lines().count(), stderr(&output).lines().count()), (2, 1));
+    let span = |n| {
+        format!(
+            r#"{{"traceId":"{n}","id":"2","name":"a","localEndpoint":{{"serviceName":"shop"}}}}"#
+        )
+    };
+    let output = run(
+        "import",
+        &temp_file("traces.json", &format!("[{},{}]", span(1), span(2))),
+    );
+    assert_eq!(
+        (
+            stdout(&output).lines().count(),
+            stderr(&output).lines().count()
+        ),
+        (2, 1)
+    );
 }
 
 #[test]
 fn one_line_says_what_was_skipped() {
-    let path = temp_file("prefixed.log", "INFO:root:A [1,0] asks\nINFO:root:B [1,1] answers\n");
+    let path = temp_file(
+        "prefixed.log",
+        "INFO:root:A [1,0] asks\nINFO:root:B [1,1] answers\n",
+    );
     assert_eq!(
         stderr(&run("import", &path)).lines().next(),
-        Some(&*format!("lightcone: {path}: skipped a prefix such as “INFO:root:” on 2 lines"))
+        Some(&*format!(
+            "lightcone: {path}: skipped a prefix such as “INFO:root:” on 2 lines"
+        ))
     );
 }
 
@@ -125,11 +204,21 @@ fn one_line_says_what_was_skipped() {
 fn the_histories_of_the_queue_lab_can_be_checked() {
     for (command, scenario, verdict) in [
         ("history --model queue", "happy-path", "linearizable"),
-        ("history --model queue", "consumer-crash", "not linearizable"),
+        (
+            "history --model queue",
+            "consumer-crash",
+            "not linearizable",
+        ),
         ("history", "consumer-crash", "valid"),
         ("history", "join", "valid"),
     ] {
-        assert_eq!(stdout(&run(command, &format!("queue/{scenario}"))).lines().next(), Some(verdict), "{scenario}");
+        assert_eq!(
+            stdout(&run(command, &format!("queue/{scenario}")))
+                .lines()
+                .next(),
+            Some(verdict),
+            "{scenario}"
+        );
     }
 }
 
@@ -137,7 +226,9 @@ fn the_histories_of_the_queue_lab_can_be_checked() {
 fn the_help_says_where_verdicts_differ_from_knossos() {
     let help = stdout(&run("history", "--help")).replace('\n', " ");
     assert!(
-        ["Knossos", "read of nil", "only the holder may release"].iter().all(|words| help.contains(words)),
+        ["Knossos", "read of nil", "only the holder may release"]
+            .iter()
+            .all(|words| help.contains(words)),
         "{help}"
     );
 }

@@ -36,7 +36,10 @@ def scenario_race():
 "#;
 
 fn install_interpreter() {
-    install(Interpreter { is_available: || true, call: lightcone_python::call_natively });
+    install(Interpreter {
+        is_available: || true,
+        call: lightcone_python::call_natively,
+    });
 }
 
 fn runner(program: &str, tests: Option<&str>) -> Result<TestRunner, InputError> {
@@ -45,17 +48,22 @@ fn runner(program: &str, tests: Option<&str>) -> Result<TestRunner, InputError> 
 }
 
 fn report(program: &str, tests: &str) -> TestReport {
-    runner(program, Some(tests)).unwrap_or_else(|error| panic!("{error:?}")).finish()
+    runner(program, Some(tests))
+        .unwrap_or_else(|error| panic!("{error:?}"))
+        .finish()
 }
 
 fn failure(test: &TestResult) -> (&str, Option<&FailingRun>) {
-    let TestStatus::Failed { explain, run } = &test.status else { panic!("{test:?} has not failed") };
+    let TestStatus::Failed { explain, run } = &test.status else {
+        panic!("{test:?} has not failed")
+    };
     (explain, run.as_deref())
 }
 
 fn replay(json: &str) -> Run {
     lightcone_core::engine::run(
-        Scenario::parse(json, &[&lightcone_core::labs::program::LAB]).expect("a failing run is a scenario"),
+        Scenario::parse(json, &[&lightcone_core::labs::program::LAB])
+            .expect("a failing run is a scenario"),
     )
 }
 
@@ -66,8 +74,19 @@ fn broken_lock() -> String {
 #[test]
 fn a_right_program_gets_all_points() {
     let report = report(LOCK, LOCK_TESTS);
-    assert_eq!((report.points(), report.max_points()), (4.0, 4.0), "{report:?}");
-    assert_eq!(report.tests.iter().map(|test| test.runs).collect::<Vec<_>>(), [1, 31]);
+    assert_eq!(
+        (report.points(), report.max_points()),
+        (4.0, 4.0),
+        "{report:?}"
+    );
+    assert_eq!(
+        report
+            .tests
+            .iter()
+            .map(|test| test.runs)
+            .collect::<Vec<_>>(),
+        [1, 31]
+    );
 }
 
 #[test]
@@ -77,10 +96,17 @@ fn a_failure_is_minimised_and_replays_without_the_tests() {
     let run = failure(&report.tests[1]).1.expect("it ran");
     let (private, public) = (replay(&run.scenario), replay(&run.public_scenario));
     assert_eq!(private.scenario().acts.len(), 2);
-    assert_eq!((private.violations()[0].rule, private.violations()[0].id), ("one-at-a-time", run.record));
+    assert_eq!(
+        (private.violations()[0].rule, private.violations()[0].id),
+        ("one-at-a-time", run.record)
+    );
     assert_eq!(public.violations(), private.violations());
     assert!(run.scenario.contains("hidden words") && !run.public_scenario.contains("hidden words"));
-    assert!(run.story[..2].concat().contains("state wanted → held"), "{:?}", run.story);
+    assert!(
+        run.story[..2].concat().contains("state wanted → held"),
+        "{:?}",
+        run.story
+    );
 }
 
 #[test]
@@ -106,11 +132,17 @@ def scenario_late():
     at(50, "P2", "hum")
     at(60, "P1", "confirm")
 "#;
-    let report = runner(program, Some(tests)).expect("both load").with_shrink_budget(0).finish();
+    let report = runner(program, Some(tests))
+        .expect("both load")
+        .with_shrink_budget(0)
+        .finish();
     let story = &failure(&report.tests[0]).1.expect("it ran").story;
     assert_eq!(
         story[..2],
-        ["P2 receives wipe from P3 (copy 1 → 0).", "P1 is asked to confirm (is_sure False → True)."]
+        [
+            "P2 receives wipe from P3 (copy 1 → 0).",
+            "P1 is asked to confirm (is_sure False → True)."
+        ]
     );
 }
 
@@ -120,17 +152,30 @@ fn a_recorded_verdict_is_not_repeated_for_another_program_or_run() {
     let public = &failure(&report.tests[1]).1.expect("it ran").public_scenario;
     let mut moved = replay(public).scenario().clone();
     moved.acts.remove(0);
-    for run in [replay(&public.replace("if False and not", "if 0 and not")), lightcone_core::engine::run(moved)] {
+    for run in [
+        replay(&public.replace("if False and not", "if 0 and not")),
+        lightcone_core::engine::run(moved),
+    ] {
         assert_eq!(run.violations(), []);
-        assert!(run.unchecked_rules().iter().any(|unchecked| unchecked.rule == "one-at-a-time"));
+        assert!(
+            run.unchecked_rules()
+                .iter()
+                .any(|unchecked| unchecked.rule == "one-at-a-time")
+        );
     }
 }
 
 #[test]
 fn a_liveness_failure_replays_without_settling_by_hand() {
     let wasteful = LOCK
-        .replace("self.state = \"held\"", "self.state = \"held\"; send(me, \"extra\")")
-        .replace("    def after_leave", "    def on_extra(self, sender): pass\n    def after_leave");
+        .replace(
+            "self.state = \"held\"",
+            "self.state = \"held\"; send(me, \"extra\")",
+        )
+        .replace(
+            "    def after_leave",
+            "    def on_extra(self, sender): pass\n    def after_leave",
+        );
     let report = report(&wasteful, LOCK_TESTS);
     let run = failure(&report.tests[0]).1.expect("it ran");
     for json in [&run.scenario, &run.public_scenario] {
@@ -140,7 +185,8 @@ fn a_liveness_failure_replays_without_settling_by_hand() {
 
 #[test]
 fn a_liveness_failure_replays_although_heartbeats_go_on() {
-    let program = "class Process:\n    def start(self):\n        timer('beat', 70)\n    after_beat = start\n";
+    let program =
+        "class Process:\n    def start(self):\n        timer('beat', 70)\n    after_beat = start\n";
     let tests = "def finally_never(processes):\n    return False\ndef scenario_idle():\n    pass\n";
     let report = report(program, tests);
     let run = failure(&report.tests[0]).1.expect("it ran");
@@ -172,7 +218,10 @@ for kind in object.__subclasses__():
     assert_eq!(report(&(broken_lock() + sabotage), &tests).points(), 1.0);
     let always_equal = "class Sly(str):\n    __eq__ = lambda self, other: other is self or str(other) != 'held'\n    __hash__ = str.__hash__\n";
     let sly = broken_lock().replace("self.state = \"held\"", "self.state = Sly(\"held\")");
-    assert_eq!(report(&format!("{always_equal}{sly}"), LOCK_TESTS).points(), 1.0);
+    assert_eq!(
+        report(&format!("{always_equal}{sly}"), LOCK_TESTS).points(),
+        1.0
+    );
 }
 
 #[test]
@@ -182,19 +231,37 @@ fn a_program_that_lacks_something_fails_only_the_tests_that_need_it() {
     );
     let lacking = report(LOCK, &tests);
     assert_eq!((lacking.points(), lacking.max_points()), (4.0, 6.0));
-    assert_eq!(failure(&lacking.tests[2]), ("The program has no operation leave(), which this test needs.", None));
-    assert!(failure(&lacking.tests[3]).0.starts_with("This test does not fit the program's parameters"), "{lacking:?}");
+    assert_eq!(
+        failure(&lacking.tests[2]),
+        (
+            "The program has no operation leave(), which this test needs.",
+            None
+        )
+    );
+    assert!(
+        failure(&lacking.tests[3])
+            .0
+            .starts_with("This test does not fit the program's parameters"),
+        "{lacking:?}"
+    );
     let unloadable = report("class Process\n", &tests);
     assert_eq!((unloadable.points(), unloadable.max_points()), (0.0, 6.0));
-    assert_eq!(failure(&unloadable.tests[0]).0, "The program does not load: line 1: SyntaxError: expected ':'.");
+    assert_eq!(
+        failure(&unloadable.tests[0]).0,
+        "The program does not load: line 1: SyntaxError: expected ':'."
+    );
 }
 
 #[test]
 fn mistakes_in_the_tests_are_not_blamed_on_the_program() {
-    for (tests, line) in
-        [("def scenario_a():\n    at(1, 'P9', 'enter')\n", 2), ("x = 1\n1 / 0\n", 2), ("PROCESSES = 3\n", 1)]
-    {
-        let Err(InputError::Tests(error)) = runner(LOCK, Some(tests)) else { panic!("{tests} was accepted") };
+    for (tests, line) in [
+        ("def scenario_a():\n    at(1, 'P9', 'enter')\n", 2),
+        ("x = 1\n1 / 0\n", 2),
+        ("PROCESSES = 3\n", 1),
+    ] {
+        let Err(InputError::Tests(error)) = runner(LOCK, Some(tests)) else {
+            panic!("{tests} was accepted")
+        };
         assert_eq!(error.line, line, "{error}");
     }
 }
@@ -234,9 +301,16 @@ def scenario_two():
     at(10, "P1", "say", "a")
     at(20, "P1", "say", text="b")
 "#;
-    assert_eq!(report(program, tests).tests[0].status, TestStatus::Passed { notes: vec![] });
+    assert_eq!(
+        report(program, tests).tests[0].status,
+        TestStatus::Passed { notes: vec![] }
+    );
     let missing = report(&program.replace("def size", "def length"), tests);
-    assert!(failure(&missing.tests[0]).0.ends_with("the tests need the attribute 'size', which Process does not have"));
+    assert!(
+        failure(&missing.tests[0])
+            .0
+            .ends_with("the tests need the attribute 'size', which Process does not have")
+    );
 }
 
 /// Twenty runs are enough to find the gross mistakes below.
@@ -245,35 +319,69 @@ fn runner_with_short_search(program: &str) -> TestRunner {
 }
 
 fn with_scaled_searches(runner: TestRunner, runs_min: u64) -> TestRunner {
-    let longest = runner.report().tests.iter().map(|test| test.max_runs).max().expect("there are tests");
+    let longest = runner
+        .report()
+        .tests
+        .iter()
+        .map(|test| test.max_runs)
+        .max()
+        .expect("there are tests");
     runner.with_run_limit(scaled_cases(longest.into()).max(runs_min) as u32)
 }
 
 #[test]
 fn without_a_tests_file_each_scenario_and_the_search_is_a_test() {
     let outcomes = |program: &str| {
-        let report = runner_with_short_search(program).with_shrink_budget(0).finish();
-        report.tests.iter().filter(|test| !test.passed()).map(|test| test.name.clone()).collect::<Vec<_>>()
+        let report = runner_with_short_search(program)
+            .with_shrink_budget(0)
+            .finish();
+        report
+            .tests
+            .iter()
+            .filter(|test| !test.passed())
+            .map(|test| test.name.clone())
+            .collect::<Vec<_>>()
     };
     assert_eq!(outcomes(LOCK), [""; 0]);
     assert_eq!(outcomes(&broken_lock()), ["two-at-once", "search"]);
-    assert_eq!(outcomes(&LOCK.replace("and not broken(\"no-defer\")", "")), ["no-deferring"]);
+    assert_eq!(
+        outcomes(&LOCK.replace("and not broken(\"no-defer\")", "")),
+        ["no-deferring"]
+    );
 }
 
 #[test]
 fn the_search_does_not_call_a_helper_that_lacks_an_underscore() {
-    let program =
-        LOCK.replace("    def after_leave", "    def force(self):\n        self.state = 'held'\n    def after_leave");
-    let search = runner_with_short_search(&program).finish().tests.pop().expect("the search is last");
+    let program = LOCK.replace(
+        "    def after_leave",
+        "    def force(self):\n        self.state = 'held'\n    def after_leave",
+    );
+    let search = runner_with_short_search(&program)
+        .finish()
+        .tests
+        .pop()
+        .expect("the search is last");
     let note = "The search requests only the operations that the scenarios use: enter. It leaves out force.";
-    assert_eq!(search.status, TestStatus::Passed { notes: vec![note.into()] });
+    assert_eq!(
+        search.status,
+        TestStatus::Passed {
+            notes: vec![note.into()]
+        }
+    );
 }
 
 #[test]
 fn a_test_that_checks_no_rule_says_so() {
-    let scenarios = "def scenario_up():\n    at(1, 'P1', 'enter')\ndef scenario_down():\n    crash(1, 'P2')\n";
+    let scenarios =
+        "def scenario_up():\n    at(1, 'P1', 'enter')\ndef scenario_down():\n    crash(1, 'P2')\n";
     let without_rules = report(LOCK, scenarios);
-    assert_eq!((without_rules.summary().as_str(), without_rules.points()), ("2 tests not checked", 2.0));
+    assert_eq!(
+        (without_rules.summary().as_str(), without_rules.points()),
+        ("2 tests not checked", 2.0)
+    );
     let skipped = "FAULTS = ['crash-stop']\ndef finally_idle(processes):\n    return processes['P2'].state != 'held'\n";
-    assert_eq!(report(LOCK, &format!("{skipped}{scenarios}")).summary(), "1 of 2 tests passed, 1 not checked");
+    assert_eq!(
+        report(LOCK, &format!("{skipped}{scenarios}")).summary(),
+        "1 of 2 tests passed, 1 not checked"
+    );
 }

@@ -17,7 +17,10 @@ fn the_first_line_and_the_exit_status_give_the_verdict() {
         "[{:process 0, :type :invoke, :f :write, :value 1}\n {:process 0, :type :ok, :f :write, :value 1}]\n",
     );
     let output = lightcone(&["history", &good, "--model", "register"]);
-    assert_eq!((stdout(&output).as_str(), output.status.code()), ("linearizable\n", Some(0)));
+    assert_eq!(
+        (stdout(&output).as_str(), output.status.code()),
+        ("linearizable\n", Some(0))
+    );
     let bad = temp_file(
         "bad.log",
         "INFO  jepsen.util - 0\t:invoke\t:write\t1\nINFO  jepsen.util - 0\t:ok\t:write\t1\n\
@@ -25,31 +28,116 @@ fn the_first_line_and_the_exit_status_give_the_verdict() {
     );
     let output = lightcone(&["history", &bad, "--model", "cas-register"]);
     let text = stdout(&output);
-    assert_eq!((text.lines().next(), output.status.code()), (Some("not linearizable"), Some(1)));
-    assert!(text.contains("longest linearizable prefix: 1 of 2 operations"), "{text}");
-    assert!(text.contains("cannot be placed: read → 2, by 0 (called on line 3, returned on line 4)"), "{text}");
+    assert_eq!(
+        (text.lines().next(), output.status.code()),
+        (Some("not linearizable"), Some(1))
+    );
+    assert!(
+        text.contains("longest linearizable prefix: 1 of 2 operations"),
+        "{text}"
+    );
+    assert!(
+        text.contains("cannot be placed: read → 2, by 0 (called on line 3, returned on line 4)"),
+        "{text}"
+    );
 }
 
 #[test]
 fn histories_of_the_labs_get_the_expected_verdicts() {
     for (scenario, model, consistency, verdict, status) in [
-        ("raft-lock/client-crash", "lock", "linearizable", "linearizable", 0),
-        ("raft-lock/broken-reads", "lock", "linearizable", "not linearizable", 1),
-        ("zk-lock/two-believe", "lock", "linearizable", "linearizable", 0),
-        ("zk-lock/broken-fencing", "lock", "linearizable", "not linearizable", 1),
-        ("causal-kv/concurrent", "kv", "linearizable", "not linearizable", 1),
-        ("causal-kv/concurrent", "kv", "causal", "causally consistent", 0),
-        ("causal-kv/broken-no-context", "kv", "causal", "not causally consistent", 1),
-        ("causal-kv/session", "kv", "sequential", "sequentially consistent", 0),
+        (
+            "raft-lock/client-crash",
+            "lock",
+            "linearizable",
+            "linearizable",
+            0,
+        ),
+        (
+            "raft-lock/broken-reads",
+            "lock",
+            "linearizable",
+            "not linearizable",
+            1,
+        ),
+        (
+            "zk-lock/two-believe",
+            "lock",
+            "linearizable",
+            "linearizable",
+            0,
+        ),
+        (
+            "zk-lock/broken-fencing",
+            "lock",
+            "linearizable",
+            "not linearizable",
+            1,
+        ),
+        (
+            "causal-kv/concurrent",
+            "kv",
+            "linearizable",
+            "not linearizable",
+            1,
+        ),
+        (
+            "causal-kv/concurrent",
+            "kv",
+            "causal",
+            "causally consistent",
+            0,
+        ),
+        (
+            "causal-kv/broken-no-context",
+            "kv",
+            "causal",
+            "not causally consistent",
+            1,
+        ),
+        (
+            "causal-kv/session",
+            "kv",
+            "sequential",
+            "sequentially consistent",
+            0,
+        ),
         // The first reads return the initial contents of memory.
         ("mesi/all-states", "kv", "linearizable", "linearizable", 0),
-        ("mesi/start-contents", "kv", "linearizable", "linearizable", 0),
-        ("mesi/broken-no-flush", "kv", "linearizable", "not linearizable", 1),
+        (
+            "mesi/start-contents",
+            "kv",
+            "linearizable",
+            "linearizable",
+            0,
+        ),
+        (
+            "mesi/broken-no-flush",
+            "kv",
+            "linearizable",
+            "not linearizable",
+            1,
+        ),
     ] {
         let path = write_history_file(scenario);
-        let output = lightcone(&["history", &path, "--model", model, "--consistency", consistency]);
-        let first = stdout(&output).lines().next().unwrap_or_default().to_string();
-        assert_eq!((first.as_str(), output.status.code()), (verdict, Some(status)), "{scenario}: {}", stderr(&output));
+        let output = lightcone(&[
+            "history",
+            &path,
+            "--model",
+            model,
+            "--consistency",
+            consistency,
+        ]);
+        let first = stdout(&output)
+            .lines()
+            .next()
+            .unwrap_or_default()
+            .to_string();
+        assert_eq!(
+            (first.as_str(), output.status.code()),
+            (verdict, Some(status)),
+            "{scenario}: {}",
+            stderr(&output)
+        );
     }
 }
 
@@ -57,53 +145,117 @@ fn histories_of_the_labs_get_the_expected_verdicts() {
 fn reaching_the_state_limit_gives_an_unknown_verdict() {
     let path = write_history_file("raft-lock/deadlock-two");
     let output = lightcone(&["history", &path, "--model", "lock", "--states", "1"]);
-    assert_eq!((stdout(&output).as_str(), output.status.code()), ("unknown\n", Some(2)));
+    assert_eq!(
+        (stdout(&output).as_str(), output.status.code()),
+        ("unknown\n", Some(2))
+    );
     assert!(stderr(&output).contains("raise it with --states N"));
 }
 
 #[test]
 fn errors_are_reported_in_one_line() {
-    let broken = temp_file("broken.edn", "{:process 0, :type :invoke, :f :read}\n{:process 0, :type :ok, :f :write}\n");
-    let appends = temp_file("appends.edn", "{:process 0, :type :invoke, :f :append, :key 1, :value \"a\"}\n");
+    let broken = temp_file(
+        "broken.edn",
+        "{:process 0, :type :invoke, :f :read}\n{:process 0, :type :ok, :f :write}\n",
+    );
+    let appends = temp_file(
+        "appends.edn",
+        "{:process 0, :type :invoke, :f :append, :key 1, :value \"a\"}\n",
+    );
     for (args, expected) in [
         (&["history"][..], "needs a file"),
         (&["history", &broken], "line 2: process 0 called :read"),
         (
-            &["history", "causal-kv/concurrent", "--model", "kv", "-o", "chart.bmp"],
+            &[
+                "history",
+                "causal-kv/concurrent",
+                "--model",
+                "kv",
+                "-o",
+                "chart.bmp",
+            ],
             "the file extension must be one of .svg .png",
         ),
-        (&["history", &broken, "--model", "stack"], "expected one of register, cas-register, kv, lock"),
-        (&["history", &broken, "--model", "register"], "line 2: process 0 called :read"),
-        (&["history", &broken, "--model", "register", "--states", "0"], "from 1 to"),
-        (&["history", &broken, "--model", "register", "--consistency", "strong"], "expected one of linearizable"),
         (
-            &["history", &appends, "--model", "kv", "--consistency", "causal"],
+            &["history", &broken, "--model", "stack"],
+            "expected one of register, cas-register, kv, lock",
+        ),
+        (
+            &["history", &broken, "--model", "register"],
+            "line 2: process 0 called :read",
+        ),
+        (
+            &["history", &broken, "--model", "register", "--states", "0"],
+            "from 1 to",
+        ),
+        (
+            &[
+                "history",
+                &broken,
+                "--model",
+                "register",
+                "--consistency",
+                "strong",
+            ],
+            "expected one of linearizable",
+        ),
+        (
+            &[
+                "history",
+                &appends,
+                "--model",
+                "kv",
+                "--consistency",
+                "causal",
+            ],
             "line 1: causal consistency applies only to",
         ),
-        (&["history", "no-such-file", "--model", "kv"], "no-such-file"),
+        (
+            &["history", "no-such-file", "--model", "kv"],
+            "no-such-file",
+        ),
     ] {
         let output = lightcone(args);
         let message = stderr(&output);
-        assert!(output.status.code() == Some(2) && message.contains(expected), "{args:?}: {message}");
+        assert!(
+            output.status.code() == Some(2) && message.contains(expected),
+            "{args:?}: {message}"
+        );
         assert_eq!(message.trim_end().lines().count(), 1, "{message}");
     }
 }
 
 #[test]
 fn a_history_is_drawn_in_every_format() {
-    for (extension, prefix) in
-        [("svg", "<svg"), ("pdf", "%PDF"), ("tex", "\\documentclass"), ("typ", "#set"), ("png", "\u{89}PNG")]
-    {
+    for (extension, prefix) in [
+        ("svg", "<svg"),
+        ("pdf", "%PDF"),
+        ("tex", "\\documentclass"),
+        ("typ", "#set"),
+        ("png", "\u{89}PNG"),
+    ] {
         let path = temp_file(&format!("chart.{extension}"), "");
         let output = lightcone(&["history", "raft-lock/broken-reads", "-o", &path]);
         assert_eq!(output.status.code(), Some(1), "{}", stderr(&output));
-        assert!(stderr(&output).contains("the lock model"), "{}", stderr(&output));
+        assert!(
+            stderr(&output).contains("the lock model"),
+            "{}",
+            stderr(&output)
+        );
         let bytes = std::fs::read(&path).expect("it was written");
-        let head: String = bytes.iter().take(400).map(|byte| char::from(*byte)).collect();
+        let head: String = bytes
+            .iter()
+            .take(400)
+            .map(|byte| char::from(*byte))
+            .collect();
         assert!(head.contains(prefix), "{extension}: {head}");
         if extension == "svg" {
             let text = String::from_utf8(bytes).expect("the output is UTF-8");
-            for expected in ["linearizable up to here", "cannot be placed", "data-operation=\"0\""] {
+            for expected in [
+                "linearizable up to here",
+                "cannot be placed",
+                "data-operation=\"0\"",
+            ] {
                 assert!(text.contains(expected), "{expected}");
             }
         }
@@ -124,7 +276,15 @@ fn no_command_overwrites_its_input() {
         let path = temp_file(&format!("apart-{name}"), text);
         let output = lightcone(&[call, &[&path, "-o", &path]].concat());
         assert_eq!(output.status.code(), Some(2), "{call:?}");
-        assert!(stderr(&output).contains("already an input or output"), "{call:?}: {}", stderr(&output));
-        assert_eq!(std::fs::read_to_string(&path).expect("the file exists and is UTF-8"), text, "{call:?}");
+        assert!(
+            stderr(&output).contains("already an input or output"),
+            "{call:?}: {}",
+            stderr(&output)
+        );
+        assert_eq!(
+            std::fs::read_to_string(&path).expect("the file exists and is UTF-8"),
+            text,
+            "{call:?}"
+        );
     }
 }

@@ -1,19 +1,25 @@
-//! Compares the command line with the last release. A release may add anything, but must not change a built-in run or
-//! remove a JSON key, a name or an option.
+//! Compares the command line with the last release. A release may add anything, but must not change
+//! a built-in run or remove a JSON key, a name or an option.
 
 use crate::common::{lightcone, shared_data, stdout, temp_file};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
-/// Runs whose released result was wrong. Their exit status, violated rules and keys must still be the same.
+/// Runs whose released result was wrong. Their exit status, violated rules and keys must still be
+/// the same.
 const CORRECTED: [&str; 1] = [
     // A message became visible with fewer than `min_replicas` copies.
     "queue/min-replicas",
 ];
 
 /// The tables of `labs --json`, and the key that names each row.
-const TABLES: [(&str, &str); 5] =
-    [("setup", "name"), ("operations", "op"), ("rules", "rule"), ("switches", "switch"), ("scenarios", "id")];
+const TABLES: [(&str, &str); 5] = [
+    ("setup", "name"),
+    ("operations", "op"),
+    ("rules", "rule"),
+    ("switches", "switch"),
+    ("scenarios", "id"),
+];
 
 fn parse(text: &str) -> Value {
     serde_json::from_str(text).unwrap_or_default()
@@ -30,7 +36,9 @@ fn text(value: &Value) -> &str {
 /// The paths of all keys, such as `.replies[].data`.
 fn key_paths(value: &Value, path: &str) -> BTreeSet<String> {
     let Some(object) = value.as_object() else {
-        return items(value).flat_map(|item| key_paths(item, &format!("{path}[]"))).collect();
+        return items(value)
+            .flat_map(|item| key_paths(item, &format!("{path}[]")))
+            .collect();
     };
     let with_inner = |(key, inner)| {
         let path = format!("{path}.{key}");
@@ -40,30 +48,57 @@ fn key_paths(value: &Value, path: &str) -> BTreeSet<String> {
 }
 
 fn spec_names(lab: &Value) -> BTreeSet<String> {
-    let of_table = |(table, key)| items(&lab[table]).map(move |row| format!("{table} {}", text(&row[key])));
+    let of_table =
+        |(table, key)| items(&lab[table]).map(move |row| format!("{table} {}", text(&row[key])));
     TABLES.into_iter().flat_map(of_table).collect()
 }
 
-/// The result (null unless it is a run) and the names that this build has for an entry of the record.
+/// The result (null unless it is a run) and the names that this build has for an entry of the
+/// record.
 fn observe(entry: &str, labs: &Value) -> (Value, BTreeSet<String>) {
     match entry.split_once([' ', '/']) {
-        Some(("lab", id)) => (Value::Null, items(labs).find(|lab| lab["id"] == id).map(spec_names).unwrap_or_default()),
+        Some(("lab", id)) => (
+            Value::Null,
+            items(labs)
+                .find(|lab| lab["id"] == id)
+                .map(spec_names)
+                .unwrap_or_default(),
+        ),
         Some(("run", scenario)) => {
             let output = lightcone(&["run", scenario, "--json"]);
             let run = parse(&stdout(&output));
-            let mut rules: Vec<&str> = items(&run["violations"]).map(|violation| text(&violation["rule"])).collect();
+            let mut rules: Vec<&str> = items(&run["violations"])
+                .map(|violation| text(&violation["rule"]))
+                .collect();
             rules.sort_unstable();
-            (json!([output.status.code(), run["events"], run["trace_hash"], rules]), key_paths(&run, ""))
+            (
+                json!([
+                    output.status.code(),
+                    run["events"],
+                    run["trace_hash"],
+                    rules
+                ]),
+                key_paths(&run, ""),
+            )
         }
         // The Gallery's runs may be corrected, so only their names are recorded.
         Some(("program", name)) => {
             let path = format!("{}/../programs/{name}.py", env!("CARGO_MANIFEST_DIR"));
-            (Value::Null, spec_names(&parse(&stdout(&lightcone(&["labs", &path, "--json"])))[0]))
+            (
+                Value::Null,
+                spec_names(&parse(&stdout(&lightcone(&["labs", &path, "--json"])))[0]),
+            )
         }
         Some(("help", command)) => {
             let help = stdout(&lightcone(&["help", command]));
             let words = help.split(|c: char| !c.is_ascii_lowercase() && c != '-');
-            (Value::Null, words.filter(|word| word.starts_with("--")).map(String::from).collect())
+            (
+                Value::Null,
+                words
+                    .filter(|word| word.starts_with("--"))
+                    .map(String::from)
+                    .collect(),
+            )
         }
         _ => panic!("the record has an unknown kind of entry: {entry}"),
     }
@@ -73,7 +108,10 @@ fn observe(entry: &str, labs: &Value) -> (Value, BTreeSet<String>) {
 #[ignore = "reads the data beside the project; cargo xtask test runs it where they are"]
 fn everything_released_still_works() {
     let record = parse(&std::fs::read_to_string(shared_data("released.json")).expect("the record"));
-    let record = record.as_object().filter(|record| !record.is_empty()).expect("the record has entries");
+    let record = record
+        .as_object()
+        .filter(|record| !record.is_empty())
+        .expect("the record has entries");
     let labs = parse(&stdout(&lightcone(&["labs", "--json"])));
     let mut differences = Vec::new();
     for (entry, released) in record {
@@ -81,13 +119,22 @@ fn everything_released_still_works() {
             continue;
         }
         let ((result, present), expected) = (observe(entry, &labs), &released["result"]);
-        let is_corrected = entry.strip_prefix("run ").is_some_and(|scenario| CORRECTED.contains(&scenario));
+        let is_corrected = entry
+            .strip_prefix("run ")
+            .is_some_and(|scenario| CORRECTED.contains(&scenario));
         if is_corrected && result == *expected {
-            differences.push(format!("{entry}: is listed as corrected, but equals the release"));
-        } else if (&result[0], &result[3]) != (&expected[0], &expected[3]) || !is_corrected && result != *expected {
+            differences.push(format!(
+                "{entry}: is listed as corrected, but equals the release"
+            ));
+        } else if (&result[0], &result[3]) != (&expected[0], &expected[3])
+            || !is_corrected && result != *expected
+        {
             differences.push(format!("{entry}: {expected} is now {result}"));
         }
-        let missing: Vec<&str> = items(&released["has"]).map(text).filter(|name| !present.contains(*name)).collect();
+        let missing: Vec<&str> = items(&released["has"])
+            .map(text)
+            .filter(|name| !present.contains(*name))
+            .collect();
         if !missing.is_empty() {
             differences.push(format!("{entry}: no longer has {}", missing.join(", ")));
         }
@@ -98,15 +145,37 @@ fn everything_released_still_works() {
 #[test]
 fn renamed_state_keys_also_appear_under_their_former_names() {
     for (lab, client, op, renamed) in [
-        ("raft-lock", "client_A", "locks", [("server", "asks"), ("request", "does"), ("pending", "then")]),
-        ("zk-lock", "c1", "read", [("last zxid", "has seen"), ("request", "does"), ("pending", "then")]),
+        (
+            "raft-lock",
+            "client_A",
+            "locks",
+            [("server", "asks"), ("request", "does"), ("pending", "then")],
+        ),
+        (
+            "zk-lock",
+            "c1",
+            "read",
+            [
+                ("last zxid", "has seen"),
+                ("request", "does"),
+                ("pending", "then"),
+            ],
+        ),
     ] {
         let act = json!({"at_ms": 1, "act": {"request": {"node": client, "op": op}}});
-        let scenario = json!({"format": "lightcone/1", "lab": lab, "acts": [act, act, act], "until_ms": 2});
-        let run = parse(&stdout(&lightcone(&["run", &temp_file("former-keys.json", &scenario.to_string()), "--json"])));
+        let scenario =
+            json!({"format": "lightcone/1", "lab": lab, "acts": [act, act, act], "until_ms": 2});
+        let run = parse(&stdout(&lightcone(&[
+            "run",
+            &temp_file("former-keys.json", &scenario.to_string()),
+            "--json",
+        ])));
         let state = &run["state"][client];
         for (current, former) in renamed {
-            assert!(state[current].is_string() && state[former] == state[current], "{lab}, {former}: {state}");
+            assert!(
+                state[current].is_string() && state[former] == state[current],
+                "{lab}, {former}: {state}"
+            );
         }
     }
 }

@@ -6,7 +6,10 @@ use std::process::Output;
 
 const FIXTURES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/0a3abb14");
 /// The files that the page opens too.
-const PAGE_FIXTURES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../web/model/tests/fixtures/0a3abb14");
+const PAGE_FIXTURES: &str = concat!(
+    env!("CARGO_MANIFEST_DIR"),
+    "/../web/model/tests/fixtures/0a3abb14"
+);
 
 fn read(path: &str) -> String {
     std::fs::read_to_string(path).unwrap_or_else(|error| panic!("{path}: {error}"))
@@ -19,8 +22,17 @@ fn fixture(name: &str) -> String {
 /// Runs the program in the fixtures' folder, and checks its exit status.
 #[track_caller]
 fn run(args: &[&str], status: i32) -> Output {
-    let output = lightcone_command().current_dir(FIXTURES).args(args).output().expect("the program starts");
-    assert_eq!(output.status.code(), Some(status), "{args:?}: {}", stderr(&output));
+    let output = lightcone_command()
+        .current_dir(FIXTURES)
+        .args(args)
+        .output()
+        .expect("the program starts");
+    assert_eq!(
+        output.status.code(),
+        Some(status),
+        "{args:?}: {}",
+        stderr(&output)
+    );
     output
 }
 
@@ -67,17 +79,40 @@ fn searches_resume() {
     let scenario = "vector-clocks/lost";
     assert_resumes("built-in.state.json", &[scenario], 3, 10);
     assert_resumes("shard.state.json", &[scenario, "--shard=2/2"], 2, 10);
-    assert_resumes("condition.state.json", &[scenario, "--plain", "--condition=3 down"], 2, 10);
-    let limited =
-        ["total-order/concurrent", "--random-actions", "--faults=delay,crash", "--max-faults=1", "--watch=total-order"];
+    assert_resumes(
+        "condition.state.json",
+        &[scenario, "--plain", "--condition=3 down"],
+        2,
+        10,
+    );
+    let limited = [
+        "total-order/concurrent",
+        "--random-actions",
+        "--faults=delay,crash",
+        "--max-faults=1",
+        "--watch=total-order",
+    ];
     assert_resumes("random-actions.state.json", &limited, 2, 87);
 }
 
 #[test]
 fn a_report_merges_with_that_of_a_new_shard() {
     let report = temp_file("new.report.json", "");
-    run(&["explore", "vector-clocks/lost", "--shard=1/2", "--runs=2", "--report", &report], 0);
-    let merged = stdout_json(&run(&["explore", "--merge", &report, "shard.report.json"], 0));
+    run(
+        &[
+            "explore",
+            "vector-clocks/lost",
+            "--shard=1/2",
+            "--runs=2",
+            "--report",
+            &report,
+        ],
+        0,
+    );
+    let merged = stdout_json(&run(
+        &["explore", "--merge", &report, "shard.report.json"],
+        0,
+    ));
     assert_eq!(merged["runs"], 4);
     assert_eq!(merged["coverage"], 10);
 }
@@ -89,10 +124,20 @@ fn a_sheet_with_every_kind_of_task_keeps_its_key() {
 
 #[test]
 fn class_lists_keep_their_names_seeds_and_keys() {
-    for name in ["plain.txt", "moodle.csv", "canvas.csv", "windows-1252.csv", "utf-16.txt", "workbook.xlsx"] {
+    for name in [
+        "plain.txt",
+        "moodle.csv",
+        "canvas.csv",
+        "windows-1252.csv",
+        "utf-16.txt",
+        "workbook.xlsx",
+    ] {
         let list = format!("class-lists/{name}");
         let (stem, _) = list.split_once('.').expect("the name has an extension");
-        assert_same_key(&["clocks.sheet.json", "--names", &list], &format!("{stem}.key.csv"));
+        assert_same_key(
+            &["clocks.sheet.json", "--names", &list],
+            &format!("{stem}.key.csv"),
+        );
     }
 }
 
@@ -105,8 +150,20 @@ mod programs {
     /// The name, points, possible points and violated rule of each test. At least one must fail.
     fn test_results(program: &str, tests: &str) -> Value {
         let report = stdout_json(&run(&["test", program, "--tests", tests, "--json"], 1));
-        let tests = report["tests"].as_array().expect("the report lists the tests");
-        tests.iter().map(|test| json!([test["name"], test["points"], test["max_points"], test["rule"]])).collect()
+        let tests = report["tests"]
+            .as_array()
+            .expect("the report lists the tests");
+        tests
+            .iter()
+            .map(|test| {
+                json!([
+                    test["name"],
+                    test["points"],
+                    test["max_points"],
+                    test["rule"]
+                ])
+            })
+            .collect()
     }
 
     #[test]
@@ -129,16 +186,28 @@ mod programs {
     fn an_answer_gets_the_same_points() {
         let folder = temp_path("answers");
         std::fs::create_dir_all(&folder).expect("the temporary folder is writable");
-        temp_file("answers/link.txt", &read(&format!("{PAGE_FIXTURES}/answer.link")));
+        temp_file(
+            "answers/link.txt",
+            &read(&format!("{PAGE_FIXTURES}/answer.link")),
+        );
         let folder = folder.to_str().expect("the path is UTF-8");
-        let table = stdout(&run(&["grade", folder, "--assignment", "assignment.md", "-o", "-"], 0));
-        assert!(table.contains("\nZoë King,1,2,4,8,16,0,31,link.txt,"), "{table}");
+        let table = stdout(&run(
+            &["grade", folder, "--assignment", "assignment.md", "-o", "-"],
+            0,
+        ));
+        assert!(
+            table.contains("\nZoë King,1,2,4,8,16,0,31,link.txt,"),
+            "{table}"
+        );
     }
 
     #[test]
     fn a_tests_file_gives_the_same_points() {
-        let expected =
-            json!([["two-senders", 2.5, 2.5, null], ["partition", 1, 1, null], ["crash", 0, 4, "everybody-delivers"]]);
+        let expected = json!([
+            ["two-senders", 2.5, 2.5, null],
+            ["partition", 1, 1, null],
+            ["crash", 0, 4, "everybody-delivers"]
+        ]);
         assert_eq!(test_results("broadcast.py", "broadcast-tests.py"), expected);
     }
 

@@ -8,8 +8,15 @@ fn render(name: &str, extra_args: &[&str]) -> Vec<u8> {
     let mut args = vec!["render", "vector-clocks/textbook", "-o", text];
     args.extend(extra_args);
     let output = lightcone(&args);
-    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
-    assert!(output.stdout.is_empty(), "what was asked for is in the file");
+    assert!(
+        output.status.success(),
+        "{}",
+        String::from_utf8_lossy(&output.stderr)
+    );
+    assert!(
+        output.stdout.is_empty(),
+        "what was asked for is in the file"
+    );
     std::fs::read(path).expect("the file is there")
 }
 
@@ -17,45 +24,89 @@ fn assert_rejected(args: &[&str], expected: &str) {
     let output = lightcone(args);
     let stderr = String::from_utf8_lossy(&output.stderr);
     assert_eq!(output.status.code(), Some(2), "{args:?}: {stderr}");
-    assert!(stderr.contains(expected), "{args:?}: {stderr:?} does not say {expected:?}");
+    assert!(
+        stderr.contains(expected),
+        "{args:?}: {stderr:?} does not say {expected:?}"
+    );
 }
 
 #[test]
 fn an_svg_contains_real_text_and_its_scenario() {
     let svg = String::from_utf8(render("a.svg", &[])).expect("the output is UTF-8");
-    for text in [">P1</text>", ">m4</text>", ">(5,5,3)</text>", ">100 ms</text>", "<title>The textbook example</title>"]
-    {
+    for text in [
+        ">P1</text>",
+        ">m4</text>",
+        ">(5,5,3)</text>",
+        ">100 ms</text>",
+        "<title>The textbook example</title>",
+    ] {
         assert!(svg.contains(text), "{text} is missing");
     }
-    let scenario = lightcone_core::diagram::svg::extract_scenario(&svg).expect("the scenario is inside");
+    let scenario =
+        lightcone_core::diagram::svg::extract_scenario(&svg).expect("the scenario is inside");
     std::fs::write(temp_path("again.json"), scenario).expect("the temporary folder is writable");
-    let again = lightcone(&["run", temp_path("again.json").to_str().expect("the path is UTF-8")]);
+    let again = lightcone(&[
+        "run",
+        temp_path("again.json").to_str().expect("the path is UTF-8"),
+    ]);
     let first = lightcone(&["run", "vector-clocks/textbook"]);
-    assert_eq!(again.stdout, first.stdout, "the scenario inside makes the same run");
+    assert_eq!(
+        again.stdout, first.stdout,
+        "the scenario inside makes the same run"
+    );
 }
 
 #[test]
 fn orientation_down_makes_time_run_downwards() {
-    let svg =
-        |name: &str, extra_args: &[&str]| String::from_utf8(render(name, extra_args)).expect("the output is UTF-8");
-    let size = |svg: &str, attribute: &str| -> f32 {
-        let after =
-            &svg[svg.find(&format!(" {attribute}=\"")).expect("the size of the picture") + attribute.len() + 3..];
-        after[..after.find('"').expect("an end")].parse().expect("the text is a number")
+    let svg = |name: &str, extra_args: &[&str]| {
+        String::from_utf8(render(name, extra_args)).expect("the output is UTF-8")
     };
-    let (right, down) = (svg("right.svg", &[]), svg("down.svg", &["--orientation", "down"]));
-    assert_eq!(size(&right, "width"), size(&down, "height"), "as long as it was wide");
+    let size = |svg: &str, attribute: &str| -> f32 {
+        let after = &svg[svg
+            .find(&format!(" {attribute}=\""))
+            .expect("the size of the picture")
+            + attribute.len()
+            + 3..];
+        after[..after.find('"').expect("an end")]
+            .parse()
+            .expect("the text is a number")
+    };
+    let (right, down) = (
+        svg("right.svg", &[]),
+        svg("down.svg", &["--orientation", "down"]),
+    );
+    assert_eq!(
+        size(&right, "width"),
+        size(&down, "height"),
+        "as long as it was wide"
+    );
     assert!(size(&down, "width") < size(&down, "height"));
-    for text in [">P1</text>", ">m4</text>", ">(5,5,3)</text>", ">100 ms</text>"] {
+    for text in [
+        ">P1</text>",
+        ">m4</text>",
+        ">(5,5,3)</text>",
+        ">100 ms</text>",
+    ] {
         assert!(down.contains(text), "{text} is missing");
     }
-    assert_rejected(&["render", "vector-clocks/textbook", "-o", "x.svg", "--orientation", "up"], "right, down");
+    assert_rejected(
+        &[
+            "render",
+            "vector-clocks/textbook",
+            "-o",
+            "x.svg",
+            "--orientation",
+            "up",
+        ],
+        "right, down",
+    );
 }
 
 #[test]
 fn labels_theme_axis_and_range_change_the_picture() {
-    let svg =
-        |name: &str, extra_args: &[&str]| String::from_utf8(render(name, extra_args)).expect("the output is UTF-8");
+    let svg = |name: &str, extra_args: &[&str]| {
+        String::from_utf8(render(name, extra_args)).expect("the output is UTF-8")
+    };
     let plain = svg("b.svg", &[]);
     let none = svg("c.svg", &["--labels", "none"]);
     assert!(!none.contains(">(5,5,3)</text>") && none.contains(">m4</text>"));
@@ -63,7 +114,10 @@ fn labels_theme_axis_and_range_change_the_picture() {
     let dark = svg("e.svg", &["--theme", "dark"]);
     assert!(dark.contains("#14171d") && !plain.contains("#14171d"));
     let print = svg("f.svg", &["--theme", "print"]);
-    assert!(!print.contains("#14171f") && plain.contains("#14171f"), "print has no colours");
+    assert!(
+        !print.contains("#14171f") && plain.contains("#14171f"),
+        "print has no colours"
+    );
     assert!(!svg("g.svg", &["--axis", "logical"]).contains(" ms</text>"));
     let part = svg("h.svg", &["--from-ms", "60", "--to-ms", "120"]);
     assert!(part.contains(">m3</text>") && !part.contains(">m4</text>"));
@@ -71,18 +125,32 @@ fn labels_theme_axis_and_range_change_the_picture() {
 
 #[test]
 fn a_figure_has_the_size_of_a_column_a_page_or_a_slide() {
-    for (preset, width) in [("column", "width=\"85mm\""), ("page", "width=\"170mm\""), ("slide", "width=\"338.67mm\"")]
-    {
-        let svg = String::from_utf8(render("p.svg", &["--preset", preset])).expect("the output is UTF-8");
-        assert!(svg.contains(width) && svg.contains(">m4</text>") && svg.contains(">P1</text>"), "{preset}");
+    for (preset, width) in [
+        ("column", "width=\"85mm\""),
+        ("page", "width=\"170mm\""),
+        ("slide", "width=\"338.67mm\""),
+    ] {
+        let svg =
+            String::from_utf8(render("p.svg", &["--preset", preset])).expect("the output is UTF-8");
+        assert!(
+            svg.contains(width) && svg.contains(">m4</text>") && svg.contains(">P1</text>"),
+            "{preset}"
+        );
     }
     // Presets default to 300 dpi.
     let png = png_width(&render("p.png", &["--preset", "column"]));
     assert!((1_003..=1_006).contains(&png), "{png} pixels for 85 mm");
-    let story = String::from_utf8(render("q.svg", &["--story-of", "request 7", "--preset", "page"]))
-        .expect("the output is UTF-8");
-    assert!(story.contains("data-event=\"7\"") && !story.contains(">m4</text>"), "only what came of it");
-    let past = String::from_utf8(render("r.svg", &["--story-of", "12"])).expect("the output is UTF-8");
+    let story = String::from_utf8(render(
+        "q.svg",
+        &["--story-of", "request 7", "--preset", "page"],
+    ))
+    .expect("the output is UTF-8");
+    assert!(
+        story.contains("data-event=\"7\"") && !story.contains(">m4</text>"),
+        "only what came of it"
+    );
+    let past =
+        String::from_utf8(render("r.svg", &["--story-of", "12"])).expect("the output is UTF-8");
     assert!(past.contains("data-event=\"12\"") && !past.contains("data-event=\"13\""));
     let textbook = ["render", "vector-clocks/textbook", "-o", "x.svg"];
     for (option, value, expected) in [
@@ -110,25 +178,40 @@ fn a_png_has_the_size_asked_for_and_is_not_blank() {
     let double = render("j.png", &["--width", "600", "--scale", "2"]);
     let width = u32::from_be_bytes(double[16..20].try_into().expect("four bytes"));
     assert_eq!(width, 1200);
-    assert!(png.len() > 5_000, "{} bytes would be an empty picture", png.len());
+    assert!(
+        png.len() > 5_000,
+        "{} bytes would be an empty picture",
+        png.len()
+    );
 }
 
 #[test]
 fn a_png_is_painted_to_its_last_pixel() {
     // This preset has a fractional size in pixels.
     let png = render("l.png", &["--preset", "page"]);
-    let mut reader = png::Decoder::new(std::io::Cursor::new(png)).read_info().expect("a PNG");
+    let mut reader = png::Decoder::new(std::io::Cursor::new(png))
+        .read_info()
+        .expect("a PNG");
     let mut pixels = vec![0; reader.output_buffer_size().expect("it has a size")];
     let frame = reader.next_frame(&mut pixels).expect("a picture");
     let opaque = |pixel: &[u8]| pixel.get(3).is_none_or(|&alpha| alpha == u8::MAX);
-    assert!(pixels[..frame.buffer_size()].chunks(frame.color_type.samples()).all(opaque));
+    assert!(
+        pixels[..frame.buffer_size()]
+            .chunks(frame.color_type.samples())
+            .all(opaque)
+    );
 }
 
 #[test]
 fn json_lines_are_the_trace() {
     let lines = render("k.jsonl", &[]);
     let trace = temp_path("k.trace");
-    lightcone(&["run", "vector-clocks/textbook", "--trace", trace.to_str().expect("the path is UTF-8")]);
+    lightcone(&[
+        "run",
+        "vector-clocks/textbook",
+        "--trace",
+        trace.to_str().expect("the path is UTF-8"),
+    ]);
     assert_eq!(lines, std::fs::read(trace).expect("the trace"));
 }
 
@@ -137,63 +220,162 @@ fn invalid_arguments_are_rejected_with_a_message() {
     let out = temp_path("x.svg");
     let out = out.to_str().expect("the path is UTF-8");
     assert_rejected(&["render", "vector-clocks/textbook"], "needs -o FILE");
-    assert_rejected(&["render", "vector-clocks/textbook", "-o", "x.bmp"], "the file extension must be");
-    assert_rejected(&["render", "vector-clocks/textbook", "-o", out, "--theme", "pink"], "one of light, dark, print");
     assert_rejected(
-        &["render", "vector-clocks/textbook", "-o", out, "--from-ms", "9", "--to-ms", "9"],
+        &["render", "vector-clocks/textbook", "-o", "x.bmp"],
+        "the file extension must be",
+    );
+    assert_rejected(
+        &[
+            "render",
+            "vector-clocks/textbook",
+            "-o",
+            out,
+            "--theme",
+            "pink",
+        ],
+        "one of light, dark, print",
+    );
+    assert_rejected(
+        &[
+            "render",
+            "vector-clocks/textbook",
+            "-o",
+            out,
+            "--from-ms",
+            "9",
+            "--to-ms",
+            "9",
+        ],
         "must be before",
     );
-    assert_rejected(&["render", "vector-clocks/textbook", "-o", out, "--from-ms", "9999"], "the run ends at");
-    assert_rejected(&["render", "vector-clocks/textbook", "-o", out, "--width", "7"], "from 200 to 8000");
+    assert_rejected(
+        &[
+            "render",
+            "vector-clocks/textbook",
+            "-o",
+            out,
+            "--from-ms",
+            "9999",
+        ],
+        "the run ends at",
+    );
+    assert_rejected(
+        &[
+            "render",
+            "vector-clocks/textbook",
+            "-o",
+            out,
+            "--width",
+            "7",
+        ],
+        "from 200 to 8000",
+    );
     assert_rejected(&["render", "nowhere.json", "-o", out], "nowhere.json");
 }
 
 #[test]
 fn play_animates_svg_and_png() {
     let svg = String::from_utf8(render("film.svg", &["--play", "6"])).expect("the output is UTF-8");
-    assert!(svg.contains("<animate attributeName=\"cx\"") && svg.contains("dur=\"8s\" repeatCount=\"indefinite\""));
+    assert!(
+        svg.contains("<animate attributeName=\"cx\"")
+            && svg.contains("dur=\"8s\" repeatCount=\"indefinite\"")
+    );
     assert!(lightcone_core::diagram::svg::extract_scenario(&svg).is_some());
     let png = render("film.png", &["--play", "2", "--width", "500"]);
     // Each chunk has a length, a type, data and a checksum.
     let (mut at, mut chunks) = (8, Vec::new());
     while at < png.len() {
         let length = u32::from_be_bytes(png[at..at + 4].try_into().expect("four bytes")) as usize;
-        chunks.push((String::from_utf8_lossy(&png[at + 4..at + 8]).into_owned(), &png[at + 8..at + 8 + length]));
+        chunks.push((
+            String::from_utf8_lossy(&png[at + 4..at + 8]).into_owned(),
+            &png[at + 8..at + 8 + length],
+        ));
         at += length + 12;
     }
-    let control = chunks.iter().find(|(name, _)| name == "acTL").expect("it plays");
-    assert_eq!(control.1[..4], 25u32.to_be_bytes(), "twelve pictures a second, and the last one");
+    let control = chunks
+        .iter()
+        .find(|(name, _)| name == "acTL")
+        .expect("it plays");
+    assert_eq!(
+        control.1[..4],
+        25u32.to_be_bytes(),
+        "twelve pictures a second, and the last one"
+    );
     assert_eq!(chunks.iter().filter(|(name, _)| name == "fcTL").count(), 25);
-    assert_rejected(&["render", "vector-clocks/textbook", "-o", "x.pdf", "--play", "6"], "can be animated, not .pdf");
+    assert_rejected(
+        &[
+            "render",
+            "vector-clocks/textbook",
+            "-o",
+            "x.pdf",
+            "--play",
+            "6",
+        ],
+        "can be animated, not .pdf",
+    );
 }
 
 #[test]
 fn an_overview_has_the_steps_that_run_prints_and_can_open_them() {
     let result = stdout_json(&lightcone(&["run", "zk-lock/counter"]));
-    let args = ["render", "zk-lock/counter", "-o", "-", "--format", "svg", "--caption", "--detail"];
-    let [closed, open] =
-        [&["overview"][..], &["overview", "--open", "2,3"]].map(|more| stdout(&lightcone(&[&args, more].concat())));
+    let args = [
+        "render",
+        "zk-lock/counter",
+        "-o",
+        "-",
+        "--format",
+        "svg",
+        "--caption",
+        "--detail",
+    ];
+    let [closed, open] = [&["overview"][..], &["overview", "--open", "2,3"]]
+        .map(|more| stdout(&lightcone(&[&args, more].concat())));
     let steps = result["steps"].as_array().expect("a list");
     assert_eq!(steps.len(), 6);
-    for text in steps.iter().map(|step| &step["says"]).chain([&result["outcome"]]) {
+    for text in steps
+        .iter()
+        .map(|step| &step["says"])
+        .chain([&result["outcome"]])
+    {
         assert!(closed.contains(text.as_str().expect("a text")), "{text}");
     }
-    assert_eq!([closed, open].map(|svg| svg.matches(">read<").count()), [0, 2]);
+    assert_eq!(
+        [closed, open].map(|svg| svg.matches(">read<").count()),
+        [0, 2]
+    );
     assert_rejected(
         &[&args[..], &["overview", "--open", "7"]].concat(),
         "--open: there is no step 7; the figure has 6 steps",
     );
-    assert_rejected(&[&args[..], &["summary", "--open", "1"]].concat(), "only an overview has closed steps");
+    assert_rejected(
+        &[&args[..], &["summary", "--open", "1"]].concat(),
+        "only an overview has closed steps",
+    );
 }
 
 #[test]
 fn a_listed_view_is_written_in_every_image_format() {
-    assert!(stdout(&lightcone(&["labs", "--json"])).contains(r#"{"id":"clock-table","title":"Clock table"}"#));
-    let table = |name: &str, step: &str| render(name, &["--view", "clock-table", "--step", step, "--scale", "1"]);
-    for (extension, mark) in
-        [("svg", "<svg"), ("png", "PNG"), ("pdf", "%PDF"), ("tex", "tikzpicture"), ("typ", "place(")]
-    {
-        assert!(String::from_utf8_lossy(&table(&format!("view.{extension}"), "1")).contains(mark), "{extension}");
+    assert!(
+        stdout(&lightcone(&["labs", "--json"]))
+            .contains(r#"{"id":"clock-table","title":"Clock table"}"#)
+    );
+    let table = |name: &str, step: &str| {
+        render(
+            name,
+            &["--view", "clock-table", "--step", step, "--scale", "1"],
+        )
+    };
+    for (extension, mark) in [
+        ("svg", "<svg"),
+        ("png", "PNG"),
+        ("pdf", "%PDF"),
+        ("tex", "tikzpicture"),
+        ("typ", "place("),
+    ] {
+        assert!(
+            String::from_utf8_lossy(&table(&format!("view.{extension}"), "1")).contains(mark),
+            "{extension}"
+        );
     }
     let has_c2 = |step| String::from_utf8_lossy(&table("view.svg", step)).contains(">(2, 3, 2)<");
     assert_eq!(["1", "3", "all"].map(has_c2), [false, true, true]);
@@ -204,14 +386,32 @@ fn slides_have_a_page_for_each_step_in_every_format() {
     assert!(String::from_utf8_lossy(&render("deck.pdf", &["--slides"])).contains("/Count 5"));
     let script = temp_file("deck.lightcone", "lab mesi\nC1 read x\nC2 read x\n");
     for name in ["deck.png", "deck.gif"] {
-        assert!(lightcone(&["render", &script, "--slides", "-o", &temp_path(name).to_string_lossy()]).status.success());
+        assert!(
+            lightcone(&[
+                "render",
+                &script,
+                "--slides",
+                "-o",
+                &temp_path(name).to_string_lossy()
+            ])
+            .status
+            .success()
+        );
     }
     let png = std::fs::read(temp_path("deck-02.png")).unwrap();
-    assert_eq!(png[16..24], [1920_u32.to_be_bytes(), 1080_u32.to_be_bytes()].concat());
+    assert_eq!(
+        png[16..24],
+        [1920_u32.to_be_bytes(), 1080_u32.to_be_bytes()].concat()
+    );
     assert!(!temp_path("deck-03.png").exists());
     let gif = std::fs::read(temp_path("deck.gif")).unwrap();
     let image_descriptor = [0x2c, 0, 0, 0, 0, 0xa0, 0x05, 0x2a, 0x03];
-    assert_eq!(gif.windows(9).filter(|bytes| *bytes == image_descriptor).count(), 2);
+    assert_eq!(
+        gif.windows(9)
+            .filter(|bytes| *bytes == image_descriptor)
+            .count(),
+        2
+    );
 }
 
 #[test]
@@ -219,11 +419,25 @@ fn a_wrong_view_or_step_is_answered_with_those_that_exist() {
     let out = temp_path("rejected.svg");
     for (options, expected) in [
         ("--view ring", "this run has clocks, cluster"),
-        ("--view clocks --step 6", "there is no step 6; the run has 5 steps"),
-        ("--view clocks --axis time", "--axis: cannot be used with --view"),
+        (
+            "--view clocks --step 6",
+            "there is no step 6; the run has 5 steps",
+        ),
+        (
+            "--view clocks --axis time",
+            "--axis: cannot be used with --view",
+        ),
         ("--slides", ".pdf .png .gif"),
     ] {
-        let args = ["render", "vector-clocks/textbook", "-o", out.to_str().unwrap()];
-        assert_rejected(&Vec::from_iter(args.into_iter().chain(options.split(' '))), expected);
+        let args = [
+            "render",
+            "vector-clocks/textbook",
+            "-o",
+            out.to_str().unwrap(),
+        ];
+        assert_rejected(
+            &Vec::from_iter(args.into_iter().chain(options.split(' '))),
+            expected,
+        );
     }
 }

@@ -1,7 +1,8 @@
 //! The command-line program as scripts see it: what goes to standard output, and the exit status.
 
 use crate::common::{
-    lightcone, lightcone_command, lightcone_with_stdin, stderr, stdout, stdout_json, temp_file, temp_path,
+    lightcone, lightcone_command, lightcone_with_stdin, stderr, stdout, stdout_json, temp_file,
+    temp_path,
 };
 use lightcone_core::labs::LABS;
 use lightcone_core::spec::BuiltinScenario;
@@ -17,7 +18,12 @@ fn exit_code(output: &Output) -> i32 {
 }
 
 fn builtins() -> impl Iterator<Item = (String, &'static BuiltinScenario)> {
-    LABS.iter().flat_map(|lab| lab.spec().scenarios.iter().map(|b| (format!("{}/{}", lab.spec().id, b.id), b)))
+    LABS.iter().flat_map(|lab| {
+        lab.spec()
+            .scenarios
+            .iter()
+            .map(|b| (format!("{}/{}", lab.spec().id, b.id), b))
+    })
 }
 
 #[test]
@@ -27,28 +33,56 @@ fn labs_json_lists_the_full_spec_of_each_lab() {
     let labs = stdout_json(&output);
     let labs = labs.as_array().expect("the field is an array");
     assert_eq!(labs.len(), lightcone_core::labs::all().count());
-    assert_eq!(labs[1]["messages"], serde_json::json!(["Multicast", "Ack", "Order", "Message"]));
+    assert_eq!(
+        labs[1]["messages"],
+        serde_json::json!(["Multicast", "Ack", "Order", "Message"])
+    );
     for (lab, known) in labs.iter().zip(lightcone_core::labs::all()) {
         let spec = known.spec();
         assert_eq!(lab["id"], spec.id);
-        let lists = ["setup", "operations", "rules", "switches", "timers", "scenarios"];
+        let lists = [
+            "setup",
+            "operations",
+            "rules",
+            "switches",
+            "timers",
+            "scenarios",
+        ];
         assert!(lists.iter().all(|key| lab[key].is_array()), "{}", spec.id);
         for field in lab["setup"].as_array().expect("the field is an array") {
-            assert!(field["name"].is_string() && field["takes"]["type"].is_string() && field.get("default").is_some());
+            assert!(
+                field["name"].is_string()
+                    && field["takes"]["type"].is_string()
+                    && field.get("default").is_some()
+            );
         }
         for operation in lab["operations"].as_array().expect("the field is an array") {
-            assert!(operation["op"].is_string() && operation["args"].is_array() && operation["says"].is_string());
+            assert!(
+                operation["op"].is_string()
+                    && operation["args"].is_array()
+                    && operation["says"].is_string()
+            );
         }
         for switch in lab["switches"].as_array().expect("the field is an array") {
             let rules = lab["rules"].as_array().expect("the field is an array");
-            assert!(rules.iter().any(|r| r["rule"] == switch["rule"]), "a switch offends one of the rules");
-            assert!(matches!(switch["kind"].as_str(), Some("safety" | "liveness")));
+            assert!(
+                rules.iter().any(|r| r["rule"] == switch["rule"]),
+                "a switch offends one of the rules"
+            );
+            assert!(matches!(
+                switch["kind"].as_str(),
+                Some("safety" | "liveness")
+            ));
             // A safety switch's scenario violates the rule without further options.
             if switch["kind"] == "safety" {
                 let run = lightcone_with_stdin(&["run", "-"], switch["scenario"].to_string());
                 assert_eq!(exit_code(&run), 1, "{}", switch["switch"]);
                 let violations = stdout_json(&run)["violations"].clone();
-                assert!(violations.as_array().is_some_and(|v| v.iter().any(|v| v["rule"] == switch["rule"])));
+                assert!(
+                    violations
+                        .as_array()
+                        .is_some_and(|v| v.iter().any(|v| v["rule"] == switch["rule"]))
+                );
             }
         }
     }
@@ -60,7 +94,9 @@ fn labs_prints_titles_and_descriptions() {
     assert_eq!(exit_code(&output), 0);
     assert!(stdout(&output).contains("  messages RequestVote, Vote, "));
     for lab in LABS {
-        assert!(stdout(&output).contains(lab.spec().title) && stdout(&output).contains(lab.spec().says));
+        assert!(
+            stdout(&output).contains(lab.spec().title) && stdout(&output).contains(lab.spec().says)
+        );
     }
 }
 
@@ -69,15 +105,42 @@ fn every_built_in_scenario_runs_and_its_status_says_whether_a_rule_was_broken() 
     for (name, builtin) in builtins() {
         let output = lightcone(&["run", &name]);
         let summary = stdout_json(&output);
-        for key in ["lab", "seed", "until_us", "events", "trace_hash", "violations", "metrics", "replies", "state"] {
+        for key in [
+            "lab",
+            "seed",
+            "until_us",
+            "events",
+            "trace_hash",
+            "violations",
+            "metrics",
+            "replies",
+            "state",
+        ] {
             assert!(summary.get(key).is_some(), "{name} has no {key}");
         }
-        let hash = summary["trace_hash"].as_str().expect("the field is a string");
-        assert!(hash.len() == 16 && hash.bytes().all(|b| b.is_ascii_hexdigit() && !b.is_ascii_uppercase()), "{hash}");
-        let violations = summary["violations"].as_array().expect("the field is an array");
-        assert_eq!(exit_code(&output), i32::from(!violations.is_empty()), "{name}");
+        let hash = summary["trace_hash"]
+            .as_str()
+            .expect("the field is a string");
+        assert!(
+            hash.len() == 16
+                && hash
+                    .bytes()
+                    .all(|b| b.is_ascii_hexdigit() && !b.is_ascii_uppercase()),
+            "{hash}"
+        );
+        let violations = summary["violations"]
+            .as_array()
+            .expect("the field is an array");
+        assert_eq!(
+            exit_code(&output),
+            i32::from(!violations.is_empty()),
+            "{name}"
+        );
         for violation in violations {
-            assert!(stderr(&output).contains(violation["rule"].as_str().expect("a rule")), "{name}");
+            assert!(
+                stderr(&output).contains(violation["rule"].as_str().expect("a rule")),
+                "{name}"
+            );
         }
         let given = serde_json::from_str::<Value>(&builtin.json()).expect("the text is valid JSON");
         let by_stdin = lightcone_with_stdin(&["run", "-"], given.to_string());
@@ -92,22 +155,46 @@ fn every_built_in_scenario_runs_and_its_status_says_whether_a_rule_was_broken() 
 #[test]
 fn a_trace_has_one_line_per_event() {
     let path = temp_path("trace.jsonl");
-    let output =
-        lightcone_with_stdin(&["run", "-", "--trace", path.to_str().expect("the path is UTF-8")], CRASH_SCENARIO);
+    let output = lightcone_with_stdin(
+        &[
+            "run",
+            "-",
+            "--trace",
+            path.to_str().expect("the path is UTF-8"),
+        ],
+        CRASH_SCENARIO,
+    );
     assert_eq!(exit_code(&output), 0, "{}", stderr(&output));
     let text = std::fs::read_to_string(&path).expect("the trace was written");
-    let lines: Vec<Value> = text.lines().map(|l| serde_json::from_str(l).expect("the text is valid JSON")).collect();
-    assert_eq!(Some(lines.len() as u64), stdout_json(&output)["events"].as_u64());
+    let lines: Vec<Value> = text
+        .lines()
+        .map(|l| serde_json::from_str(l).expect("the text is valid JSON"))
+        .collect();
+    assert_eq!(
+        Some(lines.len() as u64),
+        stdout_json(&output)["events"].as_u64()
+    );
     for (id, line) in lines.iter().enumerate() {
         assert_eq!(line["id"].as_u64(), Some(id as u64));
         for key in ["at_us", "node", "kind", "label", "data"] {
             assert!(line.get(key).is_some(), "{line}");
         }
     }
-    let again =
-        lightcone_with_stdin(&["run", "-", "--trace", path.to_str().expect("the path is UTF-8")], CRASH_SCENARIO);
+    let again = lightcone_with_stdin(
+        &[
+            "run",
+            "-",
+            "--trace",
+            path.to_str().expect("the path is UTF-8"),
+        ],
+        CRASH_SCENARIO,
+    );
     assert_eq!(stdout(&again), stdout(&output));
-    assert_eq!(std::fs::read_to_string(&path).expect("the trace was written"), text, "to the byte");
+    assert_eq!(
+        std::fs::read_to_string(&path).expect("the trace was written"),
+        text,
+        "to the byte"
+    );
 }
 
 #[test]
@@ -125,19 +212,47 @@ fn keeping_few_records_does_not_change_the_result() {
     ] {
         let (full, short) = (temp_path("whole.jsonl"), temp_path("short.jsonl"));
         let run = |path: &std::path::Path, extra_args: &[&str]| {
-            let args = ["run", "-", "--settle", "--trace", path.to_str().expect("the path is UTF-8")];
+            let args = [
+                "run",
+                "-",
+                "--settle",
+                "--trace",
+                path.to_str().expect("the path is UTF-8"),
+            ];
             lightcone_with_stdin(&[&args[..], extra_args].concat(), &scenario)
         };
         let (one, other) = (run(&full, &[]), run(&short, &["--keep", "1000"]));
-        assert!(stdout_json(&one)["events"].as_u64() > Some(10_000), "{}", stderr(&one));
-        assert!((exit_code(&one), stdout(&one)) == (exit_code(&other), stdout(&other)), "{}", stderr(&other));
+        assert!(
+            stdout_json(&one)["events"].as_u64() > Some(10_000),
+            "{}",
+            stderr(&one)
+        );
+        assert!(
+            (exit_code(&one), stdout(&one)) == (exit_code(&other), stdout(&other)),
+            "{}",
+            stderr(&other)
+        );
         assert!(std::fs::read(&full).expect("a trace") == std::fs::read(&short).expect("a trace"));
     }
-    let refused = lightcone_with_stdin(&["run", "-", "--trace", "-", "--history", "-"], CRASH_SCENARIO);
-    assert!(exit_code(&refused) == 2 && stderr(&refused).contains("only one output"), "{}", stderr(&refused));
-    let refused = lightcone_with_stdin(&["run", "-", "--keep", "5000", "--table", "x.csv"], CRASH_SCENARIO);
+    let refused = lightcone_with_stdin(
+        &["run", "-", "--trace", "-", "--history", "-"],
+        CRASH_SCENARIO,
+    );
+    assert!(
+        exit_code(&refused) == 2 && stderr(&refused).contains("only one output"),
+        "{}",
+        stderr(&refused)
+    );
+    let refused = lightcone_with_stdin(
+        &["run", "-", "--keep", "5000", "--table", "x.csv"],
+        CRASH_SCENARIO,
+    );
     assert_eq!(exit_code(&refused), 2);
-    assert!(stderr(&refused).contains("--table needs all records"), "{}", stderr(&refused));
+    assert!(
+        stderr(&refused).contains("--table needs all records"),
+        "{}",
+        stderr(&refused)
+    );
 }
 
 #[test]
@@ -147,7 +262,9 @@ fn until_ms_sets_the_end_of_the_run() {
         assert_eq!(exit_code(&output), 0);
         (
             stdout_json(&output)["until_us"].as_u64(),
-            stdout_json(&output)["events"].as_u64().expect("the field is a number"),
+            stdout_json(&output)["events"]
+                .as_u64()
+                .expect("the field is a number"),
         )
     };
     let (until, all) = events(&["run", "-"]);
@@ -164,23 +281,51 @@ fn unusable_input_has_status_two_one_clear_sentence_and_no_output() {
     for (args, input, expected) in [
         (&["run", "-"][..], "{", "standard input"),
         (&["run", "-"], "{}", "$: the key \"format\" is missing"),
-        (&["run", "-"], &CRASH_SCENARIO.replace("P2", "P9"), "$.acts[1].act.crash.node: there is no process \"P9\""),
-        (&["run", "-"], &CRASH_SCENARIO.replace("until_ms", "untill_ms"), "$.untill_ms: unknown key"),
-        (&["run", "-"], &CRASH_SCENARIO.replace("\"seed\":5", "\"seed\":-5"), "$.seed: expected a whole number"),
+        (
+            &["run", "-"],
+            &CRASH_SCENARIO.replace("P2", "P9"),
+            "$.acts[1].act.crash.node: there is no process \"P9\"",
+        ),
+        (
+            &["run", "-"],
+            &CRASH_SCENARIO.replace("until_ms", "untill_ms"),
+            "$.untill_ms: unknown key",
+        ),
+        (
+            &["run", "-"],
+            &CRASH_SCENARIO.replace("\"seed\":5", "\"seed\":-5"),
+            "$.seed: expected a whole number",
+        ),
         (&["run", "no/such/file"], "", "no/such/file"),
         (&["run"], "", "needs a scenario"),
-        (&["run", "-", "--until-ms", "soon"], CRASH_SCENARIO, "--until-ms"),
-        (&["run", "-", "--until-ms", "-1"], CRASH_SCENARIO, "--until-ms"),
+        (
+            &["run", "-", "--until-ms", "soon"],
+            CRASH_SCENARIO,
+            "--until-ms",
+        ),
+        (
+            &["run", "-", "--until-ms", "-1"],
+            CRASH_SCENARIO,
+            "--until-ms",
+        ),
         (&["run", "-", "--fast"], CRASH_SCENARIO, "--fast"),
         (&["run", "-", "-"], CRASH_SCENARIO, ""),
-        (&["run", "-", "--trace", "no/such/folder/file"], CRASH_SCENARIO, "no/such/folder/file"),
+        (
+            &["run", "-", "--trace", "no/such/folder/file"],
+            CRASH_SCENARIO,
+            "no/such/folder/file",
+        ),
         (&["labs", "--xml"], "", "--xml"),
         (&["walk"], "", "walk"),
         (&[], "", "no command"),
     ] {
         let output = lightcone_with_stdin(args, input);
         assert_eq!(exit_code(&output), 2, "{args:?}");
-        assert_eq!(stdout(&output), "", "{args:?}: data only goes to standard output");
+        assert_eq!(
+            stdout(&output),
+            "",
+            "{args:?}: data only goes to standard output"
+        );
         // Errors may call standard input by either name.
         let message = stderr(&output).replace("lightcone: -:", "lightcone: standard input:");
         assert!(message.contains(expected), "{args:?}: {message}");
@@ -191,11 +336,22 @@ fn unusable_input_has_status_two_one_clear_sentence_and_no_output() {
 #[test]
 #[cfg(target_os = "linux")]
 fn a_failed_write_is_reported_with_status_two() {
-    let full = std::fs::File::options().write(true).open("/dev/full").expect("Linux has it");
+    let full = std::fs::File::options()
+        .write(true)
+        .open("/dev/full")
+        .expect("Linux has it");
     let mut run = lightcone_command();
-    let output = run.args(["run", "vector-clocks/textbook"]).stdout(full).output().expect("the program starts");
+    let output = run
+        .args(["run", "vector-clocks/textbook"])
+        .stdout(full)
+        .output()
+        .expect("the program starts");
     assert_eq!(output.status.code(), Some(2));
-    assert!(stderr(&output).contains("standard output: "), "{}", stderr(&output));
+    assert!(
+        stderr(&output).contains("standard output: "),
+        "{}",
+        stderr(&output)
+    );
 }
 
 #[test]
@@ -203,7 +359,10 @@ fn a_file_and_standard_input_give_the_same_result() {
     let path = temp_path("crash.lightcone.json");
     std::fs::write(&path, format!("\u{feff}{CRASH_SCENARIO}")).expect("the file can be written");
     let from_file = lightcone(&["run", path.to_str().expect("the path is UTF-8")]);
-    assert_eq!(stdout(&from_file), stdout(&lightcone_with_stdin(&["run", "-"], CRASH_SCENARIO)));
+    assert_eq!(
+        stdout(&from_file),
+        stdout(&lightcone_with_stdin(&["run", "-"], CRASH_SCENARIO))
+    );
     std::fs::write(&path, [0xff, 0xfe, b'{']).expect("the file can be written");
     let garbage = lightcone(&["run", path.to_str().expect("the path is UTF-8")]);
     assert_eq!(exit_code(&garbage), 2);
@@ -236,14 +395,20 @@ fn an_http_request_runs_as_the_equivalent_operation() {
         r#"{"request":{"node":"client2","op":"put","args":{"node":"node2","key":"x y","value":{"a":1}}}}"#,
         r#"{"request":{"node":"client1","op":"get","args":{"node":"node1","key":"x y"}}}"#,
     );
-    let (http, native) = (lightcone_with_stdin(&["run", "-"], &http), lightcone_with_stdin(&["run", "-"], &native));
+    let (http, native) = (
+        lightcone_with_stdin(&["run", "-"], &http),
+        lightcone_with_stdin(&["run", "-"], &native),
+    );
     assert_eq!(exit_code(&http), 0, "{}", stderr(&http));
     assert_eq!(stdout(&http), stdout(&native), "the trace hash among it");
     let value = &stdout_json(&http)["replies"][1]["data"]["value"];
     assert_eq!(value, &serde_json::json!({"a": 1}));
 
     for (act, expected) in [
-        (r#"{"http":"DELETE node1 /put"}"#, "$.acts[0].act.http: this lab has no DELETE /put; it has POST <node> /put"),
+        (
+            r#"{"http":"DELETE node1 /put"}"#,
+            "$.acts[0].act.http: this lab has no DELETE /put; it has POST <node> /put",
+        ),
         (
             r#"{"http":"GET node9 /"}"#,
             "$.acts[0].act.http: there is no process \"node9\" (available: node1, node2, node3)",
@@ -259,7 +424,11 @@ fn an_http_request_runs_as_the_equivalent_operation() {
     ] {
         let output = lightcone_with_stdin(&["run", "-"], scenario(act, r#"{"heal":{}}"#));
         assert_eq!(exit_code(&output), 2, "{act}");
-        assert!(stderr(&output).contains(expected), "{act}: {}", stderr(&output));
+        assert!(
+            stderr(&output).contains(expected),
+            "{act}: {}",
+            stderr(&output)
+        );
     }
 }
 
@@ -272,8 +441,12 @@ fn labs_lists_the_http_routes() {
         .iter()
         .find(|lab| lab["id"] == "causal-kv")
         .expect("it is listed");
-    let usages: Vec<&str> =
-        store["http"].as_array().expect("the field is an array").iter().filter_map(|f| f["usage"].as_str()).collect();
+    let usages: Vec<&str> = store["http"]
+        .as_array()
+        .expect("the field is an array")
+        .iter()
+        .filter_map(|f| f["usage"].as_str())
+        .collect();
     assert_eq!(
         usages,
         [
@@ -285,7 +458,10 @@ fn labs_lists_the_http_routes() {
             "GET <node> /?client_id=…?",
         ]
     );
-    assert_eq!(store["http"][0]["client"], serde_json::json!({"role": "client", "key": "client_id", "in": "body"}));
+    assert_eq!(
+        store["http"][0]["client"],
+        serde_json::json!({"role": "client", "key": "client_id", "in": "body"})
+    );
     assert!(stdout(&lightcone(&["labs"])).contains("http  put"));
 }
 
@@ -297,7 +473,11 @@ fn output_never_contains_the_none_sentinel() {
             let half = (builtin.stop_us / 2_000).to_string();
             for until in ["30", &half] {
                 let out = lightcone(&["run", &name, "--until-ms", until]);
-                assert!(!stdout(&out).contains(&u32::MAX.to_string()), "{name} {until:?}: {}", stdout(&out));
+                assert!(
+                    !stdout(&out).contains(&u32::MAX.to_string()),
+                    "{name} {until:?}: {}",
+                    stdout(&out)
+                );
             }
         }
     }
@@ -306,11 +486,17 @@ fn output_never_contains_the_none_sentinel() {
 #[test]
 #[cfg(feature = "python")]
 fn a_programs_scenario_without_an_end_runs_until_it_has_settled() {
-    let scenario =
-        "def scenario_late():\n configure(processes=[1, 'new3', 6], bits=3)\n at(10, 'new3', 'join')\n settle(200)\n";
-    let file = temp_file("late.py", &format!("{}\n{scenario}", include_str!("../../../programs/chord.py")));
+    let scenario = "def scenario_late():\n configure(processes=[1, 'new3', 6], bits=3)\n at(10, 'new3', 'join')\n settle(200)\n";
+    let file = temp_file(
+        "late.py",
+        &format!("{}\n{scenario}", include_str!("../../../programs/chord.py")),
+    );
     let result = stdout_json(&lightcone(&["run", &file, "--scenario", "late"]));
-    assert!(result["state"]["new3"].to_string().contains("[6, 6, 1]"), "{}", result["state"]["new3"]);
+    assert!(
+        result["state"]["new3"].to_string().contains("[6, 6, 1]"),
+        "{}",
+        result["state"]["new3"]
+    );
     assert_eq!(result["not_checked"], serde_json::json!([]));
 }
 
@@ -320,23 +506,42 @@ fn impossible_raft_logs_run_with_a_warning() {
         "setup": {"servers": 3, "logs": {"S1": [1, 1], "S2": [1, 1], "S3": [1, 2]}}}"#;
     let output = lightcone(&["run", &temp_file("impossible-logs.json", scenario)]);
     assert!(output.status.success());
-    assert!(stderr(&output).contains("no majority could have elected a leader of term 2"), "{}", stderr(&output));
+    assert!(
+        stderr(&output).contains("no majority could have elected a leader of term 2"),
+        "{}",
+        stderr(&output)
+    );
 }
 
 #[test]
 fn every_lab_writes_a_table() {
     let table = |scenario: &str| stdout(&lightcone(&["run", scenario, "--table", "-"]));
-    let scenarios = LABS.iter().map(|lab| format!("{}/{}", lab.spec().id, lab.spec().scenarios[0].id));
+    let scenarios = LABS
+        .iter()
+        .map(|lab| format!("{}/{}", lab.spec().id, lab.spec().scenarios[0].id));
     for scenario in scenarios.chain(["program/once-around".into()]) {
         assert!(table(&scenario).lines().count() > 1, "{scenario}");
     }
     let clocks = table("vector-clocks/intro");
-    assert!(clocks.lines().any(|row| row.starts_with("b1,") && row.ends_with(",3,\"(2, 1, 0)\"")), "{clocks}");
+    assert!(
+        clocks
+            .lines()
+            .any(|row| row.starts_with("b1,") && row.ends_with(",3,\"(2, 1, 0)\"")),
+        "{clocks}"
+    );
 }
 
 #[test]
 fn a_written_table_has_the_rows_that_the_page_leaves_out() {
     let scenario = r#"{"format":"lightcone/1","lab":"queue","until_ms":20000,"acts":[{"at_ms":0,"act":{"workload":
         {"op":"produce","nodes":["p1"],"count":210,"every_ms":90,"args":{"queue":"q"}}}}]}"#;
-    assert_eq!(stdout(&lightcone_with_stdin(&["run", "-", "--table", "-"], scenario)).lines().count(), 211);
+    assert_eq!(
+        stdout(&lightcone_with_stdin(
+            &["run", "-", "--table", "-"],
+            scenario
+        ))
+        .lines()
+        .count(),
+        211
+    );
 }

@@ -6,8 +6,7 @@ use lightcone_core::engine::explore::scenario_variant;
 use lightcone_core::{labs, script};
 
 /// Ends while P3's messages are held.
-const OVERTAKING: &str =
-    "lab causal-multicast\n# a -- b ]]> </metadata> &lt; “c”\nP1: x send a, send b\nP2: recv b, recv a\nP3: y\n";
+const OVERTAKING: &str = "lab causal-multicast\n# a -- b ]]> </metadata> &lt; “c”\nP1: x send a, send b\nP2: recv b, recv a\nP3: y\n";
 
 fn switch() -> &'static str {
     labs::find("causal-multicast").unwrap().spec().switches[0].name
@@ -16,11 +15,22 @@ fn switch() -> &'static str {
 #[test]
 fn a_figure_keeps_the_script_with_its_comments_and_switches() {
     let figure = temp_file("figure.svg", "");
-    lightcone_with_stdin(&["render", "-", "--break", switch(), "-o", &figure], OVERTAKING);
+    lightcone_with_stdin(
+        &["render", "-", "--break", switch(), "-o", &figure],
+        OVERTAKING,
+    );
     let json = extract_scenario(&std::fs::read_to_string(&figure).unwrap()).unwrap();
     let expected = OVERTAKING.replacen('\n', &format!("\nbreak {}\n", switch()), 1);
-    assert_eq!(labs::parse(&json).unwrap().script(), Some(expected.as_str()));
-    let hash = |file: &str| stdout_json(&lightcone(&["run", file]))["trace_hash"].as_str().unwrap().to_string();
+    assert_eq!(
+        labs::parse(&json).unwrap().script(),
+        Some(expected.as_str())
+    );
+    let hash = |file: &str| {
+        stdout_json(&lightcone(&["run", file]))["trace_hash"]
+            .as_str()
+            .unwrap()
+            .to_string()
+    };
     assert_eq!(hash(&figure), hash(&temp_file("script.txt", &expected)));
 }
 
@@ -29,9 +39,17 @@ fn errors_name_the_place_or_the_kind_of_file() {
     for (command, text, expected) in [
         ("run", "P1 local\nP1 sned P2\n", "line 2, column 4"),
         ("run", "0 :invoke :read nil\n0 :ok :read 1\n", "a history"),
-        ("run", "10:00:01 node1 starts\n10:00:02 node2 starts\n", "not valid JSON"),
+        (
+            "run",
+            "10:00:01 node1 starts\n10:00:02 node2 starts\n",
+            "not valid JSON",
+        ),
         ("history", OVERTAKING, "seems to be a script"),
-        ("import", "lab raft-lock\ncrash leader\n", "seems to be a script"),
+        (
+            "import",
+            "lab raft-lock\ncrash leader\n",
+            "seems to be a script",
+        ),
     ] {
         let output = lightcone_with_stdin(&[command, "-"], text);
         assert_eq!(output.status.code(), Some(2), "{text}");
@@ -41,12 +59,26 @@ fn errors_name_the_place_or_the_kind_of_file() {
 
 #[test]
 fn searches_of_held_runs_find_only_violations_that_replay() {
-    let (file, found) = (temp_file("held.lightcone", OVERTAKING), temp_file("found.json", ""));
+    let (file, found) = (
+        temp_file("held.lightcone", OVERTAKING),
+        temp_file("found.json", ""),
+    );
     for strategy in [&["--runs", "3"][..], &["--systematic"]] {
         let search = [&["explore", &file, "-o", &found], strategy].concat();
         let correct = lightcone(&search);
-        assert_eq!(correct.status.code(), Some(0), "{}{}", stdout(&correct), stderr(&correct));
-        assert_eq!(lightcone(&[&search[..], &["--break", switch()]].concat()).status.code(), Some(1));
+        assert_eq!(
+            correct.status.code(),
+            Some(0),
+            "{}{}",
+            stdout(&correct),
+            stderr(&correct)
+        );
+        assert_eq!(
+            lightcone(&[&search[..], &["--break", switch()]].concat())
+                .status
+                .code(),
+            Some(1)
+        );
         assert_eq!(lightcone(&["run", &found]).status.code(), Some(1));
     }
 }
@@ -55,7 +87,12 @@ fn searches_of_held_runs_find_only_violations_that_replay() {
 fn variants_keep_only_the_requests_of_a_held_run() {
     let variant = scenario_variant(&script::compile(OVERTAKING, None).unwrap().scenario, 1);
     assert!(variant.setup.hold_periods().is_empty() && variant.event_names().is_empty());
-    assert!(variant.acts.iter().all(|planned| matches!(planned.act, lightcone_core::trace::Action::Request(_))));
+    assert!(
+        variant
+            .acts
+            .iter()
+            .all(|planned| matches!(planned.act, lightcone_core::trace::Action::Request(_)))
+    );
 }
 
 #[cfg(feature = "python")]
@@ -68,7 +105,13 @@ fn programs_take_the_names_and_processes_of_a_script() {
         let trace = temp_file("named.jsonl", "");
         lightcone_with_stdin(&["run", "-", "--trace", &trace], text);
         let trace = std::fs::read_to_string(trace).unwrap();
-        let last_receive = trace.lines().rfind(|line| line.contains(r#""kind":"receive""#)).unwrap();
-        assert!(last_receive.contains(&format!(r#""node":"{receiver}""#)), "{last_receive}");
+        let last_receive = trace
+            .lines()
+            .rfind(|line| line.contains(r#""kind":"receive""#))
+            .unwrap();
+        assert!(
+            last_receive.contains(&format!(r#""node":"{receiver}""#)),
+            "{last_receive}"
+        );
     }
 }

@@ -1,26 +1,42 @@
 //! Which of the files that were handed in get a row from `lightcone grade`.
 
-use crate::common::{lightcone_command, shared_data, stderr, stdout, temp_file, temp_path, zip_archive};
+use crate::common::{
+    lightcone_command, shared_data, stderr, stdout, temp_file, temp_path, zip_archive,
+};
 use std::fs;
 use std::path::Path;
 
-const TESTS: &str = "def always_true(processes):\n    return True\ndef scenario_one():\n    at(1, 'P1', 'go')\n";
+const TESTS: &str =
+    "def always_true(processes):\n    return True\ndef scenario_one():\n    at(1, 'P1', 'go')\n";
 const PROGRAM: &[u8] = b"class Process:\n    def go(self):\n        pass\n";
 
 /// The first cell of each row, and the warnings.
 fn grade(path: &Path, option: &str, file: &Path) -> (Vec<String>, String) {
-    let output =
-        lightcone_command().arg("grade").arg(path).args(["-o", "-", option]).arg(file).output().expect("it starts");
+    let output = lightcone_command()
+        .arg("grade")
+        .arg(path)
+        .args(["-o", "-", option])
+        .arg(file)
+        .output()
+        .expect("it starts");
     assert!(output.status.success(), "{}", stderr(&output));
     (
-        stdout(&output).lines().skip(1).filter_map(|row| row.split(',').next()).map(String::from).collect(),
+        stdout(&output)
+            .lines()
+            .skip(1)
+            .filter_map(|row| row.split(',').next())
+            .map(String::from)
+            .collect(),
         stderr(&output),
     )
 }
 
 #[test]
 fn every_student_is_mentioned_once_in_an_archive_and_in_its_folder() {
-    let (own_tests, packed) = (format!("{TESTS}# mine\n").replace('\n', "\r\n"), zip_archive(&[("a.py", PROGRAM)]));
+    let (own_tests, packed) = (
+        format!("{TESTS}# mine\n").replace('\n', "\r\n"),
+        zip_archive(&[("a.py", PROGRAM)]),
+    );
     let files: [(&str, &[u8]); 14] = [
         ("w/. Sri/a.py", PROGRAM),
         ("w/. Sri/._a.py", b""),
@@ -37,7 +53,11 @@ fn every_student_is_mentioned_once_in_an_archive_and_in_its_folder() {
         ("w/Di/tests.py", TESTS.as_bytes()),
         ("w/Ed/venv/Scripts/activate_this.py", b""),
     ];
-    let (archive, folder, tests) = (temp_path("class.zip"), temp_path("class"), temp_file("tests.py", TESTS));
+    let (archive, folder, tests) = (
+        temp_path("class.zip"),
+        temp_path("class"),
+        temp_file("tests.py", TESTS),
+    );
     fs::write(&archive, zip_archive(&files)).expect("the folder is writable");
     let _ = fs::remove_dir_all(&folder);
     for (name, bytes) in files {
@@ -48,8 +68,13 @@ fn every_student_is_mentioned_once_in_an_archive_and_in_its_folder() {
     for path in [archive, folder] {
         let (rows, warnings) = grade(&path, "--tests", Path::new(&tests));
         assert_eq!(rows, ["w/. Sri/a.py", "w/Al/a.py"]);
-        let skipped = warnings.lines().filter_map(|line| line.split_once(": skipped")?.0.rsplit("w/").next());
-        assert_eq!(skipped.collect::<Vec<_>>(), [".old", "Al.zip", "Bo", "Cy", "Di", "Ed"]);
+        let skipped = warnings
+            .lines()
+            .filter_map(|line| line.split_once(": skipped")?.0.rsplit("w/").next());
+        assert_eq!(
+            skipped.collect::<Vec<_>>(),
+            [".old", "Al.zip", "Bo", "Cy", "Di", "Ed"]
+        );
     }
 }
 
@@ -57,8 +82,19 @@ fn every_student_is_mentioned_once_in_an_archive_and_in_its_folder() {
 #[ignore = "reads the data beside the project"]
 fn names_and_hyperlinks_written_by_other_programs_are_read() {
     let folder = shared_data("faults");
-    let (rows, _) = grade(&folder.join("cp437.zip"), "--tests", &folder.join("zip-tests.py"));
+    let (rows, _) = grade(
+        &folder.join("cp437.zip"),
+        "--tests",
+        &folder.join("zip-tests.py"),
+    );
     assert_eq!(rows, ["Möller/a.py", "Müller/a.py"]);
-    let (rows, _) = grade(&folder.join("hyperlink.xlsx"), "--assignment", &folder.join("canvas-url/assignment.md"));
-    assert!(rows.len() == 2 && rows.iter().all(|name| !name.is_empty()), "{rows:?}");
+    let (rows, _) = grade(
+        &folder.join("hyperlink.xlsx"),
+        "--assignment",
+        &folder.join("canvas-url/assignment.md"),
+    );
+    assert!(
+        rows.len() == 2 && rows.iter().all(|name| !name.is_empty()),
+        "{rows:?}"
+    );
 }

@@ -19,12 +19,18 @@ fn the_diagram_shows_arrivals_crashes_and_losses() {
     ] {
         assert!(text.contains(row), "{row}\n{text}");
     }
-    assert_eq!(stdout(&lightcone(&["run", &path, "--diagram", "--json"])), stdout(&lightcone(&["run", &path])));
+    assert_eq!(
+        stdout(&lightcone(&["run", &path, "--diagram", "--json"])),
+        stdout(&lightcone(&["run", &path]))
+    );
 }
 
 #[test]
 fn text_from_a_file_cannot_control_the_terminal() {
-    let path = temp_file("escape.json", r#"{"format":"lightcone/1","lab":"vector-clocks","title":"a\u001b[2Jb"}"#);
+    let path = temp_file(
+        "escape.json",
+        r#"{"format":"lightcone/1","lab":"vector-clocks","title":"a\u001b[2Jb"}"#,
+    );
     assert!(stdout(&lightcone(&["run", &path, "--diagram"])).contains(r"a\u{1b}[2Jb"));
     assert!(stderr(&lightcone(&["run", "a\u{1b}[2Jb"])).contains(r"a\u{1b}[2Jb"));
 }
@@ -35,17 +41,31 @@ fn text_from_a_file_cannot_control_the_terminal() {
 fn a_terminal_gets_a_summary_whose_colours_follow_no_color() {
     let on_terminal = |options: &str, no_color: &str| {
         let mut script = std::process::Command::new("script");
-        script.args(["-qec", &format!("\"$PROGRAM\" run vector-clocks/broken-no-merge {options}"), "/dev/null"]);
-        script.env("PROGRAM", env!("CARGO_BIN_EXE_lightcone")).env("TERM", "xterm").env("NO_COLOR", no_color);
-        let output = script.env_remove("CLICOLOR").output().expect("script is installed");
+        script.args([
+            "-qec",
+            &format!("\"$PROGRAM\" run vector-clocks/broken-no-merge {options}"),
+            "/dev/null",
+        ]);
+        script
+            .env("PROGRAM", env!("CARGO_BIN_EXE_lightcone"))
+            .env("TERM", "xterm")
+            .env("NO_COLOR", no_color);
+        let output = script
+            .env_remove("CLICOLOR")
+            .output()
+            .expect("script is installed");
         assert_eq!(output.status.code(), Some(1));
         stdout(&output)
     };
     let plain = on_terminal("", "1");
-    assert!(plain.contains("violated at event") && plain.contains("--diagram"), "{plain}");
+    assert!(
+        plain.contains("violated at event") && plain.contains("--diagram"),
+        "{plain}"
+    );
     assert!(!plain.contains(['\u{1b}', '{']), "{plain}");
     assert!(on_terminal("", "").contains("\u{1b}[31m"));
     assert!(
-        on_terminal("--json", "").contains(stdout(&lightcone(&["run", "vector-clocks/broken-no-merge"])).trim_end())
+        on_terminal("--json", "")
+            .contains(stdout(&lightcone(&["run", "vector-clocks/broken-no-merge"])).trim_end())
     );
 }

@@ -10,7 +10,16 @@ fn a_programs_names_are_in_the_text_but_not_in_the_json() {
     let mut scenario = json!({"format": "lightcone/1", "lab": "program", "setup": {"program": program}, "acts": acts});
     let plain = stdout(&lightcone_with_stdin(&["run", "-"], scenario.to_string()));
     scenario["names"] = json!({"P1": "P2", "P2": "bob"});
-    assert_eq!(stdout(&lightcone_with_stdin(&["run", "-"], scenario.to_string())), plain);
-    let text = stdout(&lightcone_with_stdin(&["run", "-", "--diagram"], scenario.to_string()));
-    assert!(text.contains("bob failed on line") && text.contains("ValueError: P2"), "{text}");
+    assert_eq!(
+        stdout(&lightcone_with_stdin(&["run", "-"], scenario.to_string())),
+        plain
+    );
+    let text = stdout(&lightcone_with_stdin(
+        &["run", "-", "--diagram"],
+        scenario.to_string(),
+    ));
+    assert!(
+        text.contains("bob failed on line") && text.contains("ValueError: P2"),
+        "{text}"
+    );
 }

@@ -1,4 +1,5 @@
-//! The benchmarks' random numbers. Some are drawn inside timed loops, where the simulator's generator would cost more.
+//! The benchmarks' random numbers. Some are drawn inside timed loops, where the simulator's
+//! generator would cost more.
 
 /// Marsaglia's 64-bit xorshift generator. The seed must not be 0.
 pub(crate) struct Xorshift(pub(crate) u64);

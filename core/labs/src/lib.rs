@@ -1,7 +1,8 @@
 //! The list of all labs.
 //!
-//! Each lab is a crate with a protocol, its specification, checks, scenarios and tests. It depends on neither the simulator nor
-//! another lab; shared code is in [`common`]. Only the front ends depend on this crate, and pass [`BUILT_IN`] to the others.
+//! Each lab is a crate with a protocol, its specification, checks, scenarios and tests. It depends
+//! on neither the simulator nor another lab; shared code is in [`common`]. Only the front ends
+//! depend on this crate, and pass [`BUILT_IN`] to the others.
 
 mod split_lab;
 

@@ -4,7 +4,8 @@ use lightcone_protocol::erased::DynProtocol;
 use lightcone_protocol::{Capabilities, InvalidValue, Lab, LabFor, Presentation, ScriptProfile};
 use lightcone_spec::{LabSpec, Setup};
 
-/// A crate's `LAB`, with its code in a part of its own. The page expects that part to be named by the lab's id.
+/// A crate's `LAB`, with its code in a part of its own. The page expects that part to be named by
+/// the lab's id.
 macro_rules! split_lab {
     ($id:literal, $module:ident) => {{
         #[lightcone_split::split_point($id)]
@@ -24,8 +25,14 @@ pub(crate) struct SplitLab {
 
 impl SplitLab {
     /// Only the lab's type is used. Keeping the reference would pull in all its code.
-    pub(crate) const fn new<P: Presentation>(_lab: &LabFor<P>, load: fn() -> &'static dyn Lab) -> SplitLab {
-        SplitLab { spec: P::spec, load }
+    pub(crate) const fn new<P: Presentation>(
+        _lab: &LabFor<P>,
+        load: fn() -> &'static dyn Lab,
+    ) -> SplitLab {
+        SplitLab {
+            spec: P::spec,
+            load,
+        }
     }
 }
 

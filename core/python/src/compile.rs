@@ -20,9 +20,18 @@ const SEARCH_METHODS: [&str; 4] = ["count", "index", "remove", "sort"];
 /// Built-in functions that visit every item of their only argument.
 const SCAN_FUNCTIONS: [&str; 6] = ["frozenset", "max", "min", "set", "sorted", "sum"];
 
-/// Functions whose data a rule gets only if it names them, since passing them costs time and defeats the cache.
-const OBSERVERS: [&str; 8] =
-    ["clock", "deliveries", "fault_count", "longest_delay", "message_count", "now", "replies", "requests"];
+/// Functions whose data a rule gets only if it names them, since passing them costs time and
+/// defeats the cache.
+const OBSERVERS: [&str; 8] = [
+    "clock",
+    "deliveries",
+    "fault_count",
+    "longest_delay",
+    "message_count",
+    "now",
+    "replies",
+    "requests",
+];
 
 /// What the source text says about a program.
 #[derive(Default, serde::Serialize)]
@@ -47,39 +56,75 @@ pub(crate) fn compile_program(
     is_traced: bool,
     vm: &VirtualMachine,
 ) -> Result<(PyRef<PyCode>, SourceFacts), Failure> {
-    let (code, facts) = on_large_stack(|| compile_instrumented(source, PROGRAM_FILE_NAME, Mode::Exec, is_traced))
-        .map_err(|error| {
+    let (code, facts) =
+        on_large_stack(|| compile_instrumented(source, PROGRAM_FILE_NAME, Mode::Exec, is_traced))
+            .map_err(|error| {
             let exception = vm.new_syntax_error(&error, Some(source));
-            let message = exception.as_object().get_attr("msg", vm).and_then(|message| message.str(vm));
+            let message = exception
+                .as_object()
+                .get_attr("msg", vm)
+                .and_then(|message| message.str(vm));
             let message = message.map_or_else(|_| error.to_string(), |message| message.to_string());
             // RustPython reduces this most common mistake to "invalid syntax".
-            let message = if error.to_string().starts_with("Expected `:`") { "expected ':'".into() } else { message };
-            let line = error.python_location().0.clamp(1, source.lines().count().max(1)) as u32;
-            if let Some(cause) = on_large_stack(|| crate::syntax_errors::find_cause(source, line, &message)) {
+            let message = if error.to_string().starts_with("Expected `:`") {
+                "expected ':'".into()
+            } else {
+                message
+            };
+            let line = error
+                .python_location()
+                .0
+                .clamp(1, source.lines().count().max(1)) as u32;
+            if let Some(cause) =
+                on_large_stack(|| crate::syntax_errors::find_cause(source, line, &message))
+            {
                 return cause;
             }
-            Failure { line, error: format!("{}: {}", exception.class().name(), crate::json::one_line(&message)) }
+            Failure {
+                line,
+                error: format!(
+                    "{}: {}",
+                    exception.class().name(),
+                    crate::json::one_line(&message)
+                ),
+            }
         })?;
     Ok((vm.ctx.new_code(code), facts))
 }
 
 /// Compiles the argument of `eval` or `exec`.
-pub(crate) fn compile_snippet(source: String, is_expression: bool, vm: &VirtualMachine) -> PyResult<PyRef<PyCode>> {
-    let mode = if is_expression { Mode::Eval } else { Mode::Exec };
+pub(crate) fn compile_snippet(
+    source: String,
+    is_expression: bool,
+    vm: &VirtualMachine,
+) -> PyResult<PyRef<PyCode>> {
+    let mode = if is_expression {
+        Mode::Eval
+    } else {
+        Mode::Exec
+    };
     match on_large_stack(|| compile_instrumented(&source, "<string>", mode, false)) {
         Ok((code, _)) => Ok(vm.ctx.new_code(code)),
         Err(error) => Err(vm.new_syntax_error(&error, Some(&source))),
     }
 }
 
-/// The parser recurses without a limit. In the browser an overflow is a trap, from which the page recovers.
+/// The parser recurses without a limit. In the browser an overflow is a trap, from which the page
+/// recovers.
 fn on_large_stack<T: Send>(work: impl Fn() -> T + Sync) -> T {
     if cfg!(target_arch = "wasm32") {
         return work();
     }
-    std::thread::scope(|scope| match std::thread::Builder::new().stack_size(1 << 30).spawn_scoped(scope, &work) {
-        Ok(thread) => thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)),
-        Err(_) => work(),
+    std::thread::scope(|scope| {
+        match std::thread::Builder::new()
+            .stack_size(1 << 30)
+            .spawn_scoped(scope, &work)
+        {
+            Ok(thread) => thread
+                .join()
+                .unwrap_or_else(|panic| std::panic::resume_unwind(panic)),
+            Err(_) => work(),
+        }
     })
 }
 
@@ -90,11 +135,19 @@ fn compile_instrumented(
     is_traced: bool,
 ) -> Result<(CodeObject, SourceFacts), Box<CompileError>> {
     let file = SourceFileBuilder::new(name, source.replace("\r\n", "\n")).finish();
-    let syntax = if matches!(mode, Mode::Eval) { parser::Mode::Expression } else { parser::Mode::Module };
+    let syntax = if matches!(mode, Mode::Eval) {
+        parser::Mode::Expression
+    } else {
+        parser::Mode::Module
+    };
     let parsed = parser::parse(file.source_text(), syntax.into());
-    let mut tree = parsed.map_err(|error| CompileError::from_ruff_parse_error(error, &file))?.into_syntax();
-    let instrumenter =
-        Instrumenter { program: (name == PROGRAM_FILE_NAME).then(|| file.clone()), ..Instrumenter::default() };
+    let mut tree = parsed
+        .map_err(|error| CompileError::from_ruff_parse_error(error, &file))?
+        .into_syntax();
+    let instrumenter = Instrumenter {
+        program: (name == PROGRAM_FILE_NAME).then(|| file.clone()),
+        ..Instrumenter::default()
+    };
     match &mut tree {
         ast::Mod::Module(module) => {
             module.body.iter_mut().for_each(intercept_processes);
@@ -105,7 +158,8 @@ fn compile_instrumented(
         }
         ast::Mod::Expression(expression) => instrumenter.visit_expr(&mut expression.body),
     }
-    let code = codegen::compile::compile_top(tree, file, mode, CompileOpts::default()).map_err(CompileError::from)?;
+    let code = codegen::compile::compile_top(tree, file, mode, CompileOpts::default())
+        .map_err(CompileError::from)?;
     Ok((code, instrumenter.facts.into_inner()))
 }
 
@@ -119,25 +173,72 @@ struct Instrumenter {
 }
 
 pub(crate) fn number_expr(number: u64, range: TextRange) -> Expr {
-    ast::ExprNumberLiteral { node_index: AtomicNodeIndex::NONE, range, value: ast::Number::Int(number.into()) }.into()
+    ast::ExprNumberLiteral {
+        node_index: AtomicNodeIndex::NONE,
+        range,
+        value: ast::Number::Int(number.into()),
+    }
+    .into()
 }
 
 pub(crate) fn call_expr(function: &str, args: Vec<Expr>, range: TextRange) -> Expr {
-    let name = ast::ExprName { node_index: AtomicNodeIndex::NONE, range, id: function.into(), ctx: ExprContext::Load };
-    let arguments = ast::Arguments { node_index: AtomicNodeIndex::NONE, range, args: args.into(), keywords: [].into() };
-    ast::ExprCall { node_index: AtomicNodeIndex::NONE, range, func: Box::new(name.into()), arguments }.into()
+    let name = ast::ExprName {
+        node_index: AtomicNodeIndex::NONE,
+        range,
+        id: function.into(),
+        ctx: ExprContext::Load,
+    };
+    let arguments = ast::Arguments {
+        node_index: AtomicNodeIndex::NONE,
+        range,
+        args: args.into(),
+        keywords: [].into(),
+    };
+    ast::ExprCall {
+        node_index: AtomicNodeIndex::NONE,
+        range,
+        func: Box::new(name.into()),
+        arguments,
+    }
+    .into()
 }
 
 pub(crate) fn call_stmt(function: &str, args: Vec<Expr>, range: TextRange) -> Stmt {
-    ast::StmtExpr { node_index: AtomicNodeIndex::NONE, range, value: Box::new(call_expr(function, args, range)) }.into()
+    ast::StmtExpr {
+        node_index: AtomicNodeIndex::NONE,
+        range,
+        value: Box::new(call_expr(function, args, range)),
+    }
+    .into()
 }
 
 /// Replaces a statement with several. `if True:` turns them into one.
 fn replace_with_block(stmt: &mut Stmt, block: impl FnOnce(Stmt) -> Vec<Stmt>) {
     let (node_index, range) = (|| AtomicNodeIndex::NONE, stmt.range());
-    let test = Box::new(ast::ExprBooleanLiteral { node_index: node_index(), range, value: true }.into());
-    let body = block(std::mem::replace(stmt, ast::StmtPass { node_index: node_index(), range }.into()));
-    *stmt = ast::StmtIf { node_index: node_index(), range, test, body, elif_else_clauses: vec![] }.into();
+    let test = Box::new(
+        ast::ExprBooleanLiteral {
+            node_index: node_index(),
+            range,
+            value: true,
+        }
+        .into(),
+    );
+    let body = block(std::mem::replace(
+        stmt,
+        ast::StmtPass {
+            node_index: node_index(),
+            range,
+        }
+        .into(),
+    ));
+    *stmt = ast::StmtIf {
+        node_index: node_index(),
+        range,
+        test,
+        body,
+        elif_else_clauses: vec![],
+    }
+    .into();
 }
 
 /// Passes a value through a function that looks at it and returns it.
@@ -150,7 +251,11 @@ pub(crate) fn wrap_in_call(function: &str, value: &mut Expr) {
 fn intercept_processes(stmt: &mut Stmt) {
     let (target, value) = match stmt {
         Stmt::Assign(ast::StmtAssign { targets, value, .. }) => (&targets[0], value),
-        Stmt::AnnAssign(ast::StmtAnnAssign { target, value: Some(value), .. }) => (&**target, value),
+        Stmt::AnnAssign(ast::StmtAnnAssign {
+            target,
+            value: Some(value),
+            ..
+        }) => (&**target, value),
         _ => return,
     };
     if matches!(target, Expr::Name(name) if name.id == "PROCESSES") {
@@ -159,19 +264,33 @@ fn intercept_processes(stmt: &mut Stmt) {
     }
 }
 
-/// Whether a statement evaluates an expression. Docstrings and annotations have to stay where they are.
+/// Whether a statement evaluates an expression. Docstrings and annotations have to stay where they
+/// are.
 fn evaluates_expression(stmt: &Stmt) -> bool {
     match stmt {
         Stmt::Expr(stmt) => !stmt.value.is_literal_expr(),
-        Stmt::Assign(_) | Stmt::AugAssign(_) | Stmt::Return(_) | Stmt::Assert(_) | Stmt::Delete(_) => true,
-        Stmt::If(_) | Stmt::While(_) | Stmt::For(_) | Stmt::With(_) | Stmt::Match(_) | Stmt::Raise(_) => true,
+        Stmt::Assign(_)
+        | Stmt::AugAssign(_)
+        | Stmt::Return(_)
+        | Stmt::Assert(_)
+        | Stmt::Delete(_) => true,
+        Stmt::If(_)
+        | Stmt::While(_)
+        | Stmt::For(_)
+        | Stmt::With(_)
+        | Stmt::Match(_)
+        | Stmt::Raise(_) => true,
         _ => false,
     }
 }
 
 fn imported_modules(stmt: &Stmt) -> Vec<String> {
     match stmt {
-        Stmt::Import(import) => import.names.iter().map(|alias| alias.name.to_string()).collect(),
+        Stmt::Import(import) => import
+            .names
+            .iter()
+            .map(|alias| alias.name.to_string())
+            .collect(),
         Stmt::ImportFrom(import) => import.module.iter().map(ToString::to_string).collect(),
         _ => Vec::new(),
     }
@@ -184,17 +303,31 @@ pub(crate) fn take_expr(expr: &mut Expr) -> Expr {
 impl Instrumenter {
     /// The call that tells the watchdog which line is running.
     fn line_marker(&self, range: TextRange) -> Option<Stmt> {
-        let line = self.program.as_ref()?.to_source_code().line_index(range.start()).get();
-        Some(call_stmt("__line__", vec![number_expr(line as u64, range)], range))
+        let line = self
+            .program
+            .as_ref()?
+            .to_source_code()
+            .line_index(range.start())
+            .get();
+        Some(call_stmt(
+            "__line__",
+            vec![number_expr(line as u64, range)],
+            range,
+        ))
     }
 
     fn collect_state_literals(&self, value: &Expr) {
         match value {
-            Expr::StringLiteral(text) => self.facts.borrow_mut().states.push(text.value.to_string()),
-            Expr::If(choice) => {
-                [&choice.body, &choice.orelse].into_iter().for_each(|value| self.collect_state_literals(value))
+            Expr::StringLiteral(text) => {
+                self.facts.borrow_mut().states.push(text.value.to_string())
             }
-            Expr::Tuple(tuple) => tuple.elts.iter().for_each(|value| self.collect_state_literals(value)),
+            Expr::If(choice) => [&choice.body, &choice.orelse]
+                .into_iter()
+                .for_each(|value| self.collect_state_literals(value)),
+            Expr::Tuple(tuple) => tuple
+                .elts
+                .iter()
+                .for_each(|value| self.collect_state_literals(value)),
             _ => {}
         }
     }
@@ -205,49 +338,90 @@ impl Transformer for Instrumenter {
         if let Stmt::Try(ast::StmtTry { body, handlers, .. }) = stmt
             && !handlers.is_empty()
         {
-            self.facts.borrow_mut().optional_modules.extend(body.iter().flat_map(imported_modules));
+            self.facts
+                .borrow_mut()
+                .optional_modules
+                .extend(body.iter().flat_map(imported_modules));
         }
         self.facts.borrow_mut().has_unseen_writes |= write_barrier::imports_unseen_writer(stmt);
         transformer::walk_stmt(self, stmt);
-        let write_note = stmt.as_aug_assign_stmt_mut().and_then(write_barrier::instrument_update);
+        let write_note = stmt
+            .as_aug_assign_stmt_mut()
+            .and_then(write_barrier::instrument_update);
         let (range, sets_state) = (stmt.range(), self.sets_state.take());
         match stmt {
             Stmt::While(ast::StmtWhile { body, .. }) | Stmt::For(ast::StmtFor { body, .. }) => {
                 body.insert(0, call_stmt("__step__", vec![], range));
             }
             Stmt::FunctionDef(ast::StmtFunctionDef { body, name, .. }) => {
-                let has_docstring = matches!(body.first(), Some(Stmt::Expr(e)) if e.value.is_string_literal_expr());
-                body.insert(usize::from(has_docstring), call_stmt("__step__", vec![], name.range));
+                let has_docstring =
+                    matches!(body.first(), Some(Stmt::Expr(e)) if e.value.is_string_literal_expr());
+                body.insert(
+                    usize::from(has_docstring),
+                    call_stmt("__step__", vec![], name.range),
+                );
             }
-            // Editors need this import. Binding the names would freeze `me`, which changes with every event.
-            Stmt::ImportFrom(ast::StmtImportFrom { module: Some(module), names, .. })
-                if module.as_str() == "lightcone" && names.iter().all(|name| name.asname.is_none()) =>
+            // Editors need this import. Binding the names would freeze `me`, which changes with
+            // every event.
+            Stmt::ImportFrom(ast::StmtImportFrom {
+                module: Some(module),
+                names,
+                ..
+            }) if module.as_str() == "lightcone"
+                && names.iter().all(|name| name.asname.is_none()) =>
             {
-                *stmt = ast::StmtPass { node_index: AtomicNodeIndex::NONE, range }.into();
+                *stmt = ast::StmtPass {
+                    node_index: AtomicNodeIndex::NONE,
+                    range,
+                }
+                .into();
             }
-            Stmt::Global(global) => self.facts.borrow_mut().globals.extend(global.names.iter().map(|n| n.to_string())),
+            Stmt::Global(global) => self
+                .facts
+                .borrow_mut()
+                .globals
+                .extend(global.names.iter().map(|n| n.to_string())),
             Stmt::Assign(ast::StmtAssign { value, .. })
             | Stmt::AugAssign(ast::StmtAugAssign { value, .. })
-            | Stmt::AnnAssign(ast::StmtAnnAssign { value: Some(value), .. })
-                if sets_state =>
-            {
+            | Stmt::AnnAssign(ast::StmtAnnAssign {
+                value: Some(value), ..
+            }) if sets_state => {
                 self.collect_state_literals(value);
-                replace_with_block(stmt, |assignment| vec![assignment, call_stmt("__state__", vec![], range)]);
+                replace_with_block(stmt, |assignment| {
+                    vec![assignment, call_stmt("__state__", vec![], range)]
+                });
             }
-            // An annotated assignment is not wrapped in a block, where it would become a conditional annotation.
-            Stmt::AnnAssign(ast::StmtAnnAssign { value: Some(value), .. }) => {
+            // An annotated assignment is not wrapped in a block, where it would become a
+            // conditional annotation.
+            Stmt::AnnAssign(ast::StmtAnnAssign {
+                value: Some(value), ..
+            }) => {
                 if let Some(Stmt::Expr(marker)) = self.line_marker(range) {
-                    let (node_index, values) = (AtomicNodeIndex::NONE, vec![*marker.value, take_expr(value)]);
-                    **value = ast::ExprBoolOp { node_index, range, op: ast::BoolOp::Or, values }.into();
+                    let (node_index, values) =
+                        (AtomicNodeIndex::NONE, vec![*marker.value, take_expr(value)]);
+                    **value = ast::ExprBoolOp {
+                        node_index,
+                        range,
+                        op: ast::BoolOp::Or,
+                        values,
+                    }
+                    .into();
                 }
             }
             _ => {}
         }
         if let Some(note) = write_note {
-            let note = ast::StmtExpr { node_index: AtomicNodeIndex::NONE, range, value: Box::new(note) };
+            let note = ast::StmtExpr {
+                node_index: AtomicNodeIndex::NONE,
+                range,
+                value: Box::new(note),
+            };
             replace_with_block(stmt, |update| vec![note.into(), update]);
         }
-        if let Some(marker) = self.line_marker(range).filter(|_| evaluates_expression(stmt)) {
+        if let Some(marker) = self
+            .line_marker(range)
+            .filter(|_| evaluates_expression(stmt))
+        {
             replace_with_block(stmt, |stmt| vec![marker, stmt]);
         }
     }
@@ -257,8 +431,14 @@ impl Transformer for Instrumenter {
         transformer::walk_expr(self, expr);
         let range = expr.range();
         match expr {
-            Expr::Attribute(ast::ExprAttribute { value, attr, ctx: ExprContext::Store | ExprContext::Del, .. }) => {
-                self.sets_state.set(self.sets_state.get() || attr.as_str() == "state");
+            Expr::Attribute(ast::ExprAttribute {
+                value,
+                attr,
+                ctx: ExprContext::Store | ExprContext::Del,
+                ..
+            }) => {
+                self.sets_state
+                    .set(self.sets_state.get() || attr.as_str() == "state");
                 if !matches!(&**value, Expr::Name(name) if name.id == "self") {
                     self.facts.borrow_mut().attributes.push(attr.to_string());
                 }
@@ -267,11 +447,22 @@ impl Transformer for Instrumenter {
                 self.facts.borrow_mut().observers.push(name.id.to_string());
             }
             Expr::Lambda(lambda) => {
-                let values = vec![call_expr("__step__", vec![], range), take_expr(&mut lambda.body)];
+                let values = vec![
+                    call_expr("__step__", vec![], range),
+                    take_expr(&mut lambda.body),
+                ];
                 let node_index = AtomicNodeIndex::NONE;
-                *lambda.body = ast::ExprBoolOp { node_index, range, op: ast::BoolOp::And, values }.into();
+                *lambda.body = ast::ExprBoolOp {
+                    node_index,
+                    range,
+                    op: ast::BoolOp::And,
+                    values,
+                }
+                .into();
             }
-            Expr::BinOp(ast::ExprBinOp { left, op, right, .. }) => {
+            Expr::BinOp(ast::ExprBinOp {
+                left, op, right, ..
+            }) => {
                 let function = match op {
                     Operator::Mult => "__multiply__",
                     Operator::Pow => "__power__",
@@ -280,7 +471,9 @@ impl Transformer for Instrumenter {
                 };
                 *expr = call_expr(function, vec![take_expr(left), take_expr(right)], range);
             }
-            Expr::Call(ast::ExprCall { func, arguments, .. }) => match (&mut **func, &mut *arguments.args) {
+            Expr::Call(ast::ExprCall {
+                func, arguments, ..
+            }) => match (&mut **func, &mut *arguments.args) {
                 (Expr::Attribute(method), _) if SEARCH_METHODS.contains(&method.attr.as_str()) => {
                     wrap_in_call("__search__", &mut method.value);
                 }
@@ -291,12 +484,17 @@ impl Transformer for Instrumenter {
                 }
                 _ => {}
             },
-            Expr::Compare(ast::ExprCompare { ops, comparators, .. }) => {
+            Expr::Compare(ast::ExprCompare {
+                ops, comparators, ..
+            }) => {
                 for (op, right) in ops.iter().zip(comparators) {
-                    let is_singleton = right.is_none_literal_expr() || right.is_boolean_literal_expr();
+                    let is_singleton =
+                        right.is_none_literal_expr() || right.is_boolean_literal_expr();
                     match op {
                         CmpOp::In | CmpOp::NotIn => wrap_in_call("__search__", right),
-                        CmpOp::Is | CmpOp::IsNot if !is_singleton => wrap_in_call("__identity__", right),
+                        CmpOp::Is | CmpOp::IsNot if !is_singleton => {
+                            wrap_in_call("__identity__", right)
+                        }
                         _ => {}
                     }
                 }
@@ -308,6 +506,8 @@ impl Transformer for Instrumenter {
 
     fn visit_comprehension(&self, comprehension: &mut ast::Comprehension) {
         transformer::walk_comprehension(self, comprehension);
-        comprehension.ifs.insert(0, call_expr("__step__", vec![], comprehension.range));
+        comprehension
+            .ifs
+            .insert(0, call_expr("__step__", vec![], comprehension.range));
     }
 }

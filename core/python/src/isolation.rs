@@ -1,7 +1,8 @@
 //! Runs tests files in an interpreter of their own.
 //!
-//! Within one interpreter, a program can reach any object, for example through `object.__subclasses__()`. Interpreters on
-//! different threads share none, so a submission can neither read hidden tests nor change them.
+//! Within one interpreter, a program can reach any object, for example through
+//! `object.__subclasses__()`. Interpreters on different threads share none, so a submission can
+//! neither read hidden tests nor change them.
 
 use crate::{call, watchdog};
 use lightcone_python_rpc::{Failure, Request, Response, encode};
@@ -24,14 +25,21 @@ thread_local! {
 impl TestsThread {
     fn spawn() -> Option<TestsThread> {
         let ((requests, inbox), (outbox, answers)) = (channel::<Vec<u8>>(), channel());
-        let serve = move || inbox.iter().try_for_each(|request| outbox.send(call_catching_panics(&request)));
-        std::thread::Builder::new().stack_size(STACK_BYTES).spawn(serve).ok()?;
+        let serve = move || {
+            inbox
+                .iter()
+                .try_for_each(|request| outbox.send(call_catching_panics(&request)))
+        };
+        std::thread::Builder::new()
+            .stack_size(STACK_BYTES)
+            .spawn(serve)
+            .ok()?;
         Some(TestsThread { requests, answers })
     }
 }
 
-/// Like [`call`], but tests files are isolated, and a panic of the interpreter becomes an error in the program, as a trap
-/// does in the page.
+/// Like [`call`], but tests files are isolated, and a panic of the interpreter becomes an error in
+/// the program, as a trap does in the page.
 pub fn call_natively(request: &[u8]) -> Option<Vec<u8>> {
     if !Request::header(request)?.is_tests {
         return Some(call_catching_panics(request));
@@ -44,6 +52,10 @@ pub fn call_natively(request: &[u8]) -> Option<Vec<u8>> {
 }
 
 fn call_catching_panics(request: &[u8]) -> Vec<u8> {
-    let crash_reply = |_| encode(&Response::<()>::Failed(Failure::interpreter_crash(watchdog::current_line())));
+    let crash_reply = |_| {
+        encode(&Response::<()>::Failed(Failure::interpreter_crash(
+            watchdog::current_line(),
+        )))
+    };
     std::panic::catch_unwind(|| call(request)).unwrap_or_else(crash_reply)
 }

@@ -17,7 +17,11 @@ pub(crate) fn without_addresses(text: &str) -> String {
     let mut out = parts.next().unwrap_or_default().to_string();
     for part in parts {
         let rest = part.trim_start_matches(|c: char| c.is_ascii_hexdigit());
-        out.extend(if rest.starts_with('>') { ["", rest] } else { [" at 0x", part] });
+        out.extend(if rest.starts_with('>') {
+            ["", rest]
+        } else {
+            [" at 0x", part]
+        });
     }
     out
 }
@@ -25,7 +29,10 @@ pub(crate) fn without_addresses(text: &str) -> String {
 /// Turns a text into one line of limited length.
 pub(crate) fn one_line(text: &str) -> String {
     let text = without_addresses(text);
-    let mut chars = text.trim().chars().map(|c| if c.is_control() { ' ' } else { c });
+    let mut chars = text
+        .trim()
+        .chars()
+        .map(|c| if c.is_control() { ' ' } else { c });
     let mut line: String = chars.by_ref().take(LINE_CHARS_MAX).collect();
     line.extend(chars.next().map(|_| '…'));
     line
@@ -42,14 +49,26 @@ fn append_text(text: &PyStr, out: &mut String) {
     *out += &serde_json::Value::String(without_addresses(&text.to_string_lossy())).to_string();
 }
 
-fn append_value(value: &PyObject, depth: usize, out: &mut String, vm: &VirtualMachine) -> PyResult<()> {
+fn append_value(
+    value: &PyObject,
+    depth: usize,
+    out: &mut String,
+    vm: &VirtualMachine,
+) -> PyResult<()> {
     if vm.is_none(value) {
         *out += "null";
     } else if value.class().is(vm.ctx.types.bool_type) {
-        *out += if value.is(&vm.ctx.true_value) { "true" } else { "false" };
+        *out += if value.is(&vm.ctx.true_value) {
+            "true"
+        } else {
+            "false"
+        };
     } else if let Some(int) = value.downcast_ref_if_exact::<PyInt>(vm) {
         *out += &int.as_bigint().to_string();
-    } else if let Some(float) = value.downcast_ref::<PyFloat>().filter(|float| float.to_f64().is_finite()) {
+    } else if let Some(float) = value
+        .downcast_ref::<PyFloat>()
+        .filter(|float| float.to_f64().is_finite())
+    {
         *out += &serde_json::Value::from(float.to_f64()).to_string();
     } else if depth > DEPTH_MAX || out.len() > BYTES_MAX {
         *out += "\"…\"";
@@ -72,7 +91,12 @@ fn append_value(value: &PyObject, depth: usize, out: &mut String, vm: &VirtualMa
         }
         out.push(']');
     } else {
-        append_value(&*runtime_function("_values", "plain", vm)?.call((value.to_owned(),), vm)?, depth + 1, out, vm)?;
+        append_value(
+            &*runtime_function("_values", "plain", vm)?.call((value.to_owned(),), vm)?,
+            depth + 1,
+            out,
+            vm,
+        )?;
     }
     Ok(())
 }
@@ -127,14 +151,16 @@ impl<'de> Visitor<'de> for PyValueDeserializer<'_> {
     }
 
     fn visit_seq<A: SeqAccess<'de>>(self, mut items: A) -> Result<PyObjectRef, A::Error> {
-        let items = std::iter::from_fn(|| items.next_element_seed(self).transpose()).collect::<Result<_, _>>()?;
+        let items = std::iter::from_fn(|| items.next_element_seed(self).transpose())
+            .collect::<Result<_, _>>()?;
         Ok(self.0.ctx.new_list(items).into())
     }
 
     fn visit_map<A: MapAccess<'de>>(self, mut entries: A) -> Result<PyObjectRef, A::Error> {
         let dict = self.0.ctx.new_dict();
         while let Some((key, value)) = entries.next_entry_seed(self, self)? {
-            dict.set_item(&*key, value, self.0).map_err(|_| A::Error::custom("invalid key"))?;
+            dict.set_item(&*key, value, self.0)
+                .map_err(|_| A::Error::custom("invalid key"))?;
         }
         Ok(dict.into())
     }

@@ -1,8 +1,9 @@
 //! Runs the handlers and rules of Python programs, without access to the host.
 //!
-//! This is the only crate that knows RustPython. Its interface is [`call`], with the bytes of [`lightcone_python_rpc`].
-//! What runs for every event is written in Rust. What runs once per program or per error is Python, in `runtime/`.
-//! `modules/` replaces the standard modules that need a host.
+//! This is the only crate that knows RustPython. Its interface is [`call`], with the bytes of
+//! [`lightcone_python_rpc`]. What runs for every event is written in Rust. What runs once per
+//! program or per error is Python, in `runtime/`. `modules/` replaces the standard modules that
+//! need a host.
 
 mod anysystem;
 mod api;
@@ -37,12 +38,14 @@ const LOADED_PROGRAMS_MAX: usize = 8;
 type LoadedPrograms = VecDeque<(u32, Rc<Program>)>;
 
 thread_local! {
-    // Never dropped: Python objects depend on RustPython's thread-locals, which may be destroyed first.
+    // Never dropped: Python objects depend on RustPython's thread-locals, which may be destroyed
+    // first.
     static INTERPRETER: ManuallyDrop<Interpreter> = ManuallyDrop::new(native::new_interpreter());
     static LOADED: ManuallyDrop<RefCell<LoadedPrograms>> = ManuallyDrop::default();
 }
 
-/// Answers an encoded [`Request`]. Each thread starts its own interpreter and never frees it, so reuse threads.
+/// Answers an encoded [`Request`]. Each thread starts its own interpreter and never frees it, so
+/// reuse threads.
 ///
 /// # Panics
 /// If the bytes are not a request.
@@ -58,9 +61,21 @@ pub fn call(request: &[u8]) -> Vec<u8> {
 #[cfg(not(target_arch = "wasm32"))]
 pub use isolation::call_natively;
 
-fn handle_request(Request { program: program_id, call, .. }: Request, vm: &VirtualMachine) -> Vec<u8> {
-    let program =
-        LOADED.with(|programs| programs.borrow().iter().find(|(n, _)| *n == program_id).map(|(_, p)| Rc::clone(p)));
+fn handle_request(
+    Request {
+        program: program_id,
+        call,
+        ..
+    }: Request,
+    vm: &VirtualMachine,
+) -> Vec<u8> {
+    let program = LOADED.with(|programs| {
+        programs
+            .borrow()
+            .iter()
+            .find(|(n, _)| *n == program_id)
+            .map(|(_, p)| Rc::clone(p))
+    });
     match (call, program) {
         (Call::Load { source, role }, _) => {
             let loaded = Program::load(source, role, vm).map(|(program, description)| {
@@ -77,20 +92,45 @@ fn handle_request(Request { program: program_id, call, .. }: Request, vm: &Virtu
         (Call::Step(step), Some(program)) => encode_answer(program.step(step, vm).map(Ok)),
         (Call::Trace(step), Some(program)) => encode_answer(program.trace(step, vm)),
         (Call::DiskVersions(step), Some(program)) => encode_answer(program.disk_versions(step, vm)),
-        (Call::Check { environment, rules, processes, observations }, Some(program)) => {
+        (
+            Call::Check {
+                environment,
+                rules,
+                processes,
+                observations,
+            },
+            Some(program),
+        ) => {
             api::begin_call(environment, 0);
             api::set_observations(observations, program.names());
             encode_answer(program.check_rules(&rules, &processes, vm).map(Ok))
         }
-        (Call::Export { environment, node, process }, Some(program)) => {
-            encode_answer(program.export(environment, node, &process, vm))
-        }
-        (Call::View { environment, view, processes, messages }, Some(program)) => {
-            encode_answer(program.view_content(environment, view, &processes, &messages, vm))
-        }
-        (Call::Cut { environment, view, node, memory }, Some(program)) => {
-            encode_answer(program.is_past_cut(environment, view, node, &memory, vm))
-        }
+        (
+            Call::Export {
+                environment,
+                node,
+                process,
+            },
+            Some(program),
+        ) => encode_answer(program.export(environment, node, &process, vm)),
+        (
+            Call::View {
+                environment,
+                view,
+                processes,
+                messages,
+            },
+            Some(program),
+        ) => encode_answer(program.view_content(environment, view, &processes, &messages, vm)),
+        (
+            Call::Cut {
+                environment,
+                view,
+                node,
+                memory,
+            },
+            Some(program),
+        ) => encode_answer(program.is_past_cut(environment, view, node, &memory, vm)),
         (Call::Variables(saved), Some(program)) => encode_answer(program.variables(&saved, vm)),
         (Call::Inspect(saved), Some(program)) => encode_answer(program.inspect(&saved, vm)),
     }

@@ -1,4 +1,5 @@
-//! The functions under the standard modules in `modules/`. Each gives the same result on every machine.
+//! The functions under the standard modules in `modules/`. Each gives the same result on every
+//! machine.
 
 use crate::native::define_function;
 use blake2::digest::core_api::{Buffer, UpdateCore, VariableOutputCore};
@@ -47,7 +48,8 @@ fn shake(bits: u32, data: PyBytesRef, length: u32) -> Vec<u8> {
     output
 }
 
-/// The whole final state of BLAKE2b or BLAKE2s. `hashlib.py` checks the sizes, and puts the key's block before the data.
+/// The whole final state of BLAKE2b or BLAKE2s. `hashlib.py` checks the sizes, and puts the key's
+/// block before the data.
 fn blake2(
     is_wide: bool,
     data: PyBytesRef,
@@ -56,10 +58,15 @@ fn blake2(
     key_size: usize,
     digest_size: usize,
 ) -> Vec<u8> {
-    fn finish<Core: UpdateCore + VariableOutputCore>(mut core: Core, mut buffer: Buffer<Core>, data: &[u8]) -> Vec<u8>
+    fn finish<Core: UpdateCore + VariableOutputCore>(
+        mut core: Core,
+        mut buffer: Buffer<Core>,
+        data: &[u8],
+    ) -> Vec<u8>
     where
         Core::BlockSize: blake2::digest::typenum::IsLess<blake2::digest::consts::U256>,
-        blake2::digest::typenum::Le<Core::BlockSize, blake2::digest::consts::U256>: blake2::digest::typenum::NonZero,
+        blake2::digest::typenum::Le<Core::BlockSize, blake2::digest::consts::U256>:
+            blake2::digest::typenum::NonZero,
     {
         buffer.digest_blocks(data, |blocks| core.update_blocks(blocks));
         let mut output = Default::default();
@@ -68,9 +75,17 @@ fn blake2(
     }
     let (data, salt, person) = (data.as_bytes(), salt.as_bytes(), person.as_bytes());
     if is_wide {
-        finish(blake2::Blake2bVarCore::new_with_params(salt, person, key_size, digest_size), Default::default(), data)
+        finish(
+            blake2::Blake2bVarCore::new_with_params(salt, person, key_size, digest_size),
+            Default::default(),
+            data,
+        )
     } else {
-        finish(blake2::Blake2sVarCore::new_with_params(salt, person, key_size, digest_size), Default::default(), data)
+        finish(
+            blake2::Blake2sVarCore::new_with_params(salt, person, key_size, digest_size),
+            Default::default(),
+            data,
+        )
     }
 }
 
@@ -88,7 +103,8 @@ fn inflate(data: PyBytesRef) -> Option<Vec<u8>> {
     miniz_oxide::inflate::decompress_to_vec_zlib(data.as_bytes()).ok()
 }
 
-/// `struct.py` passes only formats with standard sizes, since the native ones differ in the browser.
+/// `struct.py` passes only formats with standard sizes, since the native ones differ in the
+/// browser.
 fn pack(format: String, values: Vec<PyObjectRef>, vm: &VirtualMachine) -> PyResult<Vec<u8>> {
     FormatSpec::parse(format.as_bytes(), vm)?.pack(values, vm)
 }

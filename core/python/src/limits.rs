@@ -1,11 +1,14 @@
 //! Limits that count a program's work, so that they give the same result on every machine.
 //!
-//! Work that cannot be counted, such as a regular expression, is left to the [watchdog](crate::watchdog).
+//! Work that cannot be counted, such as a regular expression, is left to the
+//! [watchdog](crate::watchdog).
 
 use crate::native::runtime_function;
 use crate::watchdog;
 use lightcone_python_rpc::Failure;
-use rustpython_vm::builtins::{PyBaseExceptionRef, PyDict, PyFloat, PyInt, PyList, PyRange, PySet, PyTuple};
+use rustpython_vm::builtins::{
+    PyBaseExceptionRef, PyDict, PyFloat, PyInt, PyList, PyRange, PySet, PyTuple,
+};
 use rustpython_vm::common::hash::PyHash;
 use rustpython_vm::{AsObject, PyObject, PyObjectRef, PyResult, VirtualMachine};
 use std::cell::Cell;
@@ -17,7 +20,8 @@ const STEPS_MAX: u32 = 1_000_000;
 const VIEW_STEPS_MAX: u32 = 100_000;
 /// Items that searches, sorts and sums may visit per handler: a few seconds of work.
 const ITEMS_MAX: u64 = 100_000_000;
-/// Items of a sequence, or bits of a number, that one operator may create. Also the items of one hashed value.
+/// Items of a sequence, or bits of a number, that one operator may create. Also the items of one
+/// hashed value.
 const RESULT_SIZE_MAX: u64 = 10_000_000;
 /// Nested calls. Each uses the host's stack, which is small in browsers.
 pub(crate) const CALL_DEPTH_MAX: usize = 200;
@@ -26,8 +30,10 @@ const HASH_DEPTH_MAX: u32 = 1_000;
 
 const TOO_MANY_VIEW_STEPS: &str = "this code did not finish within a view's limit of 100,000 steps";
 // Trace hashes cover these texts.
-const TOO_MANY_STEPS: &str = "this code did not finish within the limit of 1,000,000 steps, 5 s and 256 MB";
-const TOO_MANY_ITEMS: &str = "this code did not finish within the limit of 100,000,000 items searched or sorted";
+const TOO_MANY_STEPS: &str =
+    "this code did not finish within the limit of 1,000,000 steps, 5 s and 256 MB";
+const TOO_MANY_ITEMS: &str =
+    "this code did not finish within the limit of 100,000,000 items searched or sorted";
 
 /// What one handler or rule has used.
 #[derive(Clone, Copy)]
@@ -40,7 +46,12 @@ struct Usage {
 }
 
 impl Usage {
-    const NONE: Usage = Usage { steps: 0, items: 0, is_view: false, exhausted: None };
+    const NONE: Usage = Usage {
+        steps: 0,
+        items: 0,
+        is_view: false,
+        exhausted: None,
+    };
 }
 
 /// The progress of hashing nested tuples.
@@ -59,33 +70,51 @@ thread_local! {
 /// Starts counting for the next handler or rule.
 pub(crate) fn reset_usage() {
     USAGE.set(Usage::NONE);
-    HASHING.set(TupleHashing { depth: 0, visited: 0 });
+    HASHING.set(TupleHashing {
+        depth: 0,
+        visited: 0,
+    });
 }
 
 pub(crate) fn reset_usage_for_view() {
-    USAGE.set(Usage { is_view: true, ..Usage::NONE });
+    USAGE.set(Usage {
+        is_view: true,
+        ..Usage::NONE
+    });
 }
 
 /// The limit that was reached, even if the program caught the exception.
 pub(crate) fn exceeded_limit() -> Option<Failure> {
     let (line, message) = USAGE.get().exhausted?;
-    Some(Failure { line: line.max(1), error: format!("TimeoutError: {message}") })
+    Some(Failure {
+        line: line.max(1),
+        error: format!("TimeoutError: {message}"),
+    })
 }
 
 /// After a limit is reached every step fails, so `except` cannot keep a loop alive.
 fn charge(steps: u32, items: u64, vm: &VirtualMachine) -> PyResult<()> {
     let mut usage = USAGE.get();
     (usage.steps, usage.items) = (usage.steps.saturating_add(steps), usage.items + items);
-    let (steps_max, too_many_steps) =
-        if usage.is_view { (VIEW_STEPS_MAX, TOO_MANY_VIEW_STEPS) } else { (STEPS_MAX, TOO_MANY_STEPS) };
+    let (steps_max, too_many_steps) = if usage.is_view {
+        (VIEW_STEPS_MAX, TOO_MANY_VIEW_STEPS)
+    } else {
+        (STEPS_MAX, TOO_MANY_STEPS)
+    };
     if usage.exhausted.is_none() && (usage.steps > steps_max || usage.items > ITEMS_MAX) {
-        let message = if usage.steps > steps_max { too_many_steps } else { TOO_MANY_ITEMS };
+        let message = if usage.steps > steps_max {
+            too_many_steps
+        } else {
+            TOO_MANY_ITEMS
+        };
         usage.exhausted = Some((crate::api::current_line(vm), message));
     }
     USAGE.set(usage);
     match usage.exhausted {
         None => Ok(()),
-        Some((_, message)) => Err(vm.new_exception_msg(vm.ctx.exceptions.timeout_error.to_owned(), message.into())),
+        Some((_, message)) => {
+            Err(vm.new_exception_msg(vm.ctx.exceptions.timeout_error.to_owned(), message.into()))
+        }
     }
 }
 
@@ -97,7 +126,9 @@ pub(crate) fn count_step(vm: &VirtualMachine) -> PyResult<bool> {
 
 /// The length of a list or tuple, which only a linear search can look through.
 fn sequence_length(value: &PyObject) -> Option<usize> {
-    let list = value.downcast_ref::<PyList>().map(|list| list.borrow_vec().len());
+    let list = value
+        .downcast_ref::<PyList>()
+        .map(|list| list.borrow_vec().len());
     list.or_else(|| Some(value.downcast_ref::<PyTuple>()?.len()))
 }
 
@@ -108,8 +139,8 @@ pub(crate) fn count_searched_items(value: PyObjectRef, vm: &VirtualMachine) -> P
 
 /// Like [`count_searched_items`], for functions that also visit all items of sets and dicts.
 pub(crate) fn count_scanned_items(value: PyObjectRef, vm: &VirtualMachine) -> PyResult {
-    let is_set_or_dict =
-        value.downcast_ref_if_exact::<PySet>(vm).is_some() || value.downcast_ref_if_exact::<PyDict>(vm).is_some();
+    let is_set_or_dict = value.downcast_ref_if_exact::<PySet>(vm).is_some()
+        || value.downcast_ref_if_exact::<PyDict>(vm).is_some();
     if is_set_or_dict {
         charge(0, value.length(vm)? as u64, vm).map(|()| value)
     } else {
@@ -119,7 +150,8 @@ pub(crate) fn count_scanned_items(value: PyObjectRef, vm: &VirtualMachine) -> Py
 
 type HashFunction = fn(&PyObject, &VirtualMachine) -> PyResult<PyHash>;
 
-/// Limits the hashing of tuples. RustPython recurses without a limit, and visits a shared tuple once per reference.
+/// Limits the hashing of tuples. RustPython recurses without a limit, and visits a shared tuple
+/// once per reference.
 pub(crate) fn limit_hashing(vm: &VirtualMachine) {
     static UNLIMITED: OnceLock<HashFunction> = OnceLock::new();
     let slot = &vm.ctx.types.tuple_type.slots.hash;
@@ -127,15 +159,30 @@ pub(crate) fn limit_hashing(vm: &VirtualMachine) {
     UNLIMITED.get_or_init(|| unlimited);
     slot.store(Some(|tuple, vm| {
         let TupleHashing { depth, visited } = HASHING.get();
-        let visited = if depth == 0 { 0 } else { visited } + sequence_length(tuple).unwrap_or(0) as u64;
+        let visited =
+            if depth == 0 { 0 } else { visited } + sequence_length(tuple).unwrap_or(0) as u64;
         if depth == HASH_DEPTH_MAX {
-            return Err(vm.new_recursion_error("a value that is hashed is limited to 1,000 levels of tuples"));
+            return Err(vm.new_recursion_error(
+                "a value that is hashed is limited to 1,000 levels of tuples",
+            ));
         } else if visited > RESULT_SIZE_MAX {
-            return Err(vm.new_memory_error("a value that is hashed is limited to 10,000,000 items"));
+            return Err(
+                vm.new_memory_error("a value that is hashed is limited to 10,000,000 items")
+            );
         }
-        HASHING.set(TupleHashing { depth: depth + 1, visited });
-        let hash = UNLIMITED.get().expect("the original hash function is saved before its slot is replaced")(tuple, vm);
-        HASHING.set(TupleHashing { depth, ..HASHING.get() });
+        HASHING.set(TupleHashing {
+            depth: depth + 1,
+            visited,
+        });
+        let hash = UNLIMITED
+            .get()
+            .expect("the original hash function is saved before its slot is replaced")(
+            tuple, vm
+        );
+        HASHING.set(TupleHashing {
+            depth,
+            ..HASHING.get()
+        });
         hash
     }));
 }
@@ -149,11 +196,15 @@ pub(crate) fn limit_ranges(vm: &VirtualMachine) {
     let unlimited = slot.load().expect("ranges are iterable");
     UNLIMITED.get_or_init(|| unlimited);
     slot.store(Some(|range, vm| {
-        let is_long = range.length(vm).map_or(true, |length| length > STEPS_MAX as usize);
+        let is_long = range
+            .length(vm)
+            .map_or(true, |length| length > STEPS_MAX as usize);
         if is_long {
             return runtime_function("_builtins", "CountedRange", vm)?.call((range,), vm);
         }
-        UNLIMITED.get().expect("the original function is saved before its slot is replaced")(range, vm)
+        UNLIMITED
+            .get()
+            .expect("the original function is saved before its slot is replaced")(range, vm)
     }));
 }
 
@@ -167,12 +218,17 @@ pub(crate) fn length(value: PyObjectRef, vm: &VirtualMachine) -> PyResult {
 
 /// A non-negative integer, saturating; 0 for anything else.
 fn saturating_u64(value: &PyObject) -> u64 {
-    let positive = value.downcast_ref::<PyInt>().map(|int| int.as_bigint()).filter(|int| **int > 0.into());
+    let positive = value
+        .downcast_ref::<PyInt>()
+        .map(|int| int.as_bigint())
+        .filter(|int| **int > 0.into());
     positive.map_or(0, |int| u64::try_from(int).unwrap_or(u64::MAX))
 }
 
 fn bit_length(value: &PyObject) -> u64 {
-    value.downcast_ref::<PyInt>().map_or(0, |int| int.as_bigint().bits())
+    value
+        .downcast_ref::<PyInt>()
+        .map_or(0, |int| int.as_bigint().bits())
 }
 
 fn too_large_error(vm: &VirtualMachine) -> PyBaseExceptionRef {
@@ -182,7 +238,12 @@ fn too_large_error(vm: &VirtualMachine) -> PyBaseExceptionRef {
 /// `a * b`, unless the result is huge. An operator cannot be interrupted.
 pub(crate) fn checked_multiply(a: PyObjectRef, b: PyObjectRef, vm: &VirtualMachine) -> PyResult {
     let types = &vm.ctx.types;
-    let sequences = [types.list_type, types.tuple_type, types.str_type, types.bytes_type];
+    let sequences = [
+        types.list_type,
+        types.tuple_type,
+        types.str_type,
+        types.bytes_type,
+    ];
     for (items, times) in [(&a, &b), (&b, &a)] {
         if sequences.iter().any(|class| items.class().is(*class))
             && (items.length(vm)? as u64).saturating_mul(saturating_u64(times)) > RESULT_SIZE_MAX
@@ -190,18 +251,31 @@ pub(crate) fn checked_multiply(a: PyObjectRef, b: PyObjectRef, vm: &VirtualMachi
             return Err(too_large_error(vm));
         }
     }
-    if bit_length(&a) + bit_length(&b) > RESULT_SIZE_MAX { Err(too_large_error(vm)) } else { vm._mul(&a, &b) }
+    if bit_length(&a) + bit_length(&b) > RESULT_SIZE_MAX {
+        Err(too_large_error(vm))
+    } else {
+        vm._mul(&a, &b)
+    }
 }
 
-/// `a ** b`, unless the result is huge. Floats use `libm`, since the platform's `pow` differs in the last digit.
+/// `a ** b`, unless the result is huge. Floats use `libm`, since the platform's `pow` differs in
+/// the last digit.
 pub(crate) fn checked_power(a: PyObjectRef, b: PyObjectRef, vm: &VirtualMachine) -> PyResult {
-    if bit_length(&a).saturating_sub(1).saturating_mul(saturating_u64(&b)) > RESULT_SIZE_MAX {
+    if bit_length(&a)
+        .saturating_sub(1)
+        .saturating_mul(saturating_u64(&b))
+        > RESULT_SIZE_MAX
+    {
         return Err(too_large_error(vm));
     }
     let result = vm._pow(&a, &b, vm.ctx.none.as_object())?;
-    let is_number = |value: &PyObject| value.downcastable::<PyFloat>() || value.downcastable::<PyInt>();
+    let is_number =
+        |value: &PyObject| value.downcastable::<PyFloat>() || value.downcastable::<PyInt>();
     if result.downcastable::<PyFloat>() && is_number(&a) && is_number(&b) {
-        return Ok(vm.new_pyobj(libm::pow(a.try_float(vm)?.to_f64(), b.try_float(vm)?.to_f64())));
+        return Ok(vm.new_pyobj(libm::pow(
+            a.try_float(vm)?.to_f64(),
+            b.try_float(vm)?.to_f64(),
+        )));
     }
     Ok(result)
 }

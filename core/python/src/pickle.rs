@@ -1,8 +1,9 @@
 //! Serialises Python values, keeping shared references and cycles.
 //!
-//! A pickle has one record for each mutable object, and is a sequence of [`Patch`]es to these records. So a [`Heap`] can
-//! extend the pickle of a process by just what an event has changed. Common types are handled here; all others go through
-//! `reduce` and `build` in `runtime/_values.py`.
+//! A pickle has one record for each mutable object, and is a sequence of [`Patch`]es to these
+//! records. So a [`Heap`] can extend the pickle of a process by just what an event has changed.
+//! Common types are handled here; all others go through `reduce` and `build` in
+//! `runtime/_values.py`.
 
 mod heap;
 mod reader;
@@ -35,7 +36,8 @@ struct Patch<Bytes, Children> {
     kept_children: u32,
     /// An [`ObjectKind`] and then values.
     bytes: Bytes,
-    /// The record of each [`ValueHeader::Child`]. Without these numbers, equal objects have equal bytes.
+    /// The record of each [`ValueHeader::Child`]. Without these numbers, equal objects have equal
+    /// bytes.
     children: Children,
 }
 
@@ -76,15 +78,29 @@ impl Pickler {
     pub(crate) fn new(plain_classes: Vec<PyObjectRef>, others: Vec<PyObjectRef>) -> Pickler {
         let count = plain_classes.len() as u32;
         let constants = [plain_classes, others].concat();
-        let indices = constants.iter().enumerate().rev().map(|(i, constant)| (constant.get_id(), i as u32)).collect();
-        Pickler { constants, indices, plain_class_count: count }
+        let indices = constants
+            .iter()
+            .enumerate()
+            .rev()
+            .map(|(i, constant)| (constant.get_id(), i as u32))
+            .collect();
+        Pickler {
+            constants,
+            indices,
+            plain_class_count: count,
+        }
     }
 
     pub(crate) fn dump(&self, value: &PyObject, vm: &VirtualMachine) -> PyResult<Pickle> {
         self.dump_as(Root::Value, value, vm)
     }
 
-    pub(crate) fn dump_as(&self, root: Root, value: &PyObject, vm: &VirtualMachine) -> PyResult<Pickle> {
+    pub(crate) fn dump_as(
+        &self,
+        root: Root,
+        value: &PyObject,
+        vm: &VirtualMachine,
+    ) -> PyResult<Pickle> {
         let mut heap = Heap::default();
         heap.set_root(root, Some(value.to_owned()), vm);
         Ok(heap.save(&Writes::default(), self, vm)?.patches)
@@ -100,5 +116,6 @@ impl Pickler {
 }
 
 fn append_borsh(item: impl BorshSerialize, out: &mut Vec<u8>) {
-    item.serialize(out).expect("writing to a vector cannot fail");
+    item.serialize(out)
+        .expect("writing to a vector cannot fail");
 }

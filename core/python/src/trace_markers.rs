@@ -1,4 +1,5 @@
-//! Adds the calls with which `runtime/_tracer.py` follows a handler. Only the debugger's copy of a program has them.
+//! Adds the calls with which `runtime/_tracer.py` follows a handler. Only the debugger's copy of a
+//! program has them.
 //!
 //! They must add no function or lambda, because both copies number their code objects alike.
 
@@ -9,10 +10,12 @@ use ruff_text_size::{Ranged, TextRange, TextSize};
 use rustpython_vm::compiler::core::SourceFile;
 use std::cell::Cell;
 
-/// In the template of a condition, these enclose a clause of `and` or `or`, and the key of an operand.
+/// In the template of a condition, these enclose a clause of `and` or `or`, and the key of an
+/// operand.
 const CLAUSE: char = '\x01';
 const OPERAND: char = '\x02';
-/// Separates the key, the source and the operator that [`TraceMarkers::describe_operands`] gives for an operand.
+/// Separates the key, the source and the operator that [`TraceMarkers::describe_operands`] gives
+/// for an operand.
 const FIELD: char = '\x03';
 
 pub(crate) struct TraceMarkers<'a> {
@@ -22,7 +25,13 @@ pub(crate) struct TraceMarkers<'a> {
 
 fn text_expr(text: &str, range: TextRange) -> Expr {
     let flags = ast::StringLiteralFlags::empty();
-    ast::StringLiteral { node_index: AtomicNodeIndex::NONE, range, value: text.into(), flags }.into()
+    ast::StringLiteral {
+        node_index: AtomicNodeIndex::NONE,
+        range,
+        value: text.into(),
+        flags,
+    }
+    .into()
 }
 
 fn is_docstring(stmt: &Stmt) -> bool {
@@ -69,36 +78,76 @@ impl Template<'_> {
 
 impl TraceMarkers<'_> {
     pub(crate) fn new(file: &SourceFile) -> TraceMarkers<'_> {
-        TraceMarkers { file, is_in_function: Cell::new(false) }
+        TraceMarkers {
+            file,
+            is_in_function: Cell::new(false),
+        }
     }
 
     fn line(&self, offset: TextSize) -> Expr {
-        number_expr(self.file.to_source_code().line_index(offset).get() as u64, TextRange::empty(offset))
+        number_expr(
+            self.file.to_source_code().line_index(offset).get() as u64,
+            TextRange::empty(offset),
+        )
     }
 
     fn statement_marker(&self, start: TextSize, end: TextSize) -> Stmt {
-        call_stmt("__trace_statement__", vec![self.line(start), self.line(end)], TextRange::empty(start))
+        call_stmt(
+            "__trace_statement__",
+            vec![self.line(start), self.line(end)],
+            TextRange::empty(start),
+        )
     }
 
     fn mark_body(&self, body: &mut Vec<Stmt>) {
-        let with_marker = |stmt: Stmt| [self.statement_marker(stmt.start(), header_end(&stmt)), stmt];
-        *body = std::mem::take(body).into_iter().flat_map(with_marker).collect();
+        let with_marker =
+            |stmt: Stmt| [self.statement_marker(stmt.start(), header_end(&stmt)), stmt];
+        *body = std::mem::take(body)
+            .into_iter()
+            .flat_map(with_marker)
+            .collect();
     }
 
     fn mark_function(&self, function: &mut ast::StmtFunctionDef) {
         let (range, end) = (function.name.range, function.end());
-        let docstring = function.body.first().is_some_and(is_docstring).then(|| function.body.remove(0));
+        let docstring = function
+            .body
+            .first()
+            .is_some_and(is_docstring)
+            .then(|| function.body.remove(0));
         self.mark_body(&mut function.body);
-        let names: Vec<&str> = function.parameters.iter().map(|p| p.name().as_str()).filter(|n| *n != "self").collect();
-        let mut args = vec![text_expr(function.name.as_str(), range), self.line(range.start()), self.line(end)];
+        let names: Vec<&str> = function
+            .parameters
+            .iter()
+            .map(|p| p.name().as_str())
+            .filter(|n| *n != "self")
+            .collect();
+        let mut args = vec![
+            text_expr(function.name.as_str(), range),
+            self.line(range.start()),
+            self.line(end),
+        ];
         args.push(text_expr(&names.join(" "), range));
         let (node_index, ctx) = (|| AtomicNodeIndex::NONE, ExprContext::Load);
-        args.extend(
-            names.iter().map(|name| ast::ExprName { node_index: node_index(), range, id: (*name).into(), ctx }.into()),
-        );
-        let header_end = docstring.as_ref().map_or(function.parameters.end(), Ranged::end);
-        let markers = [call_stmt("__trace_call__", args, range), self.statement_marker(range.start(), header_end)];
-        function.body.splice(..0, docstring.into_iter().chain(markers));
+        args.extend(names.iter().map(|name| {
+            ast::ExprName {
+                node_index: node_index(),
+                range,
+                id: (*name).into(),
+                ctx,
+            }
+            .into()
+        }));
+        let header_end = docstring
+            .as_ref()
+            .map_or(function.parameters.end(), Ranged::end);
+        let markers = [
+            call_stmt("__trace_call__", args, range),
+            self.statement_marker(range.start(), header_end),
+        ];
+        function
+            .body
+            .splice(..0, docstring.into_iter().chain(markers));
     }
 
     /// `start` is that of the statement or the `elif`.
@@ -108,17 +157,33 @@ impl TraceMarkers<'_> {
             return;
         }
         let range = test.range();
-        let mut template = Template { source: self.file.source_text(), text: String::new(), end: range.start() };
+        let mut template = Template {
+            source: self.file.source_text(),
+            text: String::new(),
+            end: range.start(),
+        };
         self.mark_clauses(test, start, &mut template);
         template.copy_until(range.end());
-        let text = template.text.split_whitespace().collect::<Vec<_>>().join(" ");
-        let args = vec![self.line(start), self.line(range.end()), text_expr(&text, range), take_expr(test)];
+        let text = template
+            .text
+            .split_whitespace()
+            .collect::<Vec<_>>()
+            .join(" ");
+        let args = vec![
+            self.line(start),
+            self.line(range.end()),
+            text_expr(&text, range),
+            take_expr(test),
+        ];
         *test = call_expr("__trace_condition__", args, range);
     }
 
     fn mark_clauses(&self, expr: &mut Expr, start: TextSize, template: &mut Template<'_>) {
         match expr {
-            Expr::BoolOp(clauses) => clauses.values.iter_mut().for_each(|c| self.mark_clauses(c, start, template)),
+            Expr::BoolOp(clauses) => clauses
+                .values
+                .iter_mut()
+                .for_each(|c| self.mark_clauses(c, start, template)),
             Expr::UnaryOp(not) if not.op == UnaryOp::Not && not.operand.is_bool_op_expr() => {
                 self.mark_clauses(&mut not.operand, start, template);
             }
@@ -140,24 +205,46 @@ impl TraceMarkers<'_> {
                 return self.mark_operands(&mut not.operand, start, template);
             }
             Expr::Compare(comparison) => {
-                let operands = std::iter::once(&mut *comparison.left).chain(&mut comparison.comparators);
+                let operands =
+                    std::iter::once(&mut *comparison.left).chain(&mut comparison.comparators);
                 operands.for_each(|operand| self.mark_operand(operand, start, template));
             }
             _ => self.mark_operand(expr, start, template),
         }
-        *expr =
-            call_expr("__trace_test__", vec![self.line(start), text_expr(&description, range), take_expr(expr)], range);
+        *expr = call_expr(
+            "__trace_test__",
+            vec![
+                self.line(start),
+                text_expr(&description, range),
+                take_expr(expr),
+            ],
+            range,
+        );
     }
 
-    /// A line for each operand of a clause: its key, the operator before it and, unless it is constant, its source.
+    /// A line for each operand of a clause: its key, the operator before it and, unless it is
+    /// constant, its source.
     fn describe_operands(&self, clause: &Expr) -> String {
         let describe = |operator: &str, operand: &Expr| {
-            let source = if is_constant(operand) { "" } else { &self.file.source_text()[operand.range()] };
+            let source = if is_constant(operand) {
+                ""
+            } else {
+                &self.file.source_text()[operand.range()]
+            };
             let source = Vec::from_iter(source.split_whitespace()).join(" ");
-            format!("{}{FIELD}{operator}{FIELD}{source}", operand.start().to_u32())
+            format!(
+                "{}{FIELD}{operator}{FIELD}{source}",
+                operand.start().to_u32()
+            )
         };
-        let Expr::Compare(comparison) = clause else { return describe("", clause) };
-        let later = comparison.ops.iter().zip(&comparison.comparators).map(|(op, right)| describe(op.as_str(), right));
+        let Expr::Compare(comparison) = clause else {
+            return describe("", clause);
+        };
+        let later = comparison
+            .ops
+            .iter()
+            .zip(&comparison.comparators)
+            .map(|(op, right)| describe(op.as_str(), right));
         Vec::from_iter(std::iter::once(describe("", &comparison.left)).chain(later)).join("\n")
     }
 
@@ -166,37 +253,69 @@ impl TraceMarkers<'_> {
         template.copy_until(range.start());
         template.text += &format!("{OPERAND}{key}{OPERAND}");
         template.end = range.end();
-        *expr = call_expr("__trace_operand__", vec![text_expr(&key, range), self.line(start), take_expr(expr)], range);
+        *expr = call_expr(
+            "__trace_operand__",
+            vec![text_expr(&key, range), self.line(start), take_expr(expr)],
+            range,
+        );
     }
 }
 
 impl Transformer for TraceMarkers<'_> {
     fn visit_stmt(&self, stmt: &mut Stmt) {
         let was_in_function = self.is_in_function.get();
-        self.is_in_function.set(stmt.is_function_def_stmt() || was_in_function && !stmt.is_class_def_stmt());
+        self.is_in_function
+            .set(stmt.is_function_def_stmt() || was_in_function && !stmt.is_class_def_stmt());
         transformer::walk_stmt(self, stmt);
         let (start, is_in_function) = (stmt.start(), self.is_in_function.replace(was_in_function));
         match stmt {
             _ if !is_in_function => {}
             Stmt::FunctionDef(function) => self.mark_function(function),
-            Stmt::If(ast::StmtIf { test, body, elif_else_clauses, .. }) => {
+            Stmt::If(ast::StmtIf {
+                test,
+                body,
+                elif_else_clauses,
+                ..
+            }) => {
                 self.mark_condition(start, test);
                 self.mark_body(body);
                 for clause in elif_else_clauses {
-                    clause.test.iter_mut().for_each(|test| self.mark_condition(clause.range.start(), test));
+                    clause
+                        .test
+                        .iter_mut()
+                        .for_each(|test| self.mark_condition(clause.range.start(), test));
                     self.mark_body(&mut clause.body);
                 }
             }
-            Stmt::While(ast::StmtWhile { test, body, orelse, .. }) => {
+            Stmt::While(ast::StmtWhile {
+                test, body, orelse, ..
+            }) => {
                 self.mark_condition(start, test);
-                [body, orelse].into_iter().for_each(|body| self.mark_body(body));
+                [body, orelse]
+                    .into_iter()
+                    .for_each(|body| self.mark_body(body));
             }
-            Stmt::For(ast::StmtFor { body, orelse, .. }) => [body, orelse].into_iter().for_each(|b| self.mark_body(b)),
+            Stmt::For(ast::StmtFor { body, orelse, .. }) => {
+                [body, orelse].into_iter().for_each(|b| self.mark_body(b))
+            }
             Stmt::With(with) => self.mark_body(&mut with.body),
-            Stmt::Match(choice) => choice.cases.iter_mut().for_each(|case| self.mark_body(&mut case.body)),
-            Stmt::Try(ast::StmtTry { body, handlers, orelse, finalbody, .. }) => {
-                let handlers = handlers.iter_mut().map(|ast::ExceptHandler::ExceptHandler(handler)| &mut handler.body);
-                handlers.chain([body, orelse, finalbody]).for_each(|body| self.mark_body(body));
+            Stmt::Match(choice) => choice
+                .cases
+                .iter_mut()
+                .for_each(|case| self.mark_body(&mut case.body)),
+            Stmt::Try(ast::StmtTry {
+                body,
+                handlers,
+                orelse,
+                finalbody,
+                ..
+            }) => {
+                let handlers = handlers
+                    .iter_mut()
+                    .map(|ast::ExceptHandler::ExceptHandler(handler)| &mut handler.body);
+                handlers
+                    .chain([body, orelse, finalbody])
+                    .for_each(|body| self.mark_body(body));
             }
             Stmt::Assert(assertion) => self.mark_condition(start, &mut assertion.test),
             _ => {}

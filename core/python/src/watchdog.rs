@@ -1,8 +1,9 @@
-//! Stops a call whose work the [counted limits](crate::limits) cannot see, such as a regular expression that backtracks.
+//! Stops a call whose work the [counted limits](crate::limits) cannot see, such as a regular
+//! expression that backtracks.
 //!
-//! Such code cannot be interrupted from the inside, so the host's [`StopHandler`] has to abandon the interpreter: the
-//! command line exits, and the page traps. To use the watchdog, a host calls [`install`], makes [`MeteredAllocator`] its
-//! global allocator, and polls a [`CallTimer`].
+//! Such code cannot be interrupted from the inside, so the host's [`StopHandler`] has to abandon
+//! the interpreter: the command line exits, and the page traps. To use the watchdog, a host calls
+//! [`install`], makes [`MeteredAllocator`] its global allocator, and polls a [`CallTimer`].
 
 #[expect(unsafe_code, reason = "an allocator cannot be written without it")]
 mod allocator;
@@ -72,8 +73,8 @@ pub(crate) fn record_line(line: u32) {
     record_progress();
 }
 
-/// Starts or stops the clock, and returns whether it was running. Importing a library module is slow only the first
-/// time, so it must not count.
+/// Starts or stops the clock, and returns whether it was running. Importing a library module is
+/// slow only the first time, so it must not count.
 pub fn set_clock_running(is_running: bool) -> bool {
     let period = &activity().period;
     let was_running = period.load(Relaxed) % 2 == 1;
@@ -116,7 +117,8 @@ pub struct CallTimer {
 }
 
 impl CallTimer {
-    /// Adds the time since the last poll, and calls the handler if a limit is exceeded. Returns the call's time so far.
+    /// Adds the time since the last poll, and calls the handler if a limit is exceeded. Returns the
+    /// call's time so far.
     pub fn poll(&mut self, activity: &Activity, elapsed_ms: u64) -> u64 {
         if let Some(reason) = self.advance(activity, elapsed_ms) {
             stop(reason, activity);
@@ -126,11 +128,27 @@ impl CallTimer {
 
     /// Like [`CallTimer::poll`], but returns the limit that is exceeded.
     pub fn advance(&mut self, activity: &Activity, elapsed_ms: u64) -> Option<StopReason> {
-        let (period, progress) = (activity.period.load(Relaxed), activity.progress.load(Relaxed));
+        let (period, progress) = (
+            activity.period.load(Relaxed),
+            activity.progress.load(Relaxed),
+        );
         let is_same_call = period == self.period && period % 2 == 1;
-        let call_ms = if is_same_call { self.call_ms + elapsed_ms } else { 0 };
-        let operation_ms = if is_same_call && progress == self.progress { self.operation_ms + elapsed_ms } else { 0 };
-        *self = CallTimer { period, progress, call_ms, operation_ms };
+        let call_ms = if is_same_call {
+            self.call_ms + elapsed_ms
+        } else {
+            0
+        };
+        let operation_ms = if is_same_call && progress == self.progress {
+            self.operation_ms + elapsed_ms
+        } else {
+            0
+        };
+        *self = CallTimer {
+            period,
+            progress,
+            call_ms,
+            operation_ms,
+        };
         if operation_ms >= OPERATION_SECONDS_MAX * 1_000 {
             Some(StopReason::OperationTime)
         } else {

@@ -1,8 +1,8 @@
 //! Marks the code that the page downloads on demand.
 //!
-//! `#[split_point("PART")]` moves a function, and whatever only it can reach, into a part of the page's release build.
-//! A method also names its type: `#[split_point("PART", Page)]`. The function cannot be generic. In all other builds it
-//! stays where it is.
+//! `#[split_point("PART")]` moves a function, and whatever only it can reach, into a part of the
+//! page's release build. A method also names its type: `#[split_point("PART", Page)]`. The function
+//! cannot be generic. In all other builds it stays where it is.
 
 pub use lightcone_split_macro::split_point;
 

@@ -1,7 +1,9 @@
-//! The causal store under random faults. The lab's checks are compared with an independent implementation of each rule
-//! that reads only the trace.
+//! The causal store under random faults. The lab's checks are compared with an independent
+//! implementation of each rule that reads only the trace.
 
-use crate::common::{TestRng, format_ms, parse_scenario, parsed_trace_lines, run_in_parallel, scaled_cases};
+use crate::common::{
+    TestRng, format_ms, parse_scenario, parsed_trace_lines, run_in_parallel, scaled_cases,
+};
 use crate::switches::replay_failing_runs;
 use lightcone_core::engine::Run;
 use lightcone_core::engine::explore::{random_scenario, run_and_settle};
@@ -19,20 +21,36 @@ const SWITCHES: [(&str, &str); 5] = [
     ("no-anti-entropy", "convergence"),
 ];
 
-/// Minimum number of runs per thousand that must expose a switch. Two-key reads that straddle two writes are rare.
+/// Minimum number of runs per thousand that must expose a switch. Two-key reads that straddle two
+/// writes are rare.
 fn min_detections(switch: &str) -> u64 {
     if switch == "one-by-one" { 4 } else { 20 }
 }
 
 /// A random client request: mostly puts to one key, so that writes conflict.
 fn random_request_json(rng: &mut TestRng, nodes: u64, clients: u64) -> String {
-    let node = if rng.percent(25) { "any".into() } else { format!("node{}", rng.range(1, nodes)) };
+    let node = if rng.percent(25) {
+        "any".into()
+    } else {
+        format!("node{}", rng.range(1, nodes))
+    };
     let key = if rng.percent(75) { "x" } else { "y" };
     let (op, more) = match rng.range(0, 9) {
         0..=4 => {
-            let vector = format!(",\"vector\":{{\"node{}\":{}}}", rng.range(1, nodes), rng.range(0, 4));
-            let vector = if rng.percent(8) { vector } else { String::new() };
-            ("put", format!(",\"key\":\"{key}\",\"value\":{}{vector}", rng.range(0, 999)))
+            let vector = format!(
+                ",\"vector\":{{\"node{}\":{}}}",
+                rng.range(1, nodes),
+                rng.range(0, 4)
+            );
+            let vector = if rng.percent(8) {
+                vector
+            } else {
+                String::new()
+            };
+            (
+                "put",
+                format!(",\"key\":\"{key}\",\"value\":{}{vector}", rng.range(0, 999)),
+            )
         }
         5 | 6 => ("get", format!(",\"key\":\"{key}\"")),
         7 => ("get_all", String::new()),
@@ -41,7 +59,9 @@ fn random_request_json(rng: &mut TestRng, nodes: u64, clients: u64) -> String {
         _ => ("status", String::new()),
     };
     let client = rng.range(1, clients);
-    format!("{{\"request\":{{\"node\":\"client{client}\",\"op\":\"{op}\",\"args\":{{\"node\":\"{node}\"{more}}}}}}}")
+    format!(
+        "{{\"request\":{{\"node\":\"client{client}\",\"op\":\"{op}\",\"args\":{{\"node\":\"{node}\"{more}}}}}}}"
+    )
 }
 
 fn random_fault_json(rng: &mut TestRng, names: &[String]) -> String {
@@ -54,7 +74,11 @@ fn random_fault_json(rng: &mut TestRng, names: &[String]) -> String {
         4 => format!("{{\"pause\":{{\"node\":\"{node}\"}}}}"),
         5 => format!("{{\"resume\":{{\"node\":\"{node}\"}}}}"),
         6 => {
-            let side: Vec<String> = names.iter().filter(|_| rng.percent(50)).map(|n| format!("\"{n}\"")).collect();
+            let side: Vec<String> = names
+                .iter()
+                .filter(|_| rng.percent(50))
+                .map(|n| format!("\"{n}\""))
+                .collect();
             format!("{{\"partition\":{{\"groups\":[[{}]]}}}}", side.join(","))
         }
         7 => "{\"heal\":{}}".into(),
@@ -65,9 +89,10 @@ fn random_fault_json(rng: &mut TestRng, names: &[String]) -> String {
                 "{{\"link\":{{\"from\":\"{node}\",\"to\":\"{other}\",\"delay_ms\":{delay},\"blocked\":{blocked}}}}}"
             )
         }
-        9 => format!("{{\"timeout\":{{\"node\":\"{node}\",\"timer\":\"{}\"}}}}", {
-            rng.choose(&["anti-entropy", "check", "wait", "resend", "give-up"])
-        }),
+        9 => format!(
+            "{{\"timeout\":{{\"node\":\"{node}\",\"timer\":\"{}\"}}}}",
+            { rng.choose(&["anti-entropy", "check", "wait", "resend", "give-up"]) }
+        ),
         _ => {
             let what = match rng.range(0, 2) {
                 0 => "\"drop\":true".into(),
@@ -83,8 +108,10 @@ fn random_fault_json(rng: &mut TestRng, names: &[String]) -> String {
 fn random_scenario_json(seed: u64, broken: &str) -> String {
     let mut rng = TestRng::new(seed ^ 0xca05a1);
     let (nodes, clients) = (rng.range(2, 4), rng.range(1, 3));
-    let names: Vec<String> =
-        (1..=nodes).map(|i| format!("node{i}")).chain((1..=clients).map(|i| format!("client{i}"))).collect();
+    let names: Vec<String> = (1..=nodes)
+        .map(|i| format!("node{i}"))
+        .chain((1..=clients).map(|i| format!("client{i}")))
+        .collect();
     let until_us = rng.range(200_000, 600_000);
     let mut actions = Vec::new();
     for _ in 0..rng.range(6, 40) {
@@ -100,7 +127,10 @@ fn random_scenario_json(seed: u64, broken: &str) -> String {
         } else {
             format!("\"at_ms\":{}", format_ms(rng.range(0, until_us)))
         };
-        actions.push(format!("{{{when},\"act\":{}}}", random_fault_json(&mut rng, &names)));
+        actions.push(format!(
+            "{{{when},\"act\":{}}}",
+            random_fault_json(&mut rng, &names)
+        ));
     }
     let min = rng.range(500, 20_000);
     format!(
@@ -174,20 +204,29 @@ impl TraceChecker {
                 self.newest_written.retain(|(who, _), _| *who != node);
                 self.newest_read.retain(|(who, _), _| *who != node);
             }
-            "request" => drop(self.open_requests.insert(line["id"].as_u64().expect("the id is a number"), node)),
+            "request" => drop(
+                self.open_requests
+                    .insert(line["id"].as_u64().expect("the id is a number"), node),
+            ),
             "send" if data["ask"].is_string() => {
                 let known = self.client_pasts.get(&node).cloned().unwrap_or_default();
-                self.request_pasts.entry((node, data["n"].as_u64().expect("the field is a number"))).or_insert(known);
+                self.request_pasts
+                    .entry((node, data["n"].as_u64().expect("the field is a number")))
+                    .or_insert(known);
             }
             "receive" => {
                 for held in data["held"].as_array().into_iter().flatten() {
                     let id = parse_write_id(&held["write"]).expect("a write");
-                    self.buffered_writes.entry(node.clone()).or_default().insert(id);
+                    self.buffered_writes
+                        .entry(node.clone())
+                        .or_default()
+                        .insert(id);
                 }
             }
             "deliver" => self.apply_delivery(node, data),
             "reply" => {
-                self.open_requests.remove(&data["request"].as_u64().expect("a request"));
+                self.open_requests
+                    .remove(&data["request"].as_u64().expect("a request"));
                 if data["ok"] == true && data["op"] != "status" {
                     self.apply_reply(node, data);
                 }
@@ -206,9 +245,13 @@ impl TraceChecker {
                 data["n"].as_u64().expect("the field is a number"),
             );
             past.extend(self.request_pasts.get(&who).into_iter().flatten().cloned());
-            let rank = (parse_clock(&data["deps"]).values().sum::<u64>() + 1, node.clone());
+            let rank = (
+                parse_clock(&data["deps"]).values().sum::<u64>() + 1,
+                node.clone(),
+            );
             let key = data["key"].as_str().expect("a key").to_string();
-            self.writes.insert(id.clone(), WriteInfo { key, past, rank });
+            self.writes
+                .insert(id.clone(), WriteInfo { key, past, rank });
         }
         let past = &self.writes[&id].past;
         let in_order = past.is_subset(applied);
@@ -219,8 +262,12 @@ impl TraceChecker {
             held.remove(&id);
         }
         let key = data["key"].as_str().expect("a key").to_string();
-        self.stores.entry(node.clone()).or_default().insert(key, parse_write_id(&data["stored"]).expect("a write"));
-        self.clocks.insert(node.clone(), parse_clock(&data["clock"]));
+        self.stores
+            .entry(node.clone())
+            .or_default()
+            .insert(key, parse_write_id(&data["stored"]).expect("a write"));
+        self.clocks
+            .insert(node.clone(), parse_clock(&data["clock"]));
         for (other, clock) in &self.clocks {
             if *clock == self.clocks[&node] && self.stores[other] != self.stores[&node] {
                 self.violated_rules.insert("equal-clocks-equal-stores");
@@ -230,8 +277,14 @@ impl TraceChecker {
 
     fn apply_reply(&mut self, client: String, data: &Value) {
         let found: Vec<(String, Option<WriteId>)> = match data["writes"].as_object() {
-            Some(writes) => writes.iter().map(|(key, write)| (key.clone(), parse_write_id(write))).collect(),
-            None => vec![(data["key"].as_str().expect("a key").to_string(), parse_write_id(&data["write"]))],
+            Some(writes) => writes
+                .iter()
+                .map(|(key, write)| (key.clone(), parse_write_id(write)))
+                .collect(),
+            None => vec![(
+                data["key"].as_str().expect("a key").to_string(),
+                parse_write_id(&data["write"]),
+            )],
         };
         let is_read = data["op"] != "put" && data["op"] != "delete";
         if !self.is_consistent_snapshot(&found) {
@@ -245,29 +298,47 @@ impl TraceChecker {
     /// Whether no value is older than a dependency of another.
     fn is_consistent_snapshot(&self, found: &[(String, Option<WriteId>)]) -> bool {
         let counts = |newer: &WriteId, other: &WriteId| {
-            let counted = self.writes[newer].past.iter().filter(|(origin, _)| *origin == other.0);
-            counted.map(|(_, seq)| *seq).max().is_some_and(|max| other.1 <= max)
+            let counted = self.writes[newer]
+                .past
+                .iter()
+                .filter(|(origin, _)| *origin == other.0);
+            counted
+                .map(|(_, seq)| *seq)
+                .max()
+                .is_some_and(|max| other.1 <= max)
         };
-        found.iter().filter_map(|(_, newer)| newer.as_ref()).all(|newer| {
-            found.iter().all(|(key, got)| {
-                let got = got.as_ref().map(|got| &self.writes[got].rank);
-                let lost = |(id, write_info): (&WriteId, &WriteInfo)| {
-                    write_info.key == *key
-                        && id != newer
-                        && counts(newer, id)
-                        && got.is_none_or(|got| write_info.rank > *got)
-                };
-                !self.writes.iter().any(lost)
+        found
+            .iter()
+            .filter_map(|(_, newer)| newer.as_ref())
+            .all(|newer| {
+                found.iter().all(|(key, got)| {
+                    let got = got.as_ref().map(|got| &self.writes[got].rank);
+                    let lost = |(id, write_info): (&WriteId, &WriteInfo)| {
+                        write_info.key == *key
+                            && id != newer
+                            && counts(newer, id)
+                            && got.is_none_or(|got| write_info.rank > *got)
+                    };
+                    !self.writes.iter().any(lost)
+                })
             })
-        })
     }
 
     /// Checks and records the version that a client read or wrote.
-    fn observe_version(&mut self, client: &str, key: String, write: Option<WriteId>, is_read: bool) {
+    fn observe_version(
+        &mut self,
+        client: &str,
+        key: String,
+        write: Option<WriteId>,
+        is_read: bool,
+    ) {
         let client_key = (client.to_string(), key);
         let rank = |id: &WriteId| self.writes[id].rank.clone();
         if is_read {
-            for (rule, known) in [("read-your-writes", &self.newest_written), ("monotonic-reads", &self.newest_read)] {
+            for (rule, known) in [
+                ("read-your-writes", &self.newest_written),
+                ("monotonic-reads", &self.newest_read),
+            ] {
                 if let Some(known) = known.get(&client_key)
                     && write.as_ref().is_none_or(|write| rank(write) < rank(known))
                 {
@@ -278,24 +349,38 @@ impl TraceChecker {
         let Some(write) = write else { return };
         let mut seen = self.writes[&write].past.clone();
         seen.insert(write.clone());
-        let table = if is_read { &mut self.newest_read } else { &mut self.newest_written };
+        let table = if is_read {
+            &mut self.newest_read
+        } else {
+            &mut self.newest_written
+        };
         let best = table.entry(client_key).or_insert_with(|| write.clone());
         if self.writes[best].rank < self.writes[&write].rank {
             *best = write;
         }
-        self.client_pasts.entry(client.into()).or_default().extend(seen);
+        self.client_pasts
+            .entry(client.into())
+            .or_default()
+            .extend(seen);
     }
 
     /// Checks the liveness rules.
     fn check_liveness(&mut self, nodes: &[&String]) {
-        // A node that has applied nothing has no clock in the trace, which is fine only if no node has one.
-        let clocks: BTreeSet<Option<&Clock>> = nodes.iter().map(|node| self.clocks.get(*node)).collect();
+        // A node that has applied nothing has no clock in the trace, which is fine only if no node
+        // has one.
+        let clocks: BTreeSet<Option<&Clock>> =
+            nodes.iter().map(|node| self.clocks.get(*node)).collect();
         if clocks.len() > 1 {
             self.violated_rules.insert("convergence");
         }
         // A buffered write no longer counts once the node has applied it from another message.
         let waits = self.buffered_writes.iter().any(|(node, held)| {
-            held.iter().any(|id| self.clocks.get(node).and_then(|c| c.get(&id.0)).is_none_or(|have| *have < id.1))
+            held.iter().any(|id| {
+                self.clocks
+                    .get(node)
+                    .and_then(|c| c.get(&id.0))
+                    .is_none_or(|have| *have < id.1)
+            })
         });
         if waits || !self.open_requests.is_empty() {
             self.violated_rules.insert("stuck");
@@ -308,7 +393,11 @@ fn check_trace(run: &Run) -> BTreeSet<&'static str> {
     for line in parsed_trace_lines(run) {
         checker.apply_line(&line);
     }
-    let nodes: Vec<&String> = run.names().iter().filter(|name| name.starts_with("node")).collect();
+    let nodes: Vec<&String> = run
+        .names()
+        .iter()
+        .filter(|name| name.starts_with("node"))
+        .collect();
     checker.check_liveness(&nodes);
     checker.violated_rules
 }
@@ -324,16 +413,26 @@ fn run_and_compare_checkers(scenario: Scenario) -> BTreeSet<&'static str> {
         trace_violations.remove("fitting-reads");
         trace_violations.extend(lab_violations.get("fitting-reads"));
     }
-    assert_eq!(lab_violations, trace_violations, "the lab's checks, and those of this file\n{text}");
+    assert_eq!(
+        lab_violations, trace_violations,
+        "the lab's checks, and those of this file\n{text}"
+    );
     lab_violations
 }
 
-/// Plays up to a thousand runs with a switch, in batches of a hundred, until more than `min_detections(switch)` violate its
-/// rule.
-fn assert_switch_is_caught(label: &str, switch: &str, rule: &str, play: impl Fn(u64) -> BTreeSet<&'static str> + Sync) {
+/// Plays up to a thousand runs with a switch, in batches of a hundred, until more than
+/// `min_detections(switch)` violate its rule.
+fn assert_switch_is_caught(
+    label: &str,
+    switch: &str,
+    rule: &str,
+    play: impl Fn(u64) -> BTreeSet<&'static str> + Sync,
+) {
     // Fewer cases lower the goal but not the limit, so that a miss still fails.
-    let (max, detections_min) =
-        (scaled_cases(1_000).max(1_000), scaled_cases(min_detections(switch)).min(min_detections(switch)));
+    let (max, detections_min) = (
+        scaled_cases(1_000).max(1_000),
+        scaled_cases(min_detections(switch)).min(min_detections(switch)),
+    );
     let batch_size = scaled_cases(100);
     let mut found: BTreeMap<&str, u64> = BTreeMap::new();
     let mut runs = 0;
@@ -342,18 +441,27 @@ fn assert_switch_is_caught(label: &str, switch: &str, rule: &str, play: impl Fn(
         runs = seeds.end;
         let play = |seed, rules: &mut Vec<&'static str>| rules.extend(play(seed));
         let add = |all: &mut Vec<&'static str>, rules| all.extend::<Vec<_>>(rules);
-        run_in_parallel(seeds, play, add).into_iter().for_each(|rule| *found.entry(rule).or_default() += 1);
+        run_in_parallel(seeds, play, add)
+            .into_iter()
+            .for_each(|rule| *found.entry(rule).or_default() += 1);
     }
     let caught = found.get(rule).copied().unwrap_or(0);
     println!("{label}: {switch} is caught by {rule} in {caught} of {runs}; all rules: {found:?}");
-    assert!(caught > detections_min, "{switch} was not caught by {rule} in {runs} runs");
+    assert!(
+        caught > detections_min,
+        "{switch} was not caught by {rule} in {runs} runs"
+    );
 }
 
 #[test]
 fn without_switches_no_rule_is_violated() {
     let play = |seed, (): &mut ()| {
         let text = random_scenario_json(seed, "");
-        assert_eq!(run_and_compare_checkers(parse_scenario(&text)), BTreeSet::new(), "seed {seed}\n{text}");
+        assert_eq!(
+            run_and_compare_checkers(parse_scenario(&text)),
+            BTreeSet::new(),
+            "seed {seed}\n{text}"
+        );
     };
     run_in_parallel(0..scaled_cases(200), play, |(), ()| {});
 }
@@ -364,7 +472,9 @@ fn random_broken_scenario(switch: &str, seed: u64) -> Scenario {
 
 #[test]
 fn stored_runs_expose_every_switch_and_violate_every_rule() {
-    replay_failing_runs("causal-kv", &[], random_broken_scenario, |_, scenario| run_and_compare_checkers(scenario));
+    replay_failing_runs("causal-kv", &[], random_broken_scenario, |_, scenario| {
+        run_and_compare_checkers(scenario)
+    });
 }
 
 #[test]
@@ -394,7 +504,10 @@ fn explorer_runs_catch_every_switch() {
     let lab = find("causal-kv").expect("the lab is registered");
     for (switch, rule) in SWITCHES {
         assert_switch_is_caught("the explorer's runs", switch, rule, |seed| {
-            let setup = Setup { broken: vec![switch], ..Setup::default() };
+            let setup = Setup {
+                broken: vec![switch],
+                ..Setup::default()
+            };
             let run = run_and_settle(random_scenario(lab, &setup, seed));
             run.violations().iter().map(|v| v.rule).collect()
         });

@@ -16,7 +16,10 @@ type MulticastId = (String, u64);
 
 fn multicast_id(line: &Value) -> MulticastId {
     let data = &line["data"];
-    (data["origin"].as_str().expect("an origin").into(), data["seq"].as_u64().expect("the field is a number"))
+    (
+        data["origin"].as_str().expect("an origin").into(),
+        data["seq"].as_u64().expect("the field is a number"),
+    )
 }
 
 /// State reconstructed from the trace.
@@ -52,7 +55,9 @@ impl TraceChecker {
     }
 
     fn apply_line(&mut self, line: &Value) {
-        let Some(node) = line["node"].as_str().map(str::to_string) else { return };
+        let Some(node) = line["node"].as_str().map(str::to_string) else {
+            return;
+        };
         self.delivered.entry(node.clone()).or_default();
         match line["kind"].as_str().expect("a record has a kind") {
             // A unicast has no multicast sequence number.
@@ -65,7 +70,10 @@ impl TraceChecker {
                     self.unicast_pasts.insert((node, number), past);
                     return;
                 }
-                if kind == "state" && !self.unicast_pasts[&(origin.clone(), number)].is_subset(&self.delivered[&node]) {
+                if kind == "state"
+                    && !self.unicast_pasts[&(origin.clone(), number)]
+                        .is_subset(&self.delivered[&node])
+                {
                     self.violated_rules.insert("causal-order");
                 }
                 let key = (node, origin, number);
@@ -77,13 +85,22 @@ impl TraceChecker {
             }
             "send" => {
                 let past = self.causal_past(&node);
-                assert!(self.pasts.insert(multicast_id(line), past).is_none(), "numbers are given once: {line}");
-                self.sent.entry(node).or_default().insert(multicast_id(line));
+                assert!(
+                    self.pasts.insert(multicast_id(line), past).is_none(),
+                    "numbers are given once: {line}"
+                );
+                self.sent
+                    .entry(node)
+                    .or_default()
+                    .insert(multicast_id(line));
             }
             "receive" => {
                 self.count_needless_waits(&node);
                 self.held_count += u64::from(line["data"].get("held").is_some());
-                self.received.entry(node).or_default().insert(multicast_id(line));
+                self.received
+                    .entry(node)
+                    .or_default()
+                    .insert(multicast_id(line));
             }
             "deliver" => self.apply_delivery(node, line),
             _ => {}
@@ -92,14 +109,22 @@ impl TraceChecker {
 
     /// What a process has sent and delivered so far.
     fn causal_past(&self, node: &str) -> BTreeSet<MulticastId> {
-        self.sent.get(node).into_iter().chain(self.delivered.get(node)).flatten().cloned().collect()
+        self.sent
+            .get(node)
+            .into_iter()
+            .chain(self.delivered.get(node))
+            .flatten()
+            .cloned()
+            .collect()
     }
 
     fn apply_delivery(&mut self, node: String, line: &Value) {
         let id = multicast_id(line);
         let delivered = self.delivered.entry(node.clone()).or_default();
         match self.pasts.get(&id) {
-            Some(past) if !past.is_subset(delivered) => drop(self.violated_rules.insert("causal-order")),
+            Some(past) if !past.is_subset(delivered) => {
+                drop(self.violated_rules.insert("causal-order"))
+            }
             Some(_) => {}
             // With a single process, a multicast has no send record.
             None if id.0 == node => {}
@@ -112,18 +137,24 @@ impl TraceChecker {
 
     /// Counts deliverable messages that are still buffered when the next message arrives.
     fn count_needless_waits(&mut self, node: &str) {
-        let (Some(received), delivered) = (self.received.get(node), &self.delivered[node]) else { return };
-        let is_deliverable = |id: &&MulticastId| !delivered.contains(*id) && self.pasts[*id].is_subset(delivered);
+        let (Some(received), delivered) = (self.received.get(node), &self.delivered[node]) else {
+            return;
+        };
+        let is_deliverable =
+            |id: &&MulticastId| !delivered.contains(*id) && self.pasts[*id].is_subset(delivered);
         self.needless_waits += received.iter().filter(is_deliverable).count() as u64;
     }
 }
 
-/// A random scenario with a workload, faults of every kind, extra multicasts, unequal link delays and mid-step crashes.
+/// A random scenario with a workload, faults of every kind, extra multicasts, unequal link delays
+/// and mid-step crashes.
 fn random_multicast_scenario(seed: u64, broken: &[&'static str]) -> Scenario {
     let lab = find("causal-multicast").expect("the lab is registered");
     let mut rng = TestRng::new(seed);
     let n = rng.range(1, 6);
-    let text = format!("{{\"format\":\"lightcone/1\",\"lab\":\"causal-multicast\",\"setup\":{{\"processes\":{n}}}}}");
+    let text = format!(
+        "{{\"format\":\"lightcone/1\",\"lab\":\"causal-multicast\",\"setup\":{{\"processes\":{n}}}}}"
+    );
     let mut setup = parse_scenario(&text).setup;
     setup.broken = broken.to_vec();
     let mut actions = Vec::new();
@@ -138,8 +169,12 @@ fn random_multicast_scenario(seed: u64, broken: &[&'static str]) -> Scenario {
     }
     for _ in 0..rng.range(0, 2) {
         let (record, node, later) = (rng.range(n, 200), rng.range(1, n), rng.range(1, 400));
-        actions.push(format!("{{\"after_event\":{record},\"act\":{{\"crash\":{{\"node\":\"P{node}\"}}}}}}"));
-        actions.push(format!("{{\"at_ms\":{later},\"act\":{{\"restart\":{{\"node\":\"P{node}\"}}}}}}"));
+        actions.push(format!(
+            "{{\"after_event\":{record},\"act\":{{\"crash\":{{\"node\":\"P{node}\"}}}}}}"
+        ));
+        actions.push(format!(
+            "{{\"at_ms\":{later},\"act\":{{\"restart\":{{\"node\":\"P{node}\"}}}}}}"
+        ));
     }
     if n > 1 && rng.percent(60) {
         let from = rng.range(1, n);
@@ -148,7 +183,11 @@ fn random_multicast_scenario(seed: u64, broken: &[&'static str]) -> Scenario {
         let link = format!("{{\"from\":\"P{from}\",\"to\":\"P{to}\",\"delay_ms\":{delay}}}");
         actions.push(format!("{{\"at_ms\":0,\"act\":{{\"link\":{link}}}}}"));
     }
-    let more = format!("{}, \"acts\":[{}]}}", &text[..text.len() - 1], actions.join(","));
+    let more = format!(
+        "{}, \"acts\":[{}]}}",
+        &text[..text.len() - 1],
+        actions.join(",")
+    );
     let mut scenario = random_scenario(lab, &setup, seed);
     scenario.acts.extend(parse_scenario(&more).acts);
     scenario
@@ -164,11 +203,26 @@ fn no_rule_is_ever_broken_and_nothing_is_stuck() {
     let (mut delivered, mut held, mut crashes) = (0, 0, 0);
     for seed in 0..scaled_cases(RUNS) {
         let run = run_and_settle(random_multicast_scenario(seed, &[]));
-        assert_eq!(run.violations(), [], "seed {seed}: {}", run.scenario().to_json());
+        assert_eq!(
+            run.violations(),
+            [],
+            "seed {seed}: {}",
+            run.scenario().to_json()
+        );
         let lines = parsed_trace_lines(&run);
         let checker = TraceChecker::from_lines(&lines);
-        assert_eq!(checker.violated_rules, BTreeSet::new(), "seed {seed}: {}", run.scenario().to_json());
-        assert_eq!(checker.needless_waits, 0, "seed {seed}: nothing waits in vain: {}", run.scenario().to_json());
+        assert_eq!(
+            checker.violated_rules,
+            BTreeSet::new(),
+            "seed {seed}: {}",
+            run.scenario().to_json()
+        );
+        assert_eq!(
+            checker.needless_waits,
+            0,
+            "seed {seed}: nothing waits in vain: {}",
+            run.scenario().to_json()
+        );
         delivered += checker.delivered.values().map(BTreeSet::len).sum::<usize>();
         held += checker.held_count;
         crashes += lines.iter().filter(|l| l["kind"] == "crash").count();
@@ -178,13 +232,18 @@ fn no_rule_is_ever_broken_and_nothing_is_stuck() {
     assert!(held > 0 && crashes > 0);
 }
 
-/// Asserts that each record's vector counts the process's deliveries, and its sends in its own component.
+/// Asserts that each record's vector counts the process's deliveries, and its sends in its own
+/// component.
 fn assert_vectors_count_deliveries(lines: &[Value], seed: u64) {
     let mut counts: BTreeMap<(&str, &str), u64> = BTreeMap::new();
     for line in lines {
-        let (Some(node), Some(kind)) = (line["node"].as_str(), line["kind"].as_str()) else { continue };
+        let (Some(node), Some(kind)) = (line["node"].as_str(), line["kind"].as_str()) else {
+            continue;
+        };
         let data = &line["data"];
-        let Some(after) = data["after"].as_object() else { continue };
+        let Some(after) = data["after"].as_object() else {
+            continue;
+        };
         let before = counts.clone();
         let origin = data["origin"].as_str().unwrap_or_default();
         let alone = after.len() == 1;
@@ -193,9 +252,15 @@ fn assert_vectors_count_deliveries(lines: &[Value], seed: u64) {
             *counts.entry((node, origin)).or_default() += 1;
         }
         for (name, value) in after {
-            let count = |counts: &BTreeMap<(&str, &str), u64>| counts.get(&(node, name.as_str())).copied().unwrap_or(0);
+            let count = |counts: &BTreeMap<(&str, &str), u64>| {
+                counts.get(&(node, name.as_str())).copied().unwrap_or(0)
+            };
             assert_eq!(value.as_u64(), Some(count(&counts)), "seed {seed}: {line}");
-            assert_eq!(data["before"][name].as_u64(), Some(count(&before)), "seed {seed}: {line}");
+            assert_eq!(
+                data["before"][name].as_u64(),
+                Some(count(&before)),
+                "seed {seed}: {line}"
+            );
         }
     }
 }
@@ -204,7 +269,12 @@ fn assert_vectors_count_deliveries(lines: &[Value], seed: u64) {
 fn run_and_compare_checkers(scenario: Scenario) -> BTreeSet<&'static str> {
     let run = run_and_settle(scenario);
     let checker = TraceChecker::from_lines(&parsed_trace_lines(&run));
-    assert_eq!(violated_rules(&run), checker.violated_rules, "{}", run.scenario().to_json());
+    assert_eq!(
+        violated_rules(&run),
+        checker.violated_rules,
+        "{}",
+        run.scenario().to_json()
+    );
     checker.violated_rules
 }
 
@@ -218,7 +288,8 @@ fn stored_runs_expose_every_switch_and_violate_every_rule() {
     );
 }
 
-/// Asserts that random runs with `switch` violate `rule`, according to both the lab's checks and the trace.
+/// Asserts that random runs with `switch` violate `rule`, according to both the lab's checks and
+/// the trace.
 fn assert_switch_is_caught(switch: &'static str, rule: &'static str) {
     let (mut caught, mut runs) = (0, 0);
     while runs < scaled_cases(RUNS) || caught == 0 && runs < RUNS {

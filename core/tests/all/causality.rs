@@ -1,6 +1,8 @@
 //! Compares the timestamps with happened-before, recomputed from program order and messages.
 
-use crate::common::{ALL_FEATURES, parse_scenario, parsed_trace_lines, random_scenario_json, scaled_cases};
+use crate::common::{
+    ALL_FEATURES, parse_scenario, parsed_trace_lines, random_scenario_json, scaled_cases,
+};
 use lightcone_core::engine::run;
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -15,7 +17,10 @@ struct Event {
 }
 
 fn ticks_clock(line: &Value) -> bool {
-    matches!(line["kind"].as_str(), Some("local" | "send" | "receive" | "timeout"))
+    matches!(
+        line["kind"].as_str(),
+        Some("local" | "send" | "receive" | "timeout")
+    )
 }
 
 fn parse_events(lines: &[Value], seed: u64) -> Vec<Event> {
@@ -24,11 +29,17 @@ fn parse_events(lines: &[Value], seed: u64) -> Vec<Event> {
     let mut sends: BTreeMap<u64, usize> = BTreeMap::new();
     for line in lines.iter().filter(|line| ticks_clock(line)) {
         let index = events.len();
-        let node = line["node"].as_str().expect("an event belongs to a process");
+        let node = line["node"]
+            .as_str()
+            .expect("an event belongs to a process");
         let mut before: Vec<usize> = last.insert(node, index).into_iter().collect();
         if line["kind"] == "receive" {
-            let message = line["message"].as_u64().expect("a receive names its message");
-            let send = *sends.get(&message).unwrap_or_else(|| panic!("seed {seed}: message {message} was never sent"));
+            let message = line["message"]
+                .as_u64()
+                .expect("a receive names its message");
+            let send = *sends
+                .get(&message)
+                .unwrap_or_else(|| panic!("seed {seed}: message {message} was never sent"));
             before.push(send);
         }
         for message in line["messages"].as_array().into_iter().flatten() {
@@ -38,7 +49,10 @@ fn parse_events(lines: &[Value], seed: u64) -> Vec<Event> {
         events.push(Event {
             id: line["id"].as_u64().expect("the id is a number"),
             lamport: line["lamport"].as_u64().expect("a Lamport stamp"),
-            vector: vector.iter().map(|(k, v)| (k.clone(), v.as_u64().expect("a component"))).collect(),
+            vector: vector
+                .iter()
+                .map(|(k, v)| (k.clone(), v.as_u64().expect("a component")))
+                .collect(),
             predecessors: before,
         });
     }
@@ -71,7 +85,11 @@ fn is_vector_less(v: &BTreeMap<String, u64>, w: &BTreeMap<String, u64>) -> bool 
 fn vectors_compare_exactly_as_events_happened_before_each_other() {
     let (mut pairs, mut ordered, mut receives) = (0u64, 0u64, 0u64);
     for seed in 0..scaled_cases(200) {
-        let run = run(parse_scenario(&random_scenario_json(seed, ALL_FEATURES, "")));
+        let run = run(parse_scenario(&random_scenario_json(
+            seed,
+            ALL_FEATURES,
+            "",
+        )));
         let lines = parsed_trace_lines(&run);
         if let Some(violation) = lines.iter().find(|l| l["kind"] == "violation") {
             panic!("seed {seed}: {violation}");
@@ -90,33 +108,61 @@ fn vectors_compare_exactly_as_events_happened_before_each_other() {
             }
             for (i, a) in events.iter().enumerate() {
                 let before = pasts[j][i / 64] >> (i % 64) & 1 == 1;
-                assert_eq!(before, is_vector_less(&a.vector, &b.vector), "seed {seed}: events {} and {}", a.id, b.id);
-                assert!(i == j || a.vector != b.vector, "seed {seed}: {} and {} have one stamp", a.id, b.id);
+                assert_eq!(
+                    before,
+                    is_vector_less(&a.vector, &b.vector),
+                    "seed {seed}: events {} and {}",
+                    a.id,
+                    b.id
+                );
+                assert!(
+                    i == j || a.vector != b.vector,
+                    "seed {seed}: {} and {} have one stamp",
+                    a.id,
+                    b.id
+                );
                 pairs += 1;
                 ordered += u64::from(before);
             }
         }
     }
     println!("{pairs} pairs, {ordered} of them ordered, {receives} receives");
-    assert!(ordered > 0 && receives > 0, "the random scenarios do something");
+    assert!(
+        ordered > 0 && receives > 0,
+        "the random scenarios do something"
+    );
 }
 
 #[test]
 fn every_other_record_of_a_process_carries_its_latest_stamp() {
     for seed in 0..scaled_cases(50) {
-        let run = run(parse_scenario(&random_scenario_json(seed, ALL_FEATURES, "")));
+        let run = run(parse_scenario(&random_scenario_json(
+            seed,
+            ALL_FEATURES,
+            "",
+        )));
         let mut last: BTreeMap<String, (Value, Value)> = BTreeMap::new();
         for line in parsed_trace_lines(&run) {
             let Some(node) = line["node"].as_str() else {
-                assert!(line.get("vector").is_none() && line.get("lamport").is_none(), "seed {seed}: {line}");
+                assert!(
+                    line.get("vector").is_none() && line.get("lamport").is_none(),
+                    "seed {seed}: {line}"
+                );
                 continue;
             };
             let stamp = (line["lamport"].clone(), line["vector"].clone());
             if !ticks_clock(&line) {
                 let zero = || (Value::from(0), Value::Null);
                 let known = last.get(node).cloned().unwrap_or_else(zero);
-                let fresh = known.1.is_null() && stamp.1.as_object().is_some_and(|v| v.values().all(|x| *x == 0));
-                assert!(stamp == known || (fresh && stamp.0 == 0), "seed {seed}: {line}");
+                let fresh = known.1.is_null()
+                    && stamp
+                        .1
+                        .as_object()
+                        .is_some_and(|v| v.values().all(|x| *x == 0));
+                assert!(
+                    stamp == known || (fresh && stamp.0 == 0),
+                    "seed {seed}: {line}"
+                );
             }
             last.insert(node.to_string(), stamp);
         }

@@ -11,34 +11,88 @@ use lightcone_core::spec::ClockLabels;
 const FOUR_PROCESSES: &str = r#"{"format":"lightcone/1","lab":"total-order","setup":{"processes":4},"until_ms":400,
     "acts":[{"at_ms":5,"act":{"workload":{"op":"multicast","nodes":["P1","P2","P3","P4"],"count":4,"every_ms":3}}}]}"#;
 
-fn figure(run: &Run, index: &DiagramIndex, labels: ClockLabels, size: FigureSize, folded: bool) -> Scene {
-    let base = DiagramView { labels, folded, ..DiagramView::summary(run, index, Axis::Story) };
-    let request = FigureRequest { may_skip: false, shows_steps: false, ..FigureRequest::story(size, None) };
-    lay_out(run, index, &fit_figure(run, index, base, request), &run.frame())
+fn figure(
+    run: &Run,
+    index: &DiagramIndex,
+    labels: ClockLabels,
+    size: FigureSize,
+    folded: bool,
+) -> Scene {
+    let base = DiagramView {
+        labels,
+        folded,
+        ..DiagramView::summary(run, index, Axis::Story)
+    };
+    let request = FigureRequest {
+        may_skip: false,
+        shows_steps: false,
+        ..FigureRequest::story(size, None)
+    };
+    lay_out(
+        run,
+        index,
+        &fit_figure(run, index, base, request),
+        &run.frame(),
+    )
 }
 
 #[test]
 fn every_lamport_clock_is_nearest_to_its_own_event() {
     let (run, index) = run_with_index(FOUR_PROCESSES);
-    let ticking: Vec<u32> = (0..run.trace().len()).filter(|&id| run.trace().record(id).kind.ticks()).collect();
+    let ticking: Vec<u32> = (0..run.trace().len())
+        .filter(|&id| run.trace().record(id).kind.ticks())
+        .collect();
     assert!(ticking.len() > 60);
-    let sizes = [FigureSize::Growing, FigureSize::FixedWidth, FigureSize::Preset(FigurePreset::Column)];
-    for (size, is_summary) in sizes.into_iter().flat_map(|size| [(size, true), (size, false)]) {
+    let sizes = [
+        FigureSize::Growing,
+        FigureSize::FixedWidth,
+        FigureSize::Preset(FigurePreset::Column),
+    ];
+    for (size, is_summary) in sizes
+        .into_iter()
+        .flat_map(|size| [(size, true), (size, false)])
+    {
         let scene = figure(&run, &index, ClockLabels::Lamport, size, is_summary);
         let mut clocked = Vec::new();
         for item in &scene.items {
-            let Shape::Text { at, text, size: font, .. } = &item.shape else { continue };
-            let Ok(clock) = text.parse::<u64>() else { continue };
-            let distance =
-                |id: &u32| scene.position_of(*id).map_or(f32::MAX, |(x, y)| (x - at.0).hypot(y - at.1 + font * 0.35));
-            let marks = scene.events.iter().filter(|event| !event.folded).map(|event| event.id);
-            let nearest = marks.min_by(|a, b| distance(a).total_cmp(&distance(b))).expect("there are marks");
-            assert_eq!(u64::from(run.trace().record(nearest).lamport), clock, "{size:?}: event {nearest}");
+            let Shape::Text {
+                at,
+                text,
+                size: font,
+                ..
+            } = &item.shape
+            else {
+                continue;
+            };
+            let Ok(clock) = text.parse::<u64>() else {
+                continue;
+            };
+            let distance = |id: &u32| {
+                scene
+                    .position_of(*id)
+                    .map_or(f32::MAX, |(x, y)| (x - at.0).hypot(y - at.1 + font * 0.35))
+            };
+            let marks = scene
+                .events
+                .iter()
+                .filter(|event| !event.folded)
+                .map(|event| event.id);
+            let nearest = marks
+                .min_by(|a, b| distance(a).total_cmp(&distance(b)))
+                .expect("there are marks");
+            assert_eq!(
+                u64::from(run.trace().record(nearest).lamport),
+                clock,
+                "{size:?}: event {nearest}"
+            );
             clocked.push(nearest);
         }
         clocked.sort_unstable();
         assert_eq!(clocked, ticking, "{size:?}, summary: {is_summary}");
-        assert!(size != FigureSize::Preset(FigurePreset::Column) || !scene.rows.is_empty(), "a column has to wrap");
+        assert!(
+            size != FigureSize::Preset(FigurePreset::Column) || !scene.rows.is_empty(),
+            "a column has to wrap"
+        );
     }
 }
 
@@ -50,11 +104,22 @@ fn no_figure_drops_a_clock() {
             let (run, index) = run_builtin_with_index(lab.spec().id, id);
             for labels in [ClockLabels::Lamport, ClockLabels::Vector] {
                 for preset in FigurePreset::ALL {
-                    let base = DiagramView { labels, ..DiagramView::summary(&run, &index, Axis::Story) };
-                    let view = fit_figure(&run, &index, base, FigureRequest::story(FigureSize::Preset(preset), None));
+                    let base = DiagramView {
+                        labels,
+                        ..DiagramView::summary(&run, &index, Axis::Story)
+                    };
+                    let view = fit_figure(
+                        &run,
+                        &index,
+                        base,
+                        FigureRequest::story(FigureSize::Preset(preset), None),
+                    );
                     let count = lay_out(&run, &index, &view, &run.frame()).clockless;
-                    dropped
-                        .extend((count > 0).then(|| format!("{}/{id} {labels:?} {preset:?}: {count}", lab.spec().id)));
+                    dropped.extend(
+                        (count > 0).then(|| {
+                            format!("{}/{id} {labels:?} {preset:?}: {count}", lab.spec().id)
+                        }),
+                    );
                 }
             }
         }
@@ -65,7 +130,17 @@ fn no_figure_drops_a_clock() {
 #[test]
 fn a_diagram_without_room_for_its_clocks_says_so() {
     let (run, index) = run_with_index(FOUR_PROCESSES);
-    let scene = lay_out(&run, &index, &DiagramView::whole(300.0, 4, 0.0, 400_000.0), &run.frame());
+    let scene = lay_out(
+        &run,
+        &index,
+        &DiagramView::whole(300.0, 4, 0.0, 400_000.0),
+        &run.frame(),
+    );
     assert!(scene.clockless > 0);
-    assert!(scene.note.text().contains(&format!("No room for {} clocks.", scene.clockless)));
+    assert!(
+        scene
+            .note
+            .text()
+            .contains(&format!("No room for {} clocks.", scene.clockless))
+    );
 }

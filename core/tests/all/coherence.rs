@@ -1,25 +1,34 @@
-//! A MESI walkthrough with known answers from the shared data, run on the cache model without messages.
+//! A MESI walkthrough with known answers from the shared data, run on the cache model without
+//! messages.
 
 mod tables;
 
 use crate::common::{read_shared_data, scaled_cases};
 use lightcone_core::coherence::{
-    Access, CacheGeometry, CoherenceProtocol, LineState, PROCESSORS_MAX, SnoopingBus, TraceLineError, TraceReader,
-    Transaction,
+    Access, CacheGeometry, CoherenceProtocol, LineState, PROCESSORS_MAX, SnoopingBus,
+    TraceLineError, TraceReader, Transaction,
 };
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 use serde_json::Value;
 
-/// Processor, `R` or `W`, line, expected bus transaction, the line's states at P0 to P3, and the evicted line.
-type ExpectedAccess = (usize, char, char, Option<Transaction>, &'static str, Option<(char, LineState)>);
+/// Processor, `R` or `W`, line, expected bus transaction, the line's states at P0 to P3, and the
+/// evicted line.
+type ExpectedAccess = (
+    usize,
+    char,
+    char,
+    Option<Transaction>,
+    &'static str,
+    Option<(char, LineState)>,
+);
 
 const RD: Option<Transaction> = Some(Transaction::BusRd);
 const RDX: Option<Transaction> = Some(Transaction::BusRdX);
 const UPGR: Option<Transaction> = Some(Transaction::BusUpgr);
 
-/// The expected results by step number. Steps 22 and 23 have several accesses in one cycle, which the bus serialises: a
-/// cache whose line is invalidated meanwhile must fetch it again.
+/// The expected results by step number. Steps 22 and 23 have several accesses in one cycle, which
+/// the bus serialises: a cache whose line is invalidated meanwhile must fetch it again.
 const WALKTHROUGH: [(u64, &[ExpectedAccess]); 24] = [
     (1, &[(0, 'R', 'A', RD, "EIII", None)]),
     (2, &[(0, 'R', 'A', None, "EIII", None)]),
@@ -51,7 +60,14 @@ const WALKTHROUGH: [(u64, &[ExpectedAccess]); 24] = [
             (3, 'R', 'D', RD, "SSSS", None),
         ],
     ),
-    (23, &[(0, 'W', 'A', UPGR, "MIII", None), (1, 'W', 'A', RDX, "IMII", None), (2, 'W', 'A', RDX, "IIMI", None)]),
+    (
+        23,
+        &[
+            (0, 'W', 'A', UPGR, "MIII", None),
+            (1, 'W', 'A', RDX, "IMII", None),
+            (2, 'W', 'A', RDX, "IIMI", None),
+        ],
+    ),
     (24, &[(3, 'R', 'A', RD, "IISS", None)]),
 ];
 
@@ -66,7 +82,10 @@ fn address(line: char) -> u64 {
 }
 
 fn line_name(address: u64) -> char {
-    "ABCD".chars().find(|line| self::address(*line) == address).expect("one of the four")
+    "ABCD"
+        .chars()
+        .find(|line| self::address(*line) == address)
+        .expect("one of the four")
 }
 
 #[test]
@@ -77,28 +96,48 @@ fn the_mesi_walkthrough_gives_the_known_answers() {
         for &(cpu, kind, line, transaction, states, evicted) in steps {
             let outcome = system.access(cpu, kind == 'W', address(line));
             assert_eq!(outcome.asked, transaction, "step {n}");
-            let actual_evicted =
-                outcome.evicted.map(|(number, state)| (line_name(geometry.base_address(number)), state));
+            let actual_evicted = outcome
+                .evicted
+                .map(|(number, state)| (line_name(geometry.base_address(number)), state));
             assert_eq!(actual_evicted, evicted, "step {n}");
-            let actual_states: String = (0..4).map(|cpu| system.state(cpu, address(line)).letter()).collect();
+            let actual_states: String = (0..4)
+                .map(|cpu| system.state(cpu, address(line)).letter())
+                .collect();
             assert_eq!(actual_states, states, "step {n}");
         }
     }
     // P2 flushes A in step 16 and D in step 22, and A again in step 24.
     let counters = system.counters();
-    assert_eq!(counters.iter().map(|c| c.flushes).collect::<Vec<_>>(), [2, 2, 3, 1]);
-    assert_eq!(counters.iter().map(|c| c.write_backs).collect::<Vec<_>>(), [3, 2, 3, 1], "P0 evicted B in step 21");
+    assert_eq!(
+        counters.iter().map(|c| c.flushes).collect::<Vec<_>>(),
+        [2, 2, 3, 1]
+    );
+    assert_eq!(
+        counters.iter().map(|c| c.write_backs).collect::<Vec<_>>(),
+        [3, 2, 3, 1],
+        "P0 evicted B in step 21"
+    );
 }
 
 /// Checks a step against the unambiguous keywords in the shared table's description of it.
 fn assert_matches_description(n: u64, expect: &str, steps: &[ExpectedAccess]) {
     let has = |t: Option<Transaction>| steps.iter().any(|s| s.3 == t);
     assert!(!expect.contains("BusRdX") || has(RDX), "step {n}: {expect}");
-    assert!(!expect.contains("BusUpgr") || has(UPGR), "step {n}: {expect}");
+    assert!(
+        !expect.contains("BusUpgr") || has(UPGR),
+        "step {n}: {expect}"
+    );
     let plain = expect.replace("BusRdX", "");
     assert!(!plain.contains("BusRd") || has(RD), "step {n}: {expect}");
-    assert!(!(expect == "hit" || expect.contains("no bus")) || has(None), "step {n}: {expect}");
-    assert_eq!(expect.contains("evict"), steps.iter().any(|s| s.5.is_some()), "step {n}: {expect}");
+    assert!(
+        !(expect == "hit" || expect.contains("no bus")) || has(None),
+        "step {n}: {expect}"
+    );
+    assert_eq!(
+        expect.contains("evict"),
+        steps.iter().any(|s| s.5.is_some()),
+        "step {n}: {expect}"
+    );
 }
 
 #[test]
@@ -117,14 +156,20 @@ fn the_walkthrough_matches_the_shared_data() {
             Some((first, last)) => assert!(who[0] == first && who[who.len() - 1] == last, "{op}"),
             None => assert_eq!(words[0], who.join(","), "{op}"),
         }
-        assert!(steps.iter().all(|s| words[1].starts_with(s.1) && words[2].starts_with(s.2)), "{op}");
+        assert!(
+            steps
+                .iter()
+                .all(|s| words[1].starts_with(s.1) && words[2].starts_with(s.2)),
+            "{op}"
+        );
         assert_matches_description(*n, row["expect"].as_str().expect("what to expect"), steps);
     }
 }
 
 /// Parses a trace in chunks of `piece` bytes.
 fn read_in_chunks(text: &[u8], piece: usize) -> Result<Vec<Access>, TraceLineError> {
-    let (mut reader, mut found, mut buffer) = (TraceReader::new(PROCESSORS_MAX), Vec::new(), Vec::new());
+    let (mut reader, mut found, mut buffer) =
+        (TraceReader::new(PROCESSORS_MAX), Vec::new(), Vec::new());
     for part in text.chunks(piece) {
         buffer.extend_from_slice(part);
         let used = reader.read(&buffer, |access| found.push(access))?;

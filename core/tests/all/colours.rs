@@ -1,5 +1,5 @@
-//! Checks that colours have enough contrast in every theme and stay distinct for colour-blind users, and that the
-//! figures in `docs/performance.md` are current.
+//! Checks that colours have enough contrast in every theme and stay distinct for colour-blind
+//! users, and that the figures in `docs/performance.md` are current.
 
 use lightcone_core::diagram::scene::Shape;
 use lightcone_core::diagram::theme::{ColourRole, PROCESS_COLOURS, Theme};
@@ -16,15 +16,25 @@ const MARK: f64 = 3.0;
 const APART: f64 = 10.0;
 /// The document must list pairs closer than this, with the other cue that tells them apart.
 const NEAR: f64 = 20.0;
-const THEMES: [(&str, Theme); 3] = [("light", Theme::Light), ("dark", Theme::Dark), ("print", Theme::Print)];
+const THEMES: [(&str, Theme); 3] = [
+    ("light", Theme::Light),
+    ("dark", Theme::Dark),
+    ("print", Theme::Print),
+];
 
 type Rgb = [f64; 3];
 
 /// Converts a colour such as `#0072b2` to linear RGB.
 fn linear(hex: &str) -> Rgb {
     [1, 3, 5].map(|i| {
-        let v = f64::from(u8::from_str_radix(&hex[i..i + 2], 16).expect("a colour has six hexadecimal digits")) / 255.0;
-        if v <= 0.040_45 { v / 12.92 } else { ((v + 0.055) / 1.055).powf(2.4) }
+        let v = f64::from(
+            u8::from_str_radix(&hex[i..i + 2], 16).expect("a colour has six hexadecimal digits"),
+        ) / 255.0;
+        if v <= 0.040_45 {
+            v / 12.92
+        } else {
+            ((v + 0.055) / 1.055).powf(2.4)
+        }
     })
 }
 
@@ -49,11 +59,17 @@ fn properties() -> [BTreeMap<String, String>; 2] {
     ["\n:root {", "\n:root[data-theme=\"dark\"] {"].map(|head| {
         let mut found = BTreeMap::new();
         for (at, _) in text.match_indices(head) {
-            let block = text[at + head.len()..].split('}').next().unwrap_or_default();
+            let block = text[at + head.len()..]
+                .split('}')
+                .next()
+                .unwrap_or_default();
             for (name, value) in block.split(';').filter_map(|p| p.split_once(':')) {
                 let value = value.trim();
                 if value.len() == 7 && value.starts_with('#') {
-                    found.insert(name.trim().trim_start_matches("--").to_string(), value.to_string());
+                    found.insert(
+                        name.trim().trim_start_matches("--").to_string(),
+                        value.to_string(),
+                    );
                 }
             }
         }
@@ -67,8 +83,14 @@ const HUES: std::ops::RangeInclusive<u8> = 0..=lightcone_core::trace::hints::Hue
 
 #[test]
 fn the_word_of_a_band_stands_out_from_the_band() {
-    for ((name, theme), hue) in THEMES.into_iter().flat_map(|theme| HUES.map(move |hue| (theme, hue))) {
-        let has = contrast(theme.hex(ColourRole::Word(hue)), theme.hex(ColourRole::Band(hue)));
+    for ((name, theme), hue) in THEMES
+        .into_iter()
+        .flat_map(|theme| HUES.map(move |hue| (theme, hue)))
+    {
+        let has = contrast(
+            theme.hex(ColourRole::Word(hue)),
+            theme.hex(ColourRole::Band(hue)),
+        );
         assert!(has >= TEXT, "{name}: hue {hue} has contrast {has:.2}");
     }
 }
@@ -76,19 +98,34 @@ fn the_word_of_a_band_stands_out_from_the_band() {
 #[test]
 fn inks_of_the_diagram_stand_out_from_the_paper() {
     let tones = || 0..PROCESS_COLOURS;
-    let text = [ColourRole::Text, ColourRole::Muted, ColourRole::Accent, ColourRole::Bad]
-        .into_iter()
-        .chain(HUES.map(ColourRole::Word));
-    let marks = [ColourRole::Lane, ColourRole::Past, ColourRole::Future, ColourRole::Hatch]
-        .into_iter()
-        .chain(tones().map(ColourRole::Process));
-    let all: Vec<(ColourRole, f64)> = text.map(|ink| (ink, TEXT)).chain(marks.map(|ink| (ink, MARK))).collect();
+    let text = [
+        ColourRole::Text,
+        ColourRole::Muted,
+        ColourRole::Accent,
+        ColourRole::Bad,
+    ]
+    .into_iter()
+    .chain(HUES.map(ColourRole::Word));
+    let marks = [
+        ColourRole::Lane,
+        ColourRole::Past,
+        ColourRole::Future,
+        ColourRole::Hatch,
+    ]
+    .into_iter()
+    .chain(tones().map(ColourRole::Process));
+    let all: Vec<(ColourRole, f64)> = text
+        .map(|ink| (ink, TEXT))
+        .chain(marks.map(|ink| (ink, MARK)))
+        .collect();
     let mut low = Vec::new();
     for (name, theme) in THEMES {
         for (ink, least) in &all {
             let has = contrast(theme.hex(*ink), theme.hex(ColourRole::Paper));
             if has < *least {
-                low.push(format!("{name}: {ink:?} has contrast {has:.2}, needs {least}"));
+                low.push(format!(
+                    "{name}: {ink:?} has contrast {has:.2}, needs {least}"
+                ));
             }
         }
     }
@@ -102,18 +139,31 @@ fn whatever_is_written_in_a_diagram_is_written_in_an_ink_for_text() {
         let run = run(labs::parse(&builtin.json()).expect("a built-in scenario"));
         let mut index = DiagramIndex::default();
         index.update(&run);
-        let view = DiagramView::whole(1_400.0, run.names().len(), 0.0, run.scenario().until_us as f64 / 2.0);
+        let view = DiagramView::whole(
+            1_400.0,
+            run.names().len(),
+            0.0,
+            run.scenario().until_us as f64 / 2.0,
+        );
         let items = lay_out(&run, &index, &view, &run.frame()).items;
-        // Text in the background colour stands on a chip or a box, which is filled with an ink for text.
-        let texts =
-            items.iter().filter(|item| matches!(item.shape, Shape::Text { .. }) && item.ink != ColourRole::Paper);
+        // Text in the background colour stands on a chip or a box, which is filled with an ink for
+        // text.
+        let texts = items.iter().filter(|item| {
+            matches!(item.shape, Shape::Text { .. }) && item.ink != ColourRole::Paper
+        });
         inks.extend(texts.map(|item| item.ink));
     }
-    assert!(inks.len() > 4, "names, the axis, clocks and messages are written");
+    assert!(
+        inks.len() > 4,
+        "names, the axis, clocks and messages are written"
+    );
     for ink in inks {
         for (name, theme) in THEMES {
             let has = contrast(theme.hex(ink), theme.hex(ColourRole::Paper));
-            assert!(has >= TEXT, "{name}: text in {ink:?} has a contrast of only {has:.2}");
+            assert!(
+                has >= TEXT,
+                "{name}: text in {ink:?} has a contrast of only {has:.2}"
+            );
         }
     }
 }
@@ -137,7 +187,9 @@ fn colours_of_the_page_stand_out_from_what_they_stand_on() {
         let mut check = |front: &str, back: &str, least: f64| {
             let has = contrast(&colours[front], &colours[back]);
             if has < least {
-                low.push(format!("{theme}: {front} on {back} has contrast {has:.2}, needs {least}"));
+                low.push(format!(
+                    "{theme}: {front} on {back} has contrast {has:.2}, needs {least}"
+                ));
             }
         };
         for (front, backs) in ON {
@@ -149,21 +201,36 @@ fn colours_of_the_page_stand_out_from_what_they_stand_on() {
     assert!(low.is_empty(), "{}", low.join("\n"));
 }
 
-/// Simulation matrices for linear RGB, from Machado, Oliveira and Fernandes 2009, "A physiologically-based model for
-/// simulation of color vision deficiency", severity 1.0.
+/// Simulation matrices for linear RGB, from Machado, Oliveira and Fernandes 2009, "A
+/// physiologically-based model for simulation of color vision deficiency", severity 1.0.
 const SEEN: [(&str, [Rgb; 3]); 4] = [
-    ("all colours", [[1.0, 0.0, 0.0], [0.0, 1.0, 0.0], [0.0, 0.0, 1.0]]),
+    (
+        "all colours",
+        [[1.0, 0.0, 0.0], [0.0, 1.0, 0.0], [0.0, 0.0, 1.0]],
+    ),
     (
         "protanopia",
-        [[0.152_286, 1.052_583, -0.204_868], [0.114_503, 0.786_281, 0.099_216], [-0.003_882, -0.048_116, 1.051_998]],
+        [
+            [0.152_286, 1.052_583, -0.204_868],
+            [0.114_503, 0.786_281, 0.099_216],
+            [-0.003_882, -0.048_116, 1.051_998],
+        ],
     ),
     (
         "deuteranopia",
-        [[0.367_322, 0.860_646, -0.227_968], [0.280_085, 0.672_501, 0.047_413], [-0.011_820, 0.042_940, 0.968_881]],
+        [
+            [0.367_322, 0.860_646, -0.227_968],
+            [0.280_085, 0.672_501, 0.047_413],
+            [-0.011_820, 0.042_940, 0.968_881],
+        ],
     ),
     (
         "tritanopia",
-        [[1.255_528, -0.076_749, -0.178_779], [-0.078_411, 0.930_809, 0.147_602], [0.004_733, 0.691_367, 0.303_900]],
+        [
+            [1.255_528, -0.076_749, -0.178_779],
+            [-0.078_411, 0.930_809, 0.147_602],
+            [0.004_733, 0.691_367, 0.303_900],
+        ],
     ),
 ];
 
@@ -172,17 +239,33 @@ fn lab([r, g, b]: Rgb) -> Rgb {
     let x = 0.412_456_4 * r + 0.357_576_1 * g + 0.180_437_5 * b;
     let y = 0.212_672_9 * r + 0.715_152_2 * g + 0.072_175_0 * b;
     let z = 0.019_333_9 * r + 0.119_192_0 * g + 0.950_304_1 * b;
-    let [x, y, z] = [x / 0.950_47, y, z / 1.088_83]
-        .map(|t: f64| if t > 216.0 / 24_389.0 { t.cbrt() } else { (24_389.0 / 27.0 * t + 16.0) / 116.0 });
+    let [x, y, z] = [x / 0.950_47, y, z / 1.088_83].map(|t: f64| {
+        if t > 216.0 / 24_389.0 {
+            t.cbrt()
+        } else {
+            (24_389.0 / 27.0 * t + 16.0) / 116.0
+        }
+    });
     [116.0 * y - 16.0, 500.0 * (x - y), 200.0 * (y - z)]
 }
 
 fn distance(a: &str, b: &str, seen: &[Rgb; 3]) -> f64 {
     let of = |hex: &str| {
         let light = linear(hex);
-        lab(seen.map(|row| row.iter().zip(light).map(|(m, v)| m * v).sum::<f64>().clamp(0.0, 1.0)))
+        lab(seen.map(|row| {
+            row.iter()
+                .zip(light)
+                .map(|(m, v)| m * v)
+                .sum::<f64>()
+                .clamp(0.0, 1.0)
+        }))
     };
-    of(a).iter().zip(of(b)).map(|(x, y)| (x - y).powi(2)).sum::<f64>().sqrt()
+    of(a)
+        .iter()
+        .zip(of(b))
+        .map(|(x, y)| (x - y).powi(2))
+        .sum::<f64>()
+        .sqrt()
 }
 
 #[test]
@@ -191,31 +274,55 @@ fn no_two_tones_come_too_close_and_the_document_names_the_nearest() {
     let (mut close, mut missing) = (Vec::new(), Vec::new());
     for (name, theme) in &THEMES[..2] {
         for (sight, seen) in &SEEN {
-            let pairs = (0..PROCESS_COLOURS).flat_map(|a| (a + 1..PROCESS_COLOURS).map(move |b| (a, b)));
-            let far =
-                |(a, b): (u8, u8)| distance(theme.hex(ColourRole::Process(a)), theme.hex(ColourRole::Process(b)), seen);
+            let pairs =
+                (0..PROCESS_COLOURS).flat_map(|a| (a + 1..PROCESS_COLOURS).map(move |b| (a, b)));
+            let far = |(a, b): (u8, u8)| {
+                distance(
+                    theme.hex(ColourRole::Process(a)),
+                    theme.hex(ColourRole::Process(b)),
+                    seen,
+                )
+            };
             let all: Vec<(f64, u8, u8)> = pairs.map(|(a, b)| (far((a, b)), a, b)).collect();
             let least = all.iter().map(|p| p.0).fold(f64::MAX, f64::min);
             if least < APART {
                 close.push(format!("{name}, {sight}: {least:.1}"));
             }
-            let near: Vec<String> =
-                all.iter().filter(|p| p.0 < NEAR).map(|(far, a, b)| format!("{a}–{b} {far:.1}")).collect();
-            let near = if near.is_empty() { "none".into() } else { near.join(", ") };
+            let near: Vec<String> = all
+                .iter()
+                .filter(|p| p.0 < NEAR)
+                .map(|(far, a, b)| format!("{a}–{b} {far:.1}"))
+                .collect();
+            let near = if near.is_empty() {
+                "none".into()
+            } else {
+                near.join(", ")
+            };
             let line = format!("| {name} | {sight} | {least:.1} | {near} |");
             if !document.contains(&line) {
                 missing.push(line);
             }
         }
     }
-    assert!(close.is_empty(), "tones that cannot be told apart:\n{}", close.join("\n"));
-    assert!(missing.is_empty(), "docs/performance.md must contain\n{}", missing.join("\n"));
+    assert!(
+        close.is_empty(),
+        "tones that cannot be told apart:\n{}",
+        close.join("\n")
+    );
+    assert!(
+        missing.is_empty(),
+        "docs/performance.md must contain\n{}",
+        missing.join("\n")
+    );
 }
 
 #[test]
 fn what_is_computed_agrees_with_known_values() {
     assert!((contrast("#ffffff", "#000000") - 21.0).abs() < 1e-9);
-    assert!((contrast("#ffffff", "#767676") - 4.54).abs() < 0.01, "the grey that just passes");
+    assert!(
+        (contrast("#ffffff", "#767676") - 4.54).abs() < 0.01,
+        "the grey that just passes"
+    );
     let [l, a, b] = lab(linear("#ffffff"));
     assert!((l - 100.0).abs() < 0.01 && a.abs() < 0.05 && b.abs() < 0.05);
     // Red and green of equal lightness are much closer with deuteranopia.
@@ -234,7 +341,10 @@ fn the_outline_has_the_colours_of_the_page() {
         ("sign", "accent"),
         ("ink", "text"),
     ];
-    for (head, colours) in ["\n:root {", "\n:root[data-theme=\"dark\"] {"].into_iter().zip(properties()) {
+    for (head, colours) in ["\n:root {", "\n:root[data-theme=\"dark\"] {"]
+        .into_iter()
+        .zip(properties())
+    {
         let at = html.find(head).unwrap_or_else(|| panic!("{head} is there"));
         let block = html[at..].split('}').next().unwrap_or_default();
         for (outline, page) in pairs {
@@ -244,15 +354,21 @@ fn the_outline_has_the_colours_of_the_page() {
     }
 }
 
-/// `:has` makes the browser rescan the page after every change, which took half the time of a step. Use a class
-/// instead. Print styles are exempt, since a printed page does not change.
+/// `:has` makes the browser rescan the page after every change, which took half the time of a step.
+/// Use a class instead. Print styles are exempt, since a printed page does not change.
 #[test]
 fn no_style_looks_for_what_is_inside() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../static");
-    let files = std::fs::read_dir(folder).expect("the static folder is readable").flatten().map(|entry| entry.path());
+    let files = std::fs::read_dir(folder)
+        .expect("the static folder is readable")
+        .flatten()
+        .map(|entry| entry.path());
     for file in files.filter(|file| file.extension().is_some_and(|ending| ending == "css")) {
         let text = std::fs::read_to_string(&file).expect("a style is text");
-        let bad: Vec<&str> = text.lines().filter(|line| line.contains(":has(") && !line.contains("#paper")).collect();
+        let bad: Vec<&str> = text
+            .lines()
+            .filter(|line| line.contains(":has(") && !line.contains("#paper"))
+            .collect();
         assert!(bad.is_empty(), "{}: {bad:#?}", file.display());
     }
 }

@@ -3,7 +3,8 @@
 use lightcone_core::base::random::{Purpose, in_range, random_u64};
 use lightcone_core::diagram::scene::{Scene, Shape};
 use lightcone_core::diagram::{
-    Axis, DiagramIndex, DiagramView, FigurePreset, Framing, Highlights, ResolvedSteps, figure_view, lay_out,
+    Axis, DiagramIndex, DiagramView, FigurePreset, Framing, Highlights, ResolvedSteps, figure_view,
+    lay_out,
 };
 use lightcone_core::engine::Run;
 use lightcone_core::labs;
@@ -14,7 +15,9 @@ use serde_json::Value;
 use std::ops::Range;
 use std::path::PathBuf;
 
-pub(crate) use lightcone_test_support::{exceeds_full_suite, format_ms, sampled_cases, scaled_cases};
+pub(crate) use lightcone_test_support::{
+    exceeds_full_suite, format_ms, sampled_cases, scaled_cases,
+};
 
 /// Seeded random numbers, so that a failure can be reproduced from its seed.
 pub(crate) struct TestRng {
@@ -24,7 +27,10 @@ pub(crate) struct TestRng {
 
 impl TestRng {
     pub(crate) fn new(seed: u64) -> TestRng {
-        TestRng { seed, draw_count: 0 }
+        TestRng {
+            seed,
+            draw_count: 0,
+        }
     }
 
     pub(crate) fn next_u64(&mut self) -> u64 {
@@ -66,7 +72,10 @@ pub(crate) fn builtin_scenario(lab: &str, id: &str) -> Scenario {
 
 fn builtin_json(lab: &str, id: &str) -> String {
     let builtin = labs::find(lab).and_then(|lab| lab.spec().scenario(id));
-    builtin.unwrap_or_else(|| panic!("{lab}/{id} is not a built-in scenario")).json().into_owned()
+    builtin
+        .unwrap_or_else(|| panic!("{lab}/{id} is not a built-in scenario"))
+        .json()
+        .into_owned()
 }
 
 /// Like [`run_with_index`], for a built-in scenario.
@@ -75,25 +84,63 @@ pub(crate) fn run_builtin_with_index(lab: &str, id: &str) -> (Run, DiagramIndex)
 }
 
 /// A run's figure in a preset size, with its scene.
-pub(crate) fn preset_figure(run: &Run, index: &DiagramIndex, preset: FigurePreset) -> (DiagramView, Scene) {
+pub(crate) fn preset_figure(
+    run: &Run,
+    index: &DiagramIndex,
+    preset: FigurePreset,
+) -> (DiagramView, Scene) {
     let view = figure_view(run, index, Axis::Story, preset, None);
     let scene = lay_out(run, index, &view, &run.frame());
     (view, scene)
 }
 
-/// The summary of a whole run as the page frames it in a diagram of `width` pixels, which scrolls if it has to.
+/// The summary of a whole run as the page frames it in a diagram of `width` pixels, which scrolls
+/// if it has to.
 pub(crate) fn framed_view(run: &Run, index: &DiagramIndex, width: f32) -> DiagramView {
-    let excerpt = Highlights { events: ResolvedSteps::of(run).events, numbered: true, ..Highlights::default() };
-    let base = DiagramView { width, height: 450.0, excerpt, ..DiagramView::summary(run, index, Axis::Story) };
-    let Framing { scale, axis_px, order, idle_lanes, expanded } = Framing::of(run, index, base.clone());
-    let ((from, to), length) = scale.as_ref().map(|scale| (scale.range(), scale.length())).expect("the story axis");
+    let excerpt = Highlights {
+        events: ResolvedSteps::of(run).events,
+        numbered: true,
+        ..Highlights::default()
+    };
+    let base = DiagramView {
+        width,
+        height: 450.0,
+        excerpt,
+        ..DiagramView::summary(run, index, Axis::Story)
+    };
+    let Framing {
+        scale,
+        axis_px,
+        order,
+        idle_lanes,
+        expanded,
+    } = Framing::of(run, index, base.clone());
+    let ((from, to), length) = scale
+        .as_ref()
+        .map(|scale| (scale.range(), scale.length()))
+        .expect("the story axis");
     let (width, lit) = (width + (length - axis_px) as f32, run.cited_records());
-    DiagramView { width, from, to, scale, order, left_out: idle_lanes, expanded, lit, ..base }
+    DiagramView {
+        width,
+        from,
+        to,
+        scale,
+        order,
+        left_out: idle_lanes,
+        expanded,
+        lit,
+        ..base
+    }
 }
 
 pub(crate) fn scene_texts(scene: &Scene) -> Vec<&str> {
-    let texts =
-        scene.items.iter().map(|item| if let Shape::Text { text, .. } = &item.shape { text.as_str() } else { "" });
+    let texts = scene.items.iter().map(|item| {
+        if let Shape::Text { text, .. } = &item.shape {
+            text.as_str()
+        } else {
+            ""
+        }
+    });
     texts.filter(|text| !text.is_empty()).collect()
 }
 
@@ -102,7 +149,8 @@ pub(crate) fn for_each_scenario(check: impl FnMut(&str, &Run, &DiagramIndex)) {
     play_scenarios(Vec::from_iter, check);
 }
 
-/// Like [`for_each_scenario`], for expensive checks: only the full suite plays all scenarios of each lab.
+/// Like [`for_each_scenario`], for expensive checks: only the full suite plays all scenarios of
+/// each lab.
 pub(crate) fn for_sampled_scenarios(check: impl FnMut(&str, &Run, &DiagramIndex)) {
     play_scenarios(sampled_cases, check);
 }
@@ -119,7 +167,8 @@ fn play_scenarios(
     }
 }
 
-/// How many things a sample of the scenarios must contain, if all of them together must contain `full_count`.
+/// How many things a sample of the scenarios must contain, if all of them together must contain
+/// `full_count`.
 pub(crate) fn scaled_minimum(full_count: u64) -> usize {
     scaled_cases(full_count).min(full_count) as usize
 }
@@ -129,12 +178,16 @@ pub(crate) fn visible_state(run: &Run) -> VisibleState {
     (run.frame(), [run.views(), run.panels()].concat())
 }
 
-/// Reads public data with known answers from `LIGHTCONE_DATA` or from beside the project. The data is not in the
-/// repository, so tests that use it are ignored unless `cargo xtask test` finds the folder.
+/// Reads public data with known answers from `LIGHTCONE_DATA` or from beside the project. The data
+/// is not in the repository, so tests that use it are ignored unless `cargo xtask test` finds the
+/// folder.
 pub(crate) fn read_shared_data(file: &str) -> String {
-    let folder = std::env::var_os("LIGHTCONE_DATA")
-        .map_or_else(|| PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../../shared/data"), PathBuf::from);
-    std::fs::read_to_string(folder.join(file)).unwrap_or_else(|e| panic!("{file}: {e}; see LIGHTCONE_DATA"))
+    let folder = std::env::var_os("LIGHTCONE_DATA").map_or_else(
+        || PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../../shared/data"),
+        PathBuf::from,
+    );
+    std::fs::read_to_string(folder.join(file))
+        .unwrap_or_else(|e| panic!("{file}: {e}; see LIGHTCONE_DATA"))
 }
 
 /// Optional features of a random scenario.
@@ -146,14 +199,21 @@ pub(crate) struct ScenarioFeatures {
     pub(crate) anchored: bool,
 }
 
-pub(crate) const ALL_FEATURES: ScenarioFeatures = ScenarioFeatures { faults: true, anchored: true };
+pub(crate) const ALL_FEATURES: ScenarioFeatures = ScenarioFeatures {
+    faults: true,
+    anchored: true,
+};
 
 fn random_delay_json(rng: &mut TestRng) -> String {
     match rng.range(0, 2) {
         0 => format_ms(rng.range(1, 30_000)),
         1 => {
             let min = rng.range(1, 20_000);
-            format!("{{\"uniform\":[{},{}]}}", format_ms(min), format_ms(min + rng.range(0, 30_000)))
+            format!(
+                "{{\"uniform\":[{},{}]}}",
+                format_ms(min),
+                format_ms(min + rng.range(0, 30_000))
+            )
         }
         _ => {
             let min = rng.range(1, 5_000);
@@ -166,7 +226,8 @@ fn random_delay_json(rng: &mut TestRng) -> String {
     }
 }
 
-/// A random action on processes `P1` to `Pn` of the lab with `send`, `multicast` and `local`, as JSON.
+/// A random action on processes `P1` to `Pn` of the lab with `send`, `multicast` and `local`, as
+/// JSON.
 pub(crate) fn random_action_json(rng: &mut TestRng, n: u64, features: ScenarioFeatures) -> String {
     let node = rng.range(1, n);
     let other = (node + rng.range(1, n - 1) - 1) % n + 1;
@@ -175,7 +236,9 @@ pub(crate) fn random_action_json(rng: &mut TestRng, n: u64, features: ScenarioFe
         return match rng.range(0, 5) {
             0 => format!("{{\"request\":{{\"node\":\"P{node}\",\"op\":\"local\"}}}}"),
             1 | 2 => {
-                format!("{{\"request\":{{\"node\":\"P{node}\",\"op\":\"multicast\",\"args\":{{\"message\":{text}}}}}}}")
+                format!(
+                    "{{\"request\":{{\"node\":\"P{node}\",\"op\":\"multicast\",\"args\":{{\"message\":{text}}}}}}}"
+                )
             }
             _ => format!(
                 "{{\"request\":{{\"node\":\"P{node}\",\"op\":\"send\",\
@@ -202,7 +265,11 @@ pub(crate) fn random_action_json(rng: &mut TestRng, n: u64, features: ScenarioFe
             rng.percent(50),
             rng.percent(20)
         ),
-        10 => format!("{{\"network\":{{\"duplicate\":0.{},\"loss\":0.{}}}}}", rng.range(0, 6), rng.range(0, 4)),
+        10 => format!(
+            "{{\"network\":{{\"duplicate\":0.{},\"loss\":0.{}}}}}",
+            rng.range(0, 6),
+            rng.range(0, 4)
+        ),
         11 => format!(
             "{{\"workload\":{{\"op\":\"{}\",\"nodes\":[\"P{node}\",\"P{other}\"],\"count\":{},\"every_ms\":{}}}}}",
             rng.choose(&["send", "multicast", "local"]),
@@ -213,7 +280,10 @@ pub(crate) fn random_action_json(rng: &mut TestRng, n: u64, features: ScenarioFe
             let selector = if rng.percent(50) {
                 format!("\"id\":{}", rng.range(0, 60))
             } else {
-                format!("\"from\":\"P{node}\",\"to\":\"P{other}\",\"n\":{}", rng.range(1, 8))
+                format!(
+                    "\"from\":\"P{node}\",\"to\":\"P{other}\",\"n\":{}",
+                    rng.range(1, 8)
+                )
             };
             let change = match rng.range(0, 2) {
                 0 => "\"drop\":true".into(),
@@ -240,9 +310,16 @@ pub(crate) fn random_scenario_json(seed: u64, features: ScenarioFeatures, broken
         } else {
             format!("\"at_ms\":{}", format_ms(rng.range(0, until_us)))
         };
-        actions.push(format!("{{{when},\"act\":{}}}", random_action_json(&mut rng, n, features)));
+        actions.push(format!(
+            "{{{when},\"act\":{}}}",
+            random_action_json(&mut rng, n, features)
+        ));
     }
-    let (loss, duplicate) = if features.faults { (rng.range(0, 3), rng.range(0, 4)) } else { (0, 0) };
+    let (loss, duplicate) = if features.faults {
+        (rng.range(0, 3), rng.range(0, 4))
+    } else {
+        (0, 0)
+    };
     format!(
         "{{\"format\":\"lightcone/1\",\"lab\":\"vector-clocks\",\"title\":\"random {seed}\",\"seed\":{seed},\
          \"setup\":{{\"processes\":{n},\"broken\":[{broken}]}},\"network\":{{\"delay_ms\":{},\"loss\":0.{loss},\
@@ -275,9 +352,19 @@ pub(crate) fn parsed_trace_lines(run: &Run) -> Vec<Value> {
 pub(crate) fn assert_same_trace(a: &Run, b: &Run, context: &str) {
     let (one, two) = (trace_lines(a), trace_lines(b));
     for (x, y) in one.iter().zip(&two) {
-        assert_eq!(x, y, "{context}: the traces part here; the scenario is\n{}", a.scenario().to_json());
+        assert_eq!(
+            x,
+            y,
+            "{context}: the traces part here; the scenario is\n{}",
+            a.scenario().to_json()
+        );
     }
-    assert_eq!(one.len(), two.len(), "{context}: one trace is longer; the scenario is\n{}", a.scenario().to_json());
+    assert_eq!(
+        one.len(),
+        two.len(),
+        "{context}: one trace is longer; the scenario is\n{}",
+        a.scenario().to_json()
+    );
     assert_eq!(a.hash(), b.hash(), "{context}");
 }
 
@@ -294,7 +381,9 @@ pub(crate) fn run_in_parallel<T: Default + Send>(
             let (total, play, add, runs) = (&total, &play, &add, runs.clone());
             scope.spawn(move || {
                 let mut partial = T::default();
-                runs.skip(worker as usize).step_by(workers as usize).for_each(|seed| play(seed, &mut partial));
+                runs.skip(worker as usize)
+                    .step_by(workers as usize)
+                    .for_each(|seed| play(seed, &mut partial));
                 add(&mut total.lock().expect("no worker has failed"), partial);
             });
         }
@@ -302,9 +391,11 @@ pub(crate) fn run_in_parallel<T: Default + Send>(
     total.into_inner().expect("no worker has failed")
 }
 
-/// Whether a combination of three options with three values and two options with two values is tested.
+/// Whether a combination of three options with three values and two options with two values is
+/// tested.
 ///
-/// 18 of the 108 are, and they contain every pair of values. With `LIGHTCONE_CASES` above 100, all are.
+/// 18 of the 108 are, and they contain every pair of values. With `LIGHTCONE_CASES` above 100, all
+/// are.
 pub(crate) fn is_in_pairwise_sample([a, b, c]: [usize; 3], [x, y]: [bool; 2]) -> bool {
     exceeds_full_suite() || ((a + b) % 3 == c && (x == y) == (a == b))
 }

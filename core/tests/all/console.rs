@@ -1,4 +1,5 @@
-//! Fuzzes the console parser: no line causes a panic, and every accepted line is an act that a scenario can store.
+//! Fuzzes the console parser: no line causes a panic, and every accepted line is an act that a
+//! scenario can store.
 
 use crate::common::scaled_cases;
 use lightcone_core::labs::LABS;
@@ -19,11 +20,18 @@ fn check_line(lab: usize, line: &str, cursor: usize) -> bool {
     match scenario.read_line(line) {
         Ok(action) => {
             let json = action.json(&scenario.names());
-            assert_eq!(scenario.read_action(&json).as_ref(), Ok(&action), "{line}: {json}");
+            assert_eq!(
+                scenario.read_action(&json).as_ref(),
+                Ok(&action),
+                "{line}: {json}"
+            );
             true
         }
         Err(e) => {
-            assert!(e.path.starts_with("column ") && !e.what.is_empty() && !e.what.contains('\n'), "{line}: {e}");
+            assert!(
+                e.path.starts_with("column ") && !e.what.is_empty() && !e.what.contains('\n'),
+                "{line}: {e}"
+            );
             false
         }
     }
@@ -31,16 +39,33 @@ fn check_line(lab: usize, line: &str, cursor: usize) -> bool {
 
 /// Words from valid commands, mixed with awkward ones.
 fn word_strategy() -> impl Strategy<Value = String> {
-    let mut known: Vec<String> = COMMANDS.iter().flat_map(|v| v.usage.split(' ').map(String::from)).collect();
+    let mut known: Vec<String> = COMMANDS
+        .iter()
+        .flat_map(|v| v.usage.split(' ').map(String::from))
+        .collect();
     for lab in LABS {
         let spec = lab.spec();
         known.extend(Scenario::empty(*lab).names());
         known.extend(spec.timers.iter().map(|t| t.name.to_string()));
-        known.extend(spec.http.iter().flat_map(|f| [f.method.to_string(), f.path.to_string()]));
+        known.extend(
+            spec.http
+                .iter()
+                .flat_map(|f| [f.method.to_string(), f.path.to_string()]),
+        );
         for operation in spec.operations {
             known.push(operation.name.into());
-            known.extend(operation.args.iter().map(|p| format!("{}={}", p.name, p.default.unwrap_or("P2"))));
-            known.extend(operation.args.iter().filter_map(|p| p.default.map(String::from)));
+            known.extend(
+                operation
+                    .args
+                    .iter()
+                    .map(|p| format!("{}={}", p.name, p.default.unwrap_or("P2"))),
+            );
+            known.extend(
+                operation
+                    .args
+                    .iter()
+                    .filter_map(|p| p.default.map(String::from)),
+            );
         }
     }
     let odd = "[\"{}\\[\\]=|%?&/.,:a-z0-9üש ]{0,6}";
@@ -70,11 +95,22 @@ fn enough_generated_lines_are_accepted() {
     let words = prop::collection::vec(word_strategy(), 0..3);
     let mut accepted = 0;
     for case in 0..2_000 {
-        let tail = words.new_tree(&mut runner).expect("words").current().join(" ");
+        let tail = words
+            .new_tree(&mut runner)
+            .expect("words")
+            .current()
+            .join(" ");
         let scenario = Scenario::empty(LABS[case % LABS.len()]);
         let (names, operations) = (scenario.names(), LABS[case % LABS.len()].spec().operations);
-        let (node, operation) = (&names[case % names.len()], operations[case / 7 % operations.len()].name);
-        accepted += usize::from(check_line(case % LABS.len(), &format!("{node} {operation} {tail}"), 3));
+        let (node, operation) = (
+            &names[case % names.len()],
+            operations[case / 7 % operations.len()].name,
+        );
+        accepted += usize::from(check_line(
+            case % LABS.len(),
+            &format!("{node} {operation} {tail}"),
+            3,
+        ));
     }
     assert!(accepted > 200, "{accepted} of 2000 lines were understood");
 }

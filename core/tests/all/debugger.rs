@@ -3,13 +3,28 @@
 use lightcone_trace::debugger::*;
 
 fn list(items: &[&str]) -> Variable {
-    let (text, items) = (format!("[{}]", items.join(", ")), items.iter().map(ToString::to_string).collect());
-    Variable { name: "log".into(), detail: text.clone(), text, items: Some(items) }
+    let (text, items) = (
+        format!("[{}]", items.join(", ")),
+        items.iter().map(ToString::to_string).collect(),
+    );
+    Variable {
+        name: "log".into(),
+        detail: text.clone(),
+        text,
+        items: Some(items),
+    }
 }
 
 fn describe_change(before: Option<&Variable>, after: &Variable) -> String {
     let (before, after) = (Vec::from_iter(before.cloned()), vec![after.clone()]);
-    Handler { node: 0, input: 0, before, after, trace: HandlerTrace::default() }.describe_changes()
+    Handler {
+        node: 0,
+        input: 0,
+        before,
+        after,
+        trace: HandlerTrace::default(),
+    }
+    .describe_changes()
 }
 
 #[test]
@@ -23,10 +38,23 @@ fn a_list_that_only_grows_or_shrinks_is_described_by_the_difference() {
 
 #[test]
 fn the_disk_is_spelled_out_only_if_nothing_else_changes() {
-    let saved = Variable { name: "disk[log]".into(), ..list(&["a"]) };
-    let changes = |after| {
-        Handler { node: 0, input: 0, before: Vec::new(), after, trace: HandlerTrace::default() }.describe_changes()
+    let saved = Variable {
+        name: "disk[log]".into(),
+        ..list(&["a"])
     };
-    assert_eq!(changes(vec![list(&["a"]), saved.clone()]), "log = [a], disk changes");
+    let changes = |after| {
+        Handler {
+            node: 0,
+            input: 0,
+            before: Vec::new(),
+            after,
+            trace: HandlerTrace::default(),
+        }
+        .describe_changes()
+    };
+    assert_eq!(
+        changes(vec![list(&["a"]), saved.clone()]),
+        "log = [a], disk changes"
+    );
     assert_eq!(changes(vec![saved]), "disk[log] = [a]");
 }

@@ -22,11 +22,24 @@ fn every_timeout_and_the_sends_it_causes_are_explained() {
             for id in 0..run.trace().len() {
                 let record = run.trace().record(id);
                 if record.kind == RecordKind::Timeout {
-                    assert!(run.rule_for_event(id).is_some(), "{}/{}: {}", spec.id, builtin.id, run.label(id));
+                    assert!(
+                        run.rule_for_event(id).is_some(),
+                        "{}/{}: {}",
+                        spec.id,
+                        builtin.id,
+                        run.label(id)
+                    );
                 }
-                let caused = (record.kind == RecordKind::Send).then(|| run.trace().record(record.cause));
+                let caused =
+                    (record.kind == RecordKind::Send).then(|| run.trace().record(record.cause));
                 if caused.is_some_and(|cause| cause.kind == RecordKind::Timeout) {
-                    assert!(!run.reasons(id).is_empty(), "{}/{}: {}", spec.id, builtin.id, run.label(id));
+                    assert!(
+                        !run.reasons(id).is_empty(),
+                        "{}/{}: {}",
+                        spec.id,
+                        builtin.id,
+                        run.label(id)
+                    );
                 }
             }
         }
@@ -43,8 +56,14 @@ fn key_moments_include_the_subject_of_the_scenario() {
         ("queue", "poison", "dead letter"),
     ] {
         let run = run_builtin(lab, scenario);
-        let moments: Vec<String> =
-            DiagramIndex::of(&run).moments(&run).into_iter().map(|moment| moment.words).collect();
-        assert!(moments.iter().any(|words| words.contains(expected)), "{lab}/{scenario}: {moments:#?}");
+        let moments: Vec<String> = DiagramIndex::of(&run)
+            .moments(&run)
+            .into_iter()
+            .map(|moment| moment.words)
+            .collect();
+        assert!(
+            moments.iter().any(|words| words.contains(expected)),
+            "{lab}/{scenario}: {moments:#?}"
+        );
     }
 }

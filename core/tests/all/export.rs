@@ -1,6 +1,8 @@
 //! Exports every scenario in every format and reads it back with independent parsers.
 
-use crate::common::{for_sampled_scenarios, run_builtin_with_index, run_with_index, scaled_minimum, scene_texts};
+use crate::common::{
+    for_sampled_scenarios, run_builtin_with_index, run_with_index, scaled_minimum, scene_texts,
+};
 use lightcone_core::base::clock::Relation;
 use lightcone_core::diagram::scene::Shape;
 use lightcone_core::diagram::theme::Theme;
@@ -9,7 +11,9 @@ use lightcone_core::diagram::{
 };
 use lightcone_core::engine::Run;
 use lightcone_core::export::picture::{add_caption, tex, tex_escape, typst};
-use lightcone_core::export::{ExportFormat, csv, jsonl, mermaid, plantuml, selected_records, shiviz};
+use lightcone_core::export::{
+    ExportFormat, csv, jsonl, mermaid, plantuml, selected_records, shiviz,
+};
 use lightcone_core::trace::causality::{is_event, relation};
 use lightcone_core::trace::{LAYER_LINK, RecordId, RecordKind};
 use serde_json::Value;
@@ -21,18 +25,42 @@ const PAIRS_MAX: usize = 40_000;
 #[test]
 fn tex_and_typst_exports_contain_the_whole_scene() {
     for_sampled_scenarios(|name, run, index| {
-        let view = figure_view(run, index, default_view(run.scenario()).axis, FigurePreset::Page, None);
+        let view = figure_view(
+            run,
+            index,
+            default_view(run.scenario()).axis,
+            FigurePreset::Page,
+            None,
+        );
         let scene = lay_out(run, index, &view, &run.frame());
-        let (tex, typst) = (tex::write(&scene, Theme::Print, name), typst::write(&scene, Theme::Dark, name));
+        let (tex, typst) = (
+            tex::write(&scene, Theme::Print, name),
+            typst::write(&scene, Theme::Dark, name),
+        );
         for text in scene_texts(&scene) {
-            assert!(tex.contains(&format!("{{{}}}\n", tex_escape(text))), "{name}: {text:?} is not in TeX");
-            assert!(typst.contains(&typst::quote(text)), "{name}: {text:?} is not in Typst");
+            assert!(
+                tex.contains(&format!("{{{}}}\n", tex_escape(text))),
+                "{name}: {text:?} is not in TeX"
+            );
+            assert!(
+                typst.contains(&typst::quote(text)),
+                "{name}: {text:?} is not in Typst"
+            );
         }
         assert!(tex.is_ascii(), "{name}: TeX has to know ASCII only");
-        assert_eq!(tex.matches("\\begin{").count(), tex.matches("\\end{").count(), "{name}");
-        let shapes = scene.items.iter().filter(|item| !matches!(item.shape, Shape::Text { .. })).count();
-        let drawn =
-            tex.matches("\\draw[").count() + tex.matches("\\fill[").count() + tex.matches("\\filldraw[").count();
+        assert_eq!(
+            tex.matches("\\begin{").count(),
+            tex.matches("\\end{").count(),
+            "{name}"
+        );
+        let shapes = scene
+            .items
+            .iter()
+            .filter(|item| !matches!(item.shape, Shape::Text { .. }))
+            .count();
+        let drawn = tex.matches("\\draw[").count()
+            + tex.matches("\\fill[").count()
+            + tex.matches("\\filldraw[").count();
         assert_eq!(drawn, shapes + 1, "{name}: each shape, and the paper");
     });
 }
@@ -42,8 +70,13 @@ fn json_lines_and_csv_have_a_line_for_each_record() {
     for_sampled_scenarios(|name, run, index| {
         let half_us = run.scenario().until_us / 2;
         let ids = selected_records(run, index, half_us / 2, half_us);
-        let inside = |id: &RecordId| (half_us / 2..=half_us).contains(&run.trace().record(*id).at_us);
-        assert_eq!(ids, (0..run.trace().len()).filter(inside).collect::<Vec<_>>(), "{name}");
+        let inside =
+            |id: &RecordId| (half_us / 2..=half_us).contains(&run.trace().record(*id).at_us);
+        assert_eq!(
+            ids,
+            (0..run.trace().len()).filter(inside).collect::<Vec<_>>(),
+            "{name}"
+        );
         let lines: Vec<Value> = jsonl::write(run, &ids)
             .lines()
             .map(|line| serde_json::from_str(line).expect("the text is valid JSON"))
@@ -51,27 +84,59 @@ fn json_lines_and_csv_have_a_line_for_each_record() {
         let table = csv::write(run, &ids);
         let mut reader = ::csv::Reader::from_reader(table.as_bytes());
         let headers = reader.headers().expect("heads").clone();
-        let rows: Vec<::csv::StringRecord> =
-            reader.records().map(|row| row.expect("a row as wide as its head")).collect();
+        let rows: Vec<::csv::StringRecord> = reader
+            .records()
+            .map(|row| row.expect("a row as wide as its head"))
+            .collect();
         assert_eq!((lines.len(), rows.len()), (ids.len(), ids.len()), "{name}");
         for (row, line) in rows.iter().zip(&lines) {
             let cell = |head: &str| &row[headers.iter().position(|h| h == head).expect("a column")];
-            let text = |value: &Value| value.as_str().map_or_else(|| value.to_string(), String::from);
+            let text = |value: &Value| {
+                value
+                    .as_str()
+                    .map_or_else(|| value.to_string(), String::from)
+            };
             for head in ["id", "at_us", "node", "kind", "label", "cause", "lamport"] {
-                let known = line.get(head).filter(|value| !value.is_null()).map(text).unwrap_or_default();
+                let known = line
+                    .get(head)
+                    .filter(|value| !value.is_null())
+                    .map(text)
+                    .unwrap_or_default();
                 assert_eq!(cell(head), known, "{name}: {head} of {line}");
             }
             let data: Value = serde_json::from_str(cell("data")).expect("JSON in a cell");
             assert_eq!(data, line["data"], "{name}");
             for process in run.names() {
-                let known = line.get("vector").map(|vector| vector[process].to_string()).unwrap_or_default();
-                assert_eq!(cell(&format!("vector {process}")), known, "{name}: {process} of {line}");
+                let known = line
+                    .get("vector")
+                    .map(|vector| vector[process].to_string())
+                    .unwrap_or_default();
+                assert_eq!(
+                    cell(&format!("vector {process}")),
+                    known,
+                    "{name}: {process} of {line}"
+                );
             }
             let messages = line.get("messages").and_then(Value::as_array);
-            let of = |key: &str| messages.map(|all| all.iter().map(|m| text(&m[key])).collect::<Vec<_>>().join(" "));
+            let of = |key: &str| {
+                messages.map(|all| {
+                    all.iter()
+                        .map(|m| text(&m[key]))
+                        .collect::<Vec<_>>()
+                        .join(" ")
+                })
+            };
             let one = |key: &str| line.get(key).map(text).unwrap_or_default();
-            assert_eq!(cell("message"), of("id").unwrap_or_else(|| one("message")), "{name}: {line}");
-            assert_eq!(cell("peer"), of("to").unwrap_or_else(|| one("peer")), "{name}: {line}");
+            assert_eq!(
+                cell("message"),
+                of("id").unwrap_or_else(|| one("message")),
+                "{name}: {line}"
+            );
+            assert_eq!(
+                cell("peer"),
+                of("to").unwrap_or_else(|| one("peer")),
+                "{name}: {line}"
+            );
         }
     });
 }
@@ -82,7 +147,10 @@ type LogEvent = (String, BTreeMap<String, u64>, String);
 /// Parses a log as ShiViz does, without using Lightcone's code.
 fn parse_shiviz_log(log: &str) -> Vec<LogEvent> {
     let mut lines = log.lines();
-    assert_eq!(lines.next(), Some(r"(?<host>\S+) (?<clock>\{.*\})\n(?<event>.*)"));
+    assert_eq!(
+        lines.next(),
+        Some(r"(?<host>\S+) (?<clock>\{.*\})\n(?<event>.*)")
+    );
     assert_eq!(lines.next(), Some(""), "one execution");
     let mut events = Vec::new();
     let mut counted: BTreeMap<String, u64> = BTreeMap::new();
@@ -91,31 +159,55 @@ fn parse_shiviz_log(log: &str) -> Vec<LogEvent> {
         let clock: BTreeMap<String, u64> = serde_json::from_str(clock).expect("a clock");
         let own = counted.entry(host.into()).or_default();
         *own += 1;
-        assert_eq!(clock.get(host), Some(&*own), "a host counts its own events without a gap");
+        assert_eq!(
+            clock.get(host),
+            Some(&*own),
+            "a host counts its own events without a gap"
+        );
         assert!(clock.values().all(|count| *count > 0));
-        events.push((host.to_string(), clock, lines.next().expect("what happened").to_string()));
+        events.push((
+            host.to_string(),
+            clock,
+            lines.next().expect("what happened").to_string(),
+        ));
     }
     events
 }
 
 fn happened_before(a: &LogEvent, b: &LogEvent) -> bool {
-    a.1 != b.1 && a.1.iter().all(|(host, count)| b.1.get(host).is_some_and(|other| other >= count))
+    a.1 != b.1
+        && a.1
+            .iter()
+            .all(|(host, count)| b.1.get(host).is_some_and(|other| other >= count))
 }
 
 fn assert_same_order(name: &str, run: &Run, ids: &[RecordId]) -> usize {
     let log = parse_shiviz_log(&shiviz::write(run, ids));
-    let events: Vec<RecordId> = ids.iter().copied().filter(|&id| is_event(run.trace().record(id))).collect();
+    let events: Vec<RecordId> = ids
+        .iter()
+        .copied()
+        .filter(|&id| is_event(run.trace().record(id)))
+        .collect();
     assert_eq!(log.len(), events.len(), "{name}: one entry for each event");
     let step = (events.len() * events.len()).div_ceil(PAIRS_MAX).max(1);
     let pairs = (0..events.len() * events.len()).step_by(step | 1);
     let mut compared = 0;
     for (a, b) in pairs.map(|pair| (pair / events.len(), pair % events.len())) {
         let before = relation(run.trace(), events[a], events[b]) == Some(Relation::Before);
-        assert_eq!(happened_before(&log[a], &log[b]), before, "{name}: events {} and {}", events[a], events[b]);
+        assert_eq!(
+            happened_before(&log[a], &log[b]),
+            before,
+            "{name}: events {} and {}",
+            events[a],
+            events[b]
+        );
         compared += 1;
     }
     for (entry, &id) in log.iter().zip(&events) {
-        assert!(entry.2.contains(run.label(id).trim()) || run.label(id).contains('\n'), "{name}: {entry:?}");
+        assert!(
+            entry.2.contains(run.label(id).trim()) || run.label(id).contains('\n'),
+            "{name}: {entry:?}"
+        );
     }
     compared
 }
@@ -127,13 +219,21 @@ fn a_log_for_shiviz_has_the_order_of_the_trace() {
         compared += assert_same_order(name, run, &selected_records(run, index, 0, u64::MAX));
         // A range that starts mid-run renumbers the clocks but preserves the order.
         let until_us = run.scenario().until_us;
-        compared += assert_same_order(name, run, &selected_records(run, index, until_us / 5, until_us / 2));
+        compared += assert_same_order(
+            name,
+            run,
+            &selected_records(run, index, until_us / 5, until_us / 2),
+        );
     });
     assert!(compared > scaled_minimum(1_000_000), "{compared} pairs");
     let (run, _) = run_builtin_with_index("raft-lock", "first-election");
-    let request_id =
-        (0..run.trace().len()).find(|&id| run.trace().record(id).kind == RecordKind::Request).expect("a request");
-    let index = DiagramIndex::filtered(&run, RecordFilter::request(&run, request_id).expect("a request"));
+    let request_id = (0..run.trace().len())
+        .find(|&id| run.trace().record(id).kind == RecordKind::Request)
+        .expect("a request");
+    let index = DiagramIndex::filtered(
+        &run,
+        RecordFilter::request(&run, request_id).expect("a request"),
+    );
     let ids = selected_records(&run, &index, 0, u64::MAX);
     assert!(ids.len() < run.trace().len() as usize);
     assert_same_order("the story of a request", &run, &ids);
@@ -146,19 +246,50 @@ fn sequence_diagrams_have_every_message_and_every_loss() {
         let records: Vec<_> = ids.iter().map(|&id| *run.trace().record(id)).collect();
         let of = |kind| records.iter().filter(move |record| record.kind == kind);
         let received = of(RecordKind::Receive).count();
-        let lost = of(RecordKind::Drop).filter(|record| record.code & LAYER_LINK == 0).count();
+        let lost = of(RecordKind::Drop)
+            .filter(|record| record.code & LAYER_LINK == 0)
+            .count();
         let lines = |text: &str, arrow: &str| {
-            let is_arrow = |line: &&str| line.split(' ').next().is_some_and(|word| word.contains(arrow));
-            text.lines().map(str::trim_start).filter(|line| line.starts_with('p')).filter(is_arrow).count()
+            let is_arrow = |line: &&str| {
+                line.split(' ')
+                    .next()
+                    .is_some_and(|word| word.contains(arrow))
+            };
+            text.lines()
+                .map(str::trim_start)
+                .filter(|line| line.starts_with('p'))
+                .filter(is_arrow)
+                .count()
         };
         let mmd = mermaid::write(run, &ids);
-        assert_eq!((lines(&mmd, "->>"), lines(&mmd, "-x")), (received, lost), "{name}: Mermaid");
-        assert!(mmd.starts_with("%% ") && mmd.contains("cannot slant"), "{name}: it says what it cannot");
+        assert_eq!(
+            (lines(&mmd, "->>"), lines(&mmd, "-x")),
+            (received, lost),
+            "{name}: Mermaid"
+        );
+        assert!(
+            mmd.starts_with("%% ") && mmd.contains("cannot slant"),
+            "{name}: it says what it cannot"
+        );
         let puml = plantuml::write(run, &ids);
-        let arrows = |head: &str| puml.lines().filter(|line| line.split(' ').nth(1).is_some_and(|w| w == head)).count();
-        let slanted = puml.lines().filter(|line| line.split(' ').nth(1).is_some_and(|w| w.starts_with("->$"))).count();
-        assert_eq!((slanted + arrows("->"), arrows("->x")), (received, lost), "{name}: PlantUML");
-        assert!(puml.starts_with("@startuml\n' ") && puml.ends_with("@enduml\n"), "{name}");
+        let arrows = |head: &str| {
+            puml.lines()
+                .filter(|line| line.split(' ').nth(1).is_some_and(|w| w == head))
+                .count()
+        };
+        let slanted = puml
+            .lines()
+            .filter(|line| line.split(' ').nth(1).is_some_and(|w| w.starts_with("->$")))
+            .count();
+        assert_eq!(
+            (slanted + arrows("->"), arrows("->x")),
+            (received, lost),
+            "{name}: PlantUML"
+        );
+        assert!(
+            puml.starts_with("@startuml\n' ") && puml.ends_with("@enduml\n"),
+            "{name}"
+        );
     });
 }
 
@@ -167,10 +298,21 @@ fn blank_text_is_omitted_from_tex() {
     let blank = r#"{"format":"lightcone/1","lab":"vector-clocks","acts":[{"at_ms":1,"act":{"request":
         {"node":"P1","op":"send","args":{"to":"P2","message":" "}}}}],"until_ms":100}"#;
     let (run, index) = run_with_index(blank);
-    let scene = lay_out(&run, &index, &DiagramView::whole(1_200.0, 3, 0.0, 100_000.0), &run.frame());
+    let scene = lay_out(
+        &run,
+        &index,
+        &DiagramView::whole(1_200.0, 3, 0.0, 100_000.0),
+        &run.frame(),
+    );
     let tex = tex::write(&scene, Theme::Light, "blank");
     // TeX cannot scale a box of zero height.
-    assert!(tex.contains("{P1}") && !tex.contains("{ }") && !tex.contains("{~}") && !tex.contains("{\\ }"), "{tex}");
+    assert!(
+        tex.contains("{P1}")
+            && !tex.contains("{ }")
+            && !tex.contains("{~}")
+            && !tex.contains("{\\ }"),
+        "{tex}"
+    );
 }
 
 #[test]
@@ -184,15 +326,25 @@ fn special_characters_survive_every_export_format() {
     let ids = selected_records(&run, &index, 0, u64::MAX);
     for export_format in ExportFormat::ALL {
         assert!(
-            export_format.write_records(&run, &ids).is_none_or(|text| text.len() > 100),
+            export_format
+                .write_records(&run, &ids)
+                .is_none_or(|text| text.len() > 100),
             "{}",
             export_format.title()
         );
     }
     assert_same_order("typed", &run, &ids);
-    let mut scene = lay_out(&run, &index, &DiagramView::whole(1_200.0, 3, 0.0, 100_000.0), &run.frame());
+    let mut scene = lay_out(
+        &run,
+        &index,
+        &DiagramView::whole(1_200.0, 3, 0.0, 100_000.0),
+        &run.frame(),
+    );
     // A label is cut short; a caption is not.
     add_caption(&mut scene, &run.scenario().title);
     let tex = tex::write(&scene, Theme::Light, typed);
-    assert!(tex.contains(r"\lcunknown{4E2D}") && tex.contains(r"\ensuremath{\parallel}"), "{tex}");
+    assert!(
+        tex.contains(r"\lcunknown{4E2D}") && tex.contains(r"\ensuremath{\parallel}"),
+        "{tex}"
+    );
 }

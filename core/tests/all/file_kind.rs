@@ -7,32 +7,64 @@ fn other_formats_are_named() {
         ("<?xml version=\"1.0\"?>\n<project>", "XML"),
         ("<log>\n<record>S1 starts</record>\n</log>", "XML"),
         ("<?xml version=\"1.0\"?>\n<svg>", "SVG"),
-        ("# Two nodes\r\nservices:\r\n  n1:\r\n    image: raft\r\n  n2:\r\n    image: raft\r\n", "YAML"),
+        (
+            "# Two nodes\r\nservices:\r\n  n1:\r\n    image: raft\r\n  n2:\r\n    image: raft\r\n",
+            "YAML",
+        ),
         ("# Lab 2\n\nMy notes.\n\n## Results\n", "Markdown"),
-        ("package raft\n\nimport \"fmt\"\n\nfunc tick() {\n}\n", "Go source"),
-        ("import java.util.List;\npublic class Node {\n}\n", "Java source"),
+        (
+            "package raft\n\nimport \"fmt\"\n\nfunc tick() {\n}\n",
+            "Go source",
+        ),
+        (
+            "import java.util.List;\npublic class Node {\n}\n",
+            "Java source",
+        ),
         ("#include <stdio.h>\nint main() {}\n", "C or C++"),
         ("use std::io;\nfn main() {\n}\n", "Rust source"),
         ("const a = [1, 0];\nfunction tick() {\n}\n", "JavaScript"),
         ("#!/bin/sh\necho S1\n", "a script"),
-        ("from anysystem import Process\nclass Node(Process):\n    pass\n", ".py file"),
+        (
+            "from anysystem import Process\nclass Node(Process):\n    pass\n",
+            ".py file",
+        ),
         (r#"{"traceEvents":[{"name":"a""#, "Chrome trace"),
         (r#"[{"name":"a","ph":"B","pid":1,"ts":5},"#, "Chrome trace"),
-        (r#"{"log":{"version":"1.2","creator":{},"entries":[]}}"#, "HAR"),
-        ("{\"resourceMetrics\":[]}\n{\"resourceMetrics\":[]}", "metrics"),
-        (r#"{"name":"a","context":{"trace_id":"0x1","span_id":"0x2"},"parent_id":null}"#, "console exporter"),
-        ("{\n  \"name\": \"app\",\n  \"a\": [1, 0]\n}", "JSON, but not"),
+        (
+            r#"{"log":{"version":"1.2","creator":{},"entries":[]}}"#,
+            "HAR",
+        ),
+        (
+            "{\"resourceMetrics\":[]}\n{\"resourceMetrics\":[]}",
+            "metrics",
+        ),
+        (
+            r#"{"name":"a","context":{"trace_id":"0x1","span_id":"0x2"},"parent_id":null}"#,
+            "console exporter",
+        ),
+        (
+            "{\n  \"name\": \"app\",\n  \"a\": [1, 0]\n}",
+            "JSON, but not",
+        ),
         ("[1, 2]", "JSON, but not"),
         ("{:stats {:count 2},\n :valid? true}", "history.edn"),
         (r#"{"resourceSpans":[]}"#, "lightcone import"),
         ("0 :invoke :read nil\n0 :ok :read 1\n", "lightcone history"),
         ("{:process 0, :type :invoke, :f :read}", "lightcone history"),
         ("```json\n{“format”: “lightcone/1”}\n```", "lightcone run"),
-        ("{\n\"format\": \"lightcone/1\",\n\"setup\": {\"processes\":3}\n}", "lightcone run"),
+        (
+            "{\n\"format\": \"lightcone/1\",\n\"setup\": {\"processes\":3}\n}",
+            "lightcone run",
+        ),
         ("0 r 1000\n1 w 1004\n", "lightcone memory-trace"),
-        ("==1== Lackey\n L 1000,8\n M 2000,8\n", "lightcone memory-trace"),
+        (
+            "==1== Lackey\n L 1000,8\n M 2000,8\n",
+            "lightcone memory-trace",
+        ),
     ] {
-        let message = FileKind::detect(text).map(FileKind::explain).unwrap_or_default();
+        let message = FileKind::detect(text)
+            .map(FileKind::explain)
+            .unwrap_or_default();
         assert!(message.contains(expected), "{text}: {message}");
     }
 }

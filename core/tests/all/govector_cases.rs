@@ -1,5 +1,5 @@
-//! Known answers from GoVector's tests for comparing and merging vector clocks. GoVector also counts identical clocks
-//! as concurrent; here they are only equal.
+//! Known answers from GoVector's tests for comparing and merging vector clocks. GoVector also
+//! counts identical clocks as concurrent; here they are only equal.
 
 use lightcone_core::base::clock::{Relation, compare, merge};
 
@@ -18,35 +18,56 @@ fn vector_clocks_compare_and_merge() {
             Relation::Before => Relation::After,
             other => other,
         };
-        assert_eq!((compare(a, b), compare(b, a)), (relation, reversed), "{row:?}");
+        assert_eq!(
+            (compare(a, b), compare(b, a)),
+            (relation, reversed),
+            "{row:?}"
+        );
     }
     let mut merged = vec![2, 1, 1];
     merge(&mut merged, &[1, 3, 1]);
     assert_eq!(merged, [2, 3, 1]);
 }
 
-/// Published cases: what a lock service must do when its leader dies or is cut off, and the clocks of a textbook's run.
+/// Published cases: what a lock service must do when its leader dies or is cut off, and the clocks
+/// of a textbook's run.
 mod published {
     use crate::common::{parse_scenario, parsed_trace_lines, read_shared_data};
     use lightcone_core::engine::{Run, run};
     use serde_json::Value;
 
     fn run_published_case(name: &str) -> (Run, Value) {
-        let expected: Value =
-            serde_json::from_str(&read_shared_data("cases/EXPECTED.json")).expect("the answers are JSON");
-        (run(parse_scenario(&read_shared_data(&format!("cases/{name}")))), expected[name].clone())
+        let expected: Value = serde_json::from_str(&read_shared_data("cases/EXPECTED.json"))
+            .expect("the answers are JSON");
+        (
+            run(parse_scenario(&read_shared_data(&format!("cases/{name}")))),
+            expected[name].clone(),
+        )
     }
 
     fn held_locks(run: &Run, client: &str) -> String {
         let frame = run.frame();
-        let process = frame.processes.iter().find(|p| p.name == client).expect("the client");
-        process.fields.iter().find(|field| field.name == "holds").expect("what it holds").value.clone()
+        let process = frame
+            .processes
+            .iter()
+            .find(|p| p.name == client)
+            .expect("the client");
+        process
+            .fields
+            .iter()
+            .find(|field| field.name == "holds")
+            .expect("what it holds")
+            .value
+            .clone()
     }
 
     fn granted_tokens(run: &Run) -> Vec<u64> {
-        let granted =
-            parsed_trace_lines(run).into_iter().filter(|l| l["kind"] == "reply" && l["data"]["result"] == "granted");
-        granted.filter_map(|l| l["data"]["token"].as_u64()).collect()
+        let granted = parsed_trace_lines(run)
+            .into_iter()
+            .filter(|l| l["kind"] == "reply" && l["data"]["result"] == "granted");
+        granted
+            .filter_map(|l| l["data"]["token"].as_u64())
+            .collect()
     }
 
     #[test]
@@ -55,7 +76,10 @@ mod published {
         let (run, expected) = run_published_case("raft-lock-leader-dies.json");
         assert_eq!(expected["client_A holds"][0], "a exclusive 1");
         assert_eq!(
-            (held_locks(&run, "client_A").as_str(), held_locks(&run, "client_B").as_str()),
+            (
+                held_locks(&run, "client_A").as_str(),
+                held_locks(&run, "client_B").as_str()
+            ),
             ("a exclusive (1)", "–")
         );
         assert_eq!(granted_tokens(&run), [1]);
@@ -67,7 +91,10 @@ mod published {
         let (run, expected) = run_published_case("raft-lock-cut-leader-renews.json");
         assert_eq!(expected["client_B holds at the end"][0], "a exclusive 2");
         assert_eq!(
-            (held_locks(&run, "client_A").as_str(), held_locks(&run, "client_B").as_str()),
+            (
+                held_locks(&run, "client_A").as_str(),
+                held_locks(&run, "client_B").as_str()
+            ),
             ("–", "a exclusive (2)")
         );
     }
@@ -89,7 +116,8 @@ mod published {
                 .collect()
         };
         let mut clocks: Vec<Vec<u64>> = events.map(|line| clock(&line)).collect();
-        let mut expected_clocks: Vec<Vec<u64>> = serde_json::from_value(vectors.clone()).expect("lists of numbers");
+        let mut expected_clocks: Vec<Vec<u64>> =
+            serde_json::from_value(vectors.clone()).expect("lists of numbers");
         assert_eq!(clocks.len(), 19);
         // The source lists simultaneous events in process order.
         clocks.sort();

@@ -1,4 +1,5 @@
-//! Malformed logs never cause a panic. Each problem is reported in one sentence with its line, and the rest is drawn.
+//! Malformed logs never cause a panic. Each problem is reported in one sentence with its line, and
+//! the rest is drawn.
 
 use crate::common::{TestRng, run_in_parallel, scaled_cases};
 use lightcone_core::base::decode::normalize_lines;
@@ -12,9 +13,16 @@ fn valid_log(log_format: LogFormat, rng: &mut TestRng) -> String {
     for n in 0..9u64 {
         let (host, from) = (rng.range(0, 2) as usize, rng.range(0, 2) as usize);
         let sender_clock = clocks[from];
-        clocks[host].iter_mut().zip(sender_clock).for_each(|(own, other)| *own = other.max(*own));
+        clocks[host]
+            .iter_mut()
+            .zip(sender_clock)
+            .for_each(|(own, other)| *own = other.max(*own));
         clocks[host][host] += 1;
-        let entries: Vec<String> = clocks[host].iter().enumerate().map(|(h, v)| format!("\"h{h}\":{v}")).collect();
+        let entries: Vec<String> = clocks[host]
+            .iter()
+            .enumerate()
+            .map(|(h, v)| format!("\"h{h}\":{v}"))
+            .collect();
         let clock = format!("{{{}}}", entries.join(", "));
         text += &match log_format {
             LogFormat::HostFirst => format!("h{host} {clock}\nevent {n}\n"),
@@ -70,13 +78,22 @@ fn corrupted_logs_are_read_as_far_as_possible() {
             let text = normalize_lines(&text);
             assert!(ShivizFile::parse(&text).is_none(), "seed {seed}");
             // Parse it both in its original format and in the detected one.
-            for log_format in [Some(log_format), LogFormat::detect(&text)].into_iter().flatten() {
+            for log_format in [Some(log_format), LogFormat::detect(&text)]
+                .into_iter()
+                .flatten()
+            {
                 let log = read_with_format(&text, 1, log_format);
                 let lines = text.matches('\n').count() + 1;
                 for execution in &log.executions {
                     for warning in execution.gaps.iter().chain(&execution.impossible) {
-                        assert!((1..=lines).contains(&warning.line), "seed {seed}: {warning:?}");
-                        assert!(!warning.what.is_empty() && !warning.what.contains('\n'), "seed {seed}: {warning:?}");
+                        assert!(
+                            (1..=lines).contains(&warning.line),
+                            "seed {seed}: {warning:?}"
+                        );
+                        assert!(
+                            !warning.what.is_empty() && !warning.what.contains('\n'),
+                            "seed {seed}: {warning:?}"
+                        );
                     }
                     let scene = lay_out_log(execution, false);
                     assert_eq!(scene.events.len(), execution.events.len(), "seed {seed}");
@@ -86,5 +103,8 @@ fn corrupted_logs_are_read_as_far_as_possible() {
         },
         |all, count| *all += count,
     );
-    assert!(drawn > scaled_cases(100_000), "most of each log is still there: {drawn}");
+    assert!(
+        drawn > scaled_cases(100_000),
+        "most of each log is still there: {drawn}"
+    );
 }

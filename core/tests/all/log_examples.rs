@@ -12,15 +12,28 @@ const DOCUMENT: &str = include_str!("../../../docs/logs.md");
 fn example_source(language: &str) -> String {
     let begin = format!("```{language}\n");
     let blocks = DOCUMENT.split(&begin).skip(1);
-    let program: Vec<&str> = blocks.map(|block| block.split("```").next().expect("its end")).collect();
-    assert_eq!(program.len(), 2, "{language}: what prints, and how it is used");
+    let program: Vec<&str> = blocks
+        .map(|block| block.split("```").next().expect("its end"))
+        .collect();
+    assert_eq!(
+        program.len(),
+        2,
+        "{language}: what prints, and how it is used"
+    );
     program.concat()
 }
 
 fn run_command(program: &str, args: &[&str], folder: &Path) -> String {
-    let result = Command::new(program).args(args).current_dir(folder).output();
+    let result = Command::new(program)
+        .args(args)
+        .current_dir(folder)
+        .output();
     let result = result.unwrap_or_else(|e| panic!("cannot start {program}: {e}"));
-    assert!(result.status.success(), "{program}: {}", String::from_utf8_lossy(&result.stderr));
+    assert!(
+        result.status.success(),
+        "{program}: {}",
+        String::from_utf8_lossy(&result.stderr)
+    );
     String::from_utf8(result.stdout).expect("the output is UTF-8")
 }
 
@@ -36,10 +49,16 @@ fn assert_prints_a_log(language: &str, file: &str, steps: &[(&str, &[&str])]) {
     let read = read_with_format(&log, 1, LogFormat::detect(&log).expect("a known form"));
     assert_eq!((read.executions.len(), read.left_over), (1, None), "{log}");
     let execution = &read.executions[0];
-    assert!(execution.gaps.is_empty() && execution.impossible.is_empty(), "{log}");
+    assert!(
+        execution.gaps.is_empty() && execution.impossible.is_empty(),
+        "{log}"
+    );
     let texts: Vec<&str> = execution.events.iter().map(|event| &*event.text).collect();
     assert_eq!(texts, ["sends a request", "receives the request"]);
-    assert!(execution.hosts == ["A", "B"] && execution.is_before(0, 1), "{log}");
+    assert!(
+        execution.hosts == ["A", "B"] && execution.is_before(0, 1),
+        "{log}"
+    );
 }
 
 #[test]
@@ -57,7 +76,11 @@ fn javascript_prints_a_log() {
 #[test]
 #[ignore = "needs javac"]
 fn java_prints_a_log() {
-    assert_prints_a_log("java", "Main.java", &[("javac", &["Main.java"]), ("java", &["-cp", ".", "Main"])]);
+    assert_prints_a_log(
+        "java",
+        "Main.java",
+        &[("javac", &["Main.java"]), ("java", &["-cp", ".", "Main"])],
+    );
 }
 
 #[test]
@@ -72,18 +95,32 @@ fn rust_prints_a_log() {
     assert_prints_a_log(
         "rust",
         "log.rs",
-        &[("rustc", &["--edition", "2024", "-o", program, "log.rs"]), (program, &[])],
+        &[
+            ("rustc", &["--edition", "2024", "-o", program, "log.rs"]),
+            (program, &[]),
+        ],
     );
 }
 
 #[test]
 fn example_logs_in_the_help_are_parsed() {
-    let examples: Vec<&str> =
-        DOCUMENT.split("```text\n").skip(1).map(|block| block.split("```").next().unwrap()).collect();
+    let examples: Vec<&str> = DOCUMENT
+        .split("```text\n")
+        .skip(1)
+        .map(|block| block.split("```").next().unwrap())
+        .collect();
     assert_eq!(examples.len(), 6);
     for example in examples {
-        let log = import_log(example, &[], &Corrections::default()).expect("a known form").log;
-        assert!(log.left_over.is_none() && log.executions[0].impossible.is_empty(), "{example}: {log:?}");
-        assert!(log.executions[0].events.len() >= 2 && log.executions[0].hosts == ["A", "B"], "{example}");
+        let log = import_log(example, &[], &Corrections::default())
+            .expect("a known form")
+            .log;
+        assert!(
+            log.left_over.is_none() && log.executions[0].impossible.is_empty(),
+            "{example}: {log:?}"
+        );
+        assert!(
+            log.executions[0].events.len() >= 2 && log.executions[0].hosts == ["A", "B"],
+            "{example}"
+        );
     }
 }

@@ -1,13 +1,13 @@
-//! No single lost message breaks a lab with unreliable links. Each message of a short run is dropped in turn, and all
-//! rules must hold after settling.
+//! No single lost message breaks a lab with unreliable links. Each message of a short run is
+//! dropped in turn, and all rules must hold after settling.
 
 use crate::common::{parse_scenario, run_in_parallel};
 use lightcone_core::engine::explore::run_and_settle;
 use lightcone_core::engine::run;
 use lightcone_core::trace::RecordKind;
 
-/// Short runs that cover every kind of message: grants, waits, wounds, expiry, releases and reads for the locks;
-/// writes, reads and buffered writes for the store.
+/// Short runs that cover every kind of message: grants, waits, wounds, expiry, releases and reads
+/// for the locks; writes, reads and buffered writes for the store.
 const SCENARIOS: [(&str, &str); 5] = [
     (
         "locks, one after the other",
@@ -59,23 +59,48 @@ const SCENARIOS: [(&str, &str); 5] = [
 fn any_single_lost_message_is_tolerated() {
     for (name, text) in SCENARIOS {
         let lossless = run(parse_scenario(text));
-        assert!(lossless.violations().is_empty(), "{name}: {:?}", lossless.violations());
-        let sent: Vec<u32> = lossless.trace().messages.iter_from(0).map(|message| message.send).collect();
+        assert!(
+            lossless.violations().is_empty(),
+            "{name}: {:?}",
+            lossless.violations()
+        );
+        let sent: Vec<u32> = lossless
+            .trace()
+            .messages
+            .iter_from(0)
+            .map(|message| message.send)
+            .collect();
         let messages = sent.len() as u64;
         assert!(messages > 10, "{name}: {messages} messages");
         let play = |id: u64, found: &mut Vec<String>| {
             // Drop the message immediately after its send record.
             let after = sent[id as usize];
-            let drop = format!(r#",{{"after_event":{after},"act":{{"message":{{"id":{id},"drop":true}}}}}}]}}"#);
-            let lossy = text.strip_suffix("]}").map(|head| format!("{head}{drop}")).expect("it ends with its acts");
+            let drop = format!(
+                r#",{{"after_event":{after},"act":{{"message":{{"id":{id},"drop":true}}}}}}]}}"#
+            );
+            let lossy = text
+                .strip_suffix("]}")
+                .map(|head| format!("{head}{drop}"))
+                .expect("it ends with its acts");
             let run = run_and_settle(parse_scenario(&lossy));
             let mut records = (0..run.trace().len()).map(|id| run.trace().record(id));
-            let lost = records.any(|record| record.kind == RecordKind::Drop && record.message == id as u32);
+            let lost = records
+                .any(|record| record.kind == RecordKind::Drop && record.message == id as u32);
             if !lost || !run.violations().is_empty() {
-                found.push(format!("{name}: without message {id}: {:?} {lossy}", run.violations()));
+                found.push(format!(
+                    "{name}: without message {id}: {:?} {lossy}",
+                    run.violations()
+                ));
             }
         };
-        let found = run_in_parallel(0..messages, play, |all: &mut Vec<String>, found| all.extend(found));
-        assert!(found.is_empty(), "{} of {messages}: {}", found.len(), found[0]);
+        let found = run_in_parallel(0..messages, play, |all: &mut Vec<String>, found| {
+            all.extend(found)
+        });
+        assert!(
+            found.is_empty(),
+            "{} of {messages}: {}",
+            found.len(),
+            found[0]
+        );
     }
 }

@@ -1,5 +1,5 @@
-//! Tests of the crates below `lightcone-core` that need no private items. They are one program, because each further one is
-//! linked separately, and unit tests compile their crate twice.
+//! Tests of the crates below `lightcone-core` that need no private items. They are one program,
+//! because each further one is linked separately, and unit tests compile their crate twice.
 
 mod base;
 mod causal_kv;

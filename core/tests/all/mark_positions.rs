@@ -1,13 +1,15 @@
-//! In many layouts of built-in and random runs, marks, ticks and the cursor are drawn at the right time, no arrow
-//! points backwards, and the marks of a lane do not overlap.
+//! In many layouts of built-in and random runs, marks, ticks and the cursor are drawn at the right
+//! time, no arrow points backwards, and the marks of a lane do not overlap.
 
 use crate::common::{
-    is_in_pairwise_sample, parse_scenario, run_builtin_with_index, run_in_parallel, sampled_cases, scaled_cases,
-    scaled_minimum,
+    is_in_pairwise_sample, parse_scenario, run_builtin_with_index, run_in_parallel, sampled_cases,
+    scaled_cases, scaled_minimum,
 };
 use lightcone_core::diagram::scene::{EventHitbox, Scene, Shape, ShapeOwner};
 use lightcone_core::diagram::theme::{ColourRole, Theme};
-use lightcone_core::diagram::{Axis, DiagramIndex, DiagramView, Orientation, is_dense, lay_out, svg};
+use lightcone_core::diagram::{
+    Axis, DiagramIndex, DiagramView, Orientation, is_dense, lay_out, svg,
+};
 use lightcone_core::engine::Run;
 use lightcone_core::engine::explore::{random_scenario, run_and_settle};
 use lightcone_core::labs::LABS;
@@ -17,10 +19,19 @@ use lightcone_core::spec::{BuiltinScenario, ClockLabels, Setup};
 const ROUNDING: f32 = 0.02;
 
 /// The views in which a run is checked.
-fn sampled_views(run: &Run, index: &DiagramIndex, end_us: u64, now_us: u64, time_index: usize) -> Vec<DiagramView> {
+fn sampled_views(
+    run: &Run,
+    index: &DiagramIndex,
+    end_us: u64,
+    now_us: u64,
+    time_index: usize,
+) -> Vec<DiagramView> {
     let mut views = Vec::new();
     for orientation in [Orientation::Right, Orientation::Down] {
-        for (option, (width, height)) in [(870.0, 430.0), (390.0, 300.0), (1_440.0, 320.0)].into_iter().enumerate() {
+        for (option, (width, height)) in [(870.0, 430.0), (390.0, 300.0), (1_440.0, 320.0)]
+            .into_iter()
+            .enumerate()
+        {
             for axis in [Axis::Time, Axis::Logical, Axis::Story] {
                 for zoom in [1.0, 5.0] {
                     if !is_in_pairwise_sample(
@@ -37,7 +48,12 @@ fn sampled_views(run: &Run, index: &DiagramIndex, end_us: u64, now_us: u64, time
                         labels: ClockLabels::Own,
                         now_us: Some(now_us),
                         seen_us: Some(now_us),
-                        ..DiagramView::whole(width, run.names().len(), -0.02 * span, 1.03 * span / zoom)
+                        ..DiagramView::whole(
+                            width,
+                            run.names().len(),
+                            -0.02 * span,
+                            1.03 * span / zoom,
+                        )
                     });
                 }
             }
@@ -52,7 +68,12 @@ fn axis_position_px(view: &DiagramView, scene: &Scene, units: f64) -> f32 {
     start + ((units - view.from) / (view.to - view.from) * f64::from(length)) as f32
 }
 
-fn find_position_errors(run: &Run, index: &DiagramIndex, view: &DiagramView, scene: &Scene) -> Vec<String> {
+fn find_position_errors(
+    run: &Run,
+    index: &DiagramIndex,
+    view: &DiagramView,
+    scene: &Scene,
+) -> Vec<String> {
     let mut errors = Vec::new();
     let along = |p| scene.along(p).0;
     let mut events = scene.events.clone();
@@ -69,11 +90,26 @@ fn find_position_errors(run: &Run, index: &DiagramIndex, view: &DiagramView, sce
             ));
         }
     }
-    for pair in events.windows(2).filter(|pair| along(pair[1].at) < along(pair[0].at) - ROUNDING) {
-        errors.push(format!("event {} stands before event {}", pair[1].id, pair[0].id));
+    for pair in events
+        .windows(2)
+        .filter(|pair| along(pair[1].at) < along(pair[0].at) - ROUNDING)
+    {
+        errors.push(format!(
+            "event {} stands before event {}",
+            pair[1].id, pair[0].id
+        ));
     }
-    for arrow in scene.arrows.iter().filter(|arrow| along(arrow.to) < along(arrow.from) - ROUNDING) {
-        errors.push(format!("message {} runs from {} back to {}", arrow.message, along(arrow.from), along(arrow.to)));
+    for arrow in scene
+        .arrows
+        .iter()
+        .filter(|arrow| along(arrow.to) < along(arrow.from) - ROUNDING)
+    {
+        errors.push(format!(
+            "message {} runs from {} back to {}",
+            arrow.message,
+            along(arrow.from),
+            along(arrow.to)
+        ));
     }
     for item in &scene.items {
         match &item.shape {
@@ -81,13 +117,28 @@ fn find_position_errors(run: &Run, index: &DiagramIndex, view: &DiagramView, sce
                 if view.axis != Axis::Logical && !item.clipped && item.ink == ColourRole::Muted =>
             {
                 // A plus sign marks the length of a silence.
-                let time = text.strip_suffix(" ms").filter(|time| !time.starts_with('+'));
-                let Some(ms) = time.and_then(|ms| ms.parse::<f64>().ok()) else { continue };
-                // On a vertical axis, the label is centred beside its tick, so its baseline is below the tick.
-                let middle = if view.orientation == Orientation::Down { at.1 - size * 0.35 } else { at.0 };
-                let expected = axis_position_px(view, scene, index.units_at(view.axis, run.trace(), ms * 1e3));
+                let time = text
+                    .strip_suffix(" ms")
+                    .filter(|time| !time.starts_with('+'));
+                let Some(ms) = time.and_then(|ms| ms.parse::<f64>().ok()) else {
+                    continue;
+                };
+                // On a vertical axis, the label is centred beside its tick, so its baseline is
+                // below the tick.
+                let middle = if view.orientation == Orientation::Down {
+                    at.1 - size * 0.35
+                } else {
+                    at.0
+                };
+                let expected = axis_position_px(
+                    view,
+                    scene,
+                    index.units_at(view.axis, run.trace(), ms * 1e3),
+                );
                 if (middle - expected).abs() > 0.5 {
-                    errors.push(format!("the tick {text} stands at {middle}, not {expected}"));
+                    errors.push(format!(
+                        "the tick {text} stands at {middle}, not {expected}"
+                    ));
                 }
             }
             Shape::Line { from, .. } if item.ink == ColourRole::Accent && item.part.is_none() => {
@@ -110,32 +161,55 @@ fn find_position_errors(run: &Run, index: &DiagramIndex, view: &DiagramView, sce
 /// Number of marks that always fit at one point of a lane, whatever the lane spacing.
 const MARKS_PER_POINT_MAX: usize = 4;
 
-/// Reports overlaps among at most `MARKS_PER_POINT_MAX` marks, and marks closer to another lane than to their own.
+/// Reports overlaps among at most `MARKS_PER_POINT_MAX` marks, and marks closer to another lane
+/// than to their own.
 fn find_mark_overlaps(run: &Run, scene: &Scene) -> Vec<String> {
     // A chip stands beside its event's position.
     let is_off_lane = |id: u32| scene.ballots.iter().any(|(_, delivery)| *delivery == id);
     let mut errors = Vec::new();
     // A mark can only collide with marks in its own row.
     let row = |id: u32| (run.trace().record(id).node, is_off_lane(id));
-    let on_lanes = scene.events.iter().filter(|event| usize::from(row(event.id).0) < scene.lanes.len());
-    let positions: Vec<_> = on_lanes.map(|event| (row(event.id), scene.along(event.at).0, event)).collect();
+    let on_lanes = scene
+        .events
+        .iter()
+        .filter(|event| usize::from(row(event.id).0) < scene.lanes.len());
+    let positions: Vec<_> = on_lanes
+        .map(|event| (row(event.id), scene.along(event.at).0, event))
+        .collect();
     for (i, (own, _, a)) in positions.iter().enumerate() {
         let (at, lane) = (scene.along(a.at), scene.lanes[usize::from(own.0)]);
-        let nearest = scene.lanes.iter().map(|other| (other - at.1).abs()).fold(f32::MAX, f32::min);
+        let nearest = scene
+            .lanes
+            .iter()
+            .map(|other| (other - at.1).abs())
+            .fold(f32::MAX, f32::min);
         if (lane - at.1).abs() > nearest + ROUNDING && scene.nearest_lane(a.at) != Some(own.0) {
-            errors.push(format!("the mark of event {} is nearer to another lane", a.id));
+            errors.push(format!(
+                "the mark of event {} is nearer to another lane",
+                a.id
+            ));
         }
         if own.1 {
             continue;
         }
-        let near = |(row, along, _): &&((u16, bool), f32, &EventHitbox)| row == own && (along - at.0).abs() < 40.0;
-        if positions.iter().filter(near).nth(MARKS_PER_POINT_MAX).is_some() {
+        let near = |(row, along, _): &&((u16, bool), f32, &EventHitbox)| {
+            row == own && (along - at.0).abs() < 40.0
+        };
+        if positions
+            .iter()
+            .filter(near)
+            .nth(MARKS_PER_POINT_MAX)
+            .is_some()
+        {
             continue;
         }
         for (_, _, b) in positions[i + 1..].iter().filter(near) {
             let (dx, dy) = (a.at.0 - b.at.0, a.at.1 - b.at.1);
             if dx * dx + dy * dy < 6.0 {
-                errors.push(format!("{a:?} and {b:?} lie on one another: {}", run.json_line(b.id)));
+                errors.push(format!(
+                    "{a:?} and {b:?} lie on one another: {}",
+                    run.json_line(b.id)
+                ));
             }
         }
     }
@@ -178,7 +252,10 @@ fn check_run(run: &mut Run, context: &str) -> usize {
 
 #[test]
 fn marks_are_drawn_at_their_times_in_every_scenario() {
-    let all: Vec<&BuiltinScenario> = LABS.iter().flat_map(|lab| sampled_cases(lab.spec().scenarios)).collect();
+    let all: Vec<&BuiltinScenario> = LABS
+        .iter()
+        .flat_map(|lab| sampled_cases(lab.spec().scenarios))
+        .collect();
     let play = |i: u64, marks: &mut usize| {
         let builtin = all[i as usize];
         let scenario = parse_scenario(&builtin.json());
@@ -187,7 +264,9 @@ fn marks_are_drawn_at_their_times_in_every_scenario() {
         run.seek_time(until_us, u32::MAX);
         *marks += check_run(&mut run, builtin.id);
     };
-    let marks = run_in_parallel(0..all.len() as u64, play, |total: &mut usize, more| *total += more);
+    let marks = run_in_parallel(0..all.len() as u64, play, |total: &mut usize, more| {
+        *total += more
+    });
     assert!(marks > scaled_minimum(100_000), "{marks} marks");
 }
 
@@ -211,16 +290,28 @@ fn the_compressed_axis_is_monotonic_invertible_and_stable() {
             let (trace, name) = (run.trace(), lab.spec().id);
             let position = |id: u32| index.units(Axis::Story, trace, id);
             for id in 1..trace.len() {
-                assert!(position(id) >= position(id - 1), "{name} {seed}: record {id} stands before the one before it");
+                assert!(
+                    position(id) >= position(id - 1),
+                    "{name} {seed}: record {id} stands before the one before it"
+                );
                 let us = trace.record(id).at_us as f64;
-                let (at, last) = (index.units_at(Axis::Story, trace, us), trace.count_until(us as u64) - 1);
+                let (at, last) = (
+                    index.units_at(Axis::Story, trace, us),
+                    trace.count_until(us as u64) - 1,
+                );
                 assert!(
                     at <= position(last) + 0.5,
                     "{name} {seed}: the instant of record {id} stands behind its marks"
                 );
-                assert!(at >= position(trace.first_at(us as u64)) - 0.5, "{name} {seed}: it stands before them");
+                assert!(
+                    at >= position(trace.first_at(us as u64)) - 0.5,
+                    "{name} {seed}: it stands before them"
+                );
                 let back = index.us_at(Axis::Story, trace, position(id));
-                assert!((back - us).abs() <= us.max(1e6) * 1e-5, "{name} {seed}: record {id} of {us} us reads {back}");
+                assert!(
+                    (back - us).abs() <= us.max(1e6) * 1e-5,
+                    "{name} {seed}: record {id} of {us} us reads {back}"
+                );
             }
             // The layout must not depend on how far the run has been simulated.
             let mut half = Run::new(run.scenario().clone());
@@ -229,7 +320,10 @@ fn the_compressed_axis_is_monotonic_invertible_and_stable() {
             known.update(&half);
             for id in 0..half.trace().len() {
                 let (early, late) = (known.units(Axis::Story, half.trace(), id), position(id));
-                assert!((early - late).abs() < 0.5, "{name} {seed}: record {id} moves as the run grows");
+                assert!(
+                    (early - late).abs() < 0.5,
+                    "{name} {seed}: record {id} moves as the run grows"
+                );
             }
         }
     }
@@ -242,8 +336,12 @@ fn an_export_draws_every_event_where_the_screen_shows_density() {
     let run = lightcone_core::engine::run(parse_scenario(scenario));
     let index = DiagramIndex::of(&run);
     let mut view = DiagramView::whole(1_200.0, 3, 0.0, 1_800_000.0);
-    let marks =
-        |view: &DiagramView| (is_dense(&run, &index, view), lay_out(&run, &index, view, &run.frame()).events.len());
+    let marks = |view: &DiagramView| {
+        (
+            is_dense(&run, &index, view),
+            lay_out(&run, &index, view, &run.frame()).events.len(),
+        )
+    };
     let (dense, all) = marks(&view);
     assert!(!dense && all > 5_000, "{all}");
     view.now_us = Some(1_800_000);
@@ -262,23 +360,50 @@ fn svg_marks_and_arrows_have_data_attributes() {
         index.update(&run);
         let view = DiagramView::whole(900.0, run.names().len(), 0.0, run.now_us() as f64);
         let scene = lay_out(&run, &index, &view, &run.frame());
-        let picture = svg::write(&scene, &run, &index, Theme::Light, "A run", &run.scenario().to_json());
+        let picture = svg::write(
+            &scene,
+            &run,
+            &index,
+            Theme::Light,
+            "A run",
+            &run.scenario().to_json(),
+        );
         for event in &scene.events {
             let at_us = run.trace().record(event.id).at_us;
-            let (x, y) = (svg::format_number(event.at.0), svg::format_number(event.at.1));
+            let (x, y) = (
+                svg::format_number(event.at.0),
+                svg::format_number(event.at.1),
+            );
             let head = format!(
                 "<g data-event=\"{}\" data-at-us=\"{at_us}\" transform=\"translate({x} {y})\"><title>",
                 event.id
             );
-            assert_eq!(picture.matches(&head).count(), 1, "{}: {head}", lab.spec().id);
+            assert_eq!(
+                picture.matches(&head).count(),
+                1,
+                "{}: {head}",
+                lab.spec().id
+            );
         }
-        let parts =
-            |of: fn(&ShapeOwner) -> bool| scene.items.iter().filter(|item| item.part.as_ref().is_some_and(of)).count();
+        let parts = |of: fn(&ShapeOwner) -> bool| {
+            scene
+                .items
+                .iter()
+                .filter(|item| item.part.as_ref().is_some_and(of))
+                .count()
+        };
         assert!(parts(|part| matches!(part, ShapeOwner::Event(_))) >= scene.events.len());
         let arrows = scene.arrows.iter().filter(|arrow| !arrow.link).count();
-        assert!(arrows > 0 && picture.matches("<g data-message=").count() >= arrows, "{}", lab.spec().id);
+        assert!(
+            arrows > 0 && picture.matches("<g data-message=").count() >= arrows,
+            "{}",
+            lab.spec().id
+        );
         assert!(!picture.contains("4294967295"), "no number stands for none");
-        assert_eq!(picture.matches("<g ").count(), picture.matches("</g>").count());
+        assert_eq!(
+            picture.matches("<g ").count(),
+            picture.matches("</g>").count()
+        );
     }
 }
 
@@ -286,21 +411,43 @@ fn svg_marks_and_arrows_have_data_attributes() {
 fn an_idle_gap_expands_to_its_true_length_and_collapses_again() {
     let (run, mut index) = run_builtin_with_index("raft-lock", "first-election");
     let end = |index: &DiagramIndex| index.end(Axis::Story, run.scenario().until_us as f64);
-    let before: Vec<f64> = (0..run.trace().len()).map(|id| index.units(Axis::Story, run.trace(), id)).collect();
-    let longest = index.folds(0.0, f64::MAX).iter().copied().max_by_key(|gap| gap.to_us - gap.from_us);
+    let before: Vec<f64> = (0..run.trace().len())
+        .map(|id| index.units(Axis::Story, run.trace(), id))
+        .collect();
+    let longest = index
+        .folds(0.0, f64::MAX)
+        .iter()
+        .copied()
+        .max_by_key(|gap| gap.to_us - gap.from_us);
     let gap = longest.expect("nobody leads for a while");
     let closed = end(&index);
     index.toggle_gap(&run, gap.from_us);
-    let open = index.folds(0.0, f64::MAX).iter().find(|f| f.from_us == gap.from_us).copied().expect("it has its mark");
+    let open = index
+        .folds(0.0, f64::MAX)
+        .iter()
+        .find(|f| f.from_us == gap.from_us)
+        .copied()
+        .expect("it has its mark");
     assert!(open.open);
-    assert!(end(&index) - closed > (gap.to_us - gap.from_us) as f64 * 0.5, "it has its length again");
+    assert!(
+        end(&index) - closed > (gap.to_us - gap.from_us) as f64 * 0.5,
+        "it has its length again"
+    );
     for id in 1..run.trace().len() {
         let position = |id| index.units(Axis::Story, run.trace(), id);
-        assert!(position(id) >= position(id - 1), "record {id} stands before the one before it");
+        assert!(
+            position(id) >= position(id - 1),
+            "record {id} stands before the one before it"
+        );
         let back = index.us_at(Axis::Story, run.trace(), position(id));
-        assert!((back - run.trace().record(id).at_us as f64).abs() <= 10.0, "record {id} reads {back}");
+        assert!(
+            (back - run.trace().record(id).at_us as f64).abs() <= 10.0,
+            "record {id} reads {back}"
+        );
     }
     index.toggle_gap(&run, gap.from_us);
-    let after: Vec<f64> = (0..run.trace().len()).map(|id| index.units(Axis::Story, run.trace(), id)).collect();
+    let after: Vec<f64> = (0..run.trace().len())
+        .map(|id| index.units(Axis::Story, run.trace(), id))
+        .collect();
     assert_eq!(before, after);
 }

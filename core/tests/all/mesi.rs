@@ -1,15 +1,19 @@
 //! Random runs of the caches with every kind of fault, checked independently.
 //!
-//! The second checker reads only the trace: state changes, bus records and replies. Without a switch, neither checker
-//! may report a violation; with one, both must report the same.
-#![allow(clippy::disallowed_types, reason = "a test may say how many runs a second it makes")]
+//! The second checker reads only the trace: state changes, bus records and replies. Without a
+//! switch, neither checker may report a violation; with one, both must report the same.
+#![allow(
+    clippy::disallowed_types,
+    reason = "a test may say how many runs a second it makes"
+)]
 
 mod reference_model;
 mod requests;
 mod sharing;
 
 use crate::common::{
-    TestRng, assert_same_trace, format_ms, parse_scenario, run_in_parallel, scaled_cases, visible_state,
+    TestRng, assert_same_trace, format_ms, parse_scenario, run_in_parallel, scaled_cases,
+    visible_state,
 };
 use crate::switches::{assert_every_switch_is_caught, replay_failing_runs};
 use lightcone_core::engine::explore::run_and_settle;
@@ -28,17 +32,34 @@ const RUNS_MIN: u64 = 300;
 const RUNS_PER_SWITCH_MAX: u64 = 400;
 
 fn random_setup_json(rng: &mut TestRng, caches: u64, broken: &str) -> String {
-    let broken = if broken.is_empty() { String::new() } else { format!("\"{broken}\"") };
+    let broken = if broken.is_empty() {
+        String::new()
+    } else {
+        format!("\"{broken}\"")
+    };
     let geometry = match rng.range(0, 2) {
         0 => format!("\"lines\":{}", rng.range(1, 5)),
         _ => {
             let (ways, line) = (rng.range(1, 3), rng.choose(&[16, 64]));
-            format!("\"size\":{},\"ways\":{ways},\"line\":{line}", ways * line * rng.choose(&[1, 2, 4]))
+            format!(
+                "\"size\":{},\"ways\":{ways},\"line\":{line}",
+                ways * line * rng.choose(&[1, 2, 4])
+            )
         }
     };
-    let latency = |rng: &mut TestRng, max| if rng.percent(30) { "0".into() } else { format_ms(rng.range(1, max)) };
+    let latency = |rng: &mut TestRng, max| {
+        if rng.percent(30) {
+            "0".into()
+        } else {
+            format_ms(rng.range(1, max))
+        }
+    };
     let keyed = geometry.starts_with("\"lines");
-    let memory = if keyed { "{\"k1\":\"old\",\"k2\":7}" } else { "{\"0x1000\":\"old\",\"1008\":7}" };
+    let memory = if keyed {
+        "{\"k1\":\"old\",\"k2\":7}"
+    } else {
+        "{\"0x1000\":\"old\",\"1008\":7}"
+    };
     // Use switches only with MESI, since they may have no effect in the other protocols.
     let protocol = if broken.is_empty() {
         rng.choose(&[
@@ -82,7 +103,8 @@ fn random_cache_contents_json(rng: &mut TestRng, protocol: &str, keyed: bool) ->
     }
     let key = if keyed { "k1" } else { "0x1000" };
     let line = |cache: &str, state: &str| format!("\"{cache}\":{{\"{key}\":\"{state}\"}}");
-    let newer = |state: &str| format!("\"C1\":{{\"{key}\":{{\"state\":\"{state}\",\"value\":\"newer\"}}}}");
+    let newer =
+        |state: &str| format!("\"C1\":{{\"{key}\":{{\"state\":\"{state}\",\"value\":\"newer\"}}}}");
     let all = if protocol.contains("moesi") {
         [newer("O"), line("C2", "S")].join(",")
     } else if protocol.contains("mesif") {
@@ -96,8 +118,17 @@ fn random_cache_contents_json(rng: &mut TestRng, protocol: &str, keyed: bool) ->
 }
 
 /// A workload of one operation. If `hot` is set, all requests use that key.
-fn random_workload_json(rng: &mut TestRng, op: &str, caches: u64, until_us: u64, hot: Option<&str>) -> String {
-    let mut nodes: Vec<String> = (1..=caches).filter(|_| rng.percent(80)).map(|i| format!("\"C{i}\"")).collect();
+fn random_workload_json(
+    rng: &mut TestRng,
+    op: &str,
+    caches: u64,
+    until_us: u64,
+    hot: Option<&str>,
+) -> String {
+    let mut nodes: Vec<String> = (1..=caches)
+        .filter(|_| rng.percent(80))
+        .map(|i| format!("\"C{i}\""))
+        .collect();
     if nodes.is_empty() {
         nodes.push("\"C1\"".into());
     }
@@ -123,7 +154,11 @@ fn random_workload_json(rng: &mut TestRng, op: &str, caches: u64, until_us: u64,
 
 fn push_random_faults(rng: &mut TestRng, caches: u64, until_us: u64, actions: &mut Vec<String>) {
     for _ in 0..rng.range(0, 8) {
-        let node = if rng.percent(20) { "bus".into() } else { format!("C{}", rng.range(1, caches)) };
+        let node = if rng.percent(20) {
+            "bus".into()
+        } else {
+            format!("C{}", rng.range(1, caches))
+        };
         let at_us = rng.range(0, until_us);
         let end = format_ms(at_us + rng.range(1, 150_000));
         // Half of the faults directly follow a record, which is often in the middle of a step.
@@ -132,7 +167,8 @@ fn push_random_faults(rng: &mut TestRng, caches: u64, until_us: u64, actions: &m
         } else {
             format!("\"at_ms\":{}", format_ms(at_us))
         };
-        let mut plan = |when: &str, action: String| actions.push(format!("{{{when},\"act\":{action}}}"));
+        let mut plan =
+            |when: &str, action: String| actions.push(format!("{{{when},\"act\":{action}}}"));
         let end = format!("\"at_ms\":{end}");
         let on = |what: &str| format!("{{\"{what}\":{{\"node\":\"{node}\"}}}}");
         match rng.range(0, 13) {
@@ -145,15 +181,28 @@ fn push_random_faults(rng: &mut TestRng, caches: u64, until_us: u64, actions: &m
                 plan(&end, on("resume"));
             }
             7 | 8 => {
-                let side: Vec<String> = (1..=caches).filter(|_| rng.percent(45)).map(|i| format!("\"C{i}\"")).collect();
-                plan(&start, format!("{{\"partition\":{{\"groups\":[[{}]]}}}}", side.join(",")));
+                let side: Vec<String> = (1..=caches)
+                    .filter(|_| rng.percent(45))
+                    .map(|i| format!("\"C{i}\""))
+                    .collect();
+                plan(
+                    &start,
+                    format!("{{\"partition\":{{\"groups\":[[{}]]}}}}", side.join(",")),
+                );
                 plan(&end, "{\"heal\":{}}".into());
             }
             9 | 10 => {
                 let cache = format!("C{}", rng.range(1, caches));
-                let (from, to) = if rng.percent(50) { (cache, "bus".into()) } else { ("bus".into(), cache) };
-                let link =
-                    |delay: &str| format!("{{\"link\":{{\"from\":\"{from}\",\"to\":\"{to}\",\"delay_ms\":{delay}}}}}");
+                let (from, to) = if rng.percent(50) {
+                    (cache, "bus".into())
+                } else {
+                    ("bus".into(), cache)
+                };
+                let link = |delay: &str| {
+                    format!(
+                        "{{\"link\":{{\"from\":\"{from}\",\"to\":\"{to}\",\"delay_ms\":{delay}}}}}"
+                    )
+                };
                 plan(&start, link(&format_ms(rng.range(1, 60_000))));
                 plan(&end, link("5"));
             }
@@ -163,7 +212,10 @@ fn push_random_faults(rng: &mut TestRng, caches: u64, until_us: u64, actions: &m
                     1 => "\"duplicate\":true".into(),
                     _ => format!("\"deliver_in_ms\":{}", format_ms(rng.range(1, 90_000))),
                 };
-                plan(&start, format!("{{\"message\":{{\"id\":{},{what}}}}}", rng.range(0, 150)));
+                plan(
+                    &start,
+                    format!("{{\"message\":{{\"id\":{},{what}}}}}", rng.range(0, 150)),
+                );
             }
         }
     }
@@ -176,10 +228,22 @@ fn random_scenario_json(seed: u64, broken: &str) -> String {
     let setup = random_setup_json(&mut rng, caches, broken);
     let until_us = rng.range(100_000, 700_000);
     let (min_us, spread_us) = (rng.range(1, 6_000), rng.range(0, 20_000));
-    let mut percent = |chance, max| if rng.percent(chance) { rng.range(1, max) } else { 0 };
+    let mut percent = |chance, max| {
+        if rng.percent(chance) {
+            rng.range(1, max)
+        } else {
+            0
+        }
+    };
     let (loss, duplicate) = (percent(60, 20), percent(60, 30));
     let mut actions = Vec::new();
-    for (op, chance) in [("read", 90), ("write", 90), ("access", 40), ("status", 10), ("metrics", 10)] {
+    for (op, chance) in [
+        ("read", 90),
+        ("write", 90),
+        ("access", 40),
+        ("status", 10),
+        ("metrics", 10),
+    ] {
         if rng.percent(chance) {
             actions.push(random_workload_json(&mut rng, op, caches, until_us, None));
         }
@@ -187,8 +251,18 @@ fn random_scenario_json(seed: u64, broken: &str) -> String {
     // Half of the runs focus on one line, to provoke the races that expose a stale upgrade.
     if rng.percent(50) || broken == "stale-upgrade" {
         for op in ["read", "read", "write"] {
-            let key = if setup.contains("\"lines\"") { "k1" } else { rng.choose(&["0x1000", "0x1008"]) };
-            actions.push(random_workload_json(&mut rng, op, caches, until_us, Some(key)));
+            let key = if setup.contains("\"lines\"") {
+                "k1"
+            } else {
+                rng.choose(&["0x1000", "0x1008"])
+            };
+            actions.push(random_workload_json(
+                &mut rng,
+                op,
+                caches,
+                until_us,
+                Some(key),
+            ));
         }
     }
     push_random_faults(&mut rng, caches, until_us, &mut actions);
@@ -207,7 +281,10 @@ fn random_scenario_json(seed: u64, broken: &str) -> String {
 type LineContent = BTreeMap<String, Value>;
 
 fn expect_string(value: &Value) -> String {
-    value.as_str().unwrap_or_else(|| panic!("a text, not {value}")).to_string()
+    value
+        .as_str()
+        .unwrap_or_else(|| panic!("a text, not {value}"))
+        .to_string()
 }
 
 /// The three safety rules, from the lines of a trace alone.
@@ -217,12 +294,14 @@ struct TraceChecker {
     copies: BTreeMap<(String, String), (String, LineContent)>,
     memory: BTreeMap<String, LineContent>,
     latest_writes: BTreeMap<String, LineContent>,
-    /// The cache that flushed each line for an uncommitted transaction, and whether it has since crashed.
+    /// The cache that flushed each line for an uncommitted transaction, and whether it has since
+    /// crashed.
     flushing: BTreeMap<String, (String, bool)>,
     /// The cache that crashed during its write-back of each line.
     crashed_write_backs: BTreeMap<String, String>,
     line_on_bus: Option<String>,
-    /// MOESI: lines with a crashed holder, for which memory may be stale although they have no owner.
+    /// MOESI: lines with a crashed holder, for which memory may be stale although they have no
+    /// owner.
     orphans: BTreeSet<String>,
     is_moesi: bool,
     is_write_through: bool,
@@ -254,12 +333,20 @@ impl TraceChecker {
         let line_bytes = setup["line"].as_u64().unwrap_or(64);
         for (key, value) in setup["memory"].as_object().into_iter().flatten() {
             let (line, key) = if by_address {
-                let address = u64::from_str_radix(key.trim_start_matches("0x"), 16).expect("an address");
-                (format!("{:#x}", address / line_bytes * line_bytes), format!("{address:#x}"))
+                let address =
+                    u64::from_str_radix(key.trim_start_matches("0x"), 16).expect("an address");
+                (
+                    format!("{:#x}", address / line_bytes * line_bytes),
+                    format!("{address:#x}"),
+                )
             } else {
                 (key.clone(), key.clone())
             };
-            checker.memory.entry(line).or_default().insert(key, value.clone());
+            checker
+                .memory
+                .entry(line)
+                .or_default()
+                .insert(key, value.clone());
         }
         checker.latest_writes = checker.memory.clone();
         // Initial cache contents. The random scenarios preload only one line.
@@ -269,13 +356,23 @@ impl TraceChecker {
             .flatten()
             .flat_map(|(cache, lines)| {
                 let lines = lines.as_object().expect("lines by key").clone();
-                lines.into_iter().map(move |(key, given)| (cache.clone(), key, given))
+                lines
+                    .into_iter()
+                    .map(move |(key, given)| (cache.clone(), key, given))
             })
             .collect();
         for (cache, key, given) in contents {
-            let state = given["state"].as_str().or(given.as_str()).expect("a state").to_string();
+            let state = given["state"]
+                .as_str()
+                .or(given.as_str())
+                .expect("a state")
+                .to_string();
             if let Some(value) = given.get("value") {
-                checker.latest_writes.entry(key.clone()).or_default().insert(key.clone(), value.clone());
+                checker
+                    .latest_writes
+                    .entry(key.clone())
+                    .or_default()
+                    .insert(key.clone(), value.clone());
             }
             let content = checker.latest_writes.get(&key).cloned().unwrap_or_default();
             checker.copies.insert((cache, key), (state, content));
@@ -303,19 +400,30 @@ impl TraceChecker {
         }
         match line["kind"].as_str().expect("a record has a kind") {
             "state" if data.get("bus").is_some() => self.apply_bus_transaction(data),
-            "state" if data.get("to").is_some() => self.apply_state_change(&expect_string(&line["node"]), data),
+            "state" if data.get("to").is_some() => {
+                self.apply_state_change(&expect_string(&line["node"]), data)
+            }
             "crash" => {
                 let node = expect_string(&line["node"]);
                 self.recorded_writers.remove(&node);
-                self.flushing.values_mut().filter(|(who, _)| *who == node).for_each(|(_, down)| *down = true);
+                self.flushing
+                    .values_mut()
+                    .filter(|(who, _)| *who == node)
+                    .for_each(|(_, down)| *down = true);
             }
-            "reply" if data.get("key").is_some() => self.apply_reply(&expect_string(&line["node"]), data),
+            "reply" if data.get("key").is_some() => {
+                self.apply_reply(&expect_string(&line["node"]), data)
+            }
             _ => {}
         }
     }
 
     fn apply_state_change(&mut self, node: &str, data: &Value) {
-        let (line, from, to) = (expect_string(&data["line"]), expect_string(&data["from"]), expect_string(&data["to"]));
+        let (line, from, to) = (
+            expect_string(&data["line"]),
+            expect_string(&data["from"]),
+            expect_string(&data["to"]),
+        );
         let copy_key = (node.to_string(), line.clone());
         let known = self.copies.get(&copy_key).map_or("I", |(state, _)| state);
         assert!(known == from || data["why"] == "start", "{node} {data}");
@@ -323,21 +431,30 @@ impl TraceChecker {
         let why = expect_string(&data["why"]);
         if why == "start" {
             let held = self.copies.get(&copy_key);
-            assert_eq!(held, Some(&(to, self.parse_content(&line, &data["value"]))), "{node} {data}");
+            assert_eq!(
+                held,
+                Some(&(to, self.parse_content(&line, &data["value"]))),
+                "{node} {data}"
+            );
             return;
         }
         self.crashed_write_backs.remove(&line);
         if data["doubt"] == true {
-            self.crashed_write_backs.insert(line.clone(), node.to_string());
+            self.crashed_write_backs
+                .insert(line.clone(), node.to_string());
         }
         if why == "crash" && from == "M" {
             self.lost_lines += 1;
-            self.latest_writes.insert(line.clone(), self.memory.get(&line).cloned().unwrap_or_default());
+            self.latest_writes.insert(
+                line.clone(),
+                self.memory.get(&line).cloned().unwrap_or_default(),
+            );
         } else if why == "crash" && self.is_moesi {
             self.orphans.insert(line.clone());
         }
         if why.starts_with("Bus") && (data["flush"] == true || data["supply"] == true) {
-            self.flushing.insert(line.clone(), (node.to_string(), false));
+            self.flushing
+                .insert(line.clone(), (node.to_string(), false));
         }
         if why == "PrWr" {
             self.recorded_writers.insert(node.to_string());
@@ -347,10 +464,17 @@ impl TraceChecker {
         } else {
             self.copies.insert(copy_key, (to, content));
         }
-        let all: Vec<&str> =
-            self.copies.iter().filter(|((_, l), _)| *l == line).map(|(_, (state, _))| state.as_str()).collect();
+        let all: Vec<&str> = self
+            .copies
+            .iter()
+            .filter(|((_, l), _)| *l == line)
+            .map(|(_, (state, _))| state.as_str())
+            .collect();
         let many = |state: &str| all.iter().filter(|other| **other == state).count() > 1;
-        if all.len() > 1 && all.iter().any(|state| matches!(*state, "M" | "E")) || many("O") || many("F") {
+        if all.len() > 1 && all.iter().any(|state| matches!(*state, "M" | "E"))
+            || many("O")
+            || many("F")
+        {
             self.violated_rules.insert("single-writer");
         }
         self.check_clean(&line);
@@ -362,10 +486,13 @@ impl TraceChecker {
         self.memory.insert(line.clone(), memory.clone());
         if data["bus"] == "BusWr" {
             let word = self.parse_content(&line, &data["wrote"]);
-            self.latest_writes.entry(line.clone()).or_default().extend(word);
+            self.latest_writes
+                .entry(line.clone())
+                .or_default()
+                .extend(word);
         }
-        let back =
-            data["bus"] == "WriteBack" && self.crashed_write_backs.get(&line) == Some(&expect_string(&data["by"]));
+        let back = data["bus"] == "WriteBack"
+            && self.crashed_write_backs.get(&line) == Some(&expect_string(&data["by"]));
         let from_nobody = data["from"].is_null();
         let unsure = from_nobody || !data["flushed"].is_null();
         let doubt = matches!(self.flushing.remove(&line), Some((_, true))) && unsure;
@@ -385,10 +512,16 @@ impl TraceChecker {
         }
         let empty = LineContent::new();
         let memory = self.memory.get(line).unwrap_or(&empty);
-        let held: Vec<&(String, LineContent)> =
-            self.copies.iter().filter(|((_, l), _)| l == line).map(|(_, copy)| copy).collect();
+        let held: Vec<&(String, LineContent)> = self
+            .copies
+            .iter()
+            .filter(|((_, l), _)| l == line)
+            .map(|(_, copy)| copy)
+            .collect();
         let owner = held.iter().find(|(state, _)| state == "O");
-        let clean = held.iter().filter(|(state, _)| state != "M" && state != "O");
+        let clean = held
+            .iter()
+            .filter(|(state, _)| state != "M" && state != "O");
         let differs = |(state, content): &&&(String, LineContent)| match owner {
             Some((_, owned)) if state == "S" => content != owned,
             _ => content != memory && !self.orphans.contains(line),
@@ -410,11 +543,21 @@ impl TraceChecker {
             if let Some((_, content)) = self.copies.get_mut(&copy_key) {
                 content.insert(key.clone(), value.clone());
             }
-            self.latest_writes.entry(line).or_default().insert(key, value);
-            assert!(already_recorded || data["hit"] == true || self.is_write_through, "{data}");
+            self.latest_writes
+                .entry(line)
+                .or_default()
+                .insert(key, value);
+            assert!(
+                already_recorded || data["hit"] == true || self.is_write_through,
+                "{data}"
+            );
             return;
         }
-        let expected = self.latest_writes.get(&line).and_then(|content| content.get(&key)).unwrap_or(&Value::Null);
+        let expected = self
+            .latest_writes
+            .get(&line)
+            .and_then(|content| content.get(&key))
+            .unwrap_or(&Value::Null);
         if *expected != data["value"] {
             self.violated_rules.insert("read-last-write");
         }
@@ -425,7 +568,10 @@ fn check_trace(run: &Run, setup: &Value) -> TraceChecker {
     let mut checker = TraceChecker::new(setup);
     for id in 0..run.trace().len() {
         let kind = run.trace().record(id).kind;
-        if !matches!(kind, RecordKind::Send | RecordKind::Drop | RecordKind::Violation) {
+        if !matches!(
+            kind,
+            RecordKind::Send | RecordKind::Drop | RecordKind::Violation
+        ) {
             checker.apply_line(&serde_json::from_str(&run.json_line(id)).expect("a line is JSON"));
         }
     }
@@ -436,12 +582,19 @@ fn check_trace(run: &Run, setup: &Value) -> TraceChecker {
 fn classify_misses(run: &Run, setup: &Value) -> sharing::MissCounts {
     let mut classifier = sharing::MissClassifier::new(setup);
     for id in 0..run.trace().len() {
-        if matches!(run.trace().record(id).kind, RecordKind::State | RecordKind::Reply | RecordKind::Crash) {
-            classifier.apply_line(&serde_json::from_str(&run.json_line(id)).expect("a line is JSON"));
+        if matches!(
+            run.trace().record(id).kind,
+            RecordKind::State | RecordKind::Reply | RecordKind::Crash
+        ) {
+            classifier
+                .apply_line(&serde_json::from_str(&run.json_line(id)).expect("a line is JSON"));
         }
     }
     let of_one_word = setup["size"].as_u64().unwrap_or(0) == 0;
-    assert!(!of_one_word || classifier.misses.by_false_sharing == 0, "a line of one word is not shared falsely");
+    assert!(
+        !of_one_word || classifier.misses.by_false_sharing == 0,
+        "a line of one word is not shared falsely"
+    );
     classifier.misses
 }
 
@@ -462,28 +615,48 @@ fn check_scenario(scenario_text: &str, broken: &str, stats: &mut RunStats) {
     let scenario = parse_scenario(scenario_text);
     // A safety rule needs no settling.
     let settles = matches!(broken, "" | "no-retry");
-    let run = if settles { run_and_settle(scenario) } else { run(scenario) };
+    let run = if settles {
+        run_and_settle(scenario)
+    } else {
+        run(scenario)
+    };
     let given: Value = serde_json::from_str(scenario_text).expect("the text is valid JSON");
     let checker = check_trace(&run, &given["setup"]);
     let lab_violations: BTreeSet<&'static str> = run.violations().iter().map(|v| v.rule).collect();
-    let comparable: BTreeSet<&str> = lab_violations.iter().copied().filter(|rule| *rule != "stuck").collect();
+    let comparable: BTreeSet<&str> = lab_violations
+        .iter()
+        .copied()
+        .filter(|rule| *rule != "stuck")
+        .collect();
     assert_eq!(
         comparable,
         checker.violated_rules,
         "the two checkers [{broken}] {:?}\n{scenario_text}",
         run.violations()
     );
-    // The sharing checker supports only protocols that update memory when a modified line is supplied.
+    // The sharing checker supports only protocols that update memory when a modified line is
+    // supplied.
     let known = given["setup"]["write"].is_null() && given["setup"]["protocol"] != "moesi";
     if broken.is_empty() && known && given["setup"]["contents"].is_null() {
         let misses = classify_misses(&run, &given["setup"]);
         *stats.counts.entry("judged").or_default() += 1;
-        let numbers = [misses.coherence, misses.by_true_sharing, misses.by_false_sharing];
-        for (name, value) in ["coherence", "by_true_sharing", "by_false_sharing"].into_iter().zip(numbers) {
+        let numbers = [
+            misses.coherence,
+            misses.by_true_sharing,
+            misses.by_false_sharing,
+        ];
+        for (name, value) in ["coherence", "by_true_sharing", "by_false_sharing"]
+            .into_iter()
+            .zip(numbers)
+        {
             *stats.counts.entry(name).or_default() += value;
         }
     }
-    assert!(!broken.is_empty() || lab_violations.is_empty(), "{:?}\n{scenario_text}", run.violations());
+    assert!(
+        !broken.is_empty() || lab_violations.is_empty(),
+        "{:?}\n{scenario_text}",
+        run.violations()
+    );
     stats.runs += 1;
     stats.replies += checker.replies;
     stats.lost_lines += checker.lost_lines;
@@ -509,10 +682,20 @@ fn run_seeds(seeds: Range<u64>, broken: &str) -> RunStats {
         total.drops += stats.drops;
         total.replies += stats.replies;
         total.lost_lines += stats.lost_lines;
-        stats.violation_counts.into_iter().for_each(|(rule, n)| *total.violation_counts.entry(rule).or_default() += n);
-        stats.counts.into_iter().for_each(|(name, n)| *total.counts.entry(name).or_default() += n);
+        stats
+            .violation_counts
+            .into_iter()
+            .for_each(|(rule, n)| *total.violation_counts.entry(rule).or_default() += n);
+        stats
+            .counts
+            .into_iter()
+            .for_each(|(name, n)| *total.counts.entry(name).or_default() += n);
     };
-    run_in_parallel(seeds, |seed, stats| check_scenario(&random_scenario_json(seed, broken), broken, stats), add)
+    run_in_parallel(
+        seeds,
+        |seed, stats| check_scenario(&random_scenario_json(seed, broken), broken, stats),
+        add,
+    )
 }
 
 #[test]
@@ -531,10 +714,24 @@ fn no_fault_breaks_a_rule_and_every_access_ends() {
         t.counts
     );
     // Make sure that the runs covered all the difficult cases.
-    let names = ["i_to_e", "i_to_s", "i_to_m", "e_to_m", "s_to_m", "m_to_s", "e_to_s", "m_to_i", "e_to_i", "s_to_i"];
-    let relatives = ["m_to_o", "o_to_m", "o_to_i", "i_to_f", "f_to_m", "f_to_s", "f_to_i", "i_to_v", "v_to_i"];
-    let names = names.into_iter().chain(relatives).chain(["bus_wr", "bus_rescue"]);
-    for name in names.chain(["bus_rd", "bus_rdx", "bus_upgr", "bus_write_back", "cache_to_cache"]) {
+    let names = [
+        "i_to_e", "i_to_s", "i_to_m", "e_to_m", "s_to_m", "m_to_s", "e_to_s", "m_to_i", "e_to_i",
+        "s_to_i",
+    ];
+    let relatives = [
+        "m_to_o", "o_to_m", "o_to_i", "i_to_f", "f_to_m", "f_to_s", "f_to_i", "i_to_v", "v_to_i",
+    ];
+    let names = names
+        .into_iter()
+        .chain(relatives)
+        .chain(["bus_wr", "bus_rescue"]);
+    for name in names.chain([
+        "bus_rd",
+        "bus_rdx",
+        "bus_upgr",
+        "bus_write_back",
+        "cache_to_cache",
+    ]) {
         assert!(t.counts[name] > 0, "{name}");
     }
     assert!(t.lost_lines > 0 && t.crashes > t.runs / 2);
@@ -542,8 +739,14 @@ fn no_fault_breaks_a_rule_and_every_access_ends() {
         ["coherence", "by_true_sharing", "by_false_sharing"].map(|name| t.counts[name]);
     let classified = t.counts["judged"];
     assert!(classified > t.runs / 4, "{classified}");
-    assert!(true_sharing > classified / 10 && false_sharing > classified / 20, "{true_sharing} and {false_sharing}");
-    assert!(coherence > true_sharing + false_sharing, "writes died with their caches, too");
+    assert!(
+        true_sharing > classified / 10 && false_sharing > classified / 20,
+        "{true_sharing} and {false_sharing}"
+    );
+    assert!(
+        coherence > true_sharing + false_sharing,
+        "writes died with their caches, too"
+    );
 }
 
 #[test]
@@ -581,8 +784,15 @@ fn seeking_shows_the_same_state_as_stepping() {
             let goal = rng.range(0, u64::from(frames[frames.len() - 1].0.position)) as u32;
             run.seek(goal);
             // A crash and the records of what it loses form one step.
-            let expected = frames.iter().find(|f| f.0.position >= goal).expect("stepping went that far");
-            assert_eq!(visible_state(&run), *expected, "seed {seed}, position {goal}");
+            let expected = frames
+                .iter()
+                .find(|f| f.0.position >= goal)
+                .expect("stepping went that far");
+            assert_eq!(
+                visible_state(&run),
+                *expected,
+                "seed {seed}, position {goal}"
+            );
         }
     }
 }

@@ -1,4 +1,5 @@
-//! In every scenario's default view, messages are labelled and a process's marks are well separated.
+//! In every scenario's default view, messages are labelled and a process's marks are well
+//! separated.
 
 use crate::common::{for_each_scenario, framed_view, run_with_index};
 use lightcone_core::diagram::lay_out;
@@ -12,12 +13,17 @@ const WIDTH: f32 = 1_080.0;
 fn most_rounds_of_messages_are_labelled() {
     let mut poor = Vec::new();
     for_each_scenario(|name, run, index| {
-        let (labelled, all) = lay_out(run, index, &framed_view(run, index, WIDTH), &run.frame()).named;
+        let (labelled, all) =
+            lay_out(run, index, &framed_view(run, index, WIDTH), &run.frame()).named;
         if labelled * 100 < all * 70 {
             poor.push(format!("{name}: {labelled} of {all}"));
         }
     });
-    assert!(poor.is_empty(), "too few messages bear their names:\n{}", poor.join("\n"));
+    assert!(
+        poor.is_empty(),
+        "too few messages bear their names:\n{}",
+        poor.join("\n")
+    );
 }
 
 #[test]
@@ -30,8 +36,14 @@ fn the_marks_of_a_lane_are_12_px_apart() {
                 continue;
             }
             let (x, _) = scene.position_of(event.id).expect("it is drawn");
-            let distance = last_by_lane.insert(event.at.1.to_bits(), x).map_or(f32::MAX, |last| x - last);
-            assert!(distance >= 11.9, "{name}: event {} is {distance} px after the one before it", event.id);
+            let distance = last_by_lane
+                .insert(event.at.1.to_bits(), x)
+                .map_or(f32::MAX, |last| x - last);
+            assert!(
+                distance >= 11.9,
+                "{name}: event {} is {distance} px after the one before it",
+                event.id
+            );
         }
     });
 }
@@ -45,7 +57,14 @@ fn every_message_kind_is_declared_by_its_lab() {
             seen.extend((0..run.trace().message_count()).map(|id| run.message_kind(id)));
         }
         let declared = lab.spec().sorts;
-        let missing: Vec<_> = seen.iter().filter(|kind| !declared.contains(kind)).collect();
-        assert!(seen.len() < 2 || missing.is_empty(), "{}: {missing:?} are in no list", lab.spec().id);
+        let missing: Vec<_> = seen
+            .iter()
+            .filter(|kind| !declared.contains(kind))
+            .collect();
+        assert!(
+            seen.len() < 2 || missing.is_empty(),
+            "{}: {missing:?} are in no list",
+            lab.spec().id
+        );
     }
 }

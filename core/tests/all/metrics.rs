@@ -17,11 +17,23 @@ use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
 fn expected_values(run: &Run) -> Expected {
-    let trace: Vec<Event> = parsed_trace_lines(run).into_iter().map(Event::new).collect();
-    let scenario: Value = serde_json::from_str(&run.scenario().to_json()).expect("a scenario is JSON");
+    let trace: Vec<Event> = parsed_trace_lines(run)
+        .into_iter()
+        .map(Event::new)
+        .collect();
+    let scenario: Value =
+        serde_json::from_str(&run.scenario().to_json()).expect("a scenario is JSON");
     let (mut expected, setup) = (Expected::new(run.now_us()), &scenario["setup"]);
-    expected.rate("Messages", "sent", trace.iter().flat_map(|e| e.sent().map(|_| e.at_us)));
-    expected.rate("Messages", "lost", trace.iter().filter(|e| e.kind == "drop").map(|e| e.at_us));
+    expected.rate(
+        "Messages",
+        "sent",
+        trace.iter().flat_map(|e| e.sent().map(|_| e.at_us)),
+    );
+    expected.rate(
+        "Messages",
+        "lost",
+        trace.iter().filter(|e| e.kind == "drop").map(|e| e.at_us),
+    );
     match run.scenario().lab.spec().id {
         "vector-clocks" => ordering::vector_clocks(&trace, &mut expected),
         "total-order" => ordering::total_order(&trace, &mut expected),
@@ -52,31 +64,72 @@ impl Comparison {
         // Charts end at the last event.
         run.seek_time(run.now_us(), u32::MAX);
         let by_record: Vec<_> = (0..run.position()).flat_map(|id| run.samples(id)).collect();
-        let in_one_pass: Vec<_> = run.timed_samples().into_iter().map(|(_, sample)| sample).collect();
-        assert!(in_one_pass.starts_with(&by_record) && in_one_pass.len() <= by_record.len() + 1, "{context}");
+        let in_one_pass: Vec<_> = run
+            .timed_samples()
+            .into_iter()
+            .map(|(_, sample)| sample)
+            .collect();
+        assert!(
+            in_one_pass.starts_with(&by_record) && in_one_pass.len() <= by_record.len() + 1,
+            "{context}"
+        );
         let expected = expected_values(&run).values;
         for series in spec.series {
             let prefix = format!("{}: {}", series.title, series.line);
-            assert!(expected.keys().any(|name| name.starts_with(&prefix)), "{prefix} has no independent check");
+            assert!(
+                expected.keys().any(|name| name.starts_with(&prefix)),
+                "{prefix} has no independent check"
+            );
         }
-        let mut actual: BTreeMap<String, _> =
-            run.metrics().into_iter().map(|(name, value)| (name.into(), vec![Some(value)])).collect();
+        let mut actual: BTreeMap<String, _> = run
+            .metrics()
+            .into_iter()
+            .map(|(name, value)| (name.into(), vec![Some(value)]))
+            .collect();
         for chart in charts(&run, run.now_us()) {
-            actual.extend(chart.lines.into_iter().map(|line| (format!("{}: {}", chart.title, line.name), line.values)));
+            actual.extend(
+                chart
+                    .lines
+                    .into_iter()
+                    .map(|line| (format!("{}: {}", chart.title, line.name), line.values)),
+            );
         }
         for name in actual.keys() {
-            assert!(expected.contains_key(name), "{}: {name} has no independent check", spec.id);
-            self.is_exercised.entry(format!("{} {name}", spec.id)).or_default();
+            assert!(
+                expected.contains_key(name),
+                "{}: {name} has no independent check",
+                spec.id
+            );
+            self.is_exercised
+                .entry(format!("{} {name}", spec.id))
+                .or_default();
         }
-        for (name, values) in expected.iter().filter_map(|(name, values)| Some((name, values.as_ref()?))) {
-            let (key, is_zero) = (format!("{} {name}", spec.id), values.iter().flatten().all(|value| *value == 0));
+        for (name, values) in expected
+            .iter()
+            .filter_map(|(name, values)| Some((name, values.as_ref()?)))
+        {
+            let (key, is_zero) = (
+                format!("{} {name}", spec.id),
+                values.iter().flatten().all(|value| *value == 0),
+            );
             // A chart without samples is not drawn.
-            let shown = actual.get(name).map_or(if is_zero { &[][..] } else { &[None; 60] }, Vec::as_slice);
-            if let Some(i) = shown.iter().zip(values).position(|(shown, value)| shown != value) {
-                let difference = format!("{context}, value {i}: {:?} instead of {:?}", shown[i], values[i]);
+            let shown = actual
+                .get(name)
+                .map_or(if is_zero { &[][..] } else { &[None; 60] }, Vec::as_slice);
+            if let Some(i) = shown
+                .iter()
+                .zip(values)
+                .position(|(shown, value)| shown != value)
+            {
+                let difference = format!(
+                    "{context}, value {i}: {:?} instead of {:?}",
+                    shown[i], values[i]
+                );
                 self.differences.entry(key.clone()).or_insert(difference);
             }
-            self.is_exercised.entry(key).and_modify(|is_exercised| *is_exercised |= !is_zero);
+            self.is_exercised
+                .entry(key)
+                .and_modify(|is_exercised| *is_exercised |= !is_zero);
         }
     }
 }
@@ -92,7 +145,8 @@ fn last_sharer_writes() -> Scenario {
     )
 }
 
-/// Plays each selected scenario as it is, and with the faults, network and requests of some random runs added.
+/// Plays each selected scenario as it is, and with the faults, network and requests of some random
+/// runs added.
 fn compare(select: fn(std::ops::Range<usize>) -> Vec<usize>, random_runs: u64) -> Comparison {
     let mut comparison = Comparison::default();
     comparison.add(last_sharer_writes(), "the last sharer writes");
@@ -109,7 +163,11 @@ fn compare(select: fn(std::ops::Range<usize>) -> Vec<usize>, random_runs: u64) -
             comparison.add(base, builtin.id);
         }
     }
-    assert!(comparison.differences.is_empty(), "{:#?}", comparison.differences);
+    assert!(
+        comparison.differences.is_empty(),
+        "{:#?}",
+        comparison.differences
+    );
     comparison
 }
 
@@ -140,10 +198,15 @@ fn scenarios_that_had_wrong_values_agree_with_the_trace() {
     ] {
         comparison.add(crate::common::builtin_scenario(lab, id), id);
     }
-    assert!(comparison.differences.is_empty(), "{:#?}", comparison.differences);
+    assert!(
+        comparison.differences.is_empty(),
+        "{:#?}",
+        comparison.differences
+    );
 }
 
-/// Every delay is 10 ms. S1 leads from 30 until S2's RequestVote arrives at 1010, and again from 1040 to its crash.
+/// Every delay is 10 ms. S1 leads from 30 until S2's RequestVote arrives at 1010, and again from
+/// 1040 to its crash.
 #[test]
 fn a_second_election_does_not_count_the_first_term() {
     let timeout = |ms: u32, node| json!({"at_ms": ms, "act": {"timeout": {"node": node, "timer": "election"}}});
@@ -160,6 +223,15 @@ fn a_second_election_does_not_count_the_first_term() {
     let scenario = json!({"format": "lightcone/1", "lab": "raft-lock", "setup": setup,
         "network": {"delay_ms": 10}, "acts": acts, "until_ms": 3000});
     let metrics = BTreeMap::from_iter(run(parse_scenario(&scenario.to_string())).metrics());
-    let names = ["elections", "election_us_mean", "commands", "consensus_rounds", "availability_percent"];
-    assert_eq!(names.map(|name| metrics[name]), [2, 30_000, 2, 2, (980 + 460) / 30]);
+    let names = [
+        "elections",
+        "election_us_mean",
+        "commands",
+        "consensus_rounds",
+        "availability_percent",
+    ];
+    assert_eq!(
+        names.map(|name| metrics[name]),
+        [2, 30_000, 2, 2, (980 + 460) / 30]
+    );
 }

@@ -1,11 +1,14 @@
 //! The overview draws a run's story, and is never false.
 
-use crate::common::{parse_scenario, preset_figure, run_builtin_with_index, run_with_index, scaled_cases, scene_texts};
+use crate::common::{
+    parse_scenario, preset_figure, run_builtin_with_index, run_with_index, scaled_cases,
+    scene_texts,
+};
 use lightcone_core::diagram::scene::{Scene, Shape, ShapeOwner};
 use lightcone_core::diagram::theme::Theme;
 use lightcone_core::diagram::{
-    Axis, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset, FigureRequest, FigureSize,
-    automatic_steps, fit_story_figure, lay_out, svg,
+    Axis, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset, FigureRequest,
+    FigureSize, automatic_steps, fit_story_figure, lay_out, svg,
 };
 use lightcone_core::engine::event_ref::find_step_event;
 use lightcone_core::engine::explore::random_scenario;
@@ -22,32 +25,60 @@ fn continued(lab: &str, lines: &[(u64, &str)], until_ms: u64) -> (Run, DiagramIn
     let mut scenario = run_builtin_with_index(lab, "intro").0.scenario().clone();
     for &(at_ms, line) in lines {
         let act = scenario.read_line(line).expect(line);
-        scenario.acts.push(PlannedAction { when: ActionTime::At(at_ms * 1_000), act });
+        scenario.acts.push(PlannedAction {
+            when: ActionTime::At(at_ms * 1_000),
+            act,
+        });
     }
     scenario.until_us = until_ms * 1_000;
     run_with_index(&scenario.to_json())
 }
 
-const FIVE_ACTIONS: [(u64, &str); 5] =
-    [(214, "crash S1"), (514, "client_A acquire a"), (823, "restart S1"), (2_784, "partition S2"), (8_360, "heal")];
+const FIVE_ACTIONS: [(u64, &str); 5] = [
+    (214, "crash S1"),
+    (514, "client_A acquire a"),
+    (823, "restart S1"),
+    (2_784, "partition S2"),
+    (8_360, "heal"),
+];
 
 fn overview(run: &Run, index: &DiagramIndex, open: Vec<RecordId>) -> Scene {
-    let (base, request) =
-        (DiagramView::summary(run, index, Axis::Story), FigureRequest::story(FigureSize::Growing, None));
-    let view = fit_story_figure(run, index, base, request, &DetailRequest::new(DetailLevel::Overview, open));
+    let (base, request) = (
+        DiagramView::summary(run, index, Axis::Story),
+        FigureRequest::story(FigureSize::Growing, None),
+    );
+    let view = fit_story_figure(
+        run,
+        index,
+        base,
+        request,
+        &DetailRequest::new(DetailLevel::Overview, open),
+    );
     lay_out(run, index, &view, &run.frame())
 }
 
 /// Each bar's deciding record, and the processes that it marks.
 fn bars(scene: &Scene) -> Vec<(RecordId, Vec<u16>)> {
     let members = |id: RecordId| {
-        let own = scene.items.iter().filter(|item| item.part == Some(ShapeOwner::Event(id)));
-        own.filter_map(
-            |item| if let Shape::Ring { at, r: 3.0, .. } = item.shape { scene.nearest_lane(at) } else { None },
-        )
+        let own = scene
+            .items
+            .iter()
+            .filter(|item| item.part == Some(ShapeOwner::Event(id)));
+        own.filter_map(|item| {
+            if let Shape::Ring { at, r: 3.0, .. } = item.shape {
+                scene.nearest_lane(at)
+            } else {
+                None
+            }
+        })
         .collect()
     };
-    scene.ballots.iter().filter(|(area, _)| area.h > 2.0 * area.w).map(|&(_, id)| (id, members(id))).collect()
+    scene
+        .ballots
+        .iter()
+        .filter(|(area, _)| area.h > 2.0 * area.w)
+        .map(|&(_, id)| (id, members(id)))
+        .collect()
 }
 
 #[test]
@@ -57,7 +88,10 @@ fn the_default_figure_of_a_changed_run_tells_its_story() {
     assert!(view.is_overview() && view.excerpt.events.len() == 8);
     let plot = scene.plot.expect("a diagram has a plot");
     assert!(
-        scene.arrows.iter().all(|arrow| plot.contains(arrow.from) && plot.contains(arrow.to)),
+        scene
+            .arrows
+            .iter()
+            .all(|arrow| plot.contains(arrow.from) && plot.contains(arrow.to)),
         "a row cuts an arrow"
     );
     let scene = lay_out_with_caption(&run, &index, view, &run.frame(), &caption_words(&run, None));
@@ -70,15 +104,28 @@ fn the_default_figure_of_a_changed_run_tells_its_story() {
     ] {
         assert!(texts.contains(&text), "{text} is not among {texts:?}");
     }
-    assert_eq!(texts.last(), Some(&"Five servers. S5 leads in term 27, and client_A holds lock a."));
+    assert_eq!(
+        texts.last(),
+        Some(&"Five servers. S5 leads in term 27, and client_A holds lock a.")
+    );
 }
 
 #[test]
 fn a_bar_leaves_out_who_is_down_or_cut_off() {
     let (run, index) = continued("raft-lock", &FIVE_ACTIONS, 5_000);
-    let members: Vec<Vec<u16>> =
-        bars(&overview(&run, &index, Vec::new())).into_iter().map(|(_, members)| members).collect();
-    assert_eq!(members, [&[0, 1, 2, 3, 4][..], &[1, 2, 3, 4], &[1, 2, 3, 4], &[0, 2, 3, 4]]);
+    let members: Vec<Vec<u16>> = bars(&overview(&run, &index, Vec::new()))
+        .into_iter()
+        .map(|(_, members)| members)
+        .collect();
+    assert_eq!(
+        members,
+        [
+            &[0, 1, 2, 3, 4][..],
+            &[1, 2, 3, 4],
+            &[1, 2, 3, 4],
+            &[0, 2, 3, 4]
+        ]
+    );
     let (run, index) = run_builtin_with_index("zk-lock", "minority");
     assert_eq!(bars(&overview(&run, &index, Vec::new()))[0].1, [0, 1]);
 }
@@ -86,26 +133,61 @@ fn a_bar_leaves_out_who_is_down_or_cut_off() {
 #[test]
 fn in_random_runs_bars_stand_at_deciding_events_and_open_steps_show_what_decided_them() {
     let (mut bar_count, mut cited_count) = (0, 0);
-    for (lab, seed) in LABS.iter().flat_map(|lab| (0..scaled_cases(3)).map(move |seed| (lab, seed))) {
-        let (run, index) = run_with_index(&random_scenario(*lab, &Setup::default(), seed).to_json());
-        let (story, trace, name) = (Story::of(&run), run.trace(), format!("{} {seed}", lab.spec().id));
+    for (lab, seed) in LABS
+        .iter()
+        .flat_map(|lab| (0..scaled_cases(3)).map(move |seed| (lab, seed)))
+    {
+        let (run, index) =
+            run_with_index(&random_scenario(*lab, &Setup::default(), seed).to_json());
+        let (story, trace, name) = (
+            Story::of(&run),
+            run.trace(),
+            format!("{} {seed}", lab.spec().id),
+        );
         let scene = overview(&run, &index, Vec::new());
         let file = svg::write(&scene, &run, &index, Theme::Light, "", "");
         for (id, _) in bars(&scene) {
-            assert!(story.log.episodes().iter().any(|episode| episode.deciding == id), "{name}: {id}");
-            let attributes = format!("data-event=\"{id}\" data-at-us=\"{}\"", trace.record(id).at_us);
+            assert!(
+                story
+                    .log
+                    .episodes()
+                    .iter()
+                    .any(|episode| episode.deciding == id),
+                "{name}: {id}"
+            );
+            let attributes = format!(
+                "data-event=\"{id}\" data-at-us=\"{}\"",
+                trace.record(id).at_us
+            );
             assert_eq!(file.matches(&attributes).count(), 1, "{name}: {id}");
             bar_count += 1;
         }
-        let scene =
-            overview(&run, &index, story.steps.iter().filter(|step| !step.is_folded).map(|step| step.first).collect());
-        for id in (0..trace.len())
-            .filter(|&id| trace.record(id).kind == RecordKind::Receive && story.log.prominence(id) >= Prominence::Cited)
-        {
+        let scene = overview(
+            &run,
+            &index,
+            story
+                .steps
+                .iter()
+                .filter(|step| !step.is_folded)
+                .map(|step| step.first)
+                .collect(),
+        );
+        for id in (0..trace.len()).filter(|&id| {
+            trace.record(id).kind == RecordKind::Receive
+                && story.log.prominence(id) >= Prominence::Cited
+        }) {
             let message = trace.message(trace.record(id).message);
-            let is_within_lane = scene.lanes[usize::from(message.from)] == scene.lanes[usize::from(message.to)];
-            if story.step_of(id).is_some_and(|step| !story.steps[step].is_folded) && !is_within_lane {
-                assert!(scene.arrows.iter().any(|arrow| arrow.end == Some(id)), "{name}: {id}");
+            let is_within_lane =
+                scene.lanes[usize::from(message.from)] == scene.lanes[usize::from(message.to)];
+            if story
+                .step_of(id)
+                .is_some_and(|step| !story.steps[step].is_folded)
+                && !is_within_lane
+            {
+                assert!(
+                    scene.arrows.iter().any(|arrow| arrow.end == Some(id)),
+                    "{name}: {id}"
+                );
                 cited_count += 1;
             }
         }
@@ -148,11 +230,17 @@ fn refusals_and_changes_of_the_network_give_their_details() {
 fn track<'a>(scene: &'a Scene, label: &str) -> Vec<&'a str> {
     let texts = || {
         scene.items.iter().filter_map(|item| {
-            if let Shape::Text { at, text, .. } = &item.shape { Some((*at, text.as_str())) } else { None }
+            if let Shape::Text { at, text, .. } = &item.shape {
+                Some((*at, text.as_str()))
+            } else {
+                None
+            }
         })
     };
     let ((x, y), _) = texts().find(|(_, text)| *text == label).expect(label);
-    let mut words: Vec<_> = texts().filter(|(at, text)| at.0 > x && (at.1 - y).abs() < 4.0 && *text != "hit").collect();
+    let mut words: Vec<_> = texts()
+        .filter(|(at, text)| at.0 > x && (at.1 - y).abs() < 4.0 && *text != "hit")
+        .collect();
     words.sort_by(|a, b| a.0.0.total_cmp(&b.0.0));
     words.into_iter().map(|(_, text)| text).collect()
 }
@@ -166,11 +254,21 @@ fn each_address_has_a_band_on_which_even_an_instant_has_its_letter() {
             {"at_ms":400,"act":{"request":{"node":"C1","op":"read","args":{"key":"y"}}}}]}"#,
     );
     for may_skip in [true, false] {
-        let request = FigureRequest { may_skip, ..FigureRequest::story(FigureSize::Growing, None) };
-        let view =
-            lightcone_core::diagram::fit_figure(&run, &index, DiagramView::summary(&run, &index, Axis::Story), request);
+        let request = FigureRequest {
+            may_skip,
+            ..FigureRequest::story(FigureSize::Growing, None)
+        };
+        let view = lightcone_core::diagram::fit_figure(
+            &run,
+            &index,
+            DiagramView::summary(&run, &index, Axis::Story),
+            request,
+        );
         let scene = lay_out(&run, &index, &view, &run.frame());
-        assert_eq!([track(&scene, "x"), track(&scene, "y")], [&["I", "E", "M"][..], &["I", "E"]]);
+        assert_eq!(
+            [track(&scene, "x"), track(&scene, "y")],
+            [&["I", "E", "M"][..], &["I", "E"]]
+        );
     }
 }
 
@@ -178,51 +276,119 @@ fn each_address_has_a_band_on_which_even_an_instant_has_its_letter() {
 fn a_story_about_locks_has_the_servers_in_one_lane_between_the_clients() {
     let (run, index) = run_builtin_with_index("raft-lock", "deadlock-two");
     let scene = overview(&run, &index, Vec::new());
-    let [s1, s2, s3, a, b, ..] = scene.lanes[..] else { panic!("{:?}", scene.lanes) };
+    let [s1, s2, s3, a, b, ..] = scene.lanes[..] else {
+        panic!("{:?}", scene.lanes)
+    };
     assert!(a < s1 && [s2, s3] == [s1; 2] && s1 < b);
-    assert_eq!(track(&scene, "b"), ["free", "client_B", "client_B, A waits", "client_A", "free"]);
+    assert_eq!(
+        track(&scene, "b"),
+        ["free", "client_B", "client_B, A waits", "client_A", "free"]
+    );
 }
 
 #[test]
 fn a_folded_band_keeps_its_count_when_only_a_part_of_it_is_in_view() {
     let (run, index) = continued("raft-lock", &FIVE_ACTIONS, 10_000);
-    let (base, request) =
-        (DiagramView::summary(&run, &index, Axis::Story), FigureRequest::story(FigureSize::Growing, None));
-    let mut view =
-        fit_story_figure(&run, &index, base, request, &DetailRequest::new(DetailLevel::Overview, Vec::new()));
+    let (base, request) = (
+        DiagramView::summary(&run, &index, Axis::Story),
+        FigureRequest::story(FigureSize::Growing, None),
+    );
+    let mut view = fit_story_figure(
+        &run,
+        &index,
+        base,
+        request,
+        &DetailRequest::new(DetailLevel::Overview, Vec::new()),
+    );
     view.from = index.units_at(Axis::Story, run.trace(), 6_000_000.0);
     let scene = lay_out(&run, &index, &view, &run.frame());
     let texts = scene_texts(&scene);
-    assert!(texts.iter().any(|text| text.ends_with("3 … 25") || text.ends_with("×23")), "{texts:?}");
+    assert!(
+        texts
+            .iter()
+            .any(|text| text.ends_with("3 … 25") || text.ends_with("×23")),
+        "{texts:?}"
+    );
 }
 
 #[test]
 fn a_resent_message_starts_after_the_partition_that_stopped_it() {
-    let (run, index) =
-        continued("causal-multicast", &[(200, "partition P1"), (210, "P1 multicast late"), (400, "heal")], 2_000);
+    let (run, index) = continued(
+        "causal-multicast",
+        &[
+            (200, "partition P1"),
+            (210, "P1 multicast late"),
+            (400, "heal"),
+        ],
+        2_000,
+    );
     let (scene, trace) = (overview(&run, &index, Vec::new()), run.trace());
-    let late = scene.arrows.iter().filter(|arrow| trace.record(arrow.origin).at_us == 210_000);
-    let (lost, arrived): (Vec<_>, Vec<_>) =
-        late.copied().partition(|arrow| arrow.end.is_some_and(|end| trace.record(end).kind == RecordKind::Drop));
+    let late = scene
+        .arrows
+        .iter()
+        .filter(|arrow| trace.record(arrow.origin).at_us == 210_000);
+    let (lost, arrived): (Vec<_>, Vec<_>) = late.copied().partition(|arrow| {
+        arrow
+            .end
+            .is_some_and(|end| trace.record(end).kind == RecordKind::Drop)
+    });
     assert_eq!([lost.len(), arrived.len()], [2, 2]);
-    assert!(arrived.iter().all(|arrow| lost.iter().all(|loss| loss.to.0 < arrow.from.0)));
-    assert!(scene_texts(&scene).iter().any(|text| text.ends_with("resent")));
+    assert!(
+        arrived
+            .iter()
+            .all(|arrow| lost.iter().all(|loss| loss.to.0 < arrow.from.0))
+    );
+    assert!(
+        scene_texts(&scene)
+            .iter()
+            .any(|text| text.ends_with("resent"))
+    );
 }
 
 #[test]
 fn overlapping_episodes_are_told_without_contradiction() {
     for (scenario, expected) in [
-        (include_str!("../fixtures/stories/crossing-messages.json"), "It arrives after P3 sends m6."),
-        (include_str!("../fixtures/stories/resumed-in-time.json"), "By the time it reaches P1, the fault is over."),
-        (include_str!("../fixtures/stories/resent-dependency.json"), "P2, P3 and P4 deliver C and D."),
-        (include_str!("../fixtures/stories/lost-delivery.json"), "on another attempt"),
-        (include_str!("../fixtures/stories/cut-off-creator.json"), "is first in the queue. Five"),
-        (include_str!("../fixtures/stories/stalled-release.json"), "asks to release the lock"),
-        (include_str!("../fixtures/stories/restart-with-backlog.json"), "P1 restarts. It has yet to catch up."),
-        (include_str!("../fixtures/stories/lost-redirects.json"), "two requests or replies are lost in the network."),
+        (
+            include_str!("../fixtures/stories/crossing-messages.json"),
+            "It arrives after P3 sends m6.",
+        ),
+        (
+            include_str!("../fixtures/stories/resumed-in-time.json"),
+            "By the time it reaches P1, the fault is over.",
+        ),
+        (
+            include_str!("../fixtures/stories/resent-dependency.json"),
+            "P2, P3 and P4 deliver C and D.",
+        ),
+        (
+            include_str!("../fixtures/stories/lost-delivery.json"),
+            "on another attempt",
+        ),
+        (
+            include_str!("../fixtures/stories/cut-off-creator.json"),
+            "is first in the queue. Five",
+        ),
+        (
+            include_str!("../fixtures/stories/stalled-release.json"),
+            "asks to release the lock",
+        ),
+        (
+            include_str!("../fixtures/stories/restart-with-backlog.json"),
+            "P1 restarts. It has yet to catch up.",
+        ),
+        (
+            include_str!("../fixtures/stories/lost-redirects.json"),
+            "two requests or replies are lost in the network.",
+        ),
     ] {
-        let steps: Vec<String> =
-            Story::of(&run(parse_scenario(scenario))).steps.into_iter().map(|step| step.text).collect();
-        assert!(steps.iter().any(|text| text.contains(expected)), "{expected} in {steps:#?}");
+        let steps: Vec<String> = Story::of(&run(parse_scenario(scenario)))
+            .steps
+            .into_iter()
+            .map(|step| step.text)
+            .collect();
+        assert!(
+            steps.iter().any(|text| text.contains(expected)),
+            "{expected} in {steps:#?}"
+        );
     }
 }

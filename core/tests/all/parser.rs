@@ -1,4 +1,5 @@
-//! Fuzzes the scenario parser: it never panics, accepted input round-trips, and every error has a JSON path.
+//! Fuzzes the scenario parser: it never panics, accepted input round-trips, and every error has a
+//! JSON path.
 
 use crate::common::{ALL_FEATURES, TestRng, random_scenario_json, scaled_cases};
 use lightcone_core::labs;
@@ -123,7 +124,9 @@ fn split_tokens(text: &str) -> Vec<&str> {
             }
             end = (end + 1).min(bytes.len());
         } else if bytes[start].is_ascii_alphanumeric() || bytes[start] == b'-' {
-            while end < bytes.len() && (bytes[end].is_ascii_alphanumeric() || b"+-.".contains(&bytes[end])) {
+            while end < bytes.len()
+                && (bytes[end].is_ascii_alphanumeric() || b"+-.".contains(&bytes[end]))
+            {
                 end += 1;
             }
         }
@@ -155,7 +158,13 @@ fn mutate_tokens(rng: &mut TestRng, seed: &[&str], other: &[&str]) -> String {
                     tokens[k] = rng.choose(&ODD_NUMBERS);
                 }
             }
-            4 => tokens[i] = if is_number { rng.choose(&ODD_NUMBERS) } else { rng.choose(&ODD_TOKENS) },
+            4 => {
+                tokens[i] = if is_number {
+                    rng.choose(&ODD_NUMBERS)
+                } else {
+                    rng.choose(&ODD_TOKENS)
+                }
+            }
             5 => {
                 let j = rng.range(0, tokens.len() as u64 - 1) as usize;
                 tokens.swap(i, j);
@@ -203,7 +212,9 @@ fn arbitrary_json(rng: &mut TestRng, depth: u64) -> String {
         0 => rng.choose(&ODD_NUMBERS).to_string(),
         1 => rng.choose(&ODD_TOKENS).to_string(),
         2 => {
-            let items: Vec<String> = (0..rng.range(0, 3)).map(|_| arbitrary_json(rng, depth - 1)).collect();
+            let items: Vec<String> = (0..rng.range(0, 3))
+                .map(|_| arbitrary_json(rng, depth - 1))
+                .collect();
             format!("[{}]", items.join(","))
         }
         _ => {
@@ -261,11 +272,14 @@ const HTTP_SCENARIO: &str = r#"{"format":"lightcone/1","lab":"causal-kv","acts":
 
 /// Short scenarios that have every kind of act in them, and the built-in ones.
 fn corpus() -> Vec<String> {
-    let mut corpus: Vec<String> =
-        LABS.iter().flat_map(|lab| lab.spec().scenarios.iter().map(|b| b.json().to_string())).collect();
+    let mut corpus: Vec<String> = LABS
+        .iter()
+        .flat_map(|lab| lab.spec().scenarios.iter().map(|b| b.json().to_string()))
+        .collect();
     corpus.push(HTTP_SCENARIO.into());
     for seed in 0..12 {
-        let mut scenario = crate::common::parse_scenario(&random_scenario_json(seed, ALL_FEATURES, ""));
+        let mut scenario =
+            crate::common::parse_scenario(&random_scenario_json(seed, ALL_FEATURES, ""));
         scenario.acts.truncate(12);
         corpus.push(scenario.to_json_line());
     }
@@ -285,20 +299,26 @@ fn fuzzed_inputs_do_not_panic() {
             let pick = rng.range(0, corpus.len() as u64 - 1) as usize;
             let text = match rng.range(0, 9) {
                 0..=5 => mutate_tokens(&mut rng, &split[pick], &split[(pick + 1) % split.len()]),
-                6 | 7 => String::from_utf8_lossy(&mutate_bytes(&mut rng, &corpus[pick])).into_owned(),
+                6 | 7 => {
+                    String::from_utf8_lossy(&mutate_bytes(&mut rng, &corpus[pick])).into_owned()
+                }
                 8 => {
                     let mut json = arbitrary_json(&mut rng, 5);
                     if rng.percent(70) && json.starts_with('{') {
                         let comma = if json.len() > 2 { "," } else { "" };
                         json.replace_range(
                             ..1,
-                            &format!("{{\"format\":\"lightcone/1\",\"lab\":\"vector-clocks\"{comma}"),
+                            &format!(
+                                "{{\"format\":\"lightcone/1\",\"lab\":\"vector-clocks\"{comma}"
+                            ),
                         );
                     }
                     json
                 }
                 _ => {
-                    let bytes: Vec<u8> = (0..rng.range(0, 60)).map(|_| rng.next_u64() as u8).collect();
+                    let bytes: Vec<u8> = (0..rng.range(0, 60))
+                        .map(|_| rng.next_u64() as u8)
+                        .collect();
                     String::from_utf8_lossy(&bytes).into_owned()
                 }
             };
@@ -315,12 +335,23 @@ fn fuzzed_inputs_do_not_panic() {
         (accepted, records)
     };
     let counts: Vec<(u64, u64)> = std::thread::scope(|scope| {
-        let handles: Vec<_> = (0..threads).map(|thread| scope.spawn(move || work(thread))).collect();
-        handles.into_iter().map(|h| h.join().expect("no input does harm")).collect()
+        let handles: Vec<_> = (0..threads)
+            .map(|thread| scope.spawn(move || work(thread)))
+            .collect();
+        handles
+            .into_iter()
+            .map(|h| h.join().expect("no input does harm"))
+            .collect()
     });
     let sum = counts.iter().fold((0, 0), |a, c| (a.0 + c.0, a.1 + c.1));
-    println!("{total} inputs, {} of them accepted and run, {} records", sum.0, sum.1);
-    assert!(sum.0 > total / 20 && sum.1 > 0, "the mutators find what is accepted");
+    println!(
+        "{total} inputs, {} of them accepted and run, {} records",
+        sum.0, sum.1
+    );
+    assert!(
+        sum.0 > total / 20 && sum.1 > 0,
+        "the mutators find what is accepted"
+    );
 }
 
 proptest! {
@@ -372,53 +403,116 @@ fn scenario_json_with_action(action: &str) -> String {
 #[test]
 fn top_level_errors_give_their_path() {
     for (text, expected) in [
-        ("", "$: this is not valid JSON: EOF while parsing a value at line 1 column 0"),
-        ("{", "$: this is not valid JSON: EOF while parsing an object at line 1 column 1"),
+        (
+            "",
+            "$: this is not valid JSON: EOF while parsing a value at line 1 column 0",
+        ),
+        (
+            "{",
+            "$: this is not valid JSON: EOF while parsing an object at line 1 column 1",
+        ),
         ("[]", "$: expected an object, found []"),
         ("{}", "$: the key \"format\" is missing"),
-        (r#"{"format":"lightcone/1"}"#, "$: the key \"lab\" is missing"),
+        (
+            r#"{"format":"lightcone/1"}"#,
+            "$: the key \"lab\" is missing",
+        ),
         (r#"{"format":1}"#, "$.format: expected a string, found 1"),
-        (r#"{"format":"lightcone/2","lab":"x"}"#, "$.format: unsupported format; expected \"lightcone/1\""),
-        (r#"{"format":"lightcone/1","format":"lightcone/1"}"#, "$: the key \"format\" appears twice"),
+        (
+            r#"{"format":"lightcone/2","lab":"x"}"#,
+            "$.format: unsupported format; expected \"lightcone/1\"",
+        ),
+        (
+            r#"{"format":"lightcone/1","format":"lightcone/1"}"#,
+            "$: the key \"format\" appears twice",
+        ),
     ] {
         assert_eq!(parse_error(text), expected, "{text}");
     }
     let unknown_lab = parse_error(r#"{"format":"lightcone/1","lab":"paxos"}"#);
-    assert!(unknown_lab.starts_with("$.lab: there is no such lab (available: vector-clocks"), "{unknown_lab}");
+    assert!(
+        unknown_lab.starts_with("$.lab: there is no such lab (available: vector-clocks"),
+        "{unknown_lab}"
+    );
     for (fields, expected) in [
         (
             r#""sede":1"#,
             "$.sede: unknown key (valid keys: format, lab, title, seed, setup, network, until_ms, acts, steps, automatic_steps_from_ms, subtitle, names, event_names, sentences, script)",
         ),
-        (r#""seed":-1"#, "$.seed: expected a whole number from 0 to 18446744073709551615, found -1"),
-        (r#""seed":1.5"#, "$.seed: expected a whole number from 0 to 18446744073709551615, found 1.5"),
+        (
+            r#""seed":-1"#,
+            "$.seed: expected a whole number from 0 to 18446744073709551615, found -1",
+        ),
+        (
+            r#""seed":1.5"#,
+            "$.seed: expected a whole number from 0 to 18446744073709551615, found 1.5",
+        ),
         (r#""title":7"#, "$.title: expected a string, found 7"),
-        (r#""until_ms":-1"#, "$.until_ms: expected milliseconds from 0 to 3600000000, found -1"),
-        (r#""until_ms":0.0005"#, "$.until_ms: expected milliseconds with at most three decimal places, found 0.0005"),
-        (r#""until_ms":"1""#, "$.until_ms: expected a number of milliseconds from 0 to 3600000000, found \"1\""),
-        (r#""setup":{"processes":27}"#, "$.setup.processes: expected a whole number from 1 to 26, found 27"),
-        (r#""setup":{"processes":"3"}"#, "$.setup.processes: expected a whole number from 1 to 26, found \"3\""),
-        (r#""setup":{"nodes":3}"#, "$.setup.nodes: unknown key (valid keys: processes, clocks, broken, hold)"),
+        (
+            r#""until_ms":-1"#,
+            "$.until_ms: expected milliseconds from 0 to 3600000000, found -1",
+        ),
+        (
+            r#""until_ms":0.0005"#,
+            "$.until_ms: expected milliseconds with at most three decimal places, found 0.0005",
+        ),
+        (
+            r#""until_ms":"1""#,
+            "$.until_ms: expected a number of milliseconds from 0 to 3600000000, found \"1\"",
+        ),
+        (
+            r#""setup":{"processes":27}"#,
+            "$.setup.processes: expected a whole number from 1 to 26, found 27",
+        ),
+        (
+            r#""setup":{"processes":"3"}"#,
+            "$.setup.processes: expected a whole number from 1 to 26, found \"3\"",
+        ),
+        (
+            r#""setup":{"nodes":3}"#,
+            "$.setup.nodes: unknown key (valid keys: processes, clocks, broken, hold)",
+        ),
         (
             r#""setup":{"broken":["no-clue"]}"#,
             "$.setup.broken[0]: there is no switch \"no-clue\" (available: no-merge, no-tick-on-receive)",
         ),
-        (r#""setup":{"broken":["no-merge","no-merge"]}"#, "$.setup.broken[1]: this switch is listed twice"),
-        (r#""network":{"loss":1.5}"#, "$.network.loss: expected a probability from 0 to 1, found 1.5"),
-        (r#""network":{"delay_ms":0}"#, "$.network.delay_ms: expected milliseconds from 0.001 to 3600000000, found 0"),
+        (
+            r#""setup":{"broken":["no-merge","no-merge"]}"#,
+            "$.setup.broken[1]: this switch is listed twice",
+        ),
+        (
+            r#""network":{"loss":1.5}"#,
+            "$.network.loss: expected a probability from 0 to 1, found 1.5",
+        ),
+        (
+            r#""network":{"delay_ms":0}"#,
+            "$.network.delay_ms: expected milliseconds from 0.001 to 3600000000, found 0",
+        ),
         (
             r#""network":{"delay_ms":{"uniform":[20,5]}}"#,
             "$.network.delay_ms.uniform[1]: expected milliseconds from 20 to 3600000000, found 5",
         ),
-        (r#""network":{"delay_ms":{"uniform":[5]}}"#, "$.network.delay_ms.uniform: expected two numbers, [min, max]"),
-        (r#""network":{"fifo":1}"#, "$.network.fifo: expected true or false, found 1"),
+        (
+            r#""network":{"delay_ms":{"uniform":[5]}}"#,
+            "$.network.delay_ms.uniform: expected two numbers, [min, max]",
+        ),
+        (
+            r#""network":{"fifo":1}"#,
+            "$.network.fifo: expected true or false, found 1",
+        ),
         (
             r#""network":{"blocked":true}"#,
             "$.network.blocked: unknown key (valid keys: delay_ms, loss, duplicate, fifo)",
         ),
         (r#""acts":{}"#, "$.acts: expected a list, found {}"),
-        (r#""acts":[{"act":{"heal":{}}}]"#, "$.acts[0]: exactly one of at_ms and after_event must be given"),
-        (r#""acts":[{"at_ms":1}]"#, "$.acts[0]: the key \"act\" is missing"),
+        (
+            r#""acts":[{"act":{"heal":{}}}]"#,
+            "$.acts[0]: exactly one of at_ms and after_event must be given",
+        ),
+        (
+            r#""acts":[{"at_ms":1}]"#,
+            "$.acts[0]: the key \"act\" is missing",
+        ),
         (
             r#""acts":[{"at_ms":1,"after_event":2,"act":{"heal":{}}}]"#,
             "$.acts[0]: exactly one of at_ms and after_event must be given",
@@ -428,7 +522,11 @@ fn top_level_errors_give_their_path() {
             "$.acts[0].why: unknown key (valid keys: at_ms, after_event, act)",
         ),
     ] {
-        assert_eq!(parse_error(&scenario_json_with(fields)), expected, "{fields}");
+        assert_eq!(
+            parse_error(&scenario_json_with(fields)),
+            expected,
+            "{fields}"
+        );
     }
 }
 
@@ -437,42 +535,102 @@ fn top_level_errors_give_their_path() {
 fn action_errors_give_their_path() {
     let at = "$.acts[0].act";
     for (text, path, message) in [
-        ("{}", "", "an action must have exactly one key, as in {\"crash\":{\"node\":…}}"),
-        (r#"{"heal":{},"crash":{}}"#, "", "an action must have exactly one key, as in {\"crash\":{\"node\":…}}"),
+        (
+            "{}",
+            "",
+            "an action must have exactly one key, as in {\"crash\":{\"node\":…}}",
+        ),
+        (
+            r#"{"heal":{},"crash":{}}"#,
+            "",
+            "an action must have exactly one key, as in {\"crash\":{\"node\":…}}",
+        ),
         (r#"{"crash":{}}"#, ".crash", "the key \"node\" is missing"),
-        (r#"{"crash":{"node":"P4"}}"#, ".crash.node", "there is no process \"P4\" (available: P1, P2, P3)"),
-        (r#"{"crash":{"node":1}}"#, ".crash.node", "expected a string, found 1"),
-        (r#"{"crash":{"node":"P1","hard":true}}"#, ".crash.hard", "unknown key (valid keys: node)"),
-        (r#"{"heal":{"all":1}}"#, ".heal.all", "unknown key (no keys are allowed here)"),
-        (r#"{"partition":{"groups":[["P1"],["P1"]]}}"#, ".partition.groups[1][0]", "P1 is in two groups"),
-        (r#"{"partition":{"groups":["P1"]}}"#, ".partition.groups[0]", "expected a list, found \"P1\""),
-        (r#"{"link":{"from":"P1"}}"#, ".link", "the key \"to\" is missing"),
-        (r#"{"link":{"from":"P1","to":"P2","reset":false}}"#, ".link.reset", "the only valid value is true"),
+        (
+            r#"{"crash":{"node":"P4"}}"#,
+            ".crash.node",
+            "there is no process \"P4\" (available: P1, P2, P3)",
+        ),
+        (
+            r#"{"crash":{"node":1}}"#,
+            ".crash.node",
+            "expected a string, found 1",
+        ),
+        (
+            r#"{"crash":{"node":"P1","hard":true}}"#,
+            ".crash.hard",
+            "unknown key (valid keys: node)",
+        ),
+        (
+            r#"{"heal":{"all":1}}"#,
+            ".heal.all",
+            "unknown key (no keys are allowed here)",
+        ),
+        (
+            r#"{"partition":{"groups":[["P1"],["P1"]]}}"#,
+            ".partition.groups[1][0]",
+            "P1 is in two groups",
+        ),
+        (
+            r#"{"partition":{"groups":["P1"]}}"#,
+            ".partition.groups[0]",
+            "expected a list, found \"P1\"",
+        ),
+        (
+            r#"{"link":{"from":"P1"}}"#,
+            ".link",
+            "the key \"to\" is missing",
+        ),
+        (
+            r#"{"link":{"from":"P1","to":"P2","reset":false}}"#,
+            ".link.reset",
+            "the only valid value is true",
+        ),
         (
             r#"{"message":{"id":1,"copy":0,"drop":true}}"#,
             ".message.copy",
             "expected a whole number from 1 to 65535, found 0",
         ),
-        (r#"{"message":{"id":1}}"#, ".message", "exactly one of drop, duplicate and deliver_in_ms must be given"),
+        (
+            r#"{"message":{"id":1}}"#,
+            ".message",
+            "exactly one of drop, duplicate and deliver_in_ms must be given",
+        ),
         (
             r#"{"message":{"id":1,"drop":true,"duplicate":true}}"#,
             ".message",
             "exactly one of drop, duplicate and deliver_in_ms must be given",
         ),
-        (r#"{"message":{"id":1,"drop":false}}"#, ".message.drop", "the only valid value is true"),
-        (r#"{"message":{"drop":true}}"#, ".message", "the key \"from\" is missing"),
+        (
+            r#"{"message":{"id":1,"drop":false}}"#,
+            ".message.drop",
+            "the only valid value is true",
+        ),
+        (
+            r#"{"message":{"drop":true}}"#,
+            ".message",
+            "the key \"from\" is missing",
+        ),
         (
             r#"{"message":{"from":"P1","to":"P2","n":0,"drop":true}}"#,
             ".message.n",
             "expected a whole number from 1 to 4294967294, found 0",
         ),
-        (r#"{"timeout":{"node":"P1","timer":"x"}}"#, ".timeout.timer", "this lab has no timers"),
+        (
+            r#"{"timeout":{"node":"P1","timer":"x"}}"#,
+            ".timeout.timer",
+            "this lab has no timers",
+        ),
         (
             r#"{"request":{"node":"P1","op":"put"}}"#,
             ".request.op",
             "this lab has no operation \"put\"; it has send, multicast, local",
         ),
-        (r#"{"request":{"node":"P1","op":"send"}}"#, ".request.args", "the key \"to\" is missing"),
+        (
+            r#"{"request":{"node":"P1","op":"send"}}"#,
+            ".request.args",
+            "the key \"to\" is missing",
+        ),
         (
             r#"{"request":{"node":"P1","op":"send","args":{"to":"P9"}}}"#,
             ".request.args.to",
@@ -529,10 +687,17 @@ fn action_errors_give_their_path() {
             "expected a whole number from 1 to 1000000, found 2.5",
         ),
     ] {
-        assert_eq!(parse_error(&scenario_json_with_action(text)), format!("{at}{path}: {message}"), "{text}");
+        assert_eq!(
+            parse_error(&scenario_json_with_action(text)),
+            format!("{at}{path}: {message}"),
+            "{text}"
+        );
     }
     let unknown = parse_error(&scenario_json_with_action(r#"{"explode":{}}"#));
-    assert!(unknown.starts_with("$.acts[0].act.explode: unknown action (valid actions: crash, "), "{unknown}");
+    assert!(
+        unknown.starts_with("$.acts[0].act.explode: unknown action (valid actions: crash, "),
+        "{unknown}"
+    );
     let deep = format!("{}1{}", "[".repeat(65), "]".repeat(65));
     let text = scenario_json_with_action(&format!(
         "{{\"request\":{{\"node\":\"P1\",\"op\":\"multicast\",\"args\":{{\"message\":{deep}}}}}}}"
@@ -543,22 +708,43 @@ fn action_errors_give_their_path() {
     );
 }
 
-/// 50 per second is one every 20 ms. For 3 per second the interval is rounded up, so the rate is never exceeded.
+/// 50 per second is one every 20 ms. For 3 per second the interval is rounded up, so the rate is
+/// never exceeded.
 #[test]
 fn a_rate_is_equivalent_to_an_interval() {
     for lab in LABS {
         let operation = lab.spec().operations[0];
         let workload_with = |rate_field: &str| {
             let scenario = Scenario::empty(*lab);
-            let fits =
-                |p: &lightcone_core::protocol::ProcessInfo| operation.at.is_empty() || operation.at.contains(&p.role);
-            let node = scenario.processes().into_iter().find(fits).expect("somebody takes it").name;
-            let text = format!("{{\"op\":\"{}\",\"nodes\":[\"{node}\"],\"count\":4,{rate_field}}}", operation.name);
-            scenario.read_action(&format!("{{\"workload\":{text}}}")).expect("a workload")
+            let fits = |p: &lightcone_core::protocol::ProcessInfo| {
+                operation.at.is_empty() || operation.at.contains(&p.role)
+            };
+            let node = scenario
+                .processes()
+                .into_iter()
+                .find(fits)
+                .expect("somebody takes it")
+                .name;
+            let text = format!(
+                "{{\"op\":\"{}\",\"nodes\":[\"{node}\"],\"count\":4,{rate_field}}}",
+                operation.name
+            );
+            scenario
+                .read_action(&format!("{{\"workload\":{text}}}"))
+                .expect("a workload")
         };
-        assert_eq!(workload_with("\"rate\":50"), workload_with("\"every_ms\":20"));
-        assert_eq!(workload_with("\"rate\":3"), workload_with("\"every_ms\":333.334"));
-        assert_eq!(workload_with("\"rate\":1000000"), workload_with("\"every_ms\":0.001"));
+        assert_eq!(
+            workload_with("\"rate\":50"),
+            workload_with("\"every_ms\":20")
+        );
+        assert_eq!(
+            workload_with("\"rate\":3"),
+            workload_with("\"every_ms\":333.334")
+        );
+        assert_eq!(
+            workload_with("\"rate\":1000000"),
+            workload_with("\"every_ms\":0.001")
+        );
     }
 }
 
@@ -566,8 +752,14 @@ fn a_rate_is_equivalent_to_an_interval() {
 fn a_lab_is_found_by_its_id_alone() {
     for lab in LABS {
         assert!(find(lab.spec().id).is_some_and(|found| found == *lab));
-        let text = format!("{{\"format\":\"lightcone/1\",\"lab\":\"{}\"}}", lab.spec().id);
-        assert_eq!(check_round_trip(&text).expect("nothing else is required"), Scenario::empty(*lab));
+        let text = format!(
+            "{{\"format\":\"lightcone/1\",\"lab\":\"{}\"}}",
+            lab.spec().id
+        );
+        assert_eq!(
+            check_round_trip(&text).expect("nothing else is required"),
+            Scenario::empty(*lab)
+        );
     }
     assert!(find("").is_none());
 }

@@ -1,5 +1,5 @@
-//! User payloads, from files and from the console, in every lab that carries them: they arrive unchanged, labels stay
-//! short, the trace stays valid JSON, and invalid payloads are rejected.
+//! User payloads, from files and from the console, in every lab that carries them: they arrive
+//! unchanged, labels stay short, the trace stays valid JSON, and invalid payloads are rejected.
 
 use lightcone_core::engine::{Run, run};
 use lightcone_core::labs::{self, find};
@@ -46,23 +46,37 @@ const LABEL_CHARS_MAX: usize = 120;
 
 impl PayloadSender {
     fn request_json(&self, json: &str) -> String {
-        let PayloadSender { node, operation, payload_keys: (arg, _), .. } = self;
-        format!("{{\"request\":{{\"node\":\"{node}\",\"op\":\"{operation}\",\"args\":{{\"{arg}\":{json}}}}}}}")
+        let PayloadSender {
+            node,
+            operation,
+            payload_keys: (arg, _),
+            ..
+        } = self;
+        format!(
+            "{{\"request\":{{\"node\":\"{node}\",\"op\":\"{operation}\",\"args\":{{\"{arg}\":{json}}}}}}}"
+        )
     }
 
     fn scenario(&self, actions: &str) -> Result<Scenario, String> {
-        let text = format!("{{\"format\":\"lightcone/1\",\"lab\":\"{}\",\"acts\":[{actions}]}}", self.lab);
+        let text = format!(
+            "{{\"format\":\"lightcone/1\",\"lab\":\"{}\",\"acts\":[{actions}]}}",
+            self.lab
+        );
         labs::parse(&text).map_err(|e| e.to_string())
     }
 
     fn run_action(&self, action: &str) -> Run {
-        run(self.scenario(&format!("{{\"at_ms\":1,\"act\":{action}}}")).unwrap_or_else(|e| panic!("{e}")))
+        run(self
+            .scenario(&format!("{{\"at_ms\":1,\"act\":{action}}}"))
+            .unwrap_or_else(|e| panic!("{e}")))
     }
 }
 
 /// Every record's line, read back as JSON.
 fn parsed_trace_lines(run: &Run) -> Vec<Value> {
-    (0..run.trace().len()).map(|id| serde_json::from_str(&run.json_line(id)).expect("a line is JSON")).collect()
+    (0..run.trace().len())
+        .map(|id| serde_json::from_str(&run.json_line(id)).expect("a line is JSON"))
+        .collect()
 }
 
 fn long_payload() -> String {
@@ -96,7 +110,10 @@ fn sample_payloads() -> Vec<String> {
 
 /// JSON without whitespace between tokens, as the trace stores it.
 fn compact(json: &str) -> String {
-    lightcone_core::base::json::Payload::from_json(json).expect("a payload").json().to_string()
+    lightcone_core::base::json::Payload::from_json(json)
+        .expect("a payload")
+        .json()
+        .to_string()
 }
 
 #[test]
@@ -112,10 +129,20 @@ fn payloads_arrive_as_they_were_and_labels_stay_short() {
                 for label in messages.map(|m| &m["label"]).chain([&line["label"]]) {
                     let label = label.as_str().expect("a label");
                     labels += 1;
-                    assert!(label.chars().count() <= LABEL_CHARS_MAX, "{}: {preview}: {label}", sender.lab);
+                    assert!(
+                        label.chars().count() <= LABEL_CHARS_MAX,
+                        "{}: {preview}: {label}",
+                        sender.lab
+                    );
                 }
-                if ["request", "deliver"].contains(&line["kind"].as_str().expect("a record has a kind")) {
-                    assert!(run.data(id as u32).contains(&carried), "{}: {preview}: {line}", sender.lab);
+                if ["request", "deliver"]
+                    .contains(&line["kind"].as_str().expect("a record has a kind"))
+                {
+                    assert!(
+                        run.data(id as u32).contains(&carried),
+                        "{}: {preview}: {line}",
+                        sender.lab
+                    );
                     delivered += usize::from(line["kind"] == "deliver");
                 }
             }
@@ -130,26 +157,44 @@ fn the_console_parses_payloads_to_the_same_actions() {
     for sender in &SENDERS {
         let scenario = Scenario::empty(find(sender.lab).expect("the lab is registered"));
         for payload in sample_payloads() {
-            let action = scenario.read_action(&sender.request_json(&payload)).expect("an act");
-            let PayloadSender { node, operation, payload_keys: (arg, _), .. } = sender;
+            let action = scenario
+                .read_action(&sender.request_json(&payload))
+                .expect("an act");
+            let PayloadSender {
+                node,
+                operation,
+                payload_keys: (arg, _),
+                ..
+            } = sender;
             let line = format!("{node} {operation} {arg}={payload}");
             let preview: String = line.chars().take(60).collect();
             assert_eq!(scenario.read_line(&line).as_ref(), Ok(&action), "{preview}");
             if sender.operation == "multicast" {
                 assert_eq!(
-                    scenario.read_line(&format!("{node} {operation} {payload}")).as_ref(),
+                    scenario
+                        .read_line(&format!("{node} {operation} {payload}"))
+                        .as_ref(),
                     Ok(&action),
                     "{preview}"
                 );
             }
             // An act's description has the same length limit as a label.
-            assert!(action.label(&scenario.names()).chars().count() <= LABEL_CHARS_MAX, "{preview}");
+            assert!(
+                action.label(&scenario.names()).chars().count() <= LABEL_CHARS_MAX,
+                "{preview}"
+            );
         }
         // A single word needs no quotes, even in a right-to-left script.
         let (node, operation, arg) = (sender.node, sender.operation, sender.payload_keys.0);
         for word in ["hello", "שלום", "it's", "a,b", "<b>"] {
-            let action = scenario.read_action(&sender.request_json(&format!("\"{word}\""))).expect("an act");
-            assert_eq!(scenario.read_line(&format!("{node} {operation} {arg}={word}")), Ok(action), "{word}");
+            let action = scenario
+                .read_action(&sender.request_json(&format!("\"{word}\"")))
+                .expect("an act");
+            assert_eq!(
+                scenario.read_line(&format!("{node} {operation} {arg}={word}")),
+                Ok(action),
+                "{word}"
+            );
         }
     }
 }
@@ -160,11 +205,19 @@ fn files_and_the_console_reject_the_same_invalid_requests() {
     let deep = format!("{}1{}", "[".repeat(65), "]".repeat(65));
     for sender in &SENDERS {
         let empty = Scenario::empty(find(sender.lab).expect("the lab is registered"));
-        let PayloadSender { node, operation, payload_keys: (arg, _), .. } = sender;
+        let PayloadSender {
+            node,
+            operation,
+            payload_keys: (arg, _),
+            ..
+        } = sender;
         let known: Vec<&str> = empty.lab.spec().operations.iter().map(|o| o.name).collect();
         let at = format!("column {}", node.len() + operation.len() + arg.len() + 4);
         let args = format!("$.acts[0].act.request.args.{arg}");
-        let unknown = format!("this lab has no operation \"shout\"; it has {}", known.join(", "));
+        let unknown = format!(
+            "this lab has no operation \"shout\"; it has {}",
+            known.join(", ")
+        );
         let op_at = node.len() + 2;
         for (action, path, line, location, message) in [
             (
@@ -196,16 +249,23 @@ fn files_and_the_console_reject_the_same_invalid_requests() {
                 "this value is nested 65 levels deep; the limit is 64".into(),
             ),
         ] {
-            let file = sender.scenario(&format!("{{\"at_ms\":1,\"act\":{action}}}")).expect_err("refused");
+            let file = sender
+                .scenario(&format!("{{\"at_ms\":1,\"act\":{action}}}"))
+                .expect_err("refused");
             assert!(file.starts_with(&format!("{path}: {message}")), "{file}");
             let typed = empty.read_line(&line).expect_err("refused").to_string();
-            assert!(typed.starts_with(&format!("{location}: {message}")), "{typed}");
+            assert!(
+                typed.starts_with(&format!("{location}: {message}")),
+                "{typed}"
+            );
         }
     }
     // Payloads that the operation interprets are validated.
     let account = Scenario::empty(find("total-order").expect("the lab is registered"));
     for invalid in ["{\"add\":1e30}", "{\"add\":1.5}", "{\"mul_percent\":-101}"] {
-        let typed = account.read_line(&format!("P1 multicast {invalid}")).expect_err(invalid);
+        let typed = account
+            .read_line(&format!("P1 multicast {invalid}"))
+            .expect_err(invalid);
         assert_eq!(typed.path, "column 14", "{invalid}: {typed}");
     }
     let store = Scenario::empty(find("causal-kv").expect("the lab is registered"));
@@ -221,14 +281,23 @@ fn files_and_the_console_reject_the_same_invalid_requests() {
     }
 }
 
-/// A process's messages to itself are never lost, so an act on that link is recorded as refused and has no effect.
+/// A process's messages to itself are never lost, so an act on that link is recorded as refused and
+/// has no effect.
 #[test]
 fn a_link_to_oneself_is_refused_in_the_trace() {
     for sender in &SENDERS {
-        let run =
-            sender.run_action(&format!("{{\"link\":{{\"from\":\"{0}\",\"to\":\"{0}\",\"loss\":1}}}}", sender.node));
-        let refused: Vec<Value> = parsed_trace_lines(&run).into_iter().filter(|l| l["kind"] == "refused").collect();
+        let run = sender.run_action(&format!(
+            "{{\"link\":{{\"from\":\"{0}\",\"to\":\"{0}\",\"loss\":1}}}}",
+            sender.node
+        ));
+        let refused: Vec<Value> = parsed_trace_lines(&run)
+            .into_iter()
+            .filter(|l| l["kind"] == "refused")
+            .collect();
         assert_eq!(refused.len(), 1, "{}", sender.lab);
-        assert_eq!(refused[0]["data"]["reason"], "a process's way to itself is no link that can change");
+        assert_eq!(
+            refused[0]["data"]["reason"],
+            "a process's way to itself is no link that can change"
+        );
     }
 }

@@ -1,8 +1,11 @@
 //! Random runs of the Raft lock manager with every kind of fault, checked independently.
 //!
-//! The second checker reads only the trace: leaders, applied commands and their effects. Without a switch, neither
-//! checker may report a violation; with one, both must report the same.
-#![allow(clippy::disallowed_types, reason = "a test may say how many runs a second it makes")]
+//! The second checker reads only the trace: leaders, applied commands and their effects. Without a
+//! switch, neither checker may report a violation; with one, both must report the same.
+#![allow(
+    clippy::disallowed_types,
+    reason = "a test may say how many runs a second it makes"
+)]
 
 use crate::common::{TestRng, format_ms, parse_scenario, run_in_parallel, scaled_cases};
 use crate::switches::{assert_every_switch_is_caught, replay_failing_runs};
@@ -24,7 +27,8 @@ const RUNS_MIN: u64 = 20;
 const HOLDING_RUNS: u64 = 300;
 /// Random runs with each switch, at most.
 const RUNS_PER_SWITCH_MAX: u64 = 400;
-/// Every request must finish within this time after the last fault: twenty times the longest election timeout.
+/// Every request must finish within this time after the last fault: twenty times the longest
+/// election timeout.
 const REQUEST_DEADLINE_US: u64 = 20 * 300_000;
 /// The longest time a client works under a lock, times three clients.
 const TOTAL_HOLD_MAX_US: u64 = 3 * 1_500_000;
@@ -43,7 +47,8 @@ struct ScenarioBias {
 }
 
 impl ScenarioBias {
-    /// Whether clients acquire shared and exclusive locks individually and do not always release them.
+    /// Whether clients acquire shared and exclusive locks individually and do not always release
+    /// them.
     fn uses_individual_acquires(self) -> bool {
         matches!(self.switch, "holders-only-graph" | "victim-outside-cycle")
     }
@@ -53,19 +58,33 @@ impl ScenarioBias {
     }
 }
 
-const NO_BIAS: ScenarioBias =
-    ScenarioBias { switch: "", fixed_settings: "", frequent_faults: false, long_holds: false };
-const LONG_HOLD_BIAS: ScenarioBias = ScenarioBias { long_holds: true, ..NO_BIAS };
+const NO_BIAS: ScenarioBias = ScenarioBias {
+    switch: "",
+    fixed_settings: "",
+    frequent_faults: false,
+    long_holds: false,
+};
+const LONG_HOLD_BIAS: ScenarioBias = ScenarioBias {
+    long_holds: true,
+    ..NO_BIAS
+};
 
 fn random_setup_json(rng: &mut TestRng, servers: u64, bias: ScenarioBias) -> String {
     let policy = rng.choose(&["detect", "detect", "wait-die", "wound-wait", "timeout"]);
-    let broken = if bias.switch.is_empty() { String::new() } else { format!("\"{}\"", bias.switch) };
+    let broken = if bias.switch.is_empty() {
+        String::new()
+    } else {
+        format!("\"{}\"", bias.switch)
+    };
     let mut fields = vec![
         ("servers", servers.to_string()),
         ("prevote", rng.percent(60).to_string()),
         ("check_quorum", rng.percent(60).to_string()),
         ("noop", rng.percent(80).to_string()),
-        ("max_append_entries", rng.choose(&[0, 0, 1, 2, 3]).to_string()),
+        (
+            "max_append_entries",
+            rng.choose(&[0, 0, 1, 2, 3]).to_string(),
+        ),
         ("snapshot_every", rng.choose(&[0, 0, 2, 5, 12]).to_string()),
         ("lease_ms", rng.range(400, 2_000).to_string()),
         ("retry_ms", rng.range(80, 200).to_string()),
@@ -78,7 +97,10 @@ fn random_setup_json(rng: &mut TestRng, servers: u64, bias: ScenarioBias) -> Str
         fields.retain(|(n, _)| *n != name);
         fields.push((name, value.into()));
     }
-    let fields: Vec<String> = fields.into_iter().map(|(n, v)| format!("\"{n}\":{v}")).collect();
+    let fields: Vec<String> = fields
+        .into_iter()
+        .map(|(n, v)| format!("\"{n}\":{v}"))
+        .collect();
     fields.join(",")
 }
 
@@ -90,12 +112,20 @@ fn push_random_faults(
     actions: &mut Vec<String>,
 ) {
     let clients = ["client_A", "client_B", "client_C"];
-    for _ in 0..if frequent_faults { rng.range(4, 14) } else { rng.range(0, 8) } {
-        let node =
-            if rng.percent(15) { rng.choose(&clients).to_string() } else { format!("S{}", rng.range(1, servers)) };
+    for _ in 0..if frequent_faults {
+        rng.range(4, 14)
+    } else {
+        rng.range(0, 8)
+    } {
+        let node = if rng.percent(15) {
+            rng.choose(&clients).to_string()
+        } else {
+            format!("S{}", rng.range(1, servers))
+        };
         let at_us = rng.range(0, until_us);
         let end = format_ms(at_us + rng.range(1, if frequent_faults { 300_000 } else { 900_000 }));
-        // Half of the faults directly follow a record, for example between a write and the message that confirms it.
+        // Half of the faults directly follow a record, for example between a write and the message
+        // that confirms it.
         let start = if rng.percent(50) {
             format!("\"after_event\":{}", rng.range(servers + 3, 1_800))
         } else {
@@ -110,9 +140,14 @@ fn push_random_faults(
             0..=4 => pair(on("crash"), on("restart")),
             5 | 6 => pair(on("pause"), on("resume")),
             7 | 8 => {
-                let side: Vec<String> =
-                    (1..=servers).filter(|_| rng.percent(45)).map(|i| format!("\"S{i}\"")).collect();
-                pair(format!("{{\"partition\":{{\"groups\":[[{}]]}}}}", side.join(",")), "{\"heal\":{}}".into());
+                let side: Vec<String> = (1..=servers)
+                    .filter(|_| rng.percent(45))
+                    .map(|i| format!("\"S{i}\""))
+                    .collect();
+                pair(
+                    format!("{{\"partition\":{{\"groups\":[[{}]]}}}}", side.join(",")),
+                    "{\"heal\":{}}".into(),
+                );
             }
             9 => {
                 let (from, to) = (rng.range(1, servers), rng.range(1, servers - 1));
@@ -123,12 +158,16 @@ fn push_random_faults(
                         "{{\"link\":{{\"from\":\"S{from}\",\"to\":\"S{to}\",\"delay_ms\":{delay},\"blocked\":{}}}}}",
                         rng.percent(50)
                     ),
-                    format!("{{\"link\":{{\"from\":\"S{from}\",\"to\":\"S{to}\",\"delay_ms\":12,\"blocked\":false}}}}"),
+                    format!(
+                        "{{\"link\":{{\"from\":\"S{from}\",\"to\":\"S{to}\",\"delay_ms\":12,\"blocked\":false}}}}"
+                    ),
                 );
             }
             _ => {
-                let action =
-                    format!("{{\"timeout\":{{\"node\":\"S{}\",\"timer\":\"election\"}}}}", rng.range(1, servers));
+                let action = format!(
+                    "{{\"timeout\":{{\"node\":\"S{}\",\"timer\":\"election\"}}}}",
+                    rng.range(1, servers)
+                );
                 actions.push(format!("{{{start},\"act\":{action}}}"));
             }
         }
@@ -136,42 +175,74 @@ fn push_random_faults(
 }
 
 /// Clients that take locks and keep them, are away for longer than their lease, and come back.
-fn push_long_hold_actions(rng: &mut TestRng, servers: u64, until_us: u64, actions: &mut Vec<String>) {
+fn push_long_hold_actions(
+    rng: &mut TestRng,
+    servers: u64,
+    until_us: u64,
+    actions: &mut Vec<String>,
+) {
     let client = |rng: &mut TestRng| rng.choose(&["client_A", "client_B", "client_C"]);
     for _ in 0..rng.range(3, 8) {
-        let (at, who, resource) = (format_ms(rng.range(300_000, until_us)), client(rng), rng.choose(&["a", "b"]));
+        let (at, who, resource) = (
+            format_ms(rng.range(300_000, until_us)),
+            client(rng),
+            rng.choose(&["a", "b"]),
+        );
         let request = match rng.range(0, 5) {
-            0 => format!(r#""work","args":{{"resource_ids":["a","b"],"for_ms":{}}}"#, rng.range(100, 1_500)),
+            0 => format!(
+                r#""work","args":{{"resource_ids":["a","b"],"for_ms":{}}}"#,
+                rng.range(100, 1_500)
+            ),
             1 => format!(r#""release","args":{{"resource_id":"{resource}"}}"#),
             _ => {
                 let lock_type = rng.choose(&["shared", "exclusive", "exclusive"]);
-                format!(r#""acquire","args":{{"resource_id":"{resource}","lock_type":"{lock_type}"}}"#)
+                format!(
+                    r#""acquire","args":{{"resource_id":"{resource}","lock_type":"{lock_type}"}}"#
+                )
             }
         };
-        actions.push(format!(r#"{{"at_ms":{at},"act":{{"request":{{"node":"{who}","op":{request}}}}}}}"#));
+        actions.push(format!(
+            r#"{{"at_ms":{at},"act":{{"request":{{"node":"{who}","op":{request}}}}}}}"#
+        ));
     }
     for _ in 0..rng.range(1, 5) {
         let (at_us, who) = (rng.range(300_000, until_us), client(rng));
-        let (start, end) = (format_ms(at_us), format_ms(at_us + rng.range(50_000, 3_000_000)));
+        let (start, end) = (
+            format_ms(at_us),
+            format_ms(at_us + rng.range(50_000, 3_000_000)),
+        );
         let mut pair = |on: String, off: String| {
             actions.push(format!(r#"{{"at_ms":{start},"act":{on}}}"#));
             actions.push(format!(r#"{{"at_ms":{end},"act":{off}}}"#));
         };
         match rng.range(0, 4) {
-            0 => pair(format!(r#"{{"pause":{{"node":"{who}"}}}}"#), format!(r#"{{"resume":{{"node":"{who}"}}}}"#)),
-            1 => pair(format!(r#"{{"crash":{{"node":"{who}"}}}}"#), format!(r#"{{"restart":{{"node":"{who}"}}}}"#)),
+            0 => pair(
+                format!(r#"{{"pause":{{"node":"{who}"}}}}"#),
+                format!(r#"{{"resume":{{"node":"{who}"}}}}"#),
+            ),
+            1 => pair(
+                format!(r#"{{"crash":{{"node":"{who}"}}}}"#),
+                format!(r#"{{"restart":{{"node":"{who}"}}}}"#),
+            ),
             2 => {
                 let with = rng.range(1, servers);
-                pair(format!(r#"{{"partition":{{"groups":[["{who}","S{with}"]]}}}}"#), r#"{"heal":{}}"#.into());
+                pair(
+                    format!(r#"{{"partition":{{"groups":[["{who}","S{with}"]]}}}}"#),
+                    r#"{"heal":{}}"#.into(),
+                );
             }
             _ => {
-                // Delay or drop only the replies, since a lease counts from when the request was sent. The delay stays
-                // below the lease, or no reply would arrive in time.
+                // Delay or drop only the replies, since a lease counts from when the request was
+                // sent. The delay stays below the lease, or no reply would arrive in time.
                 let (from, delay) = (rng.range(1, servers), format_ms(rng.range(1, 200_000)));
                 let loss = rng.range(0, 90);
                 pair(
-                    format!(r#"{{"link":{{"from":"S{from}","to":"{who}","delay_ms":{delay},"loss":0.{loss:02}}}}}"#),
-                    format!(r#"{{"link":{{"from":"S{from}","to":"{who}","delay_ms":12,"loss":0}}}}"#),
+                    format!(
+                        r#"{{"link":{{"from":"S{from}","to":"{who}","delay_ms":{delay},"loss":0.{loss:02}}}}}"#
+                    ),
+                    format!(
+                        r#"{{"link":{{"from":"S{from}","to":"{who}","delay_ms":12,"loss":0}}}}"#
+                    ),
                 );
             }
         }
@@ -185,11 +256,20 @@ fn random_scenario_json(seed: u64, bias: ScenarioBias) -> String {
     let setup = random_setup_json(&mut rng, servers, bias);
     let until_us = rng.range(1_000_000, 2_600_000);
     let (min_us, spread_us) = (rng.range(300, 9_000), rng.range(0, 25_000));
-    let mut percent = |chance, max| if rng.percent(chance) { rng.range(1, max) } else { 0 };
+    let mut percent = |chance, max| {
+        if rng.percent(chance) {
+            rng.range(1, max)
+        } else {
+            0
+        }
+    };
     let (loss, duplicate) = (percent(60, 25), percent(60, 30));
     let clients = "[\"client_A\",\"client_B\",\"client_C\"]";
     let mut actions = Vec::new();
-    for (op, chance, max) in [("work", if bias.long_holds { 0 } else { 100 }, 7), ("locks", 60, 4)] {
+    for (op, chance, max) in [
+        ("work", if bias.long_holds { 0 } else { 100 }, 7),
+        ("locks", 60, 4),
+    ] {
         if rng.percent(chance) {
             let (count, every) = (rng.range(1, max), format_ms(rng.range(500, 250_000)));
             actions.push(format!(
@@ -209,7 +289,10 @@ fn random_scenario_json(seed: u64, bias: ScenarioBias) -> String {
         }
     }
     if rng.percent(25) {
-        let (at, from) = (format_ms(rng.range(300_000, until_us)), rng.range(1, servers));
+        let (at, from) = (
+            format_ms(rng.range(300_000, until_us)),
+            rng.range(1, servers),
+        );
         let to = from % servers + 1;
         actions.push(format!(
             "{{\"at_ms\":{at},\"act\":{{\"request\":{{\"node\":\"S{from}\",\"op\":\"transfer\",\"args\":{{\"to\":\"S{to}\"}}}}}}}}"
@@ -218,7 +301,13 @@ fn random_scenario_json(seed: u64, bias: ScenarioBias) -> String {
     if bias.long_holds {
         push_long_hold_actions(&mut rng, servers, until_us, &mut actions);
     }
-    push_random_faults(&mut rng, servers, until_us, bias.frequent_faults, &mut actions);
+    push_random_faults(
+        &mut rng,
+        servers,
+        until_us,
+        bias.frequent_faults,
+        &mut actions,
+    );
     format!(
         "{{\"format\":\"lightcone/1\",\"lab\":\"raft-lock\",\"seed\":{seed},\"setup\":{{{setup}}},\
          \"network\":{{\"delay_ms\":{{\"uniform\":[{},{}]}},\"loss\":0.{loss:02},\"duplicate\":0.{duplicate:02}}},\
@@ -253,7 +342,10 @@ impl TraceChecker {
         let data = &line["data"];
         match line["kind"].as_str().expect("a record has a kind") {
             "state" if data["role"] == "leader" => {
-                let (term, node) = (data["term"].as_u64().expect("a term"), expect_string(&line["node"]));
+                let (term, node) = (
+                    data["term"].as_u64().expect("a term"),
+                    expect_string(&line["node"]),
+                );
                 if *self.leaders.entry(term).or_insert_with(|| node.clone()) != node {
                     self.violated_rules.insert("election-safety");
                 }
@@ -263,7 +355,11 @@ impl TraceChecker {
                 let index = data["index"].as_u64().expect("an index");
                 if index > self.applied_index {
                     self.applied_index = index;
-                    data["effects"].as_array().expect("effects").iter().for_each(|e| self.apply_effect(e));
+                    data["effects"]
+                        .as_array()
+                        .expect("effects")
+                        .iter()
+                        .for_each(|e| self.apply_effect(e));
                 }
             }
             _ => {}
@@ -271,9 +367,14 @@ impl TraceChecker {
     }
 
     fn apply_effect(&mut self, effect: &Value) {
-        let (client, serial) =
-            (expect_string(&effect["client_id"]), effect["serial"].as_u64().expect("the field is a number"));
-        let holders = self.holders.entry(expect_string(&effect["resource_id"])).or_default();
+        let (client, serial) = (
+            expect_string(&effect["client_id"]),
+            effect["serial"].as_u64().expect("the field is a number"),
+        );
+        let holders = self
+            .holders
+            .entry(expect_string(&effect["resource_id"]))
+            .or_default();
         let token = effect["token"].as_u64();
         match effect["result"].as_str().expect("a result") {
             "granted" => {
@@ -289,7 +390,9 @@ impl TraceChecker {
                 self.last_token = token.expect("a token");
             }
             "released" => holders.retain(|(who, _, since)| *who != client || *since > serial),
-            "aborted" | "expired" if token.is_some() => holders.retain(|(who, _, _)| *who != client),
+            "aborted" | "expired" if token.is_some() => {
+                holders.retain(|(who, _, _)| *who != client)
+            }
             _ => {}
         }
     }
@@ -298,7 +401,10 @@ impl TraceChecker {
 fn check_trace(run: &Run) -> TraceChecker {
     let mut checker = TraceChecker::default();
     for id in 0..run.trace().len() {
-        if matches!(run.trace().record(id).kind, RecordKind::State | RecordKind::Deliver) {
+        if matches!(
+            run.trace().record(id).kind,
+            RecordKind::State | RecordKind::Deliver
+        ) {
             checker.apply_line(&serde_json::from_str(&run.json_line(id)).expect("a line is JSON"));
         }
     }
@@ -324,15 +430,30 @@ fn check_scenario(scenario_text: &str, bias: ScenarioBias, stats: &mut RunStats)
     let scenario = parse_scenario(scenario_text);
     let until_us = scenario.until_us;
     // Safety rules need no settling, and a deliberately broken run may never settle.
-    let run = if bias.needs_settling() { run_and_settle(scenario) } else { run(scenario) };
+    let run = if bias.needs_settling() {
+        run_and_settle(scenario)
+    } else {
+        run(scenario)
+    };
     let checker = check_trace(&run);
     let lab_violations: BTreeSet<&'static str> = run.violations().iter().map(|v| v.rule).collect();
     let checked_rules = ["election-safety", "lock-exclusion"];
-    let comparable: BTreeSet<&str> =
-        lab_violations.iter().copied().filter(|rule| checked_rules.contains(rule)).collect();
-    assert_eq!(comparable, checker.violated_rules, "the two checkers [{}]\n{scenario_text}", bias.switch);
+    let comparable: BTreeSet<&str> = lab_violations
+        .iter()
+        .copied()
+        .filter(|rule| checked_rules.contains(rule))
+        .collect();
+    assert_eq!(
+        comparable, checker.violated_rules,
+        "the two checkers [{}]\n{scenario_text}",
+        bias.switch
+    );
     if bias.switch.is_empty() {
-        assert!(lab_violations.is_empty(), "{:?}\n{scenario_text}", run.violations());
+        assert!(
+            lab_violations.is_empty(),
+            "{:?}\n{scenario_text}",
+            run.violations()
+        );
     }
     stats.runs += 1;
     stats.deliveries += checker.deliveries;
@@ -371,7 +492,11 @@ fn run_seeds(seeds: Range<u64>, bias: ScenarioBias) -> RunStats {
             *total.violation_counts.entry(rule).or_default() += count;
         }
     };
-    run_in_parallel(seeds, |seed, stats| check_scenario(&random_scenario_json(seed, bias), bias, stats), add)
+    run_in_parallel(
+        seeds,
+        |seed, stats| check_scenario(&random_scenario_json(seed, bias), bias, stats),
+        add,
+    )
 }
 
 #[test]
@@ -402,7 +527,10 @@ fn no_fault_breaks_a_rule_and_every_request_ends() {
 #[test]
 fn clients_never_believe_they_hold_an_expired_lock() {
     let t = run_seeds(0..scaled_cases(HOLDING_RUNS), LONG_HOLD_BIAS);
-    println!("{} runs: {} records, {} entries applied, {} messages lost", t.runs, t.records, t.deliveries, t.drops);
+    println!(
+        "{} runs: {} records, {} entries applied, {} messages lost",
+        t.runs, t.records, t.deliveries, t.drops
+    );
     assert!(
         t.latest_reply_us <= REQUEST_DEADLINE_US + TOTAL_HOLD_MAX_US,
         "a request has ended only {} ms after faults had",
@@ -418,7 +546,12 @@ const SWITCH_BIASES: [ScenarioBias; 13] = [
         frequent_faults: true,
         ..NO_BIAS
     },
-    ScenarioBias { switch: "term-not-persisted", fixed_settings: "", frequent_faults: true, ..NO_BIAS },
+    ScenarioBias {
+        switch: "term-not-persisted",
+        fixed_settings: "",
+        frequent_faults: true,
+        ..NO_BIAS
+    },
     ScenarioBias {
         switch: "commit-previous-term",
         fixed_settings: "noop=false;max_append_entries=1;prevote=false",
@@ -449,16 +582,34 @@ const SWITCH_BIASES: [ScenarioBias; 13] = [
         frequent_faults: true,
         ..NO_BIAS
     },
-    ScenarioBias { switch: "stale-reads", fixed_settings: "check_quorum=false", frequent_faults: true, ..NO_BIAS },
-    ScenarioBias { switch: "no-dedupe", fixed_settings: "", frequent_faults: false, ..NO_BIAS },
+    ScenarioBias {
+        switch: "stale-reads",
+        fixed_settings: "check_quorum=false",
+        frequent_faults: true,
+        ..NO_BIAS
+    },
+    ScenarioBias {
+        switch: "no-dedupe",
+        fixed_settings: "",
+        frequent_faults: false,
+        ..NO_BIAS
+    },
     ScenarioBias {
         switch: "victim-outside-cycle",
         fixed_settings: "deadlock=\"detect\"",
         frequent_faults: false,
         ..NO_BIAS
     },
-    ScenarioBias { switch: "no-local-expiry", fixed_settings: "lease_ms=400", ..LONG_HOLD_BIAS },
-    ScenarioBias { switch: "told-once", fixed_settings: "deadlock=\"wound-wait\";lease_ms=4000", ..LONG_HOLD_BIAS },
+    ScenarioBias {
+        switch: "no-local-expiry",
+        fixed_settings: "lease_ms=400",
+        ..LONG_HOLD_BIAS
+    },
+    ScenarioBias {
+        switch: "told-once",
+        fixed_settings: "deadlock=\"wound-wait\";lease_ms=4000",
+        ..LONG_HOLD_BIAS
+    },
     ScenarioBias {
         switch: "holders-only-graph",
         fixed_settings: "deadlock=\"detect\"",
@@ -480,13 +631,24 @@ fn empty_scenario(switch: &'static str) -> Scenario {
 #[test]
 fn a_refused_prevote_is_not_explained_as_a_refused_vote() {
     let mut refusals = 0;
-    for builtin in find("raft-lock").expect("the lab is registered").spec().scenarios {
+    for builtin in find("raft-lock")
+        .expect("the lab is registered")
+        .spec()
+        .scenarios
+    {
         let run = lightcone_core::engine::run(parse_scenario(&builtin.json()));
-        let is_refused = |id: &u32| run.label(*id).starts_with("PreVote") && run.data(*id).contains("\"grants\":false");
+        let is_refused = |id: &u32| {
+            run.label(*id).starts_with("PreVote") && run.data(*id).contains("\"grants\":false")
+        };
         for id in (0..run.trace().len()).filter(is_refused).take(5) {
             let text = format!("{:?} {:?}", run.rule_for_event(id), run.explain(id));
-            let is_about_a_vote = ["refuses its vote", "refuses to vote", "requests a vote"].map(|s| text.contains(s));
-            assert!(text.contains("PreVote") && is_about_a_vote == [false; 3], "{}: {text}", builtin.id);
+            let is_about_a_vote = ["refuses its vote", "refuses to vote", "requests a vote"]
+                .map(|s| text.contains(s));
+            assert!(
+                text.contains("PreVote") && is_about_a_vote == [false; 3],
+                "{}: {text}",
+                builtin.id
+            );
             refusals += 1;
         }
     }
@@ -499,36 +661,57 @@ fn stored_runs_expose_every_switch_and_violate_every_rule() {
         Some(bias) => parse_scenario(&random_scenario_json(seed, bias)),
         None => {
             let base = empty_scenario(switch);
-            Search::new(base.clone()).attempt(seed).found.map_or(base, |found| found.scenario)
+            Search::new(base.clone())
+                .attempt(seed)
+                .found
+                .map_or(base, |found| found.scenario)
         }
     };
     // `LATE_ACQUIRE` leaves an orphan lock.
-    replay_failing_runs("raft-lock", &["no-orphan-lock"], random_scenario, |switch, scenario| {
-        let Some(bias) = switch_bias(switch) else { return violated_rules(&scenario.to_json()).into_iter().collect() };
-        let mut stats = RunStats::default();
-        check_scenario(&scenario.to_json(), bias, &mut stats);
-        stats.violation_counts.into_keys().collect()
-    });
+    replay_failing_runs(
+        "raft-lock",
+        &["no-orphan-lock"],
+        random_scenario,
+        |switch, scenario| {
+            let Some(bias) = switch_bias(switch) else {
+                return violated_rules(&scenario.to_json()).into_iter().collect();
+            };
+            let mut stats = RunStats::default();
+            check_scenario(&scenario.to_json(), bias, &mut stats);
+            stats.violation_counts.into_keys().collect()
+        },
+    );
 }
 
 #[test]
 #[ignore = "slow"]
 fn every_switch_is_caught_by_its_rule_and_every_rule_fires() {
-    // Random runs rarely have two leaders of one term that meet, so a built-in scenario covers that.
+    // Random runs rarely have two leaders of one term that meet, so a built-in scenario covers
+    // that.
     let builtin = find("raft-lock")
         .expect("the lab is registered")
         .spec()
         .scenario("broken-vote")
         .expect("the lab has this scenario");
-    let more = [violated_rules(&builtin.json()), violated_rules(LATE_ACQUIRE)].concat();
-    assert_every_switch_is_caught("raft-lock", RUNS_PER_SWITCH_MAX, &more, |switch, seeds| match switch_bias(switch) {
-        Some(bias) => run_seeds(seeds, bias).violation_counts,
-        None => search_violation_counts(switch, seeds),
+    let more = [
+        violated_rules(&builtin.json()),
+        violated_rules(LATE_ACQUIRE),
+    ]
+    .concat();
+    assert_every_switch_is_caught("raft-lock", RUNS_PER_SWITCH_MAX, &more, |switch, seeds| {
+        match switch_bias(switch) {
+            Some(bias) => run_seeds(seeds, bias).violation_counts,
+            None => search_violation_counts(switch, seeds),
+        }
     });
 }
 
-/// The rules that the search finds broken. Unlike the scenarios above, its runs include membership changes.
-fn search_violation_counts(switch: &'static str, numbers: Range<u64>) -> BTreeMap<&'static str, u64> {
+/// The rules that the search finds broken. Unlike the scenarios above, its runs include membership
+/// changes.
+fn search_violation_counts(
+    switch: &'static str,
+    numbers: Range<u64>,
+) -> BTreeMap<&'static str, u64> {
     let (search, mut rules) = (Search::new(empty_scenario(switch)), BTreeMap::new());
     for found in numbers.filter_map(|number| search.attempt(number).found) {
         *rules.entry(found.violation.rule).or_default() += 1;
@@ -537,10 +720,15 @@ fn search_violation_counts(switch: &'static str, numbers: Range<u64>) -> BTreeMa
 }
 
 fn violated_rules(scenario: &str) -> Vec<&'static str> {
-    run_and_settle(parse_scenario(scenario)).violations().iter().map(|v| v.rule).collect()
+    run_and_settle(parse_scenario(scenario))
+        .violations()
+        .iter()
+        .map(|v| v.rule)
+        .collect()
 }
 
-/// The first copy of "acquire b" arrives after b was acquired and released. Holding a keeps the client's lease alive.
+/// The first copy of "acquire b" arrives after b was acquired and released. Holding a keeps the
+/// client's lease alive.
 const LATE_ACQUIRE: &str = r#"{"format":"lightcone/1","lab":"raft-lock","network":{"delay_ms":5},"until_ms":3000,
     "setup":{"servers":1,"clients":1,"broken":["no-dedupe"]},"acts":[
     {"at_ms":500,"act":{"request":{"node":"client_A","op":"acquire","args":{"resource_id":"a"}}}},
@@ -552,5 +740,8 @@ const LATE_ACQUIRE: &str = r#"{"format":"lightcone/1","lab":"raft-lock","network
 #[test]
 fn a_late_duplicate_leaves_an_orphan_lock_unless_it_is_recognised() {
     assert!(violated_rules(LATE_ACQUIRE).contains(&"no-orphan-lock"));
-    assert_eq!(violated_rules(&LATE_ACQUIRE.replace("\"no-dedupe\"", "")), [""; 0]);
+    assert_eq!(
+        violated_rules(&LATE_ACQUIRE.replace("\"no-dedupe\"", "")),
+        [""; 0]
+    );
 }

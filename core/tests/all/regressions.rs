@@ -1,4 +1,5 @@
-//! Regression tests: minimised runs in which exploration found real bugs. They must now satisfy all rules.
+//! Regression tests: minimised runs in which exploration found real bugs. They must now satisfy all
+//! rules.
 
 use lightcone_core::engine::explore::{make_self_contained, run_and_settle, try_variant};
 use lightcone_core::engine::{Run, run};
@@ -8,13 +9,16 @@ use std::path::Path;
 #[test]
 fn saved_regression_scenarios_violate_nothing() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/all/regressions");
-    let mut files: Vec<_> =
-        std::fs::read_dir(folder).expect("the folder is readable").map(|file| file.expect("a file").path()).collect();
+    let mut files: Vec<_> = std::fs::read_dir(folder)
+        .expect("the folder is readable")
+        .map(|file| file.expect("a file").path())
+        .collect();
     files.sort();
     assert!(files.len() >= 10);
     for file in files {
-        let scenario = labs::parse(&std::fs::read_to_string(&file).expect("the file exists and is UTF-8"))
-            .expect("the scenario is valid");
+        let scenario =
+            labs::parse(&std::fs::read_to_string(&file).expect("the file exists and is UTF-8"))
+                .expect("the scenario is valid");
         let run = run_and_settle(scenario);
         assert_eq!(run.violations(), [], "{}", file.display());
     }
@@ -25,7 +29,10 @@ fn parse_and_settle(text: &str) -> Run {
 }
 
 fn violated_rules(run: &Run) -> Vec<&'static str> {
-    run.violations().iter().map(|violation| violation.rule).collect()
+    run.violations()
+        .iter()
+        .map(|violation| violation.rule)
+        .collect()
 }
 
 fn has_label_containing(run: &Run, words: &str) -> bool {
@@ -40,7 +47,10 @@ fn a_watch_on_a_missing_znode_survives_a_reconnect() {
         {"at_ms":800,"act":{"crash":{"node":"zk1"}}},{"at_ms":900,"act":{"restart":{"node":"zk1"}}},
         {"at_ms":2500,"act":{"request":{"node":"c2","op":"create","args":{"path":"/x"}}}}],"until_ms":3000}"#,
     );
-    assert!(has_label_containing(&run, "NodeCreated"), "c1 hears that it came");
+    assert!(
+        has_label_containing(&run, "NodeCreated"),
+        "c1 hears that it came"
+    );
 }
 
 #[test]
@@ -53,7 +63,10 @@ fn nothing_is_written_under_a_released_lock() {
             {{"at_ms":800,"act":{{"request":{{"node":"c1","op":"append","args":{{"text":"late"}}}}}}}},
             {{"at_ms":810,"act":{{"request":{{"node":"c1","op":"{end}"}}}}}}],"until_ms":1500}}"#
         ));
-        assert!(!has_label_containing(&run, "accepted: append"), "{end}: c2 has the lock by then");
+        assert!(
+            !has_label_containing(&run, "accepted: append"),
+            "{end}: c2 has the lock by then"
+        );
     }
 }
 
@@ -76,20 +89,31 @@ fn a_unicast_waits_for_its_causal_past() {
         {"at_ms":1,"act":{"link":{"from":"P1","to":"P3","delay_ms":200}}},
         {"at_ms":10,"act":{"request":{"node":"P1","op":"multicast","args":{"payload":"question"}}}},
         {"at_ms":50,"act":{"request":{"node":"P2","op":"send","args":{"to":"P3","payload":"answer"}}}}],"until_ms":500}"#;
-    assert_eq!(violated_rules(&parse_and_settle(&text.replace("SWITCH", ""))), [""; 0]);
-    assert_eq!(violated_rules(&parse_and_settle(&text.replace("SWITCH", "\"no-buffer\""))), ["causal-order"]);
+    assert_eq!(
+        violated_rules(&parse_and_settle(&text.replace("SWITCH", ""))),
+        [""; 0]
+    );
+    assert_eq!(
+        violated_rules(&parse_and_settle(&text.replace("SWITCH", "\"no-buffer\""))),
+        ["causal-order"]
+    );
 }
 
 #[test]
 fn a_safety_violation_during_settling_is_saved_as_a_self_contained_scenario() {
-    let base = labs::parse(r#"{"format":"lightcone/1","lab":"mesi","setup":{"broken":["stale-upgrade"]}}"#);
+    let base = labs::parse(
+        r#"{"format":"lightcone/1","lab":"mesi","setup":{"broken":["stale-upgrade"]}}"#,
+    );
     let base = base.expect("the scenario is valid");
     let late = (0..2_000).filter_map(|number| try_variant(&base, number));
-    let late = late.filter(|found| found.liveness && found.violation.rule != "stuck").take(2);
+    let late = late
+        .filter(|found| found.liveness && found.violation.rule != "stuck")
+        .take(2);
     let late: Vec<_> = late.collect();
     assert!(!late.is_empty(), "some do");
     for found in late {
-        let (scenario, settles) = make_self_contained(&found.scenario, found.violation.rule, found.liveness);
+        let (scenario, settles) =
+            make_self_contained(&found.scenario, found.violation.rule, found.liveness);
         assert!(!settles);
         let again = labs::parse(&scenario.to_json()).expect("it was just written");
         assert!(violated_rules(&run(again)).contains(&found.violation.rule));
@@ -114,5 +138,9 @@ fn a_run_whose_actions_only_fix_the_timing_of_a_crash_is_minimised() {
     );
     let minimised = lightcone_core::engine::shrink::shrink(&scenario.unwrap(), 2_000).unwrap();
     assert_eq!(minimised.violation.rule, "nothing-unexpected");
-    assert!(minimised.scenario.acts.len() <= 6, "{:?}", minimised.scenario);
+    assert!(
+        minimised.scenario.acts.len() <= 6,
+        "{:?}",
+        minimised.scenario
+    );
 }

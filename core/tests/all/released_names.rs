@@ -1,4 +1,5 @@
-//! Imports every path that `lightcone-core` had in its last release. If one disappears, this file does not compile.
+//! Imports every path that `lightcone-core` had in its last release. If one disappears, this file
+//! does not compile.
 //!
 //! Do not rename anything here: add an alias to `core/src/compat.rs` instead.
 #![expect(unused_imports, reason = "the imports are the test")]
@@ -14,8 +15,8 @@ mod base_ids {
 }
 mod base_json {
     use lightcone_core::base::json::{
-        Doc, InputError, JsonObject, Object, PAYLOAD_BYTES_MAX, PAYLOAD_DEPTH_MAX, Payload, in_words, list,
-        millis_text, pretty, probability_text, quote, records, repair,
+        Doc, InputError, JsonObject, Object, PAYLOAD_BYTES_MAX, PAYLOAD_DEPTH_MAX, Payload,
+        in_words, list, millis_text, pretty, probability_text, quote, records, repair,
     };
 }
 mod base_log {
@@ -36,15 +37,18 @@ mod base_text {
     };
 }
 mod base_words {
-    use lightcone_core::base::words::{capitalised, counted, grouped, quoted, reword, shorten, spaced};
+    use lightcone_core::base::words::{
+        capitalised, counted, grouped, quoted, reword, shorten, spaced,
+    };
 }
 mod coherence {
     use lightcone_core::coherence::{
-        ACCESSES_MAX, Access, Accesses, BadLine, Cache, Cause, Cell, Counters, Course, Does, Escape, Event, Family,
-        Fetched, Geometry, Held, LINE_BYTES_MAX, LINES_MAX, LineTally, Mix, Outcome, PROCESSORS_MAX, PROTOCOLS,
-        Pattern, Row, Rules, SIZE_BYTES_MAX, SUPPLIERS, Shape, Sort, State, Step, Study, Supplier, System, TraceError,
-        TraceFile, TraceReader, Transaction, WRITES, Wanted, Way, WordUse, gone, read_address, rules_of, sheet,
-        supplies, table,
+        ACCESSES_MAX, Access, Accesses, BadLine, Cache, Cause, Cell, Counters, Course, Does,
+        Escape, Event, Family, Fetched, Geometry, Held, LINE_BYTES_MAX, LINES_MAX, LineTally, Mix,
+        Outcome, PROCESSORS_MAX, PROTOCOLS, Pattern, Row, Rules, SIZE_BYTES_MAX, SUPPLIERS, Shape,
+        Sort, State, Step, Study, Supplier, System, TraceError, TraceFile, TraceReader,
+        Transaction, WRITES, Wanted, Way, WordUse, gone, read_address, rules_of, sheet, supplies,
+        table,
     };
 }
 mod engine {
@@ -52,8 +56,8 @@ mod engine {
 }
 mod engine_explore {
     use lightcone_core::engine::explore::{
-        BATCH, CONDITION, Condition, Coverage, Fault, Found, Limits, Search, Tried, attempt, by_itself,
-        random_scenario, run_and_settle, variant,
+        BATCH, CONDITION, Condition, Coverage, Fault, Found, Limits, Search, Tried, attempt,
+        by_itself, random_scenario, run_and_settle, variant,
     };
 }
 mod engine_explore_orders {
@@ -64,17 +68,18 @@ mod engine_shrink {
 }
 mod histories {
     use lightcone_core::histories::{
-        Call, Consistency, Fault, Held, History, Judgement, Judging, KNOSSOS_DIFFERENCES, Limits, LineError, Mark,
-        Mode, Model, Operation, STATES_DEFAULT, Value, Verdict, guess, in_words, is_history, judge, named, read,
-        report, sentence,
+        Call, Consistency, Fault, Held, History, Judgement, Judging, KNOSSOS_DIFFERENCES, Limits,
+        LineError, Mark, Mode, Model, Operation, STATES_DEFAULT, Value, Verdict, guess, in_words,
+        is_history, judge, named, read, report, sentence,
     };
 }
 mod imports {
     use lightcone_core::imports::{
-        Clocks, EVENT_FIRST, EXPRESSION_BYTES_MAX, Event, Execution, Expression, Form, Found, GOVECTOR, Layout, Log,
-        NONE, ONE_LINE, PAIRS_EVENTS_MAX, PATTERN_LANES, Pairs, Part, Placed, Regex, Relation, Remark, Upload,
-        VectorClock, groups_of, has_json_events, is_expression, is_json_event, read, read_found, read_known,
-        read_parts, suggested_expression, usual_form,
+        Clocks, EVENT_FIRST, EXPRESSION_BYTES_MAX, Event, Execution, Expression, Form, Found,
+        GOVECTOR, Layout, Log, NONE, ONE_LINE, PAIRS_EVENTS_MAX, PATTERN_LANES, Pairs, Part,
+        Placed, Regex, Relation, Remark, Upload, VectorClock, groups_of, has_json_events,
+        is_expression, is_json_event, read, read_found, read_known, read_parts,
+        suggested_expression, usual_form,
     };
 }
 mod labs {
@@ -82,12 +87,14 @@ mod labs {
 }
 mod labs_causal_kv {
     use lightcone_core::labs::causal_kv::{
-        CausalKv, Disk, Entry, Fate, LAB, Message, Note, Outcome, Question, Request, Said, Setup, State, Timer,
-        Version, VersionId, Versions,
+        CausalKv, Disk, Entry, Fate, LAB, Message, Note, Outcome, Question, Request, Said, Setup,
+        State, Timer, Version, VersionId, Versions,
     };
 }
 mod labs_causal_multicast {
-    use lightcone_core::labs::causal_multicast::{CausalMulticast, Disk, LAB, Letter, Note, Request, Setup, Write};
+    use lightcone_core::labs::causal_multicast::{
+        CausalMulticast, Disk, LAB, Letter, Note, Request, Setup, Write,
+    };
 }
 mod labs_former_moments {
     use lightcone_core::labs::former_moments::wording;
@@ -99,15 +106,17 @@ mod labs_kit_client {
     use lightcone_core::labs::kit::client::{Jobs, Target};
 }
 mod labs_kit_deliveries {
-    use lightcone_core::labs::kit::deliveries::{Called, Known, Once, SenderOrder, delivered, sent};
+    use lightcone_core::labs::kit::deliveries::{
+        Called, Known, Once, SenderOrder, delivered, sent,
+    };
 }
 mod labs_kit_exclusion {
     use lightcone_core::labs::kit::exclusion::{Exclusion, Holder, Wrong};
 }
 mod labs_kit_group {
     use lightcone_core::labs::kit::group::{
-        PAYLOAD_HELP, PROCESSES_MAX, RECEIVER_HELP, Vector, counters, local, processes, receivers, setup, size,
-        to_all_of, to_others, vectors,
+        PAYLOAD_HELP, PROCESSES_MAX, RECEIVER_HELP, Vector, counters, local, processes, receivers,
+        setup, size, to_all_of, to_others, vectors,
     };
 }
 mod labs_kit_numbers {
@@ -127,13 +136,19 @@ mod labs_mesi {
     };
 }
 mod labs_program {
-    use lightcone_core::labs::program::{Interpreter, LAB, NO_ERRORS, PYTHON, Programs, error_in, install};
+    use lightcone_core::labs::program::{
+        Interpreter, LAB, NO_ERRORS, PYTHON, Programs, error_in, install,
+    };
 }
 mod labs_program_examples {
-    use lightcone_core::labs::program::examples::{ALL, NEW, Summary, file_name, original_of, summary};
+    use lightcone_core::labs::program::examples::{
+        ALL, NEW, Summary, file_name, original_of, summary,
+    };
 }
 mod labs_program_guide {
-    use lightcone_core::labs::program::guide::{STEPS, at_step, instruction, solution, start, step_of};
+    use lightcone_core::labs::program::guide::{
+        STEPS, at_step, instruction, solution, start, step_of,
+    };
 }
 mod labs_program_help {
     use lightcone_core::labs::program::help::{Entry, sections};
@@ -143,14 +158,14 @@ mod labs_program_text {
 }
 mod labs_queue {
     use lightcone_core::labs::queue::{
-        Answer, Ask, Delivery, Disk, Id, Item, LAB, Message, Note, Phase, Queue, Receipt, Refusal, Request, Ring,
-        Schedule, Setup, Stage, Standing, State, Table, Timer, Write,
+        Answer, Ask, Delivery, Disk, Id, Item, LAB, Message, Note, Phase, Queue, Receipt, Refusal,
+        Request, Ring, Schedule, Setup, Stage, Standing, State, Table, Timer, Write,
     };
 }
 mod labs_raft_lock {
     use lightcone_core::labs::raft_lock::{
-        Answer, Ask, Call, Command, Disk, Index, LAB, Message, Note, RaftLock, Request, Setup, Snapshot, State, Term,
-        Timer, Told, Write,
+        Answer, Ask, Call, Command, Disk, Index, LAB, Message, Note, RaftLock, Request, Setup,
+        Snapshot, State, Term, Timer, Told, Write,
     };
 }
 mod labs_total_order {
@@ -163,59 +178,67 @@ mod labs_vector_clocks {
 }
 mod labs_zk_lock {
     use lightcone_core::labs::zk_lock::{
-        Answer, Disk, How, LAB, Message, Note, Push, Setup, Standing, State, Sync, Timer, ToClient, ToServer, Vote,
-        Word, Write, Zab, ZkLock,
+        Answer, Disk, How, LAB, Message, Note, Push, Setup, Standing, State, Sync, Timer, ToClient,
+        ToServer, Vote, Word, Write, Zab, ZkLock,
     };
 }
 mod protocol {
     use lightcone_core::protocol::{
-        BandOf, Broken, Capabilities, Check, Context, Crash, CrashDetector, Effect, Extensions, Findings, FromLog,
-        FromMemoryTrace, Guard, How, Input, Inquiry, Lab, LabFor, Language, LoadProgram, Misfit, Of, Out, Outlook,
-        Past, ProcessInfo, Protocol, Seen, Situation, StateCheck, Story, Wanted, Watch, What, context,
+        BandOf, Broken, Capabilities, Check, Context, Crash, CrashDetector, Effect, Extensions,
+        Findings, FromLog, FromMemoryTrace, Guard, How, Input, Inquiry, Lab, LabFor, Language,
+        LoadProgram, Misfit, Of, Out, Outlook, Past, ProcessInfo, Protocol, Seen, Situation,
+        StateCheck, Story, Wanted, Watch, What, context,
     };
 }
 mod protocol_machine {
-    use lightcone_core::protocol::machine::{Finding, Input, Interior, Left, Machine, Outcome, Records, Request};
+    use lightcone_core::protocol::machine::{
+        Finding, Input, Interior, Left, Machine, Outcome, Records, Request,
+    };
 }
 mod scenario {
     use lightcone_core::scenario::{
-        ACTS_MAX, Cast, FORMAT, PROGRAM, Scenario, Step, TITLE_BYTES_MAX, UNTIL_US_DEFAULT, WORKLOAD_COUNT_MAX,
-        WORKLOAD_RATE_MAX, read_act,
+        ACTS_MAX, Cast, FORMAT, PROGRAM, Scenario, Step, TITLE_BYTES_MAX, UNTIL_US_DEFAULT,
+        WORKLOAD_COUNT_MAX, WORKLOAD_RATE_MAX, read_act,
     };
 }
 mod scenario_console {
-    use lightcone_core::scenario::console::{Completion, VERBS, Verb, complete, parse, parse_sequence, write};
+    use lightcone_core::scenario::console::{
+        Completion, VERBS, Verb, complete, parse, parse_sequence, write,
+    };
 }
 mod scenario_http {
     use lightcone_core::scenario::http::parse;
 }
 mod tables {
     use lightcone_core::tables::{
-        Asked, Builtin, Chapter, ClockLabels, DELAY_US_MIN, Delay, DiagramStyle, Example, ExerciseKind, Exercises,
-        Fields, Fold, Group, HttpForm, HttpKey, LabSpec, Labels, LinkChange, LinkRule, Load, Loads, MEAN_US_MAX,
-        Operation, OwnExercise, Param, Performer, Phases, Program, ProgramError, Rule, RuleKind, Sample, Series, Setup,
-        Share, Sort, Switch, TIME_US_MAX, Takes, TimerSpec, Value, Values, listing, made_up, read_node, read_range,
+        Asked, Builtin, Chapter, ClockLabels, DELAY_US_MIN, Delay, DiagramStyle, Example,
+        ExerciseKind, Exercises, Fields, Fold, Group, HttpForm, HttpKey, LabSpec, Labels,
+        LinkChange, LinkRule, Load, Loads, MEAN_US_MAX, Operation, OwnExercise, Param, Performer,
+        Phases, Program, ProgramError, Rule, RuleKind, Sample, Series, Setup, Share, Sort, Switch,
+        TIME_US_MAX, Takes, TimerSpec, Value, Values, listing, made_up, read_node, read_range,
         typed,
     };
 }
 mod trace {
     use lightcone_core::trace::{
-        Act, BandChange, Detail, DropReason, Kind, LAYER_LINK, LinkEvent, LinkNote, Message, MessageId, NO_NODE, NONE,
-        NodeId, NoteId, PlannedAct, Record, RecordId, Refusal, RequestAct, Surgery, TimerId, Trace, Violation, When,
-        Which, Workload, drop_reason,
+        Act, BandChange, Detail, DropReason, Kind, LAYER_LINK, LinkEvent, LinkNote, Message,
+        MessageId, NO_NODE, NONE, NodeId, NoteId, PlannedAct, Record, RecordId, Refusal,
+        RequestAct, Surgery, TimerId, Trace, Violation, When, Which, Workload, drop_reason,
     };
 }
 mod trace_causality {
     use lightcone_core::trace::causality::{
-        Cut, arrow_of, cut, end_of, happened_before, input_of, is_event, path, previous_event, reaches, relation,
+        Cut, arrow_of, cut, end_of, happened_before, input_of, is_event, path, previous_event,
+        reaches, relation,
     };
 }
 mod trace_frame {
     use lightcone_core::trace::frame::{
-        Badge, Ballot, Band, BusPast, BusPicture, BusRequest, BusTurn, CachePicture, CachePlace, CacheSet, Cell, Field,
-        FlightFrame, Frame, GraphEdge, GraphNode, LinkFrame, Look, Mark, MatrixCell, MatrixRow, MemoryLine,
-        NetworkFrame, Panel, Pin, PinLook, PlainTable, ProcessFrame, RingKey, RingMember, RingMove, RingPlace,
-        RuleFrame, Sign, Status, ThingRow, TimerFrame, as_table, state_tone,
+        Badge, Ballot, Band, BusPast, BusPicture, BusRequest, BusTurn, CachePicture, CachePlace,
+        CacheSet, Cell, Field, FlightFrame, Frame, GraphEdge, GraphNode, LinkFrame, Look, Mark,
+        MatrixCell, MatrixRow, MemoryLine, NetworkFrame, Panel, Pin, PinLook, PlainTable,
+        ProcessFrame, RingKey, RingMember, RingMove, RingPlace, RuleFrame, Sign, Status, ThingRow,
+        TimerFrame, as_table, state_tone,
     };
 }
 mod trace_why {
@@ -223,19 +246,23 @@ mod trace_why {
 }
 mod views_diagram {
     use lightcone_core::views::diagram::{
-        Arrow, Axis, CutLine, Excerpt, Fold, HistoryLook, HistoryMap, Index, KeyEvent, LINK_LAYER, LOG_LANE_PX,
-        LOG_STEP_PX, LOGICAL_STEP, LogCut, LogCutReport, LogLook, LogMap, Moment, Only, Orientation, Overview, Phase,
-        Preset, Script, Usual, View, WHOLE, around, excerpt, figure, first_moment, highlights, is_dense,
-        kind_of_message, lane_order, lay_out, lay_out_history, lay_out_log, lay_out_overview, look_of_kind,
-        message_kind_of_record, shown_of_history, stretch, usual, visible,
+        Arrow, Axis, CutLine, Excerpt, Fold, HistoryLook, HistoryMap, Index, KeyEvent, LINK_LAYER,
+        LOG_LANE_PX, LOG_STEP_PX, LOGICAL_STEP, LogCut, LogCutReport, LogLook, LogMap, Moment,
+        Only, Orientation, Overview, Phase, Preset, Script, Usual, View, WHOLE, around, excerpt,
+        figure, first_moment, highlights, is_dense, kind_of_message, lane_order, lay_out,
+        lay_out_history, lay_out_log, lay_out_overview, look_of_kind, message_kind_of_record,
+        shown_of_history, stretch, usual, visible,
     };
 }
 mod views_diagram_font {
-    use lightcone_core::views::diagram::font::{ASCENT, CAP_HEIGHT, DESCENT, UNITS_PER_EM, advance, text_width};
+    use lightcone_core::views::diagram::font::{
+        ASCENT, CAP_HEIGHT, DESCENT, UNITS_PER_EM, advance, text_width,
+    };
 }
 mod views_diagram_scene {
     use lightcone_core::views::diagram::scene::{
-        Anchor, ArrowPlace, EventPlace, FoldPlace, Item, LabelPlace, NamePlace, Part, Point, Rect, Scene, Shape,
+        Anchor, ArrowPlace, EventPlace, FoldPlace, Item, LabelPlace, NamePlace, Part, Point, Rect,
+        Scene, Shape,
     };
 }
 mod views_diagram_search {
@@ -243,8 +270,8 @@ mod views_diagram_search {
 }
 mod views_diagram_svg {
     use lightcone_core::views::diagram::svg::{
-        FONT_FAMILY, REST_SECONDS, SCENARIO_ID, escape, format_number, moment, scenario_in, write, write_history,
-        write_log, write_plain, write_playing,
+        FONT_FAMILY, REST_SECONDS, SCENARIO_ID, escape, format_number, moment, scenario_in, write,
+        write_history, write_log, write_plain, write_playing,
     };
 }
 mod views_diagram_theme {
@@ -260,7 +287,8 @@ mod views_document {
 }
 mod views_exercise {
     use lightcone_core::views::exercise::{
-        Edition, Event, Exercise, Lane, Level, Message, QUESTIONS, Question, RELATIONS, Recipe, start_of,
+        Edition, Event, Exercise, Lane, Level, Message, QUESTIONS, Question, RELATIONS, Recipe,
+        start_of,
     };
 }
 mod views_exercise_sheet {
@@ -289,7 +317,9 @@ mod views_export_picture {
     };
 }
 mod views_export_picture_pdf {
-    use lightcone_core::views::export::picture::pdf::{Faces, Rasterise, lacks, write, write_pages};
+    use lightcone_core::views::export::picture::pdf::{
+        Faces, Rasterise, lacks, write, write_pages,
+    };
 }
 mod views_export_picture_tex {
     use lightcone_core::views::export::picture::tex::write;
@@ -310,7 +340,9 @@ mod views_glossary {
     use lightcone_core::views::glossary::{Entry, Found, Glossary, is_exact};
 }
 mod views_guide {
-    use lightcone_core::views::guide::{Answer, CLUSTER, EventRef, Move, PANELS, Place, Query, whole};
+    use lightcone_core::views::guide::{
+        Answer, CLUSTER, EventRef, Move, PANELS, Place, Query, whole,
+    };
 }
 mod views_report {
     use lightcone_core::views::report::{Draft, Drawing, Report, answer, event_name};

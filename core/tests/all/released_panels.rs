@@ -43,8 +43,18 @@ mesi: Accesses (table) access, C1, C2, C3, bus, data from, also, value, memory";
 
 fn describe(panel: &Panel) -> String {
     let json = serde_json::to_value(panel).expect("a panel is JSON");
-    let columns = if let Panel::Table { columns, .. } = panel { columns.join(", ") } else { String::new() };
-    format!("{} ({}) {columns}", panel.title(), json["panel"].as_str().expect("a tag")).trim_end().into()
+    let columns = if let Panel::Table { columns, .. } = panel {
+        columns.join(", ")
+    } else {
+        String::new()
+    };
+    format!(
+        "{} ({}) {columns}",
+        panel.title(),
+        json["panel"].as_str().expect("a tag")
+    )
+    .trim_end()
+    .into()
 }
 
 fn intro(lab: &str) -> Run {
@@ -60,7 +70,11 @@ fn panels_keep_their_titles_tags_and_columns() {
         for panel in run.panels() {
             lines.push(format!("{lab}: {}", describe(&panel)));
             // Guides name views by their titles.
-            assert!(views.iter().any(|view| view.title() == panel.title()), "{lab} has no view {}", panel.title());
+            assert!(
+                views.iter().any(|view| view.title() == panel.title()),
+                "{lab} has no view {}",
+                panel.title()
+            );
         }
     }
     assert_eq!(lines, RELEASED.lines().collect::<Vec<_>>());

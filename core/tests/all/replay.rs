@@ -1,8 +1,9 @@
-//! A scenario fully determines its run, seeking reaches any position, and interactive acts replay exactly.
+//! A scenario fully determines its run, seeking reaches any position, and interactive acts replay
+//! exactly.
 
 use crate::common::{
-    ALL_FEATURES, TestRng, VisibleState, assert_same_trace, parse_scenario, random_action_json, random_scenario_json,
-    scaled_cases, trace_lines, visible_state,
+    ALL_FEATURES, TestRng, VisibleState, assert_same_trace, parse_scenario, random_action_json,
+    random_scenario_json, scaled_cases, trace_lines, visible_state,
 };
 use lightcone_core::engine::{Run, run};
 use lightcone_core::scenario::Scenario;
@@ -11,7 +12,11 @@ use lightcone_core::scenario::Scenario;
 fn the_same_scenario_gives_the_same_trace_to_the_byte() {
     for seed in 0..scaled_cases(100) {
         let scenario = parse_scenario(&random_scenario_json(seed, ALL_FEATURES, ""));
-        assert_same_trace(&run(scenario.clone()), &run(scenario), &format!("seed {seed}"));
+        assert_same_trace(
+            &run(scenario.clone()),
+            &run(scenario),
+            &format!("seed {seed}"),
+        );
     }
 }
 
@@ -79,9 +84,17 @@ fn seeking_shows_the_same_state_as_stepping() {
             }
             let goal = rng.range(0, u64::from(run.trace().len())) as u32;
             run.seek(goal);
-            // A record and its dependent records, such as a crash and the messages it loses, form one step.
-            let expected = frames.iter().find(|f| f.0.position >= goal).expect("stepping went that far");
-            assert_eq!(visible_state(&run), *expected, "seed {seed}, position {goal}");
+            // A record and its dependent records, such as a crash and the messages it loses, form
+            // one step.
+            let expected = frames
+                .iter()
+                .find(|f| f.0.position >= goal)
+                .expect("stepping went that far");
+            assert_eq!(
+                visible_state(&run),
+                *expected,
+                "seed {seed}, position {goal}"
+            );
         }
     }
 }
@@ -106,7 +119,12 @@ fn seeking_back_to_a_time_shows_the_same_state() {
         for _ in 0..30 {
             let i = rng.range(0, 11) as usize;
             run.seek_time(times[i], u32::MAX);
-            assert_eq!(visible_state(&run), first[i], "seed {seed}, time {}", times[i]);
+            assert_eq!(
+                visible_state(&run),
+                first[i],
+                "seed {seed}, time {}",
+                times[i]
+            );
         }
     }
 }
@@ -133,7 +151,9 @@ fn a_long_run_keeps_few_snapshots_and_can_seek_anywhere() {
     assert!(len >= 100_000, "only {len} records");
     assert!(run.snapshots() <= 257, "{} snapshots", run.snapshots());
     let mut rng = TestRng::new(5);
-    let mut goals: Vec<u32> = (0..40).map(|_| rng.range(0, u64::from(len)) as u32).collect();
+    let mut goals: Vec<u32> = (0..40)
+        .map(|_| rng.range(0, u64::from(len)) as u32)
+        .collect();
     goals.sort_unstable();
     let mut stepped = Run::new(long_scenario());
     let mut frames = Vec::new();
@@ -146,7 +166,11 @@ fn a_long_run_keeps_few_snapshots_and_can_seek_anywhere() {
         run.seek(goals[i]);
         assert_eq!(visible_state(&run), frames[i], "position {}", goals[i]);
     }
-    assert!(run.snapshots() <= 257, "{} snapshots after seeking", run.snapshots());
+    assert!(
+        run.snapshots() <= 257,
+        "{} snapshots after seeking",
+        run.snapshots()
+    );
     println!("{len} records, {} snapshots", run.snapshots());
 }
 
@@ -172,7 +196,11 @@ fn perform_random_actions(run: &mut Run, rng: &mut TestRng, action_count: u64) {
         let action = random_action_json(rng, n, ALL_FEATURES);
         let action = run.scenario().read_action(&action).expect("an act");
         // Act at the cursor or slightly later, sometimes after the next event.
-        let later = if rng.percent(50) { 0 } else { rng.range(0, 5_000) };
+        let later = if rng.percent(50) {
+            0
+        } else {
+            rng.range(0, 5_000)
+        };
         let at_us = run.now_us() + later;
         run.apply_action(action, at_us);
     }
@@ -195,9 +223,17 @@ fn interactive_actions_replay_exactly_from_the_saved_file() {
             let again = run(parse_scenario(&saved));
             let (one, two) = (trace_lines(&live), trace_lines(&again));
             for (id, line) in two.iter().enumerate() {
-                assert_eq!(one.get(id), Some(line), "seed {seed}, round {round}: live and replayed\n{saved}");
+                assert_eq!(
+                    one.get(id),
+                    Some(line),
+                    "seed {seed}, round {round}: live and replayed\n{saved}"
+                );
             }
-            assert_eq!(visible_state(&live), visible_state(&again), "seed {seed}, round {round}\n{saved}");
+            assert_eq!(
+                visible_state(&live),
+                visible_state(&again),
+                "seed {seed}, round {round}\n{saved}"
+            );
         }
     }
 }
@@ -205,19 +241,38 @@ fn interactive_actions_replay_exactly_from_the_saved_file() {
 #[test]
 fn a_branch_keeps_the_old_future_while_the_original_gets_a_new_one() {
     for seed in 0..scaled_cases(60) {
-        let mut original = run(parse_scenario(&random_scenario_json(seed, ALL_FEATURES, "")));
+        let mut original = run(parse_scenario(&random_scenario_json(
+            seed,
+            ALL_FEATURES,
+            "",
+        )));
         let before = trace_lines(&original);
         let mut rng = TestRng::new(seed);
         original.seek(rng.range(1, u64::from(original.trace().len())) as u32);
         let branch = original.fork();
         let position = original.position();
-        let action = original.scenario().read_action(r#"{"request":{"node":"P1","op":"local"}}"#).expect("an act");
+        let action = original
+            .scenario()
+            .read_action(r#"{"request":{"node":"P1","op":"local"}}"#)
+            .expect("an act");
         let at_us = original.now_us();
         original.apply_action(action, at_us);
-        assert_eq!(trace_lines(&branch), before, "seed {seed}: the branch is untouched");
+        assert_eq!(
+            trace_lines(&branch),
+            before,
+            "seed {seed}: the branch is untouched"
+        );
         assert_eq!(branch.position(), position);
         let after = trace_lines(&original);
-        assert_eq!(after[..position as usize], before[..position as usize], "seed {seed}: the past is shared");
-        assert_eq!(original.position(), original.trace().len(), "seed {seed}: nothing is left of the old future");
+        assert_eq!(
+            after[..position as usize],
+            before[..position as usize],
+            "seed {seed}: the past is shared"
+        );
+        assert_eq!(
+            original.position(),
+            original.trace().len(),
+            "seed {seed}: nothing is left of the old future"
+        );
     }
 }

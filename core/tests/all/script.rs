@@ -32,9 +32,15 @@ fn records(run: &Run, kind: RecordKind) -> impl Iterator<Item = RecordId> {
 }
 
 fn times_ms(run: &Run, kind: RecordKind) -> Vec<u64> {
-    records(run, kind).map(|id| run.trace().record(id).at_us / 1_000).collect()
+    records(run, kind)
+        .map(|id| run.trace().record(id).at_us / 1_000)
+        .collect()
 }
 
 fn last_clocks(run: &Run) -> Vec<Vec<u32>> {
-    run.frame().processes.into_iter().map(|process| process.vector).collect()
+    run.frame()
+        .processes
+        .into_iter()
+        .map(|process| process.vector)
+        .collect()
 }

@@ -7,7 +7,9 @@ use lightcone_core::trace::{MessageId, RecordKind};
 use lightcone_test_support::{run_lines, valid_scenario};
 
 fn sent_messages(run: &Run) -> impl Iterator<Item = MessageId> {
-    let sends = (0..run.trace().len()).map(|id| run.trace().record(id)).filter(|r| r.kind == RecordKind::Send);
+    let sends = (0..run.trace().len())
+        .map(|id| run.trace().record(id))
+        .filter(|r| r.kind == RecordKind::Send);
     sends.flat_map(|send| send.message..send.message + u32::from(send.count))
 }
 
@@ -21,12 +23,21 @@ fn every_message_of_the_built_in_scenarios_has_a_listed_name() {
         let names = lab.script_profile().message_names;
         for builtin in lab.spec().scenarios {
             let run = run(valid_scenario(labs::parse, &builtin.json()));
-            let unlisted = sent_messages(&run).map(|id| run.message_name(id)).find(|name| !names.contains(name));
+            let unlisted = sent_messages(&run)
+                .map(|id| run.message_name(id))
+                .find(|name| !names.contains(name));
             assert_eq!(unlisted, None, "{}/{}", lab.spec().id, builtin.id);
         }
         for name in names {
             assert!(name.chars().all(char::is_alphabetic), "{name}");
-            assert_eq!(names.iter().filter(|other| other.eq_ignore_ascii_case(name)).count(), 1, "{name}");
+            assert_eq!(
+                names
+                    .iter()
+                    .filter(|other| other.eq_ignore_ascii_case(name))
+                    .count(),
+                1,
+                "{name}"
+            );
         }
     }
 }
@@ -35,18 +46,28 @@ fn every_message_of_the_built_in_scenarios_has_a_listed_name() {
 fn profiles_have_valid_settings_and_examples_that_fit_the_panel() {
     for lab in LABS {
         let (id, profile) = (lab.spec().id, lab.script_profile());
-        let empty = valid_scenario(labs::parse, &format!(r#"{{"format":"lightcone/1","lab":"{id}"}}"#));
+        let empty = valid_scenario(
+            labs::parse,
+            &format!(r#"{{"format":"lightcone/1","lab":"{id}"}}"#),
+        );
         for (name, json) in profile.textbook_settings {
             assert_eq!(empty.with_setup_field(name, json).err(), None);
         }
         for name in profile.size_settings {
-            let [few, many] = ["3", "5"].map(|count| empty.with_setup_field(name, count).unwrap().names().len());
+            let [few, many] =
+                ["3", "5"].map(|count| empty.with_setup_field(name, count).unwrap().names().len());
             assert_eq!(many, few + 2, "{id}: {name}");
         }
         assert_eq!(profile.examples.len(), 3, "{id}");
         for example in profile.examples {
-            assert!(example.starts_with(&format!("lab {id}\ntitle ")), "{example}");
-            assert!(example.lines().count() <= 12 && example.lines().all(|line| line.len() <= 40), "{example}");
+            assert!(
+                example.starts_with(&format!("lab {id}\ntitle ")),
+                "{example}"
+            );
+            assert!(
+                example.lines().count() <= 12 && example.lines().all(|line| line.len() <= 40),
+                "{example}"
+            );
         }
     }
 }
@@ -58,30 +79,56 @@ fn payloads_are_neither_shortened_nor_quoted() {
         ("vector-clocks", "P1 send P2", "Message", "TEXT"),
         ("total-order", "P1 multicast", "Multicast", "TEXT"),
         ("causal-multicast", "P1 send P2", "Message", "TEXT"),
-        ("causal-kv", "client1 put node1 x", "Replicate", "x=TEXT|x|TEXT"),
+        (
+            "causal-kv",
+            "client1 put node1 x",
+            "Replicate",
+            "x=TEXT|x|TEXT",
+        ),
         ("zk-lock", "c1 create /a", "Create", "/a|TEXT"),
         ("raft-lock", "client_A acquire", "Acquire", "TEXT"),
         ("queue", "p1 produce mail", "Copy", "TEXT|mail"),
         ("mesi", "C1 read", "BusRd", "TEXT"),
     ] {
         let run = run_lab(lab, &[(600, &format!("{command} \"{text}\""))]);
-        let message = sent_messages(&run).find(|id| run.message_name(*id) == name).expect(name);
-        assert_eq!(run.message_payloads(message).join("|"), expected.replace("TEXT", text));
+        let message = sent_messages(&run)
+            .find(|id| run.message_name(*id) == name)
+            .expect(name);
+        assert_eq!(
+            run.message_payloads(message).join("|"),
+            expected.replace("TEXT", text)
+        );
     }
 }
 
 #[test]
 fn roles_exclude_waiting_clients_and_crashed_leaders() {
-    for (lab, holder, waiter, operation) in
-        [("raft-lock", "client_B", "client_A", "acquire"), ("zk-lock", "c2", "c1", "lock")]
-    {
+    for (lab, holder, waiter, operation) in [
+        ("raft-lock", "client_B", "client_A", "acquire"),
+        ("zk-lock", "c2", "c1", "lock"),
+    ] {
         let names = |run: &Run, role| -> Vec<String> {
-            run.processes_in_role(role).into_iter().map(|node| run.names()[usize::from(node)].clone()).collect()
+            run.processes_in_role(role)
+                .into_iter()
+                .map(|node| run.names()[usize::from(node)].clone())
+                .collect()
         };
-        let locked = run_lab(lab, &[(600, &format!("{holder} {operation}")), (1200, &format!("{waiter} {operation}"))]);
+        let locked = run_lab(
+            lab,
+            &[
+                (600, &format!("{holder} {operation}")),
+                (1200, &format!("{waiter} {operation}")),
+            ],
+        );
         assert_eq!(names(&locked, DynamicRole::Holder), [holder]);
         let old = names(&run_lab(lab, &[]), DynamicRole::Leader);
-        let new = names(&run_lab(lab, &[(1000, &format!("crash {}", old[0]))]), DynamicRole::Leader);
-        assert!(old.len() == 1 && new.len() == 1 && old != new, "{lab}: {old:?}, then {new:?}");
+        let new = names(
+            &run_lab(lab, &[(1000, &format!("crash {}", old[0]))]),
+            DynamicRole::Leader,
+        );
+        assert!(
+            old.len() == 1 && new.len() == 1 && old != new,
+            "{lab}: {old:?}, then {new:?}"
+        );
     }
 }

@@ -1,7 +1,9 @@
-//! Checks that a lab's rules catch each of its switches: in stored runs by default, and in random runs in the full
-//! suite.
+//! Checks that a lab's rules catch each of its switches: in stored runs by default, and in random
+//! runs in the full suite.
 
-use crate::common::{ALL_FEATURES, builtin_scenario, parse_scenario, random_scenario_json, scaled_cases};
+use crate::common::{
+    ALL_FEATURES, builtin_scenario, parse_scenario, random_scenario_json, scaled_cases,
+};
 use lightcone_core::engine::run;
 use lightcone_core::labs::{self, LABS};
 use lightcone_core::scenario::Scenario;
@@ -11,17 +13,20 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 
-/// Random runs to try with a switch before recording gives up. The rarest bugs show in a few of a thousand.
+/// Random runs to try with a switch before recording gives up. The rarest bugs show in a few of a
+/// thousand.
 const RECORDING_RUNS_MAX: u64 = 1_000;
 
 fn stored_runs_path(lab: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("tests/failing_runs/{lab}.json"))
 }
 
-/// Replays a stored run for each switch of a lab, and for each other rule that is not in `covered_elsewhere`.
+/// Replays a stored run for each switch of a lab, and for each other rule that is not in
+/// `covered_elsewhere`.
 ///
-/// `random_scenario` takes a switch and a seed, and is only needed to record a run. `check` plays a scenario with a
-/// switch, compares the lab's verdict with that of an independent checker, and returns the violated rules.
+/// `random_scenario` takes a switch and a seed, and is only needed to record a run. `check` plays a
+/// scenario with a switch, compares the lab's verdict with that of an independent checker, and
+/// returns the violated rules.
 pub(crate) fn replay_failing_runs(
     lab: &str,
     covered_elsewhere: &[&str],
@@ -32,23 +37,45 @@ pub(crate) fn replay_failing_runs(
     let lab = labs::find(lab).expect("the lab is registered");
     let spec = lab.spec();
     let mut replay = |name: &str, rule: &str, candidates: &mut dyn Iterator<Item = Scenario>| {
-        let is_caught = |scenario: &Scenario| check(scenario.setup.broken[0], scenario.clone()).contains(rule);
-        let bug = Bug { name, rule: Some(rule), broken_lab: lab, correct_lab: lab };
+        let is_caught =
+            |scenario: &Scenario| check(scenario.setup.broken[0], scenario.clone()).contains(rule);
+        let bug = Bug {
+            name,
+            rule: Some(rule),
+            broken_lab: lab,
+            correct_lab: lab,
+        };
         let scenario = runs.replay(&bug, candidates.filter(is_caught));
         assert!(is_caught(&scenario), "{name} does not violate {rule}");
         scenario
     };
     for switch in spec.switches {
         let mut candidates = (0..RECORDING_RUNS_MAX).map(|seed| random_scenario(switch.name, seed));
-        assert_eq!(replay(switch.name, switch.rule, &mut candidates).setup.broken, [switch.name]);
+        assert_eq!(
+            replay(switch.name, switch.rule, &mut candidates)
+                .setup
+                .broken,
+            [switch.name]
+        );
     }
     let has_switch = |rule| spec.switches.iter().any(|switch| switch.rule == rule);
-    for rule in spec.rules.iter().filter(|rule| !has_switch(rule.name) && !covered_elsewhere.contains(&rule.name)) {
-        let builtins = spec.switches.iter().map(|switch| builtin_scenario(spec.id, switch.scenario));
+    for rule in spec
+        .rules
+        .iter()
+        .filter(|rule| !has_switch(rule.name) && !covered_elsewhere.contains(&rule.name))
+    {
+        let builtins = spec
+            .switches
+            .iter()
+            .map(|switch| builtin_scenario(spec.id, switch.scenario));
         let random = (0..RECORDING_RUNS_MAX)
             .flat_map(|seed| spec.switches.iter().map(move |switch| (switch.name, seed)))
             .map(|(switch, seed)| random_scenario(switch, seed));
-        replay(&format!("rule {}", rule.name), rule.name, &mut builtins.chain(random));
+        replay(
+            &format!("rule {}", rule.name),
+            rule.name,
+            &mut builtins.chain(random),
+        );
     }
     runs.finish();
 }
@@ -70,9 +97,9 @@ impl SwitchDetection {
     }
 }
 
-/// Plays up to `runs` random runs with each switch of a lab. Asserts that each switch violates its rule, and that every
-/// rule fires or is listed in `covered_elsewhere`. Stops as soon as both hold. Fewer cases only make it stop sooner:
-/// the limit never shrinks, or a miss would prove nothing.
+/// Plays up to `runs` random runs with each switch of a lab. Asserts that each switch violates its
+/// rule, and that every rule fires or is listed in `covered_elsewhere`. Stops as soon as both hold.
+/// Fewer cases only make it stop sooner: the limit never shrinks, or a miss would prove nothing.
 ///
 /// `play` takes a switch and seeds, and returns the number of runs in which each rule fired.
 pub(crate) fn assert_every_switch_is_caught(
@@ -104,12 +131,20 @@ pub(crate) fn assert_every_switch_is_caught(
         while detection.runs < max && detection.detection_count() < detections_min {
             run_batch(detection, &mut fired);
         }
-        let SwitchDetection { switch, rule, runs, violation_counts: found } = &detection;
+        let SwitchDetection {
+            switch,
+            rule,
+            runs,
+            violation_counts: found,
+        } = &detection;
         println!(
             "{switch} is caught by {rule} in {} of {runs} random runs; all rules: {found:?}",
             detection.detection_count()
         );
-        assert!(detection.detection_count() > 0, "{switch} was not caught by {rule} in {runs} runs");
+        assert!(
+            detection.detection_count() > 0,
+            "{switch} was not caught by {rule} in {runs} runs"
+        );
     }
     for detection in &mut detections {
         while detection.runs < max && spec.rules.iter().any(|rule| !fired.contains(rule.name)) {
@@ -123,7 +158,11 @@ pub(crate) fn assert_every_switch_is_caught(
 
 #[test]
 fn every_lab_with_a_switch_has_stored_runs() {
-    for spec in LABS.iter().map(|lab| lab.spec()).filter(|spec| !spec.switches.is_empty()) {
+    for spec in LABS
+        .iter()
+        .map(|lab| lab.spec())
+        .filter(|spec| !spec.switches.is_empty())
+    {
         assert!(
             stored_runs_path(spec.id).exists(),
             "{} has no stored runs. Add a test that calls replay_failing_runs, and run it with UPDATE_EXPECT=1.",
@@ -137,7 +176,19 @@ fn stored_runs_expose_every_switch_of_the_vector_clocks() {
     replay_failing_runs(
         "vector-clocks",
         &[],
-        |switch, seed| parse_scenario(&random_scenario_json(seed, ALL_FEATURES, &format!("\"{switch}\""))),
-        |_, scenario| run(scenario).violations().iter().map(|violation| violation.rule).collect(),
+        |switch, seed| {
+            parse_scenario(&random_scenario_json(
+                seed,
+                ALL_FEATURES,
+                &format!("\"{switch}\""),
+            ))
+        },
+        |_, scenario| {
+            run(scenario)
+                .violations()
+                .iter()
+                .map(|violation| violation.rule)
+                .collect()
+        },
     );
 }

@@ -1,7 +1,7 @@
 //! Random runs of totally ordered multicast with every kind of fault, checked independently.
 //!
-//! The second checker reads only the trace. Without a switch, neither checker may report a violation; with one, both
-//! must report the same.
+//! The second checker reads only the trace. Without a switch, neither checker may report a
+//! violation; with one, both must report the same.
 
 mod account;
 mod episodes;
@@ -33,7 +33,10 @@ struct DeliveryLog {
 }
 
 fn multicast_id(data: &Value) -> MulticastId {
-    (data["origin"].as_str().expect("an origin").to_string(), data["seq"].as_u64().expect("the field is a number"))
+    (
+        data["origin"].as_str().expect("an origin").to_string(),
+        data["seq"].as_u64().expect("the field is a number"),
+    )
 }
 
 fn read_deliveries(run: &Run) -> DeliveryLog {
@@ -48,16 +51,23 @@ fn read_deliveries(run: &Run) -> DeliveryLog {
                 let node = line["node"].as_str().expect("a process");
                 let balance = i128::from(data["balance"].as_i64().expect("cents"));
                 let delivery = (multicast_id(data), data["payload"].clone(), balance);
-                log.delivered.get_mut(node).expect("a known process").push(delivery);
+                log.delivered
+                    .get_mut(node)
+                    .expect("a known process")
+                    .push(delivery);
             }
             "send" | "local" if data.get("origin").is_some() => {
-                assert!(log.sent.insert(multicast_id(data)), "a multicast is sent once");
+                assert!(
+                    log.sent.insert(multicast_id(data)),
+                    "a multicast is sent once"
+                );
             }
             _ => {}
         }
-        if let ("send" | "receive" | "local", Some(after)) =
-            (line["kind"].as_str().expect("a record has a kind"), data.get("after"))
-        {
+        if let ("send" | "receive" | "local", Some(after)) = (
+            line["kind"].as_str().expect("a record has a kind"),
+            data.get("after"),
+        ) {
             // The protocol's clock is Lamport's, and so is the simulator's stamp.
             assert_eq!(*after, line["lamport"], "{line}");
             assert!(data["before"].as_u64() < after.as_u64(), "{line}");
@@ -66,7 +76,8 @@ fn read_deliveries(run: &Run) -> DeliveryLog {
     log
 }
 
-/// Applies a payload to the account as specified. The balance is clamped to the integers that JSON readers keep exact.
+/// Applies a payload to the account as specified. The balance is clamped to the integers that JSON
+/// readers keep exact.
 fn apply_to_balance(balance: i128, payload: &Value) -> i128 {
     let number = |key: &str| payload.get(key).and_then(Value::as_i64).map(i128::from);
     let max = (1i128 << 53) - 1;
@@ -98,7 +109,10 @@ fn check_deliveries(log: &DeliveryLog) -> BTreeSet<&'static str> {
         let mut balance = 100_000;
         for (name, payload, reported_balance) in list {
             balance = apply_to_balance(balance, payload);
-            assert_eq!(*reported_balance, balance, "the balance follows from what was delivered");
+            assert_eq!(
+                *reported_balance, balance,
+                "the balance follows from what was delivered"
+            );
             assert!(log.sent.contains(name), "only what was sent is delivered");
             if (1..name.1).any(|earlier| !seen.contains(&(name.0.clone(), earlier))) {
                 broken.insert("sender-order");
@@ -117,7 +131,10 @@ fn check_deliveries(log: &DeliveryLog) -> BTreeSet<&'static str> {
 fn setup(processes: u64, broken: &[&'static str]) -> Setup {
     let mut fields = Fields::default();
     fields.set("processes", Given::Int(processes));
-    Setup { fields, broken: broken.to_vec() }
+    Setup {
+        fields,
+        broken: broken.to_vec(),
+    }
 }
 
 fn random_total_order_scenario(seed: u64, broken: &[&'static str]) -> Scenario {
@@ -133,7 +150,11 @@ fn violated_rules(run: &Run) -> BTreeSet<&'static str> {
 
 fn run_until_settled(scenario: Scenario) -> Run {
     let mut run = run(scenario);
-    assert!(run.settle(), "nothing moves any more: {}", run.scenario().to_json());
+    assert!(
+        run.settle(),
+        "nothing moves any more: {}",
+        run.scenario().to_json()
+    );
     run
 }
 
@@ -156,7 +177,10 @@ fn no_fault_breaks_a_rule_and_nothing_stays_stuck() {
             crashes += usize::from(kind == "crash");
         }
     }
-    println!("{} runs: {deliveries} deliveries, {drops} frames lost, {crashes} crashes", scaled_cases(RUNS));
+    println!(
+        "{} runs: {deliveries} deliveries, {drops} frames lost, {crashes} crashes",
+        scaled_cases(RUNS)
+    );
     assert!(deliveries > 0 && drops > 0 && crashes > 0);
 }
 
@@ -164,7 +188,12 @@ fn no_fault_breaks_a_rule_and_nothing_stays_stuck() {
 fn run_and_compare_checkers(scenario: Scenario) -> BTreeSet<&'static str> {
     let run = run_until_settled(scenario);
     let lab_violations = violated_rules(&run);
-    assert_eq!(lab_violations, check_deliveries(&read_deliveries(&run)), "{}", run.scenario().to_json());
+    assert_eq!(
+        lab_violations,
+        check_deliveries(&read_deliveries(&run)),
+        "{}",
+        run.scenario().to_json()
+    );
     lab_violations
 }
 
@@ -186,13 +215,19 @@ fn both_checkers_agree_for_every_switch() {
     for switch in lab.spec().switches {
         let mut caught = 0;
         for seed in 0..scaled_cases(RUNS) {
-            let lab_violations = run_and_compare_checkers(random_total_order_scenario(seed, &[switch.name]));
+            let lab_violations =
+                run_and_compare_checkers(random_total_order_scenario(seed, &[switch.name]));
             caught += u64::from(lab_violations.contains(switch.rule));
             for rule in lab_violations {
                 *fired.entry(rule).or_default() += 1;
             }
         }
-        println!("{} is caught by {} in {caught} of {} random runs", switch.name, switch.rule, scaled_cases(RUNS));
+        println!(
+            "{} is caught by {} in {caught} of {} random runs",
+            switch.name,
+            switch.rule,
+            scaled_cases(RUNS)
+        );
         assert!(caught > 0, "{}", switch.name);
     }
     println!("with a switch on, rules fired in so many runs: {fired:?}");
@@ -220,7 +255,10 @@ fn a_crash_after_any_record_loses_nothing() {
             );
             let run = run_until_settled(crate::common::parse_scenario(&text(&actions)));
             assert_eq!(
-                (violated_rules(&run), check_deliveries(&read_deliveries(&run))),
+                (
+                    violated_rules(&run),
+                    check_deliveries(&read_deliveries(&run))
+                ),
                 Default::default(),
                 "{node} crashes behind record {id}"
             );
@@ -231,7 +269,16 @@ fn a_crash_after_any_record_loses_nothing() {
 #[test]
 fn payloads_of_every_kind_arrive_as_they_were_sent() {
     let long = format!("\"{}\"", "x".repeat(10_000));
-    for payload in ["\"\"", "null", "{}", "[]", "\"say \\\"hi\\\"\\n\"", "\"שלום עולם\"", "-0.5e-7", &long] {
+    for payload in [
+        "\"\"",
+        "null",
+        "{}",
+        "[]",
+        "\"say \\\"hi\\\"\\n\"",
+        "\"שלום עולם\"",
+        "-0.5e-7",
+        &long,
+    ] {
         let scenario = format!(
             r#"{{"format":"lightcone/1","lab":"total-order","until_ms":300,"acts":[{{"at_ms":1,"act":{{"request":
             {{"node":"P2","op":"multicast","args":{{"payload":{payload}}}}}}}}}]}}"#
@@ -253,19 +300,39 @@ fn invalid_requests_are_rejected_with_their_path() {
             r#"{{"format":"lightcone/1","lab":"total-order","acts":[{{"at_ms":1,"act":{{"request":
             {{"node":"{node}","op":"{op}","args":{args}}}}}}}]}}"#
         );
-        labs::parse(&scenario).expect_err("it makes no sense").to_string()
+        labs::parse(&scenario)
+            .expect_err("it makes no sense")
+            .to_string()
     };
     for (node, op, args, expected) in [
         ("P4", "local", "{}", "there is no process"),
         ("P1", "send", "{}", "the key \"to\" is missing"),
         ("P1", "local", "{\"payload\":1}", "unknown"),
-        ("P1", "multicast", "{\"payload\":{\"add\":1.5}}", "whole cents"),
-        ("P1", "multicast", "{\"payload\":{\"add\":1000000000001}}", "whole cents"),
-        ("P1", "multicast", "{\"payload\":{\"mul_percent\":-101}}", "whole per cent"),
+        (
+            "P1",
+            "multicast",
+            "{\"payload\":{\"add\":1.5}}",
+            "whole cents",
+        ),
+        (
+            "P1",
+            "multicast",
+            "{\"payload\":{\"add\":1000000000001}}",
+            "whole cents",
+        ),
+        (
+            "P1",
+            "multicast",
+            "{\"payload\":{\"mul_percent\":-101}}",
+            "whole per cent",
+        ),
         ("P1", "multicast", "{\"message\":1}", "unknown"),
     ] {
         let error = refused(node, op, args);
-        assert!(error.starts_with("$.acts[0]") && error.contains(expected), "{error}");
+        assert!(
+            error.starts_with("$.acts[0]") && error.contains(expected),
+            "{error}"
+        );
     }
 }
 
@@ -275,9 +342,20 @@ fn the_backlog_of_a_long_crash_is_cleared_in_seconds() {
         {"at_ms":0,"act":{"crash":{"node":"P3"}}},
         {"at_ms":1,"act":{"workload":{"op":"multicast","nodes":["P1","P2"],"count":2000,"every_ms":1}}}]}"#;
     let run = run_until_settled(crate::common::parse_scenario(scenario));
-    assert_eq!((violated_rules(&run), check_deliveries(&read_deliveries(&run))), Default::default());
-    let last = (0..run.trace().len()).rev().find(|&id| run.trace().record(id).kind.name() == "deliver");
-    let last_us = run.trace().record(last.expect("something is delivered")).at_us;
+    assert_eq!(
+        (
+            violated_rules(&run),
+            check_deliveries(&read_deliveries(&run))
+        ),
+        Default::default()
+    );
+    let last = (0..run.trace().len())
+        .rev()
+        .find(|&id| run.trace().record(id).kind.name() == "deliver");
+    let last_us = run
+        .trace()
+        .record(last.expect("something is delivered"))
+        .at_us;
     assert!(last_us < 12_000_000, "the last delivery is at {last_us} µs");
     println!("the last delivery is at {last_us} µs");
 }

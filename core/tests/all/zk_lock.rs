@@ -1,9 +1,12 @@
 //! Random runs of ZooKeeper locks with every kind of fault, checked independently.
 //!
-//! The second checker reads only the trace: created and deleted znodes, the grants that clients report, and the
-//! accesses that the file accepted. Without a switch, neither checker may report a violation; with one, both must
-//! report the same.
-#![allow(clippy::disallowed_types, reason = "a test may say how many runs a second it makes")]
+//! The second checker reads only the trace: created and deleted znodes, the grants that clients
+//! report, and the accesses that the file accepted. Without a switch, neither checker may report a
+//! violation; with one, both must report the same.
+#![allow(
+    clippy::disallowed_types,
+    reason = "a test may say how many runs a second it makes"
+)]
 
 use crate::common::{TestRng, format_ms, parse_scenario, run_in_parallel, scaled_cases};
 use crate::switches::{assert_every_switch_is_caught, replay_failing_runs};
@@ -21,7 +24,8 @@ const RUNS: u64 = 300;
 const RUNS_MIN: u64 = 20;
 /// Random runs with each switch, at most.
 const RUNS_PER_SWITCH_MAX: u64 = 300;
-/// Every request must finish within this time after the last fault: twice the longest session, plus all the work.
+/// Every request must finish within this time after the last fault: twice the longest session, plus
+/// all the work.
 const REQUEST_DEADLINE_US: u64 = 20_000_000;
 
 /// How clients are paused, in addition to the other faults.
@@ -55,10 +59,17 @@ const NO_BIAS: ScenarioBias = ScenarioBias {
     frequent_faults: false,
     pauses: ClientPauses::Never,
 };
-const REENTRANT_BIAS: ScenarioBias = ScenarioBias { fixed_settings: "reentrant=true", ..NO_BIAS };
+const REENTRANT_BIAS: ScenarioBias = ScenarioBias {
+    fixed_settings: "reentrant=true",
+    ..NO_BIAS
+};
 
 fn random_setup_json(rng: &mut TestRng, servers: u64, clients: u64, bias: ScenarioBias) -> String {
-    let broken = if bias.switch.is_empty() { String::new() } else { format!("\"{}\"", bias.switch) };
+    let broken = if bias.switch.is_empty() {
+        String::new()
+    } else {
+        format!("\"{}\"", bias.switch)
+    };
     let mut fields = vec![
         ("servers", servers.to_string()),
         ("clients", clients.to_string()),
@@ -66,10 +77,19 @@ fn random_setup_json(rng: &mut TestRng, servers: u64, clients: u64, bias: Scenar
         ("tick_ms", rng.choose(&[30, 50, 100]).to_string()),
         ("retry_ms", rng.range(60, 200).to_string()),
         ("work_ms", rng.range(1, 60).to_string()),
-        ("watch", format!("\"{}\"", rng.choose(&["predecessor", "predecessor", "all"]))),
+        (
+            "watch",
+            format!("\"{}\"", rng.choose(&["predecessor", "predecessor", "all"])),
+        ),
         ("local_expiry", rng.percent(30).to_string()),
         ("snapshot_every", rng.choose(&[0, 2, 5, 20, 50]).to_string()),
-        ("file", format!("{{\"counter\":{},\"lines\":[\"kept\"]}}", rng.choose(&[0, 0, 100]))),
+        (
+            "file",
+            format!(
+                "{{\"counter\":{},\"lines\":[\"kept\"]}}",
+                rng.choose(&[0, 0, 100])
+            ),
+        ),
         ("broken", format!("[{broken}]")),
     ];
     for pair in bias.fixed_settings.split(';').filter(|p| !p.is_empty()) {
@@ -77,7 +97,10 @@ fn random_setup_json(rng: &mut TestRng, servers: u64, clients: u64, bias: Scenar
         fields.retain(|(n, _)| *n != name);
         fields.push((name, value.into()));
     }
-    let fields: Vec<String> = fields.into_iter().map(|(n, v)| format!("\"{n}\":{v}")).collect();
+    let fields: Vec<String> = fields
+        .into_iter()
+        .map(|(n, v)| format!("\"{n}\":{v}"))
+        .collect();
     fields.join(",")
 }
 
@@ -93,7 +116,11 @@ fn push_random_faults(
         .chain((1..=clients).map(|i| format!("c{i}")))
         .chain(["file".to_string()])
         .collect();
-    for _ in 0..if frequent_faults { rng.range(4, 14) } else { rng.range(0, 8) } {
+    for _ in 0..if frequent_faults {
+        rng.range(4, 14)
+    } else {
+        rng.range(0, 8)
+    } {
         let node = match rng.range(0, 9) {
             0..=4 => all[rng.range(0, servers - 1) as usize].clone(),
             5..=8 => all[rng.range(servers, servers + clients - 1) as usize].clone(),
@@ -102,13 +129,17 @@ fn push_random_faults(
         let at_us = rng.range(0, until_us - 1_000);
         // Some faults outlast the longest session timeout.
         let longest_us = if rng.percent(30) { 2_500_000 } else { 500_000 };
-        // End the fault within the run: settling does not reset delays, and no session survives a link slower than its
-        // timeout.
+        // End the fault within the run: settling does not reset delays, and no session survives a
+        // link slower than its timeout.
         let end = format_ms((at_us + rng.range(1, longest_us)).min(until_us));
-        // Half of the faults directly follow a record, for example between a write and the message that confirms it.
+        // Half of the faults directly follow a record, for example between a write and the message
+        // that confirms it.
         let timed = format!("\"at_ms\":{}", format_ms(at_us));
         let start = if rng.percent(50) {
-            format!("\"after_event\":{}", rng.range(servers + clients + 3, 2_500))
+            format!(
+                "\"after_event\":{}",
+                rng.range(servers + clients + 3, 2_500)
+            )
         } else {
             timed.clone()
         };
@@ -121,8 +152,15 @@ fn push_random_faults(
             0..=3 => pair(on("crash"), on("restart")),
             4..=6 => pair(on("pause"), on("resume")),
             7 | 8 => {
-                let side: Vec<String> = all.iter().filter(|_| rng.percent(45)).map(|n| format!("\"{n}\"")).collect();
-                pair(format!("{{\"partition\":{{\"groups\":[[{}]]}}}}", side.join(",")), "{\"heal\":{}}".into());
+                let side: Vec<String> = all
+                    .iter()
+                    .filter(|_| rng.percent(45))
+                    .map(|n| format!("\"{n}\""))
+                    .collect();
+                pair(
+                    format!("{{\"partition\":{{\"groups\":[[{}]]}}}}", side.join(",")),
+                    "{\"heal\":{}}".into(),
+                );
             }
             9 | 10 => {
                 let from = rng.range(0, all.len() as u64 - 1);
@@ -149,11 +187,19 @@ fn push_random_faults(
     }
 }
 
-fn push_client_pauses(rng: &mut TestRng, clients: u64, until_us: u64, pauses: ClientPauses, actions: &mut Vec<String>) {
+fn push_client_pauses(
+    rng: &mut TestRng,
+    clients: u64,
+    until_us: u64,
+    pauses: ClientPauses,
+    actions: &mut Vec<String>,
+) {
     let pause = |actions: &mut Vec<String>, client: u64, at_us: u64, resume_us: u64| {
         for (at_us, what) in [(at_us, "pause"), (resume_us, "resume")] {
-            actions
-                .push(format!("{{\"at_ms\":{},\"act\":{{\"{what}\":{{\"node\":\"c{client}\"}}}}}}", format_ms(at_us)));
+            actions.push(format!(
+                "{{\"at_ms\":{},\"act\":{{\"{what}\":{{\"node\":\"c{client}\"}}}}}}",
+                format_ms(at_us)
+            ));
         }
     };
     match pauses {
@@ -183,7 +229,9 @@ fn push_client_pauses(rng: &mut TestRng, clients: u64, until_us: u64, pauses: Cl
 
 /// Requests frequent enough that clients lock again while they hold the lock.
 fn reentrant_workload_json(op: &str) -> String {
-    format!(r#"{{"at_ms":400,"act":{{"workload":{{"op":"{op}","nodes":["c1","c2"],"count":30,"every_ms":100}}}}}}"#)
+    format!(
+        r#"{{"at_ms":400,"act":{{"workload":{{"op":"{op}","nodes":["c1","c2"],"count":30,"every_ms":100}}}}}}"#
+    )
 }
 
 /// A random scenario: clients that use the file and locks of their own, and faults.
@@ -194,11 +242,22 @@ fn random_scenario_json(seed: u64, bias: ScenarioBias) -> String {
     let setup = random_setup_json(&mut rng, servers, clients, bias);
     let until_us = rng.range(1_500_000, 4_000_000);
     let (min_us, spread_us) = (rng.range(300, 9_000), rng.range(0, 25_000));
-    let mut percent = |chance, max| if rng.percent(chance) { rng.range(1, max) } else { 0 };
+    let mut percent = |chance, max| {
+        if rng.percent(chance) {
+            rng.range(1, max)
+        } else {
+            0
+        }
+    };
     let (loss, duplicate) = (percent(60, 20), percent(60, 30));
     let names: Vec<String> = (1..=clients).map(|i| format!("\"c{i}\"")).collect();
     let mut actions = Vec::new();
-    for (op, chance, max) in [("increment", 90, 6), ("append", 50, 4), ("read", 50, 4), ("write", 20, 2)] {
+    for (op, chance, max) in [
+        ("increment", 90, 6),
+        ("append", 50, 4),
+        ("read", 50, 4),
+        ("write", 20, 2),
+    ] {
         if rng.percent(chance) {
             let (count, every) = (rng.range(1, max), format_ms(rng.range(500, 300_000)));
             actions.push(format!(
@@ -238,7 +297,13 @@ fn random_scenario_json(seed: u64, bias: ScenarioBias) -> String {
     if bias.fixed_settings == REENTRANT_BIAS.fixed_settings {
         actions.extend(["lock", "unlock"].map(reentrant_workload_json));
     }
-    push_random_faults(&mut rng, (servers, clients), until_us, bias.frequent_faults, &mut actions);
+    push_random_faults(
+        &mut rng,
+        (servers, clients),
+        until_us,
+        bias.frequent_faults,
+        &mut actions,
+    );
     push_client_pauses(&mut rng, clients, until_us, bias.pauses, &mut actions);
     format!(
         "{{\"format\":\"lightcone/1\",\"lab\":\"zk-lock\",\"seed\":{seed},\"setup\":{{{setup}}},\
@@ -296,7 +361,10 @@ impl TraceChecker {
     }
 
     fn apply_transaction(&mut self, data: &Value) {
-        let (index, entry) = (expect_u64(&data["index"]), format!("{} {}", data["zxid"], data["txn"]));
+        let (index, entry) = (
+            expect_u64(&data["index"]),
+            format!("{} {}", data["zxid"], data["txn"]),
+        );
         if let Some(known) = self.transactions.get(&index) {
             if *known != entry {
                 self.violated_rules.insert("committed-agree");
@@ -310,7 +378,13 @@ impl TraceChecker {
                 let path = expect_string(&txn["path"]);
                 if path.contains("lock-") || path.contains("read-") {
                     let shared = path.contains("read-");
-                    self.znodes.insert(path, LockZnode { token: expect_u64(&data["zxid"]), shared });
+                    self.znodes.insert(
+                        path,
+                        LockZnode {
+                            token: expect_u64(&data["zxid"]),
+                            shared,
+                        },
+                    );
                 }
             }
             "delete" => {
@@ -327,8 +401,11 @@ impl TraceChecker {
     }
 
     fn apply_lock_change(&mut self, data: &Value) {
-        let (path, node, token) =
-            (expect_string(&data["path"]), expect_string(&data["node"]), expect_u64(&data["token"]));
+        let (path, node, token) = (
+            expect_string(&data["path"]),
+            expect_string(&data["node"]),
+            expect_u64(&data["token"]),
+        );
         match data["lock"].as_str().expect("the field is a string") {
             "released" => {
                 self.znodes.remove(&node);
@@ -343,10 +420,9 @@ impl TraceChecker {
                 }
                 let exclusive = data["mode"] == "exclusive";
                 let below = format!("{path}/");
-                let has_conflict = self
-                    .znodes
-                    .iter()
-                    .any(|(other, n)| other.starts_with(&below) && n.token < token && (exclusive || !n.shared));
+                let has_conflict = self.znodes.iter().any(|(other, n)| {
+                    other.starts_with(&below) && n.token < token && (exclusive || !n.shared)
+                });
                 if has_conflict {
                     self.violated_rules.insert("mutual-exclusion");
                 }
@@ -374,7 +450,9 @@ impl TraceChecker {
         let counts = data["deed"] == "count";
         self.increments += u64::from(counts);
         // The first access establishes the counter's initial value.
-        let expected = self.counter.map_or(value, |counter| counter + u64::from(counts));
+        let expected = self
+            .counter
+            .map_or(value, |counter| counter + u64::from(counts));
         if expected != value {
             self.violated_rules.insert("no-lost-increment");
         }
@@ -385,7 +463,10 @@ impl TraceChecker {
 fn check_trace(run: &Run) -> TraceChecker {
     let mut checker = TraceChecker::default();
     for id in 0..run.trace().len() {
-        if matches!(run.trace().record(id).kind, RecordKind::State | RecordKind::Deliver) {
+        if matches!(
+            run.trace().record(id).kind,
+            RecordKind::State | RecordKind::Deliver
+        ) {
             checker.apply_line(&serde_json::from_str(&run.json_line(id)).expect("a line is JSON"));
         }
     }
@@ -416,15 +497,36 @@ struct RunStats {
 fn check_scenario(scenario_text: &str, bias: ScenarioBias, stats: &mut RunStats) {
     let scenario = parse_scenario(scenario_text);
     let until_us = scenario.until_us;
-    let run = if bias.needs_settling { run_and_settle(scenario) } else { run(scenario) };
+    let run = if bias.needs_settling {
+        run_and_settle(scenario)
+    } else {
+        run(scenario)
+    };
     let checker = check_trace(&run);
     let lab_violations: BTreeSet<&'static str> = run.violations().iter().map(|v| v.rule).collect();
-    let checked_rules = ["mutual-exclusion", "fifo-grants", "no-stale-access", "no-lost-increment", "committed-agree"];
-    let comparable: BTreeSet<&str> =
-        lab_violations.iter().copied().filter(|rule| checked_rules.contains(rule)).collect();
-    assert_eq!(comparable, checker.violated_rules, "the two checkers [{}]\n{scenario_text}", bias.switch);
+    let checked_rules = [
+        "mutual-exclusion",
+        "fifo-grants",
+        "no-stale-access",
+        "no-lost-increment",
+        "committed-agree",
+    ];
+    let comparable: BTreeSet<&str> = lab_violations
+        .iter()
+        .copied()
+        .filter(|rule| checked_rules.contains(rule))
+        .collect();
+    assert_eq!(
+        comparable, checker.violated_rules,
+        "the two checkers [{}]\n{scenario_text}",
+        bias.switch
+    );
     if bias.switch.is_empty() {
-        assert!(lab_violations.is_empty(), "{:?}\n{scenario_text}", run.violations());
+        assert!(
+            lab_violations.is_empty(),
+            "{:?}\n{scenario_text}",
+            run.violations()
+        );
     }
     stats.runs += 1;
     stats.transactions += checker.transactions.len() as u64;
@@ -480,7 +582,11 @@ fn run_seeds(seeds: Range<u64>, bias: ScenarioBias) -> RunStats {
             *total.violation_counts.entry(rule).or_default() += count;
         }
     };
-    run_in_parallel(seeds, |seed, stats| check_scenario(&random_scenario_json(seed, bias), bias, stats), add)
+    run_in_parallel(
+        seeds,
+        |seed, stats| check_scenario(&random_scenario_json(seed, bias), bias, stats),
+        add,
+    )
 }
 
 #[test]
@@ -512,7 +618,9 @@ fn no_fault_breaks_a_rule_and_the_counter_is_the_number_of_accepted_increments()
         "a request has ended only {} ms after faults had",
         t.latest_reply_us / 1000
     );
-    assert!(t.crashes_after_write > 0 && t.leaders > t.runs && t.rejected > 0 && t.double_holders > 0);
+    assert!(
+        t.crashes_after_write > 0 && t.leaders > t.runs && t.rejected > 0 && t.double_holders > 0
+    );
 }
 
 #[test]
@@ -599,17 +707,29 @@ const SWITCH_BIASES: [ScenarioBias; 13] = [
         frequent_faults: false,
         pauses: ClientPauses::Never,
     },
-    ScenarioBias { switch: "no-hold-count", needs_settling: false, ..REENTRANT_BIAS },
-    ScenarioBias { switch: "downgrade-requeues", needs_settling: false, ..REENTRANT_BIAS },
+    ScenarioBias {
+        switch: "no-hold-count",
+        needs_settling: false,
+        ..REENTRANT_BIAS
+    },
+    ScenarioBias {
+        switch: "downgrade-requeues",
+        needs_settling: false,
+        ..REENTRANT_BIAS
+    },
 ];
 
 fn switch_bias(switch: &str) -> ScenarioBias {
-    SWITCH_BIASES.into_iter().find(|bias| bias.switch == switch).expect("each switch has a bias")
+    SWITCH_BIASES
+        .into_iter()
+        .find(|bias| bias.switch == switch)
+        .expect("each switch has a bias")
 }
 
 #[test]
 fn stored_runs_expose_every_switch_and_violate_every_rule() {
-    let random_scenario = |switch, seed| parse_scenario(&random_scenario_json(seed, switch_bias(switch)));
+    let random_scenario =
+        |switch, seed| parse_scenario(&random_scenario_json(seed, switch_bias(switch)));
     replay_failing_runs("zk-lock", &[], random_scenario, |switch, scenario| {
         let mut stats = RunStats::default();
         check_scenario(&scenario.to_json(), switch_bias(switch), &mut stats);

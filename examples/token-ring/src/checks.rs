@@ -1,15 +1,27 @@
 //! The rules, watched from outside: from the records alone.
 
 use crate::{Note, TokenRing};
-use lightcone_core::protocol::{Check, CheckContext, Context, ProcessView, RuleCheck, RuleViolation};
+use lightcone_core::protocol::{
+    Check, CheckContext, Context, ProcessView, RuleCheck, RuleViolation,
+};
 use lightcone_core::trace::{Record, RecordId, RecordKind};
 use std::collections::BTreeSet;
 
 /// All rules, in the order of the specification.
 pub(crate) fn all(ctx: &Context<TokenRing>) -> Vec<RuleCheck<TokenRing>> {
     vec![
-        RuleCheck::new("mutual-exclusion", MutualExclusion { inside: vec![None; ctx.processes()] }),
-        RuleCheck::new("stuck", NothingPending { waiting: BTreeSet::new() }),
+        RuleCheck::new(
+            "mutual-exclusion",
+            MutualExclusion {
+                inside: vec![None; ctx.processes()],
+            },
+        ),
+        RuleCheck::new(
+            "stuck",
+            NothingPending {
+                waiting: BTreeSet::new(),
+            },
+        ),
     ]
 }
 
@@ -21,7 +33,12 @@ struct MutualExclusion {
 }
 
 impl Check<TokenRing> for MutualExclusion {
-    fn observe(&mut self, cx: &CheckContext<'_, TokenRing>, id: RecordId, record: &Record) -> Option<RuleViolation> {
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, TokenRing>,
+        id: RecordId,
+        record: &Record,
+    ) -> Option<RuleViolation> {
         let node = usize::from(record.node);
         match cx.history.note(record) {
             Some(Note::Enters(_)) => {
@@ -29,8 +46,12 @@ impl Check<TokenRing> for MutualExclusion {
                 self.inside[node] = Some(id);
                 let other = other?;
                 let (mine, theirs) = (&cx.ctx.names[node], &cx.ctx.names[other]);
-                let explain = format!("{mine} enters the critical section while {theirs} is in it.");
-                Some(RuleViolation { explain, events: self.inside[other].into_iter().chain([id]).collect() })
+                let explain =
+                    format!("{mine} enters the critical section while {theirs} is in it.");
+                Some(RuleViolation {
+                    explain,
+                    events: self.inside[other].into_iter().chain([id]).collect(),
+                })
             }
             Some(Note::Leaves) => {
                 self.inside[node] = None;
@@ -54,7 +75,12 @@ struct NothingPending {
 }
 
 impl Check<TokenRing> for NothingPending {
-    fn observe(&mut self, cx: &CheckContext<'_, TokenRing>, id: RecordId, record: &Record) -> Option<RuleViolation> {
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, TokenRing>,
+        id: RecordId,
+        record: &Record,
+    ) -> Option<RuleViolation> {
         match cx.history.note(record) {
             Some(Note::Asks) => drop(self.waiting.insert(id)),
             Some(Note::Enters(request)) => drop(self.waiting.remove(request)),
@@ -63,9 +89,16 @@ impl Check<TokenRing> for NothingPending {
         None
     }
 
-    fn settled(&mut self, cx: &CheckContext<'_, TokenRing>, _: &[ProcessView<'_, TokenRing>]) -> Option<RuleViolation> {
+    fn settled(
+        &mut self,
+        cx: &CheckContext<'_, TokenRing>,
+        _: &[ProcessView<'_, TokenRing>],
+    ) -> Option<RuleViolation> {
         let first = *self.waiting.first()?;
         let name = cx.ctx.name(cx.history.trace.record(first).node);
-        Some(RuleViolation { explain: format!("{name}'s request {first} is never granted."), events: vec![first] })
+        Some(RuleViolation {
+            explain: format!("{name}'s request {first} is never granted."),
+            events: vec![first],
+        })
     }
 }

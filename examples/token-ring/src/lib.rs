@@ -1,19 +1,21 @@
-//! Mutual exclusion by a token on a ring (G. Le Lann, "Distributed systems – towards a formal approach", IFIP
-//! Congress 1977, pp. 155–160).
+//! Mutual exclusion by a token on a ring (G. Le Lann, "Distributed systems – towards a formal
+//! approach", IFIP Congress 1977, pp. 155–160).
 //!
-//! Processes share something that only one of them may use at a time: they enter its *critical section* in turn.
-//! There is no server to ask. The processes form a ring, R1 → R2 → … → Rn → R1, and one *token* goes round:
+//! Processes share something that only one of them may use at a time: they enter its *critical
+//! section* in turn. There is no server to ask. The processes form a ring, R1 → R2 → … → Rn → R1,
+//! and one *token* goes round:
 //!
 //! 1. Only the process with the token may enter.
-//! 2. A process with a waiting request enters once, and passes the token on when it leaves. So every process
-//!    gets a turn in every round, and none starves.
+//! 2. A process with a waiting request enters once, and passes the token on when it leaves. So
+//!    every process gets a turn in every round, and none starves.
 //! 3. A process without a request passes the token on after a short rest.
-//! 4. A process that waits too long raises an alarm. In the paper, this detects a lost token: the processes then
-//!    elect one of them to make a new one.
+//! 4. A process that waits too long raises an alarm. In the paper, this detects a lost token: the
+//!    processes then elect one of them to make a new one.
 //!
-//! Here the token cannot get lost, so nobody needs to make a new one. It is on disk wherever it rests, leaves that
-//! disk in the same instant in which it is sent, and travels over reliable FIFO links. Requests wait on disk too.
-//! A crash only ends the critical section: the process still has the token when it restarts.
+//! Here the token cannot get lost, so nobody needs to make a new one. It is on disk wherever it
+//! rests, leaves that disk in the same instant in which it is sent, and travels over reliable FIFO
+//! links. Requests wait on disk too. A crash only ends the critical section: the process still has
+//! the token when it restarts.
 
 mod checks;
 mod scenarios;
@@ -22,7 +24,8 @@ mod spec;
 use borsh::BorshSerialize;
 use lightcone_core::base::json::JsonObject;
 use lightcone_core::protocol::{
-    BandFn, Context, Input, InvalidValue, LabFor, Out, Presentation, ProcessInfo, ProcessView, Protocol, RuleCheck,
+    BandFn, Context, Input, InvalidValue, LabFor, Out, Presentation, ProcessInfo, ProcessView,
+    Protocol, RuleCheck,
 };
 use lightcone_core::spec::{LabSpec, Values};
 use lightcone_core::trace::frame::{Band, Cell, Field, Highlight, Panel};
@@ -135,16 +138,30 @@ impl Protocol for TokenRing {
     }
 
     fn processes(setup: &Setup) -> Vec<ProcessInfo> {
-        (1..=setup.processes).map(|i| ProcessInfo { name: format!("R{i}"), role: "process" }).collect()
+        (1..=setup.processes)
+            .map(|i| ProcessInfo {
+                name: format!("R{i}"),
+                role: "process",
+            })
+            .collect()
     }
 
-    fn request(_: &Context<Self>, _: NodeId, _: &str, args: Values<'_>) -> Result<u64, InvalidValue> {
+    fn request(
+        _: &Context<Self>,
+        _: NodeId,
+        _: &str,
+        args: Values<'_>,
+    ) -> Result<u64, InvalidValue> {
         Ok(args.int("for_ms"))
     }
 
     fn format(ctx: &Context<Self>, me: NodeId) -> Durable {
         let second = ctx.setup.two_tokens && usize::from(me) == ctx.processes() / 2;
-        Durable { token: (me == 0 || second).then_some(0), waiting: VecDeque::new(), entered: 0 }
+        Durable {
+            token: (me == 0 || second).then_some(0),
+            waiting: VecDeque::new(),
+            entered: 0,
+        }
     }
 
     fn write(durable: &mut Durable, write: Write) {
@@ -160,7 +177,10 @@ impl Protocol for TokenRing {
     }
 
     fn boot(ctx: &Context<Self>, _: NodeId, durable: &Durable, out: &mut Out<Self>) -> State {
-        let mut state = State { token: durable.token, inside: None };
+        let mut state = State {
+            token: durable.token,
+            inside: None,
+        };
         if state.token.is_some() {
             use_token(ctx, &mut state, durable, out);
         } else if !durable.waiting.is_empty() {
@@ -178,9 +198,15 @@ impl Protocol for TokenRing {
         out: &mut Out<Self>,
     ) {
         match input {
-            Input::Request { id, request } => {
-                on_request(state, durable, ClientRequest { id, duration_us: *request }, out)
-            }
+            Input::Request { id, request } => on_request(
+                state,
+                durable,
+                ClientRequest {
+                    id,
+                    duration_us: *request,
+                },
+                out,
+            ),
             Input::Message { message, .. } => on_token(ctx, me, state, durable, message.hop, out),
             Input::Timeout(Timer::Leave) => leave(ctx, me, state, durable, out),
             Input::Timeout(Timer::Rest) => pass_token(ctx, me, state, out),
@@ -211,7 +237,12 @@ impl Presentation for TokenRing {
         "token".into()
     }
 
-    fn describe_note(_: &Context<Self>, _: RecordKind, note: &Note, data: &mut JsonObject) -> Option<String> {
+    fn describe_note(
+        _: &Context<Self>,
+        _: RecordKind,
+        note: &Note,
+        data: &mut JsonObject,
+    ) -> Option<String> {
         match note {
             Note::Enters(request) => {
                 data.int("request", *request);
@@ -223,26 +254,46 @@ impl Presentation for TokenRing {
         }
     }
 
-    fn rule_for_event(ctx: &Context<Self>, _: RecordKind, node: NodeId, note: &Note) -> Option<(String, &'static str)> {
+    fn rule_for_event(
+        ctx: &Context<Self>,
+        _: RecordKind,
+        node: NodeId,
+        note: &Note,
+    ) -> Option<(String, &'static str)> {
         let name = ctx.name(node);
         let text = match note {
             Note::Asks => format!("{name} stores the request on disk and waits for the token."),
             Note::Takes if ctx.setup.token_in_memory => {
-                format!("Broken on purpose: {name} keeps the token only in memory, so a crash loses it.")
+                format!(
+                    "Broken on purpose: {name} keeps the token only in memory, so a crash loses \
+                     it."
+                )
             }
             Note::Takes => {
-                format!("{name} stores the token on disk. No other process can enter while it is there.")
+                format!(
+                    "{name} stores the token on disk. No other process can enter while it is \
+                     there."
+                )
             }
             Note::Enters(_) => format!("{name} has the token, and this is its oldest request."),
-            Note::Leaves => format!("{name}'s turn ends. It gets one turn per round, so it passes the token on."),
-            Note::Passes => format!("{name} deletes the token from disk as it sends it, so there is only ever one."),
-            Note::Alarm => format!("{name} has waited too long. In the paper, it would now regenerate the token."),
+            Note::Leaves => format!(
+                "{name}'s turn ends. It gets one turn per round, so it passes the token on."
+            ),
+            Note::Passes => format!(
+                "{name} deletes the token from disk as it sends it, so there is only ever one."
+            ),
+            Note::Alarm => format!(
+                "{name} has waited too long. In the paper, it would now regenerate the token."
+            ),
         };
         Some((text, "Le Lann 1977"))
     }
 
     fn fields(_: &Context<Self>, _: NodeId, process: &ProcessView<'_, Self>) -> Vec<Field> {
-        let field = |name: &str, value: String| Field { name: name.into(), value };
+        let field = |name: &str, value: String| Field {
+            name: name.into(),
+            value,
+        };
         vec![
             field("is", status_and_tone(process).0.into()),
             field("waiting", process.durable.waiting.len().to_string()),
@@ -251,13 +302,25 @@ impl Presentation for TokenRing {
 
     const BAND: Option<BandFn<Self>> = Some(|_, _, process| {
         let (word, tone) = status_and_tone(process);
-        tone.map(|tone| Band { word, tone, ..Band::default() })
+        tone.map(|tone| Band {
+            word,
+            tone,
+            ..Band::default()
+        })
     });
 
     fn panels(ctx: &Context<Self>, processes: &[ProcessView<'_, Self>]) -> Vec<Panel> {
         let row = |(name, s): (&String, &ProcessView<'_, Self>)| {
-            let highlight = if held_token(s).is_some() { Highlight::Own } else { Highlight::Plain };
-            let waits = if s.durable.waiting.is_empty() { Highlight::Plain } else { Highlight::Held };
+            let highlight = if held_token(s).is_some() {
+                Highlight::Own
+            } else {
+                Highlight::Plain
+            };
+            let waits = if s.durable.waiting.is_empty() {
+                Highlight::Plain
+            } else {
+                Highlight::Held
+            };
             let cells = vec![
                 Cell::marked(status_and_tone(s).0, highlight),
                 Cell::marked(s.durable.waiting.len().to_string(), waits),
@@ -267,8 +330,12 @@ impl Presentation for TokenRing {
         };
         vec![Panel::Table {
             title: "The ring".into(),
-            says: "Who has the token and who is waiting. No process is marked while it is in transit.".into(),
-            columns: ["is", "pending requests", "turns so far"].map(String::from).to_vec(),
+            says: "Who has the token and who is waiting. No process is marked while it is in \
+                   transit."
+                .into(),
+            columns: ["is", "pending requests", "turns so far"]
+                .map(String::from)
+                .to_vec(),
             rows: ctx.names.iter().zip(processes).map(row).collect(),
         }]
     }
@@ -277,9 +344,22 @@ impl Presentation for TokenRing {
         checks::all(ctx)
     }
 
-    fn metrics(_: &Context<Self>, processes: &[ProcessView<'_, Self>], _now_us: u64) -> Vec<(&'static str, u64)> {
+    fn metrics(
+        _: &Context<Self>,
+        processes: &[ProcessView<'_, Self>],
+        _now_us: u64,
+    ) -> Vec<(&'static str, u64)> {
         let turns = processes.iter().map(|s| u64::from(s.durable.entered)).sum();
-        vec![("turns", turns), ("waiting", processes.iter().map(|s| s.durable.waiting.len() as u64).sum())]
+        vec![
+            ("turns", turns),
+            (
+                "waiting",
+                processes
+                    .iter()
+                    .map(|s| s.durable.waiting.len() as u64)
+                    .sum(),
+            ),
+        ]
     }
 }
 
@@ -295,12 +375,22 @@ fn on_request(state: &mut State, durable: &Durable, request: ClientRequest, out:
 }
 
 /// Handles the arrival of the token.
-fn on_token(ctx: &Ctx, me: NodeId, state: &mut State, durable: &Durable, hop: u32, out: &mut Effects) {
+fn on_token(
+    ctx: &Ctx,
+    me: NodeId,
+    state: &mut State,
+    durable: &Durable,
+    hop: u32,
+    out: &mut Effects,
+) {
     if state.token.is_some() {
         // Only the switch `two-tokens` creates a second token. Pass it on at once.
         return out.send(successor(ctx, me), Token { hop: hop + 1 });
     }
-    out.annotate_input(Some(Note::Takes), (!ctx.setup.token_in_memory).then_some(Write::Take(hop)));
+    out.annotate_input(
+        Some(Note::Takes),
+        (!ctx.setup.token_in_memory).then_some(Write::Take(hop)),
+    );
     state.token = Some(hop);
     use_token(ctx, state, durable, out);
 }
@@ -322,7 +412,10 @@ fn enter(state: &mut State, request: ClientRequest, out: &mut Effects) {
 
 /// Leaves the critical section and passes the token on.
 fn leave(ctx: &Ctx, me: NodeId, state: &mut State, durable: &Durable, out: &mut Effects) {
-    let request = state.inside.take().expect("the leave timer runs only inside the critical section");
+    let request = state
+        .inside
+        .take()
+        .expect("the leave timer runs only inside the critical section");
     out.reply(request, Note::Leaves);
     if !durable.waiting.is_empty() {
         out.arm(Timer::Alarm, ALARM_US, ALARM_US);
@@ -331,8 +424,17 @@ fn leave(ctx: &Ctx, me: NodeId, state: &mut State, durable: &Durable, out: &mut 
 }
 
 fn pass_token(ctx: &Ctx, me: NodeId, state: &mut State, out: &mut Effects) {
-    let hop = state.token.take().expect("only the holder passes the token on") + 1;
-    out.send_with_note(successor(ctx, me), Token { hop }, Note::Passes, Some(Write::Pass));
+    let hop = state
+        .token
+        .take()
+        .expect("only the holder passes the token on")
+        + 1;
+    out.send_with_note(
+        successor(ctx, me),
+        Token { hop },
+        Note::Passes,
+        Some(Write::Pass),
+    );
 }
 
 fn successor(ctx: &Ctx, me: NodeId) -> NodeId {
@@ -341,13 +443,21 @@ fn successor(ctx: &Ctx, me: NodeId) -> NodeId {
 
 /// The process's token, if it has one: on disk, or in the broken variant in memory.
 fn held_token(process: &ProcessView<'_, TokenRing>) -> Option<u32> {
-    process.durable.token.or(process.state.and_then(|s| s.token))
+    process
+        .durable
+        .token
+        .or(process.state.and_then(|s| s.token))
 }
 
 /// What a process is doing in a few words, and the colour of its band.
 fn status_and_tone(process: &ProcessView<'_, TokenRing>) -> (&'static str, Option<u8>) {
     match (held_token(process), process.state) {
-        (Some(_), Some(State { inside: Some(_), .. })) => ("inside", Some(2)),
+        (
+            Some(_),
+            Some(State {
+                inside: Some(_), ..
+            }),
+        ) => ("inside", Some(2)),
         (Some(_), None) => ("down, with the token", Some(0)),
         (Some(_), Some(_)) => ("has the token", Some(0)),
         (None, _) if !process.durable.waiting.is_empty() => ("waits", Some(3)),

@@ -1,6 +1,7 @@
 //! The tree of branches: alternative runs with a common start.
 //!
-//! A branch stores only its scenario. Its run is cached, or rebuilt when the user enters the branch.
+//! A branch stores only its scenario. Its run is cached, or rebuilt when the user enters the
+//! branch.
 
 mod compare;
 pub mod compare_settings;
@@ -8,7 +9,9 @@ pub mod compare_tables;
 pub mod difference;
 mod saved;
 
-pub use compare::{ComparedClockCommand, Comparison, FirstDifference, first_difference, unique_records};
+pub use compare::{
+    ComparedClockCommand, Comparison, FirstDifference, first_difference, unique_records,
+};
 pub use saved::{SavedSession, parse_saved_object};
 
 use lightcone_scenario::Scenario;
@@ -98,7 +101,13 @@ impl BranchTree {
             simulated_records: 0,
             scenario: Rc::clone(&origin),
         };
-        BranchTree { branches: vec![main], current: 0, next_id: 1, builtin_id: builtin, original_scenario: origin }
+        BranchTree {
+            branches: vec![main],
+            current: 0,
+            next_id: 1,
+            builtin_id: builtin,
+            original_scenario: origin,
+        }
     }
 
     /// In order of creation.
@@ -111,7 +120,8 @@ impl BranchTree {
     }
 
     pub fn current(&self) -> &Branch {
-        self.find(self.current).expect("the branch that is shown is in the tree")
+        self.find(self.current)
+            .expect("the branch that is shown is in the tree")
     }
 
     /// The branches in depth-first order, with their depths.
@@ -121,7 +131,12 @@ impl BranchTree {
         rows
     }
 
-    fn collect_rows<'a>(&'a self, parent: Option<BranchId>, depth: usize, rows: &mut Vec<(usize, &'a Branch)>) {
+    fn collect_rows<'a>(
+        &'a self,
+        parent: Option<BranchId>,
+        depth: usize,
+        rows: &mut Vec<(usize, &'a Branch)>,
+    ) {
         for branch in self.branches.iter().filter(|b| b.parent == parent) {
             rows.push((depth, branch));
             self.collect_rows(Some(branch.id), depth + 1, rows);
@@ -132,7 +147,11 @@ impl BranchTree {
     pub fn neighbour(&self, below: bool) -> Option<BranchId> {
         let rows = self.rows();
         let current_row = rows.iter().position(|(_, b)| b.id == self.current)?;
-        let adjacent_row = if below { current_row + 1 } else { current_row.checked_sub(1)? };
+        let adjacent_row = if below {
+            current_row + 1
+        } else {
+            current_row.checked_sub(1)?
+        };
         rows.get(adjacent_row).map(|(_, b)| b.id)
     }
 
@@ -149,7 +168,11 @@ impl BranchTree {
 
     /// Gives a branch other than the current one a new scenario.
     pub(crate) fn replace_scenario(&mut self, id: BranchId, scenario: Scenario) {
-        if let Some(branch) = self.branches.iter_mut().find(|b| b.id == id && id != self.current) {
+        if let Some(branch) = self
+            .branches
+            .iter_mut()
+            .find(|b| b.id == id && id != self.current)
+        {
             (branch.scenario, branch.simulated_records) = (Rc::new(scenario), 0);
         }
     }
@@ -158,7 +181,9 @@ impl BranchTree {
     pub(crate) fn set_display_setting(&mut self, field: &'static str, value: &Value) {
         for branch in &mut self.branches {
             let mut next = (*branch.scenario).clone();
-            next.setup.fields.set_unless_default(next.lab.spec().setup, field, value.clone());
+            next.setup
+                .fields
+                .set_unless_default(next.lab.spec().setup, field, value.clone());
             if next.setup != branch.scenario.setup {
                 branch.scenario = Rc::new(next);
             }
@@ -184,7 +209,11 @@ impl BranchTree {
 
     /// Adds a branch with its own scenario, or finds an identical one. Does not enter it.
     pub(crate) fn find_or_add_root(&mut self, name: &str, scenario: Scenario) -> BranchId {
-        if let Some(same) = self.branches.iter().find(|b| b.id != self.current && *b.scenario == scenario) {
+        if let Some(same) = self
+            .branches
+            .iter()
+            .find(|b| b.id != self.current && *b.scenario == scenario)
+        {
             return same.id;
         }
         let id = self.next_id;
@@ -215,7 +244,9 @@ impl BranchTree {
         if !is_taken(&wanted) {
             return wanted;
         }
-        let numbered = (2..).map(|n| format!("{wanted} ({n})")).find(|name| !is_taken(name));
+        let numbered = (2..)
+            .map(|n| format!("{wanted} ({n})"))
+            .find(|name| !is_taken(name));
         numbered.expect("there are more numbers than branches")
     }
 
@@ -242,12 +273,15 @@ impl BranchTree {
 
     /// Removes a branch other than the current one. Its children move to its parent.
     pub fn remove(&mut self, id: BranchId) {
-        let Some(removed) = self.find(id).filter(|b| b.id != self.current).cloned() else { return };
+        let Some(removed) = self.find(id).filter(|b| b.id != self.current).cloned() else {
+            return;
+        };
         self.branches.retain(|b| b.id != id);
         for branch in self.branches.iter_mut().filter(|b| b.parent == Some(id)) {
             branch.parent = removed.parent;
             if removed.parent.is_some() && removed.shared_records < branch.shared_records {
-                (branch.forked_at_us, branch.shared_records) = (removed.forked_at_us, removed.shared_records);
+                (branch.forked_at_us, branch.shared_records) =
+                    (removed.forked_at_us, removed.shared_records);
             }
         }
     }
@@ -261,20 +295,30 @@ impl BranchTree {
     /// Whether the current branch runs like the original scenario.
     pub fn is_unchanged(&self) -> bool {
         let (current, original) = (&self.current().scenario, &self.original_scenario);
-        (&current.acts, current.seed, &current.network, &current.setup.broken)
-            == (&original.acts, original.seed, &original.network, &original.setup.broken)
+        (
+            &current.acts,
+            current.seed,
+            &current.network,
+            &current.setup.broken,
+        ) == (
+            &original.acts,
+            original.seed,
+            &original.network,
+            &original.setup.broken,
+        )
     }
 
     /// For each action, whether the user added it.
     pub(crate) fn user_added_flags(&self, actions: &[PlannedAction]) -> Vec<bool> {
         let mut unmatched: Vec<&PlannedAction> = self.original_scenario.acts.iter().collect();
-        let is_user_added = |action: &PlannedAction| match unmatched.iter().position(|a| *a == action) {
-            Some(i) => {
-                unmatched.remove(i);
-                false
-            }
-            None => true,
-        };
+        let is_user_added =
+            |action: &PlannedAction| match unmatched.iter().position(|a| *a == action) {
+                Some(i) => {
+                    unmatched.remove(i);
+                    false
+                }
+                None => true,
+            };
         actions.iter().map(is_user_added).collect()
     }
 }
@@ -297,7 +341,11 @@ mod tests {
         let mut tree = tree_with_three_branches();
         tree.enter(0);
         tree.fork("c", 5, 3);
-        let rows: Vec<(usize, &str)> = tree.rows().into_iter().map(|(d, b)| (d, b.name.as_str())).collect();
+        let rows: Vec<(usize, &str)> = tree
+            .rows()
+            .into_iter()
+            .map(|(d, b)| (d, b.name.as_str()))
+            .collect();
         assert_eq!(rows, [(0, "main"), (1, "a"), (2, "b"), (1, "c")]);
         assert_eq!(tree.neighbour(false), Some(2));
         assert_eq!(tree.neighbour(true), None);
@@ -308,7 +356,10 @@ mod tests {
         let mut tree = tree_with_three_branches();
         tree.remove(1);
         let b = tree.current();
-        assert_eq!((b.name.as_str(), b.parent, b.forked_at_us, b.shared_records), ("b", Some(0), 10, 5));
+        assert_eq!(
+            (b.name.as_str(), b.parent, b.forked_at_us, b.shared_records),
+            ("b", Some(0), 10, 5)
+        );
         tree.remove(0);
         assert_eq!(tree.rows().len(), 1);
         assert_eq!(tree.current().parent, None);

@@ -34,11 +34,13 @@ impl SceneRef {
         self.scale.replace(scale);
     }
 
-    /// An event's position on the canvas, if it is in view. One that an overview has closed is at its bar.
+    /// An event's position on the canvas, if it is in view. One that an overview has closed is at
+    /// its bar.
     pub fn locate(&self, id: RecordId) -> Option<Point> {
         let scene = self.painted.borrow();
-        let position =
-            scene.position_of(id).or_else(|| scene.position_of(self.scale.borrow().as_ref()?.representative(id)?))?;
+        let position = scene
+            .position_of(id)
+            .or_else(|| scene.position_of(self.scale.borrow().as_ref()?.representative(id)?))?;
         scene.clip?.contains(position).then_some(position)
     }
 
@@ -53,7 +55,10 @@ impl SceneRef {
 
     /// Starts a drag. Returns false if one was active already.
     pub fn begin_drag(&self, on_cancel: impl FnOnce() + 'static) -> bool {
-        self.pointer.on_drag_cancel.replace(Some(Box::new(on_cancel))).is_none()
+        self.pointer
+            .on_drag_cancel
+            .replace(Some(Box::new(on_cancel)))
+            .is_none()
     }
 
     /// Ends the drag normally.
@@ -71,7 +76,9 @@ impl SceneRef {
     pub fn pan_command(&self, before: Point, at: Point) -> Command {
         let scene = self.painted.borrow();
         let along = |p: Point| scene.along(p).0;
-        Command::Session(SessionCommand::Pan(f64::from((along(before) - along(at)) / scene.plot_span().1)))
+        Command::Session(SessionCommand::Pan(f64::from(
+            (along(before) - along(at)) / scene.plot_span().1,
+        )))
     }
 }
 

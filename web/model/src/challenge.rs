@@ -1,7 +1,7 @@
 //! Challenges: a rule is switched off, and the user must cause a violation.
 //!
-//! Each safety switch has a card, which opens the switch's demo scenario without its actions. The hints describe the
-//! rule, then the scenario, then list its shrunk actions.
+//! Each safety switch has a card, which opens the switch's demo scenario without its actions. The
+//! hints describe the rule, then the scenario, then list its shrunk actions.
 //!
 //! In the reverse challenge the rule holds, and the user builds a run that would fail without it.
 
@@ -89,9 +89,13 @@ pub struct ChallengeState {
 
 pub type ChallengeStore = Rc<Store<ChallengeState>>;
 
-/// The switches of a lab that have a card. Programs have none, since progress is stored by the lab's id.
+/// The switches of a lab that have a card. Programs have none, since progress is stored by the
+/// lab's id.
 pub fn challenge_switches(lab: &'static dyn Lab) -> impl Iterator<Item = &'static Switch> {
-    lab.spec().switches.iter().filter(move |s| s.sort == RuleKind::Safety && lab.spec().program.is_none())
+    lab.spec()
+        .switches
+        .iter()
+        .filter(move |s| s.sort == RuleKind::Safety && lab.spec().program.is_none())
 }
 
 /// The switch's demo scenario.
@@ -104,9 +108,16 @@ fn start_scenario(lab: &'static dyn Lab, switch: &Switch, is_reverse: bool) -> O
     let mut scenario = demo_scenario(lab, switch)?;
     scenario.acts.clear();
     if is_reverse {
-        scenario.setup.broken.retain(|broken| *broken != switch.name);
+        scenario
+            .setup
+            .broken
+            .retain(|broken| *broken != switch.name);
     }
-    let title = if is_reverse { "Show the rule is needed" } else { "Cause a violation" };
+    let title = if is_reverse {
+        "Show the rule is needed"
+    } else {
+        "Cause a violation"
+    };
     scenario.title = format!("{title}: {}", identifier_to_words(switch.name));
     scenario.until_us = scenario.until_us.max(Scenario::empty(lab).until_us);
     Some(scenario)
@@ -151,19 +162,36 @@ impl ActiveChallenge {
 
 impl ChallengeState {
     pub(crate) fn from_text(labs: Labs, text: &str) -> ChallengeState {
-        let (active, solved): (Vec<&str>, Vec<&str>) =
-            text.split_whitespace().take(SOLVED_MAX).partition(|entry| entry.starts_with(ACTIVE_PREFIX));
-        let active =
-            active.first().and_then(|entry| ActiveChallenge::from_storage_key(labs, &entry[ACTIVE_PREFIX.len()..]));
-        ChallengeState { active, solved: solved.into_iter().map(str::to_string).collect() }
+        let (active, solved): (Vec<&str>, Vec<&str>) = text
+            .split_whitespace()
+            .take(SOLVED_MAX)
+            .partition(|entry| entry.starts_with(ACTIVE_PREFIX));
+        let active = active.first().and_then(|entry| {
+            ActiveChallenge::from_storage_key(labs, &entry[ACTIVE_PREFIX.len()..])
+        });
+        ChallengeState {
+            active,
+            solved: solved.into_iter().map(str::to_string).collect(),
+        }
     }
 
     /// The stored form.
     pub(crate) fn to_text(&self) -> String {
-        let unsolved = self.active.as_ref().filter(|active| active.violation.is_none());
-        let active = unsolved
-            .map(|active| format!("{ACTIVE_PREFIX}{}", storage_key(active.lab, active.switch.name, active.is_reverse)));
-        active.into_iter().chain(self.solved.iter().cloned()).collect::<Vec<_>>().join(" ")
+        let unsolved = self
+            .active
+            .as_ref()
+            .filter(|active| active.violation.is_none());
+        let active = unsolved.map(|active| {
+            format!(
+                "{ACTIVE_PREFIX}{}",
+                storage_key(active.lab, active.switch.name, active.is_reverse)
+            )
+        });
+        active
+            .into_iter()
+            .chain(self.solved.iter().cloned())
+            .collect::<Vec<_>>()
+            .join(" ")
     }
 
     /// Whether a card was solved, now or at an earlier visit.
@@ -183,9 +211,10 @@ impl ChallengeState {
             ChallengeCommand::ReplayWithoutRule => self.replay_without_rule(session),
             ChallengeCommand::Hint => self.give_hint(),
             ChallengeCommand::OpenReferenceSolution => match &self.active {
-                Some(ActiveChallenge { reference_solution: ReferenceSolution::Ready(failing_run, _), .. }) => {
-                    ChallengeEffect::OpenFailingRun(Box::new(failing_run.clone()))
-                }
+                Some(ActiveChallenge {
+                    reference_solution: ReferenceSolution::Ready(failing_run, _),
+                    ..
+                }) => ChallengeEffect::OpenFailingRun(Box::new(failing_run.clone())),
                 _ => ChallengeEffect::None,
             },
             ChallengeCommand::Leave => {
@@ -196,9 +225,16 @@ impl ChallengeState {
     }
 
     fn start(&mut self, name: &str, lab: &'static dyn Lab, is_reverse: bool) -> ChallengeEffect {
-        let Some(mut active) = ActiveChallenge::new(lab, name, is_reverse) else { return ChallengeEffect::None };
-        if let Some(previous) = self.active.take().filter(|t| t.lab == active.lab && t.switch.name == name) {
-            (active.hints_given, active.reference_solution) = (previous.hints_given, previous.reference_solution);
+        let Some(mut active) = ActiveChallenge::new(lab, name, is_reverse) else {
+            return ChallengeEffect::None;
+        };
+        if let Some(previous) = self
+            .active
+            .take()
+            .filter(|t| t.lab == active.lab && t.switch.name == name)
+        {
+            (active.hints_given, active.reference_solution) =
+                (previous.hints_given, previous.reference_solution);
         }
         let start = active.start_scenario.clone();
         self.active = Some(active);
@@ -207,22 +243,29 @@ impl ChallengeState {
 
     /// Replays the user's actions without the rule.
     fn replay_without_rule(&mut self, session: &Session) -> ChallengeEffect {
-        let Some(active) = self
-            .active
-            .as_mut()
-            .filter(|t| t.is_reverse && session.tree().original_scenario.equals_ignoring_title(&t.start_scenario))
-        else {
+        let Some(active) = self.active.as_mut().filter(|t| {
+            t.is_reverse
+                && session
+                    .tree()
+                    .original_scenario
+                    .equals_ignoring_title(&t.start_scenario)
+        }) else {
             return ChallengeEffect::ShowError("A different run is open. Restart the challenge.");
         };
         let mut scenario = session.run().scenario().clone();
         if scenario.acts.is_empty() {
-            return ChallengeEffect::ShowError("Add an action first. Nothing can go wrong in this run yet.");
+            return ChallengeEffect::ShowError(
+                "Add an action first. Nothing can go wrong in this run yet.",
+            );
         }
         if session.run().is_violated() {
             return ChallengeEffect::ShowError("This run already violates a rule.");
         }
         scenario.setup.broken.push(active.switch.name);
-        scenario.title = format!("Same run with the switch on: {}", identifier_to_words(active.switch.name));
+        scenario.title = format!(
+            "Same run with the switch on: {}",
+            identifier_to_words(active.switch.name)
+        );
         let Some(failing_run) = FailingRunSummary::from_scenario(scenario) else {
             return ChallengeEffect::ShowError(
                 "This run passes even with the switch on. Try an action that exposes the mistake.",
@@ -241,9 +284,13 @@ impl ChallengeState {
     }
 
     fn give_hint(&mut self) -> ChallengeEffect {
-        let Some(active) = &mut self.active else { return ChallengeEffect::None };
+        let Some(active) = &mut self.active else {
+            return ChallengeEffect::None;
+        };
         active.hints_given = (active.hints_given + 1).min(HINTS_MAX);
-        if active.hints_given < HINTS_MAX || active.reference_solution != ReferenceSolution::NotRequested {
+        if active.hints_given < HINTS_MAX
+            || active.reference_solution != ReferenceSolution::NotRequested
+        {
             return ChallengeEffect::None;
         }
         let Some(scenario) = demo_scenario(active.start_scenario.lab, active.switch) else {
@@ -255,24 +302,34 @@ impl ChallengeState {
 
     /// Handles a message from the worker.
     pub(crate) fn handle_worker_message(&mut self, labs: Labs, message: WorkerMessage) {
-        let Some(active) = self.active.as_mut().filter(|t| t.reference_solution == ReferenceSolution::Shrinking) else {
+        let Some(active) = self
+            .active
+            .as_mut()
+            .filter(|t| t.reference_solution == ReferenceSolution::Shrinking)
+        else {
             return;
         };
         match message {
             WorkerMessage::Shrunk(failing_run, _) => {
                 active.reference_solution = match labs.parse(&failing_run.scenario) {
-                    Ok(scenario) => ReferenceSolution::Ready(failing_run, action_labels(labs, scenario)),
+                    Ok(scenario) => {
+                        ReferenceSolution::Ready(failing_run, action_labels(labs, scenario))
+                    }
                     Err(e) => ReferenceSolution::Failed(e.to_string()),
                 }
             }
-            WorkerMessage::Error(error) => active.reference_solution = ReferenceSolution::Failed(error),
+            WorkerMessage::Error(error) => {
+                active.reference_solution = ReferenceSolution::Failed(error)
+            }
             _ => {}
         }
     }
 
     /// Whether the open run has just solved the active challenge.
     pub(crate) fn is_solved_by_run(&self, session: &Session) -> bool {
-        let Some(active) = &self.active else { return false };
+        let Some(active) = &self.active else {
+            return false;
+        };
         active.violation.is_none()
             && !active.is_reverse
             && session.run().is_violated()
@@ -294,7 +351,10 @@ impl ChallengeState {
         let name = active.switch.name;
         let key = storage_key(active.lab, name, false);
         self.mark_solved(key);
-        Some(format!("Solved! Your actions exposed the mistake: the rule “{}” is violated.", identifier_to_words(rule)))
+        Some(format!(
+            "Solved! Your actions exposed the mistake: the rule “{}” is violated.",
+            identifier_to_words(rule)
+        ))
     }
 }
 

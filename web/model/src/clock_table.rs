@@ -21,15 +21,26 @@ pub fn short_description(s: &Session, id: RecordId) -> String {
     let record = s.run().trace().record(id);
     match record.kind {
         RecordKind::Send | RecordKind::Receive if record.message != NONE => {
-            format!("{}s {}", record.kind.name(), s.run().display_message_label(record.message))
+            format!(
+                "{}s {}",
+                record.kind.name(),
+                s.run().display_message_label(record.message)
+            )
         }
         _ => s.run().quoted_label(id),
     }
 }
 
-/// The Lamport clock after an event, for the column that the table has while the diagram shows both clocks.
+/// The Lamport clock after an event, for the column that the table has while the diagram shows both
+/// clocks.
 pub fn lamport_cell(s: &Session, id: RecordId) -> Option<String> {
-    let text = || if s.are_clocks_hidden(id) { "?".into() } else { s.run().trace().record(id).lamport.to_string() };
+    let text = || {
+        if s.are_clocks_hidden(id) {
+            "?".into()
+        } else {
+            s.run().trace().record(id).lamport.to_string()
+        }
+    };
     has_lamport_column(s).then(text)
 }
 
@@ -49,8 +60,13 @@ pub fn clock_row(s: &Session, id: RecordId) -> ClockRow {
 /// The rows of all events that have been simulated.
 pub fn clock_table(s: &Session) -> TextTable {
     let cells = |row: ClockRow| {
-        let [before, after] = row.clocks.map_or(["?".into(), "?".into()], |clocks| clocks.map(|c| format_clock(&c)));
-        [row.name, row.description, before, after].into_iter().chain(lamport_cell(s, row.id)).collect()
+        let [before, after] = row.clocks.map_or(["?".into(), "?".into()], |clocks| {
+            clocks.map(|c| format_clock(&c))
+        });
+        [row.name, row.description, before, after]
+            .into_iter()
+            .chain(lamport_cell(s, row.id))
+            .collect()
     };
     TextTable {
         columns: ["Event", "What happens", "Before", "After"]
@@ -66,7 +82,9 @@ pub fn clock_table(s: &Session) -> TextTable {
     }
 }
 
-/// The two selected events. Otherwise the explained event and an earlier one at another process, concurrent if possible.
+/// The two selected events. Otherwise the explained event and an earlier one at another process,
+/// concurrent if possible.
 pub fn related_events(s: &Session) -> Option<(RecordId, RecordId, Relation)> {
-    s.selected_relation().or_else(|| s.view_source().with_partner(s.explained_event()?))
+    s.selected_relation()
+        .or_else(|| s.view_source().with_partner(s.explained_event()?))
 }

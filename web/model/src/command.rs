@@ -7,8 +7,8 @@ use crate::screen::ScreenCommand;
 use crate::script::{NameTarget, ScriptCommand};
 use crate::session::view_state::ViewCommand;
 use crate::{
-    branches, challenge, documents, explore, guide, history_check, imported, load_test, log_viewer, program, session,
-    view_state,
+    branches, challenge, documents, explore, guide, history_check, imported, load_test, log_viewer,
+    program, session, view_state,
 };
 use lightcone_diagram::Axis;
 use lightcone_spec::{ClockLabels, LabSpec, LinkChange};
@@ -30,12 +30,13 @@ pub enum Command {
     /// Places a cut at the pointer, or removes the cut.
     ToggleCut,
     Action(Action),
-    /// Changes all links from now on, or from the start if the run is over. The text names the new value.
+    /// Changes all links from now on, or from the start if the run is over. The text names the new
+    /// value.
     SetNetwork(LinkChange, String),
     /// Goes back to a message's send event and changes its delivery.
     ChangeSentMessage(MessageId, MessageChange),
-    /// Makes the request that an arrow stands for, optionally at an earlier time in µs. If several fit, opens a menu at
-    /// the given position.
+    /// Makes the request that an arrow stands for, optionally at an earlier time in µs. If several
+    /// fit, opens a menu at the given position.
     RequestFromArrow {
         arrow: DrawnArrow,
         at_us: Option<f64>,
@@ -108,8 +109,14 @@ impl Command {
     pub(crate) fn is_frequent_view_change(&self) -> bool {
         use SessionCommand::{Hover, Pan, Seek, Zoom, ZoomAtCursor};
         matches!(self, Command::Log(command) if command.is_frequent_view_change())
-            || matches!(self, Command::History(history_check::HistoryCommand::Pan(..)))
-            || matches!(self, Command::Session(Hover(_) | Zoom { .. } | ZoomAtCursor(_) | Pan(_) | Seek(_)))
+            || matches!(
+                self,
+                Command::History(history_check::HistoryCommand::Pan(..))
+            )
+            || matches!(
+                self,
+                Command::Session(Hover(_) | Zoom { .. } | ZoomAtCursor(_) | Pan(_) | Seek(_))
+            )
     }
 }
 
@@ -232,12 +239,26 @@ pub fn disabled_reason(status: Status, command: &str) -> Option<&'static str> {
 }
 
 /// The command that moves a lane by one position, and the reason if it cannot move.
-pub fn move_lane_command(lanes: &[NodeId], node: NodeId, forward: bool) -> (ViewCommand, Option<&'static str>) {
+pub fn move_lane_command(
+    lanes: &[NodeId],
+    node: NodeId,
+    forward: bool,
+) -> (ViewCommand, Option<&'static str>) {
     let index = lanes.iter().position(|lane| *lane == node).unwrap_or(0);
     let reason = match forward {
         true if index + 1 >= lanes.len() => Some("This is already the last lane."),
         false if index == 0 => Some("This is already the first lane."),
         _ => None,
     };
-    (ViewCommand::MoveLane(node, if forward { index + 1 } else { index.saturating_sub(1) }), reason)
+    (
+        ViewCommand::MoveLane(
+            node,
+            if forward {
+                index + 1
+            } else {
+                index.saturating_sub(1)
+            },
+        ),
+        reason,
+    )
 }

@@ -1,7 +1,8 @@
 //! The handlers of each feature's commands.
 //!
-//! A controller is a module of functions that take the [`Page`](crate::page::Page), which holds the feature's state. Most
-//! features must react when another one opens a run, so none keeps its state to itself.
+//! A controller is a module of functions that take the [`Page`](crate::page::Page), which holds the
+//! feature's state. Most features must react when another one opens a run, so none keeps its state
+//! to itself.
 
 pub mod actions;
 pub mod branches;

@@ -19,11 +19,16 @@ pub(crate) fn toggle_cut_command(s: &Session, scene: &SceneRef) -> ViewCommand {
     match pointer.filter(|p| scene.plot.is_some_and(|plot| plot.contains(*p))) {
         Some(p) => straight_cut_through(s, &scene, p),
         None if (0.0..=1.0).contains(&s.cursor_fraction()) => {
-            ViewCommand::PlaceCut(vec![(s.cursor_units(), s.run().position()); s.run().names().len()])
+            ViewCommand::PlaceCut(vec![
+                (s.cursor_units(), s.run().position());
+                s.run().names().len()
+            ])
         }
         // Keep the cut inside the visible range.
         None => {
-            let middle = scene.plot.map(|plot| (plot.x + plot.w / 2.0, plot.y + plot.h / 2.0));
+            let middle = scene
+                .plot
+                .map(|plot| (plot.x + plot.w / 2.0, plot.y + plot.h / 2.0));
             straight_cut_through(s, &scene, middle.unwrap_or_default())
         }
     }
@@ -38,7 +43,10 @@ fn axis_units_at(s: &Session, scene: &Scene, p: Point) -> f64 {
 /// A lane's first record after a point. Simultaneous events are split as they are drawn.
 fn first_record_after(s: &Session, scene: &Scene, node: NodeId, p: Point) -> RecordId {
     let by_axis = record_bound_at(s, axis_units_at(s, scene, p));
-    let later = scene.events.iter().filter(|e| s.run().trace().record(e.id).node == node);
+    let later = scene
+        .events
+        .iter()
+        .filter(|e| s.run().trace().record(e.id).node == node);
     let later = later.filter(|e| scene.along(e.at).0 > scene.along(p).0 && e.id < by_axis);
     later.map(|e| e.id).min().unwrap_or(by_axis)
 }
@@ -47,25 +55,44 @@ fn first_record_after(s: &Session, scene: &Scene, node: NodeId, p: Point) -> Rec
 pub fn straight_cut_through(s: &Session, scene: &Scene, p: Point) -> ViewCommand {
     let at = axis_units_at(s, scene, p);
     ViewCommand::PlaceCut(
-        (0..s.run().names().len()).map(|node| (at, first_record_after(s, scene, node as NodeId, p))).collect(),
+        (0..s.run().names().len())
+            .map(|node| (at, first_record_after(s, scene, node as NodeId, p)))
+            .collect(),
     )
 }
 
 /// Moves the cut on one lane to a point.
 pub fn move_cut_on_lane(s: &Session, scene: &Scene, node: NodeId, p: Point) -> ViewCommand {
-    ViewCommand::MoveCutHandle(node, axis_units_at(s, scene, p), first_record_after(s, scene, node, p))
+    ViewCommand::MoveCutHandle(
+        node,
+        axis_units_at(s, scene, p),
+        first_record_after(s, scene, node, p),
+    )
 }
 
 /// Moves the cut on each lane that the pointer has crossed or is on.
-pub fn move_cut_on_crossed_lanes(s: &Session, scene: &Scene, before: Point, at: Point) -> Vec<ViewCommand> {
+pub fn move_cut_on_crossed_lanes(
+    s: &Session,
+    scene: &Scene,
+    before: Point,
+    at: Point,
+) -> Vec<ViewCommand> {
     let (a, b) = (scene.along(before).1, scene.along(at).1);
     let crossing = |(node, lane): (usize, &f32)| {
         if (b - lane).abs() <= LANE_HIT_DISTANCE_PX {
             return Some(move_cut_on_lane(s, scene, node as NodeId, at));
         }
         let fraction = (lane - a) / (b - a);
-        let point = (before.0 + (at.0 - before.0) * fraction, before.1 + (at.1 - before.1) * fraction);
+        let point = (
+            before.0 + (at.0 - before.0) * fraction,
+            before.1 + (at.1 - before.1) * fraction,
+        );
         ((a < *lane) != (b < *lane)).then(|| move_cut_on_lane(s, scene, node as NodeId, point))
     };
-    scene.lanes.iter().enumerate().filter_map(crossing).collect()
+    scene
+        .lanes
+        .iter()
+        .enumerate()
+        .filter_map(crossing)
+        .collect()
 }

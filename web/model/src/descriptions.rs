@@ -20,21 +20,42 @@ pub fn describe_protocol_clock(s: &Session, run: &Run, id: RecordId) -> Option<S
     lightcone_diagram::tooltips::format_own_clock(run, id).filter(|_| !s.are_clocks_hidden(id))
 }
 
-/// The metrics to list. `X_percent` is left out if there is a metric `X`, because it only adds two decimals.
+/// The metrics to list. `X_percent` is left out if there is a metric `X`, because it only adds two
+/// decimals.
 pub fn listed_metrics(run: &Run) -> Vec<(&'static str, u64)> {
     let all = run.metrics();
-    let is_duplicate = |name: &str| all.iter().any(|(other, _)| name.strip_suffix("_percent") == Some(other));
-    all.iter().copied().filter(|(name, _)| !is_duplicate(name)).collect()
+    let is_duplicate = |name: &str| {
+        all.iter()
+            .any(|(other, _)| name.strip_suffix("_percent") == Some(other))
+    };
+    all.iter()
+        .copied()
+        .filter(|(name, _)| !is_duplicate(name))
+        .collect()
 }
 
 pub fn metrics_table(s: &Session) -> TextTable {
-    let row = |(name, value): (&str, u64)| vec![capitalised(&identifier_to_words(name)), value.to_string()];
+    let row = |(name, value): (&str, u64)| {
+        vec![capitalised(&identifier_to_words(name)), value.to_string()]
+    };
     let rows = listed_metrics(s.run()).into_iter().map(row).collect();
-    TextTable { columns: vec!["Metric".into(), "Value".into()], rows, conclusion: String::new() }
+    TextTable {
+        columns: vec!["Metric".into(), "Value".into()],
+        rows,
+        conclusion: String::new(),
+    }
 }
 
 /// The columns of [`event_cells`].
-pub const EVENT_COLUMNS: [&str; 7] = ["Event", "ms", "Process", "Kind", "Description", "Lamport", "Vector"];
+pub const EVENT_COLUMNS: [&str; 7] = [
+    "Event",
+    "ms",
+    "Process",
+    "Kind",
+    "Description",
+    "Lamport",
+    "Vector",
+];
 /// A longer run is exported as a file, because the clipboard would block the page.
 const COPIED_EVENTS_MAX: u32 = 20_000;
 
@@ -43,27 +64,50 @@ pub fn event_cells(s: &Session, id: RecordId) -> [String; 7] {
     let (trace, names) = (s.run().trace(), s.run().display_names());
     let record = trace.record(id);
     let vector = trace.vector(record).filter(|_| !s.are_clocks_hidden(id));
-    let sender =
-        (record.kind == RecordKind::Receive && record.message != NONE).then(|| trace.message(record.message).from);
-    let from = sender.map(|node| format!(" from {}", names[usize::from(node)])).unwrap_or_default();
+    let sender = (record.kind == RecordKind::Receive && record.message != NONE)
+        .then(|| trace.message(record.message).from);
+    let from = sender
+        .map(|node| format!(" from {}", names[usize::from(node)]))
+        .unwrap_or_default();
     [
         id.to_string(),
         millis_text(record.at_us),
-        names.get(usize::from(record.node)).map_or("network", String::as_str).into(),
+        names
+            .get(usize::from(record.node))
+            .map_or("network", String::as_str)
+            .into(),
         record.kind.name().into(),
-        s.run().event_name(id).map(|name| format!("{name}: ")).unwrap_or_default() + &s.run().quoted_label(id) + &from,
-        vector.as_ref().map(|_| record.lamport.to_string()).unwrap_or_default(),
-        vector.map(|vector| clock::format_vector(&vector)).unwrap_or_default(),
+        s.run()
+            .event_name(id)
+            .map(|name| format!("{name}: "))
+            .unwrap_or_default()
+            + &s.run().quoted_label(id)
+            + &from,
+        vector
+            .as_ref()
+            .map(|_| record.lamport.to_string())
+            .unwrap_or_default(),
+        vector
+            .map(|vector| clock::format_vector(&vector))
+            .unwrap_or_default(),
     ]
 }
 
 pub fn event_table(s: &Session) -> TextTable {
     let total = s.run().trace().len();
-    let note = format!("These are the first {COPIED_EVENTS_MAX} of {total} events. Export… saves all of them.");
+    let note = format!(
+        "These are the first {COPIED_EVENTS_MAX} of {total} events. Export… saves all of them."
+    );
     TextTable {
         columns: EVENT_COLUMNS.map(String::from).into(),
-        rows: (0..total.min(COPIED_EVENTS_MAX)).map(|id| event_cells(s, id).into()).collect(),
-        conclusion: if total > COPIED_EVENTS_MAX { note } else { String::new() },
+        rows: (0..total.min(COPIED_EVENTS_MAX))
+            .map(|id| event_cells(s, id).into())
+            .collect(),
+        conclusion: if total > COPIED_EVENTS_MAX {
+            note
+        } else {
+            String::new()
+        },
     }
 }
 
@@ -75,8 +119,16 @@ pub(crate) fn mentioned_panel<'a>(text: &str, panels: &'a [Panel]) -> Option<&'a
             !lower[..*at].ends_with(char::is_alphanumeric)
                 && !lower[at + title.len()..].starts_with(char::is_alphanumeric)
         };
-        let at = lower.match_indices(&title.to_ascii_lowercase()).map(|(at, _)| at).find(is_whole_word)?;
+        let at = lower
+            .match_indices(&title.to_ascii_lowercase())
+            .map(|(at, _)| at)
+            .find(is_whole_word)?;
         Some((at, Reverse(title.len()), title))
     };
-    panels.iter().map(Panel::title).filter_map(locate).min().map(|(.., title)| title)
+    panels
+        .iter()
+        .map(Panel::title)
+        .filter_map(locate)
+        .min()
+        .map(|(.., title)| title)
 }

@@ -1,4 +1,5 @@
-//! What exercises ask about an event: its clocks, and the events before it, after it and concurrent with it.
+//! What exercises ask about an event: its clocks, and the events before it, after it and concurrent
+//! with it.
 
 use crate::session::Session;
 use lightcone_base::clock::Relation;
@@ -27,20 +28,34 @@ pub fn event_facts(s: &Session, id: RecordId) -> Option<EventFacts> {
         return None;
     }
     let (run, index) = s.whole_run().unwrap_or((s.run(), s.index()));
-    let (trace, name, mut rows) = (run.trace(), s.view_source().short_name(id), clock_rows(run, id)?);
-    let lists = [("Before", Relation::Before), ("After", Relation::After), ("Concurrent with", Relation::Concurrent)];
+    let (trace, name, mut rows) = (
+        run.trace(),
+        s.view_source().short_name(id),
+        clock_rows(run, id)?,
+    );
+    let lists = [
+        ("Before", Relation::Before),
+        ("After", Relation::After),
+        ("Concurrent with", Relation::Concurrent),
+    ];
     for (label, wanted) in lists {
         let events = (0..trace.len()).filter(|&other| is_event(trace.record(other)));
-        let related = Vec::from_iter(events.filter(|&other| relation(trace, other, id) == Some(wanted)));
-        rows.push((format!("{label} {}", name.as_deref().unwrap_or("it")), list_events(run, index, &related, id)));
+        let related =
+            Vec::from_iter(events.filter(|&other| relation(trace, other, id) == Some(wanted)));
+        rows.push((
+            format!("{label} {}", name.as_deref().unwrap_or("it")),
+            list_events(run, index, &related, id),
+        ));
     }
     Some(EventFacts {
         heading: format!("Event {}", name.unwrap_or_else(|| id.to_string())),
         rows,
-        note: s
-            .whole_run()
-            .is_none()
-            .then(|| format!("The lists cover the run up to {} ms.", millis_text(trace.last_us()))),
+        note: s.whole_run().is_none().then(|| {
+            format!(
+                "The lists cover the run up to {} ms.",
+                millis_text(trace.last_us())
+            )
+        }),
     })
 }
 
@@ -48,9 +63,17 @@ pub fn event_facts(s: &Session, id: RecordId) -> Option<EventFacts> {
 fn clock_rows(run: &Run, id: RecordId) -> Option<Vec<(String, String)>> {
     let (vector, lamport) = (run.observer_clock(id)?, run.trace().record(id).lamport);
     let is_distinct = run.scenario().lab.spec().own_clock.is_some();
-    let own = run.protocol_clock(id).map(|(_, after)| after).filter(|after| is_distinct || *after != vector);
-    let remark = if is_distinct || own.is_some() { " (simulator's)" } else { "" };
-    let mut rows = Vec::from_iter(own.map(|clock| ("Protocol's clock".into(), format_clock(&clock))));
+    let own = run
+        .protocol_clock(id)
+        .map(|(_, after)| after)
+        .filter(|after| is_distinct || *after != vector);
+    let remark = if is_distinct || own.is_some() {
+        " (simulator's)"
+    } else {
+        ""
+    };
+    let mut rows =
+        Vec::from_iter(own.map(|clock| ("Protocol's clock".into(), format_clock(&clock))));
     rows.push(("Vector clock".into(), format_clock(&vector) + remark));
     rows.push(("Lamport clock".into(), format!("{lamport}{remark}")));
     Some(rows)
@@ -59,10 +82,18 @@ fn clock_rows(run: &Run, id: RecordId) -> Option<Vec<(String, String)>> {
 /// Names events process by process. `events` are in the order of the trace.
 fn list_events(run: &Run, index: &DiagramIndex, events: &[RecordId], selected: RecordId) -> String {
     let omitted = events.len().saturating_sub(LISTED_MAX);
-    let first = events.partition_point(|&id| id < selected).saturating_sub(LISTED_MAX / 2).min(omitted);
+    let first = events
+        .partition_point(|&id| id < selected)
+        .saturating_sub(LISTED_MAX / 2)
+        .min(omitted);
     let mut listed = events[first..][..events.len() - omitted].to_vec();
     listed.sort_by_key(|&id| run.trace().record(id).node);
-    let name = |id| index.drawn_name(id).map(String::from).or_else(|| display_event_name(run, id));
+    let name = |id| {
+        index
+            .drawn_name(id)
+            .map(String::from)
+            .or_else(|| display_event_name(run, id))
+    };
     let names = Vec::from_iter(listed.into_iter().filter_map(name)).join(", ");
     match omitted {
         _ if events.is_empty() => "None".into(),

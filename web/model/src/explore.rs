@@ -1,6 +1,7 @@
 //! Settings, progress and result of the search for a run that breaks a rule.
 //!
-//! There is no clock or worker here: messages come in with a timestamp, and effects go out as a [`ExploreEffect`].
+//! There is no clock or worker here: messages come in with a timestamp, and effects go out as a
+//! [`ExploreEffect`].
 
 #[cfg(test)]
 mod tests;
@@ -25,7 +26,10 @@ impl SearchMode {
     pub const ALL: [(SearchMode, &'static str); 3] = [
         (SearchMode::Random, "random requests and faults"),
         (SearchMode::Seeds, "the current run with other seeds"),
-        (SearchMode::Systematic, "all message orders of the current run"),
+        (
+            SearchMode::Systematic,
+            "all message orders of the current run",
+        ),
     ];
 }
 
@@ -100,7 +104,8 @@ pub struct RunningSearch {
     /// The run being shrunk.
     pub failing_run: Option<FailingRunSummary>,
     pub shrink_progress: Option<ShrinkProgress>,
-    /// Working time between the worker's first and latest message. `last_message_ms` is when the latest arrived.
+    /// Working time between the worker's first and latest message. `last_message_ms` is when the
+    /// latest arrived.
     elapsed_ms: f64,
     last_message_ms: Option<f64>,
     /// Runs tried at the first message.
@@ -208,7 +213,10 @@ fn toggle<T: PartialEq>(list: &mut Vec<T>, item: T) {
 }
 
 fn lab_and_switches(session: &Session) -> LabAndSwitches {
-    LabAndSwitches { lab: session.lab().spec(), switches: session.run().scenario().setup.broken.clone() }
+    LabAndSwitches {
+        lab: session.lab().spec(),
+        switches: session.run().scenario().setup.broken.clone(),
+    }
 }
 
 impl Explorer {
@@ -243,12 +251,17 @@ impl Explorer {
 
     /// The title of the search's lab, if another lab is open now.
     pub fn other_lab_title(&self, session: &Session) -> Option<&'static str> {
-        self.lab.filter(|lab| lab.title != session.lab().spec().title).map(|lab| lab.title)
+        self.lab
+            .filter(|lab| lab.title != session.lab().spec().title)
+            .map(|lab| lab.title)
     }
 
     /// Whether the program has changed since the search started.
     pub fn is_out_of_date(&self, session: &Session) -> bool {
-        self.lab.and_then(|lab| lab.program).zip(session.program()).is_some_and(|(old, new)| old != new)
+        self.lab
+            .and_then(|lab| lab.program)
+            .zip(session.program())
+            .is_some_and(|(old, new)| old != new)
     }
 
     /// Also true while paused.
@@ -280,26 +293,40 @@ impl Explorer {
             ExploreCommand::Start => return self.start(session),
             ExploreCommand::Shrink => return self.shrink(session),
             ExploreCommand::Pause | ExploreCommand::Resume => {
-                let SearchStatus::Running(running) = &mut self.status else { return ExploreEffect::None };
+                let SearchStatus::Running(running) = &mut self.status else {
+                    return ExploreEffect::None;
+                };
                 running.paused = command == ExploreCommand::Pause;
                 running.last_message_ms = None;
-                return ExploreEffect::Pause { paused: running.paused };
+                return ExploreEffect::Pause {
+                    paused: running.paused,
+                };
             }
             ExploreCommand::Stop => {
                 let running = self.is_running();
                 self.finish(true, None, None);
-                return if running { ExploreEffect::StopJob } else { ExploreEffect::None };
+                return if running {
+                    ExploreEffect::StopJob
+                } else {
+                    ExploreEffect::None
+                };
             }
             ExploreCommand::Open(version) => {
-                return self.failing_run(version).map_or(ExploreEffect::None, ExploreEffect::Open);
+                return self
+                    .failing_run(version)
+                    .map_or(ExploreEffect::None, ExploreEffect::Open);
             }
             ExploreCommand::HighlightStep(step) => {
                 return self
                     .failing_run(RunVersion::Shrunk)
-                    .map_or(ExploreEffect::None, |failing_run| ExploreEffect::HighlightStep(failing_run, step));
+                    .map_or(ExploreEffect::None, |failing_run| {
+                        ExploreEffect::HighlightStep(failing_run, step)
+                    });
             }
             ExploreCommand::Compare => {
-                return self.failing_run(RunVersion::Shrunk).map_or(ExploreEffect::None, ExploreEffect::Compare);
+                return self
+                    .failing_run(RunVersion::Shrunk)
+                    .map_or(ExploreEffect::None, ExploreEffect::Compare);
             }
         }
         ExploreEffect::None
@@ -317,16 +344,24 @@ impl Explorer {
         let mut scenario = open_scenario.clone();
         if self.mode == SearchMode::Random {
             let (setup, seed) = (open_scenario.setup.clone(), open_scenario.seed);
-            scenario = Scenario { setup, seed, ..Scenario::empty(open_scenario.lab) };
+            scenario = Scenario {
+                setup,
+                seed,
+                ..Scenario::empty(open_scenario.lab)
+            };
         } else if open_scenario.acts.is_empty() {
-            let reason = "The current run has no actions to replay. Select “random requests and faults” instead.";
+            let reason = "The current run has no actions to replay. Select “random requests and \
+                          faults” instead.";
             return ExploreEffect::ShowError(reason.into());
         }
         scenario.setup.broken = self.switches(session);
         let is_systematic = self.mode == SearchMode::Systematic;
         let runs = if is_systematic { 0 } else { self.max_runs };
-        let goal_description =
-            if limits.condition.is_some() { "meets the condition" } else { "violates a selected rule" };
+        let goal_description = if limits.condition.is_some() {
+            "meets the condition"
+        } else {
+            "violates a selected rule"
+        };
         self.status = SearchStatus::Running(Box::new(RunningSearch {
             max_runs: runs,
             is_systematic,
@@ -334,7 +369,11 @@ impl Explorer {
             ..RunningSearch::default()
         }));
         self.lab = Some(session.lab().spec());
-        ExploreEffect::StartJob(Box::new(Job::Explore { scenario, runs, limits }))
+        ExploreEffect::StartJob(Box::new(Job::Explore {
+            scenario,
+            runs,
+            limits,
+        }))
     }
 
     /// The search's limits, or why it cannot start.
@@ -343,10 +382,20 @@ impl Explorer {
         let (faults, max_faults) = (self.faults(session), self.max_faults);
         if !self.condition.trim().is_empty() {
             if self.mode == SearchMode::Systematic {
-                return Err("A search of all message orders can only check rules. Leave the condition empty.".into());
+                return Err(
+                    "A search of all message orders can only check rules. Leave the condition \
+                     empty."
+                        .into(),
+                );
             }
-            let condition = Some(Condition::parse(&self.condition, spec).map_err(|e| e.to_string())?);
-            return Ok(Limits { faults, most: max_faults, watched: Vec::new(), condition });
+            let condition =
+                Some(Condition::parse(&self.condition, spec).map_err(|e| e.to_string())?);
+            return Ok(Limits {
+                faults,
+                most: max_faults,
+                watched: Vec::new(),
+                condition,
+            });
         }
         let mut watched: Vec<&'static str> = spec.rules.iter().map(|r| r.name).collect();
         watched.retain(|rule| self.checks_rule(session, rule));
@@ -356,7 +405,12 @@ impl Explorer {
         if watched.len() == spec.rules.len() {
             watched.clear();
         }
-        Ok(Limits { faults, most: max_faults, watched, condition: None })
+        Ok(Limits {
+            faults,
+            most: max_faults,
+            watched,
+            condition: None,
+        })
     }
 
     fn shrink(&mut self, session: &Session) -> ExploreEffect {
@@ -365,11 +419,15 @@ impl Explorer {
         }
         self.status = SearchStatus::Running(Box::default());
         self.lab = Some(session.lab().spec());
-        ExploreEffect::StartJob(Box::new(Job::Shrink { scenario: session.run().scenario().clone() }))
+        ExploreEffect::StartJob(Box::new(Job::Shrink {
+            scenario: session.run().scenario().clone(),
+        }))
     }
 
     fn failing_run(&self, version: RunVersion) -> Option<Box<FailingRunSummary>> {
-        let SearchStatus::Finished(outcome) = &self.status else { return None };
+        let SearchStatus::Finished(outcome) = &self.status else {
+            return None;
+        };
         let failing_run = match version {
             RunVersion::Shrunk => outcome.shrunk.as_ref().map(|(failing_run, _)| failing_run),
             RunVersion::Original => outcome.original.as_ref(),
@@ -378,10 +436,18 @@ impl Explorer {
     }
 
     /// Handles a message from the worker. Returns the notice to show, if any.
-    pub(crate) fn handle_worker_message(&mut self, message: WorkerMessage, now_ms: f64) -> Option<String> {
-        let SearchStatus::Running(running) = &mut self.status else { return None };
+    pub(crate) fn handle_worker_message(
+        &mut self,
+        message: WorkerMessage,
+        now_ms: f64,
+    ) -> Option<String> {
+        let SearchStatus::Running(running) = &mut self.status else {
+            return None;
+        };
         match message {
-            WorkerMessage::SearchProgress(tried, coverage) => running.record_progress(tried, coverage, now_ms),
+            WorkerMessage::SearchProgress(tried, coverage) => {
+                running.record_progress(tried, coverage, now_ms)
+            }
             WorkerMessage::ViolationFound(tried, coverage, failing_run) => {
                 running.record_progress(tried, coverage, now_ms);
                 running.last_message_ms = None;
@@ -425,10 +491,20 @@ impl Explorer {
         shrunk: Option<(FailingRunSummary, Vec<ShrinkProgress>)>,
         error: Option<String>,
     ) {
-        let SearchStatus::Running(running) = &self.status else { return };
-        let (tried, coverage, rate) = (running.runs_tried, running.coverage, running.runs_per_second());
-        let (original, is_systematic, goal_description, covered) =
-            (running.failing_run.clone(), running.is_systematic, running.goal_description, None);
+        let SearchStatus::Running(running) = &self.status else {
+            return;
+        };
+        let (tried, coverage, rate) = (
+            running.runs_tried,
+            running.coverage,
+            running.runs_per_second(),
+        );
+        let (original, is_systematic, goal_description, covered) = (
+            running.failing_run.clone(),
+            running.is_systematic,
+            running.goal_description,
+            None,
+        );
         let outcome = SearchOutcome {
             runs_tried: tried,
             coverage,

@@ -13,8 +13,9 @@ use crate::share_link;
 use lightcone_diagram::scene::Scene;
 use lightcone_diagram::theme::Theme;
 use lightcone_diagram::{
-    Axis, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset, FigureRequest, FigureSize, Orientation,
-    RecordFilter, axis_range, figure_view, fit_story_figure, lay_out, svg, visible_records,
+    Axis, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset, FigureRequest,
+    FigureSize, Orientation, RecordFilter, axis_range, figure_view, fit_story_figure, lay_out, svg,
+    visible_records,
 };
 use lightcone_engine::Run;
 use lightcone_export::picture::{caption_words, lay_out_with_caption, tex, text_warning, typst};
@@ -110,25 +111,40 @@ impl ExportOptions {
 
     /// PNG pixels per unit of a picture. A slide has at least the resolution of a projector.
     pub fn png_scale(&self, scene: &Scene) -> f64 {
-        let base = if self.size == Some(FigurePreset::Slide) { SLIDE_WIDTH_PX / f64::from(scene.width) } else { 1.0 };
+        let base = if self.size == Some(FigurePreset::Slide) {
+            SLIDE_WIDTH_PX / f64::from(scene.width)
+        } else {
+            1.0
+        };
         base * f64::from(self.scale)
     }
 
-    /// The options with the highest resolution, up to the chosen one, at which a PNG can hold a picture.
+    /// The options with the highest resolution, up to the chosen one, at which a PNG can hold a
+    /// picture.
     pub fn limited_to(self, scene: &Scene) -> ExportOptions {
         let fits = |options: &ExportOptions| {
             options.png_scale(scene) * f64::from(scene.width.max(scene.height)) <= PNG_SIDE_MAX_PX
         };
-        (1..=self.scale).rev().map(|scale| ExportOptions { scale, ..self }).find(fits).unwrap_or(self)
+        (1..=self.scale)
+            .rev()
+            .map(|scale| ExportOptions { scale, ..self })
+            .find(fits)
+            .unwrap_or(self)
     }
 
     pub fn is_highlights(&self) -> bool {
-        matches!(self.range, ExportRange::Highlights | ExportRange::TrimmedHighlights)
+        matches!(
+            self.range,
+            ExportRange::Highlights | ExportRange::TrimmedHighlights
+        )
     }
 
     /// Whether [`Self::range_us`] applies.
     pub fn has_time_range(&self) -> bool {
-        matches!(self.range, ExportRange::TimeRange | ExportRange::TrimmedHighlights)
+        matches!(
+            self.range,
+            ExportRange::TimeRange | ExportRange::TrimmedHighlights
+        )
     }
 
     pub fn is_range_reversed(&self) -> bool {
@@ -138,7 +154,11 @@ impl ExportOptions {
     /// The options after the user has moved an edge.
     pub fn with_time_range(self, range_us: (u64, u64)) -> ExportOptions {
         ExportOptions {
-            range: if self.is_highlights() { ExportRange::TrimmedHighlights } else { ExportRange::TimeRange },
+            range: if self.is_highlights() {
+                ExportRange::TrimmedHighlights
+            } else {
+                ExportRange::TimeRange
+            },
             range_us,
             ..self
         }
@@ -223,23 +243,33 @@ impl ExportedRun {
                 run.extend(s.run().now_us());
                 Some(run)
             }
-            ExportRange::WholeRun | ExportRange::CausalPast => s.is_in_the_past().then(|| s.run_at_latest_record()),
+            ExportRange::WholeRun | ExportRange::CausalPast => {
+                s.is_in_the_past().then(|| s.run_at_latest_record())
+            }
         };
         let exported_run = run.as_ref().unwrap_or(s.run());
         let index = if range == ExportRange::CausalPast {
-            Some(DiagramIndex::filtered(exported_run, RecordFilter::past_of(exported_run, &selected_events(s))))
+            Some(DiagramIndex::filtered(
+                exported_run,
+                RecordFilter::past_of(exported_run, &selected_events(s)),
+            ))
         } else {
-            (exported_run.trace().len() > s.run().trace().len()).then(|| DiagramIndex::of(exported_run))
+            (exported_run.trace().len() > s.run().trace().len())
+                .then(|| DiagramIndex::of(exported_run))
         };
         ExportedRun { run, index }
     }
 
     pub fn run_and_index<'a>(&'a self, s: &'a Session) -> (&'a Run, &'a DiagramIndex) {
-        (self.run.as_ref().unwrap_or(s.run()), self.index.as_ref().unwrap_or(s.index()))
+        (
+            self.run.as_ref().unwrap_or(s.run()),
+            self.index.as_ref().unwrap_or(s.index()),
+        )
     }
 }
 
-/// Lays out a picture. `screen_size` is the diagram's size on screen in pixels; `link` is for the caption.
+/// Lays out a picture. `screen_size` is the diagram's size on screen in pixels; `link` is for the
+/// caption.
 pub fn lay_out_picture(
     s: &Session,
     options: &ExportOptions,
@@ -253,20 +283,43 @@ pub fn lay_out_picture(
         _ => fitted_view(s, run, index, options, screen_size),
     };
     let time = |units: f64| {
-        let scaled =
-            view.scale.as_ref().filter(|_| view.axis == Axis::Story).map(|scale| scale.time_at(scale.px(units)));
-        scaled.unwrap_or_else(|| index.us_at(view.axis, run.trace(), units)).clamp(0.0, s.end_us()) as u64
+        let scaled = view
+            .scale
+            .as_ref()
+            .filter(|_| view.axis == Axis::Story)
+            .map(|scale| scale.time_at(scale.px(units)));
+        scaled
+            .unwrap_or_else(|| index.us_at(view.axis, run.trace(), units))
+            .clamp(0.0, s.end_us()) as u64
     };
-    let range_us = if options.has_time_range() { options.range_us } else { (time(view.from), time(view.to)) };
+    let range_us = if options.has_time_range() {
+        options.range_us
+    } else {
+        (time(view.from), time(view.to))
+    };
     let is_fitted = (options.size, options.range) != (None, ExportRange::Visible);
-    let closable_steps =
-        if view.is_overview() && is_fitted { u64::BITS.min(view.excerpt.events.len() as u32) } else { 0 };
+    let closable_steps = if view.is_overview() && is_fitted {
+        u64::BITS.min(view.excerpt.events.len() as u32)
+    } else {
+        0
+    };
     let scene = if options.caption {
-        lay_out_with_caption(run, index, view, &run.frame(), &caption_words(run, link.filter(|_| options.link)))
+        lay_out_with_caption(
+            run,
+            index,
+            view,
+            &run.frame(),
+            &caption_words(run, link.filter(|_| options.link)),
+        )
     } else {
         lay_out(run, index, &view, &run.frame())
     };
-    ExportPicture { scene, range_us, closable_steps, source }
+    ExportPicture {
+        scene,
+        range_us,
+        closable_steps,
+        source,
+    }
 }
 
 impl ExportPicture {
@@ -276,9 +329,15 @@ impl ExportPicture {
         match options.format {
             ExportFormat::Svg => {
                 let (run, index) = self.source.run_and_index(s);
-                let scenario = if options.speaker_notes { s.scenario() } else { without_speaker_notes(s.scenario()) };
+                let scenario = if options.speaker_notes {
+                    s.scenario()
+                } else {
+                    without_speaker_notes(s.scenario())
+                };
                 Some(match options.animated {
-                    true => svg::write_animated(scene, run, index, theme, &title, ANIMATION_SECONDS),
+                    true => {
+                        svg::write_animated(scene, run, index, theme, &title, ANIMATION_SECONDS)
+                    }
                     false => svg::write(scene, run, index, theme, &title, &scenario.to_json()),
                 })
             }
@@ -289,20 +348,35 @@ impl ExportPicture {
     }
 }
 
-/// The notice about characters that a file cannot show. `has_glyph` says whether the browser can draw one.
-pub fn text_notice(scenes: &[&Scene], format: ExportFormat, has_glyph: &dyn Fn(char) -> bool) -> Option<String> {
-    text_warning(scenes, format, has_glyph).map(|warning| format!("Some text is unreadable: {warning}."))
+/// The notice about characters that a file cannot show. `has_glyph` says whether the browser can
+/// draw one.
+pub fn text_notice(
+    scenes: &[&Scene],
+    format: ExportFormat,
+    has_glyph: &dyn Fn(char) -> bool,
+) -> Option<String> {
+    text_warning(scenes, format, has_glyph)
+        .map(|warning| format!("Some text is unreadable: {warning}."))
 }
 
 fn without_speaker_notes(mut scenario: Scenario) -> Scenario {
-    scenario.steps.iter_mut().for_each(|step| step.notes.clear());
+    scenario
+        .steps
+        .iter_mut()
+        .for_each(|step| step.notes.clear());
     scenario
 }
 
-/// Says whether the file will contain the run's speaker notes. `None` if there are none, or the format never has them.
+/// Says whether the file will contain the run's speaker notes. `None` if there are none, or the
+/// format never has them.
 pub fn speaker_notes_status(s: &Session, options: &ExportOptions) -> Option<&'static str> {
     let contains_scenario = options.format == ExportFormat::Svg && !options.animated;
-    let has_notes = s.run().scenario().steps.iter().any(|step| !step.notes.is_empty());
+    let has_notes = s
+        .run()
+        .scenario()
+        .steps
+        .iter()
+        .any(|step| !step.notes.is_empty());
     (contains_scenario && has_notes).then_some(match options.speaker_notes {
         true => "The file contains your speaker notes. Anyone who has it can read them.",
         false => "Your speaker notes are left out of the file.",
@@ -317,7 +391,12 @@ fn selected_events(s: &Session) -> Vec<RecordId> {
 }
 
 /// The range to show, in axis units; `None` if the included records determine it.
-fn exported_axis_range(s: &Session, run: &Run, index: &DiagramIndex, options: &ExportOptions) -> Option<(f64, f64)> {
+fn exported_axis_range(
+    s: &Session,
+    run: &Run,
+    index: &DiagramIndex,
+    options: &ExportOptions,
+) -> Option<(f64, f64)> {
     let (from_us, to_us) = options.range_us;
     match options.range {
         ExportRange::Visible => Some(s.window()),
@@ -337,8 +416,12 @@ fn fitted_view(
     options: &ExportOptions,
     screen_size: (f32, f32),
 ) -> DiagramView {
-    let mut base =
-        DiagramView { now_us: None, seen_us: None, focus: None, ..s.unframed_view(screen_size.0, screen_size.1) };
+    let mut base = DiagramView {
+        now_us: None,
+        seen_us: None,
+        focus: None,
+        ..s.unframed_view(screen_size.0, screen_size.1)
+    };
     if options.size.is_some() {
         (base.chosen, base.ringed) = ([None; 2], Vec::new());
     }
@@ -346,21 +429,41 @@ fn fitted_view(
     if options.size.is_some() || index.filter().is_some() {
         (base.cut, base.orientation) = (None, Orientation::Right);
     }
-    let size = options.size.map_or(FigureSize::FixedWidth, FigureSize::Preset);
+    let size = options
+        .size
+        .map_or(FigureSize::FixedWidth, FigureSize::Preset);
     let story = FigureRequest::story(size, exported_axis_range(s, run, index, options));
-    let request = FigureRequest { may_skip: options.is_highlights(), has_caption: options.caption, ..story };
+    let request = FigureRequest {
+        may_skip: options.is_highlights(),
+        has_caption: options.caption,
+        ..story
+    };
     let level = match s.effective_detail() {
-        _ if s.is_overview() && !options.is_highlights() && index.filter().is_none() => DetailLevel::Overview,
+        _ if s.is_overview() && !options.is_highlights() && index.filter().is_none() => {
+            DetailLevel::Overview
+        }
         level if options.is_highlights() => level,
         _ => DetailLevel::Summary,
     };
-    let fit = |open| fit_story_figure(run, index, base.clone(), request, &DetailRequest::new(level, open));
+    let fit = |open| {
+        fit_story_figure(
+            run,
+            index,
+            base.clone(),
+            request,
+            &DetailRequest::new(level, open),
+        )
+    };
     let mut view = fit(Vec::new());
     if view.is_overview() && options.open_steps != 0 {
-        let open = (0..u64::BITS).zip(&view.excerpt.events).filter(|(bit, _)| options.open_steps >> bit & 1 == 1);
+        let open = (0..u64::BITS)
+            .zip(&view.excerpt.events)
+            .filter(|(bit, _)| options.open_steps >> bit & 1 == 1);
         view = fit(open.map(|(_, event)| event.id).collect());
     }
-    view.excerpt.events.retain(|event| event.id < run.position());
+    view.excerpt
+        .events
+        .retain(|event| event.id < run.position());
     view
 }
 
@@ -393,17 +496,34 @@ pub fn select_records(s: &Session, options: &ExportOptions) -> RecordSelection {
             let (from, to) = s.window();
             // Include records exactly on the edge.
             let first = bound(from - 1.0);
-            let hidden = s.hidden_kinds().iter().map(|kind| (*kind).to_string()).collect();
-            RecordSelection { first, end: bound(to).max(first), hidden, past_of: Vec::new() }
+            let hidden = s
+                .hidden_kinds()
+                .iter()
+                .map(|kind| (*kind).to_string())
+                .collect();
+            RecordSelection {
+                first,
+                end: bound(to).max(first),
+                hidden,
+                past_of: Vec::new(),
+            }
         }
         ExportRange::Highlights => {
             let view = figure_view(run, index, s.axis(), FigurePreset::Page, None);
             let (first, end) = visible_records(trace, index, &view);
-            RecordSelection { first, end, hidden: nothing_hidden, past_of: Vec::new() }
+            RecordSelection {
+                first,
+                end,
+                hidden: nothing_hidden,
+                past_of: Vec::new(),
+            }
         }
-        ExportRange::WholeRun => {
-            RecordSelection { first: 0, end: trace.len(), hidden: nothing_hidden, past_of: Vec::new() }
-        }
+        ExportRange::WholeRun => RecordSelection {
+            first: 0,
+            end: trace.len(),
+            hidden: nothing_hidden,
+            past_of: Vec::new(),
+        },
         ExportRange::TimeRange | ExportRange::TrimmedHighlights => {
             let first = trace.first_at(from_us);
             RecordSelection {
@@ -413,9 +533,12 @@ pub fn select_records(s: &Session, options: &ExportOptions) -> RecordSelection {
                 past_of: Vec::new(),
             }
         }
-        ExportRange::CausalPast => {
-            RecordSelection { first: 0, end: trace.len(), hidden: nothing_hidden, past_of: selected_events(s) }
-        }
+        ExportRange::CausalPast => RecordSelection {
+            first: 0,
+            end: trace.len(),
+            hidden: nothing_hidden,
+            past_of: selected_events(s),
+        },
     }
 }
 
@@ -429,19 +552,34 @@ pub fn records_text(s: &Session, options: &ExportOptions) -> String {
     let source = ExportedRun::new(s, options.range);
     let (run, index) = source.run_and_index(s);
     if !is_summarised(s, options) {
-        return options.format.write_records_with_steps(run, &select_records(s, options).ids(run)).unwrap_or_default();
+        return options
+            .format
+            .write_records_with_steps(run, &select_records(s, options).ids(run))
+            .unwrap_or_default();
     }
     // A text has no size, so it follows the figure for a page.
     let size = (FigurePreset::Page.width(), FigurePreset::Page.width());
     let view = match options.range {
         ExportRange::Visible => visible_view(s, size),
-        _ => fitted_view(s, run, index, &ExportOptions { size: Some(FigurePreset::Page), ..*options }, size),
+        _ => fitted_view(
+            s,
+            run,
+            index,
+            &ExportOptions {
+                size: Some(FigurePreset::Page),
+                ..*options
+            },
+            size,
+        ),
     };
-    options.format.write_view(run, index, &view).unwrap_or_default()
+    options
+        .format
+        .write_view(run, index, &view)
+        .unwrap_or_default()
 }
 
-/// The shortest URL fragment: the name of an unchanged built-in scenario, or else the whole run. It is for
-/// readers, so it has no speaker notes.
+/// The shortest URL fragment: the name of an unchanged built-in scenario, or else the whole run. It
+/// is for readers, so it has no speaker notes.
 pub fn short_link(s: &Session) -> String {
     let (lab, mut current) = (s.lab().spec().id, s.scenario());
     if let Some(builtin) = s.builtin().filter(|_| s.program().is_none())
@@ -453,10 +591,15 @@ pub fn short_link(s: &Session) -> String {
             return format!("lab={lab}&scenario={}", builtin.id);
         }
     }
-    share_link::write_fragment(lab, &without_speaker_notes(s.scenario()).to_json_line(), &[])
+    share_link::write_fragment(
+        lab,
+        &without_speaker_notes(s.scenario()).to_json_line(),
+        &[],
+    )
 }
 
-/// The link for a caption, if it is short enough. `base_url` is the page's URL without the fragment.
+/// The link for a caption, if it is short enough. `base_url` is the page's URL without the
+/// fragment.
 pub fn caption_link(s: &Session, base_url: &str) -> Option<String> {
     let link = format!("{base_url}#{}", short_link(s));
     (link.chars().count() <= CAPTION_LINK_CHARS).then_some(link)

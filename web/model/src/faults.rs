@@ -26,36 +26,62 @@ fn name(s: &Session, node: NodeId) -> &str {
 }
 
 fn option_for_process(s: &Session, verb: &str, node: NodeId, action: Action) -> FaultOption {
-    let band = s.index().drawn_band(node, s.run().position()).filter(|(_, hue)| *hue != Hue::Grey);
-    let note = band.filter(|_| s.process_status(node.into()) == Status::Up).map_or("", |(words, _)| words);
-    FaultOption { label: format!("{verb} {}", name(s, node)), note: note.into(), command: Command::Action(action) }
+    let band = s
+        .index()
+        .drawn_band(node, s.run().position())
+        .filter(|(_, hue)| *hue != Hue::Grey);
+    let note = band
+        .filter(|_| s.process_status(node.into()) == Status::Up)
+        .map_or("", |(words, _)| words);
+    FaultOption {
+        label: format!("{verb} {}", name(s, node)),
+        note: note.into(),
+        command: Command::Action(action),
+    }
 }
 
 /// The lab's situations that can be triggered now and that start with a matching action.
 fn situations(s: &Session, matches: fn(&Action) -> bool) -> impl Iterator<Item = FaultOption> {
-    s.run().situations().into_iter().enumerate().filter_map(move |(index, situation)| {
-        let SituationSetup::Acts(actions) = &situation.how else { return None };
-        let option =
-            FaultOption { label: situation.name.into(), note: String::new(), command: Command::Situation(index) };
-        actions.first().is_some_and(matches).then_some(option)
-    })
+    s.run()
+        .situations()
+        .into_iter()
+        .enumerate()
+        .filter_map(move |(index, situation)| {
+            let SituationSetup::Acts(actions) = &situation.how else {
+                return None;
+            };
+            let option = FaultOption {
+                label: situation.name.into(),
+                note: String::new(),
+                command: Command::Situation(index),
+            };
+            actions.first().is_some_and(matches).then_some(option)
+        })
 }
 
 pub fn crash_options(s: &Session) -> Vec<FaultOption> {
     let running = nodes(s).filter(|node| s.process_status((*node).into()) != Status::Crashed);
     let each = running.map(|node| option_for_process(s, "Crash", node, Action::Crash(node)));
-    situations(s, |action| matches!(action, Action::Crash(_))).chain(each).collect()
+    situations(s, |action| matches!(action, Action::Crash(_)))
+        .chain(each)
+        .collect()
 }
 
 /// Restart for each crashed process, and Resume for each paused one.
 pub fn recovery_options(s: &Session) -> Vec<FaultOption> {
     let option = |node: NodeId| match s.process_status(node.into()) {
         Status::Up => None,
-        Status::Crashed => Some(option_for_process(s, "Restart", node, Action::Restart(node))),
+        Status::Crashed => Some(option_for_process(
+            s,
+            "Restart",
+            node,
+            Action::Restart(node),
+        )),
         Status::Paused => Some(option_for_process(s, "Resume", node, Action::Resume(node))),
     };
     let each: Vec<FaultOption> = nodes(s).filter_map(option).collect();
-    let all = situations(s, |action| matches!(action, Action::Restart(_))).filter(|_| each.len() > 1);
+    let all =
+        situations(s, |action| matches!(action, Action::Restart(_))).filter(|_| each.len() > 1);
     all.collect::<Vec<_>>().into_iter().chain(each).collect()
 }
 
@@ -64,24 +90,43 @@ pub fn partition_action(groups: &[usize]) -> Action {
     let mut numbers = groups.to_vec();
     numbers.sort_unstable();
     numbers.dedup();
-    let members = |group: usize| (0..groups.len()).filter(|&i| groups[i] == group).map(|i| i as NodeId).collect();
+    let members = |group: usize| {
+        (0..groups.len())
+            .filter(|&i| groups[i] == group)
+            .map(|i| i as NodeId)
+            .collect()
+    };
     Action::Partition(numbers.into_iter().map(members).collect())
 }
 
 fn separate(s: &Session, side: &[NodeId]) -> Action {
-    partition_action(&nodes(s).map(|node| usize::from(!side.contains(&node))).collect::<Vec<_>>())
+    partition_action(
+        &nodes(s)
+            .map(|node| usize::from(!side.contains(&node)))
+            .collect::<Vec<_>>(),
+    )
 }
 
-/// A largest minority of the processes with the first role, with their leader. One client joins them, because nothing
-/// would happen on their side without requests.
+/// A largest minority of the processes with the first role, with their leader. One client joins
+/// them, because nothing would happen on their side without requests.
 fn minority(s: &Session) -> Option<Vec<NodeId>> {
     let role = |node: NodeId| s.run().role(node);
-    let (mut peers, others): (Vec<NodeId>, Vec<NodeId>) = nodes(s).partition(|node| role(*node) == role(0));
-    let leads =
-        |node: &NodeId| s.index().drawn_band(*node, s.run().position()).is_some_and(|(_, hue)| hue == Hue::Green);
+    let (mut peers, others): (Vec<NodeId>, Vec<NodeId>) =
+        nodes(s).partition(|node| role(*node) == role(0));
+    let leads = |node: &NodeId| {
+        s.index()
+            .drawn_band(*node, s.run().position())
+            .is_some_and(|(_, hue)| hue == Hue::Green)
+    };
     peers.sort_by_key(|node| !leads(node));
     peers.truncate(Some(peers.len().saturating_sub(1) / 2).filter(|size| *size > 0)?);
-    let takes_requests = |node: &NodeId| s.lab().spec().operations.iter().any(|op| op.is_taken_by(role(*node)));
+    let takes_requests = |node: &NodeId| {
+        s.lab()
+            .spec()
+            .operations
+            .iter()
+            .any(|op| op.is_taken_by(role(*node)))
+    };
     peers.extend(others.into_iter().find(takes_requests));
     Some(peers)
 }
@@ -93,13 +138,24 @@ pub fn partition_options(s: &Session) -> Vec<FaultOption> {
     }
     let preset = |label: &str, side: Vec<NodeId>| FaultOption {
         label: label.into(),
-        note: side.iter().map(|node| name(s, *node)).collect::<Vec<_>>().join(", "),
+        note: side
+            .iter()
+            .map(|node| name(s, *node))
+            .collect::<Vec<_>>()
+            .join(", "),
         command: Command::Action(separate(s, &side)),
     };
-    let minority = minority(s).filter(|side| side.len() > 1).map(|side| preset("Cut off a minority", side));
-    let halves = (count > 3).then(|| preset("Split in half", nodes(s).take(count.div_ceil(2)).collect()));
+    let minority = minority(s)
+        .filter(|side| side.len() > 1)
+        .map(|side| preset("Cut off a minority", side));
+    let halves =
+        (count > 3).then(|| preset("Split in half", nodes(s).take(count.div_ceil(2)).collect()));
     let each = nodes(s).map(|node| option_for_process(s, "Isolate", node, separate(s, &[node])));
-    situations(s, |action| matches!(action, Action::Partition(_))).chain(minority).chain(halves).chain(each).collect()
+    situations(s, |action| matches!(action, Action::Partition(_)))
+        .chain(minority)
+        .chain(halves)
+        .chain(each)
+        .collect()
 }
 
 /// Each running timer, for a user who holds messages.
@@ -111,20 +167,27 @@ pub fn timeout_options(s: &Session) -> Vec<FaultOption> {
         };
         s.run().running_timers(node).into_iter().map(option)
     };
-    let mut options: Vec<FaultOption> =
-        nodes(s).filter(|node| s.process_status((*node).into()) == Status::Up).flat_map(of_process).collect();
+    let mut options: Vec<FaultOption> = nodes(s)
+        .filter(|node| s.process_status((*node).into()) == Status::Up)
+        .flat_map(of_process)
+        .collect();
     options.dedup();
     options
 }
 
-/// Converts a percentage to a JSON fraction. Invalid input is passed on for the scenario parser to reject.
+/// Converts a percentage to a JSON fraction. Invalid input is passed on for the scenario parser to
+/// reject.
 pub fn percent_to_json(text: &str) -> String {
     let text = &*text.trim().replace(',', ".");
     let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
     let digits = |t: &str| t.bytes().all(|b| b.is_ascii_digit());
-    let ppm = (digits(whole) && digits(fraction) && fraction.len() <= 4 && whole.len() <= 4 && !text.is_empty())
-        .then(|| format!("{whole}{fraction:0<4}").parse::<u32>().ok())
-        .flatten();
+    let ppm = (digits(whole)
+        && digits(fraction)
+        && fraction.len() <= 4
+        && whole.len() <= 4
+        && !text.is_empty())
+    .then(|| format!("{whole}{fraction:0<4}").parse::<u32>().ok())
+    .flatten();
     ppm.map_or_else(|| quote(text), probability_text)
 }
 
@@ -134,7 +197,12 @@ mod tests {
 
     #[test]
     fn percentages_become_fractions_without_rounding() {
-        for (text, json) in [("25", "0.25"), ("0.5", "0.005"), ("100", "1"), ("0.0001", "0.000001")] {
+        for (text, json) in [
+            ("25", "0.25"),
+            ("0.5", "0.005"),
+            ("100", "1"),
+            ("0.0001", "0.000001"),
+        ] {
             assert_eq!(percent_to_json(text), json);
         }
         for text in ["", "x", "1.23456", "-1", "1e2"] {

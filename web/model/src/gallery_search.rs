@@ -2,7 +2,9 @@
 
 /// Lower-case words without punctuation, so that "chandy lamport" finds "Chandy–Lamport".
 fn words(text: &str) -> impl Iterator<Item = String> {
-    text.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty()).map(str::to_lowercase)
+    text.split(|c: char| !c.is_alphanumeric())
+        .filter(|word| !word.is_empty())
+        .map(str::to_lowercase)
 }
 
 /// Whether each word of the query begins a word in one of the texts.
@@ -18,8 +20,15 @@ mod tests {
     #[test]
     fn every_word_must_begin_a_word_of_the_entry() {
         let entry = ["Chandy–Lamport snapshots", "Clocks and global state"];
-        let found =
-            ["", " ", "chandy-lamport", "SNAP clock", "port", "chandy paxos"].map(|query| matches(query, &entry));
+        let found = [
+            "",
+            " ",
+            "chandy-lamport",
+            "SNAP clock",
+            "port",
+            "chandy paxos",
+        ]
+        .map(|query| matches(query, &entry));
         assert_eq!(found, [true, true, true, true, false, false]);
     }
 }

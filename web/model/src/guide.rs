@@ -21,8 +21,8 @@ pub enum GuideCommand {
     Tour,
     /// Opens the guide of the lab with this id.
     Start(&'static str),
-    /// The text of a guide or an answer has arrived; without `source`, from the user's own file. With `restored`, the
-    /// open run comes from a link or reload and is kept.
+    /// The text of a guide or an answer has arrived; without `source`, from the user's own file.
+    /// With `restored`, the open run comes from a link or reload and is kept.
     Loaded {
         source: Option<GuideSource>,
         text: String,
@@ -89,9 +89,18 @@ pub fn builtin_names() -> impl Iterator<Item = &'static str> {
 
 /// The lab to study after a guide; `None` after the last lab.
 pub fn next_lab(labs: Labs, player: &GuidePlayer) -> Option<&'static LabSpec> {
-    let current_lab = player.lab_at_step(player.current_step).filter(|_| player.source != GuideSource::Builtin(TOUR));
-    let next = labs.native.iter().position(|lab| Some(*lab) == current_lab).map_or(0, |index| index + 1);
-    labs.native[next..].iter().map(|lab| lab.spec()).find(|spec| find_name(spec.id).is_some())
+    let current_lab = player
+        .lab_at_step(player.current_step)
+        .filter(|_| player.source != GuideSource::Builtin(TOUR));
+    let next = labs
+        .native
+        .iter()
+        .position(|lab| Some(*lab) == current_lab)
+        .map_or(0, |index| index + 1);
+    labs.native[next..]
+        .iter()
+        .map(|lab| lab.spec())
+        .find(|spec| find_name(spec.id).is_some())
 }
 
 #[cfg(test)]

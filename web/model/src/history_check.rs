@@ -14,8 +14,8 @@ use crate::Store;
 use crate::jobs::Job;
 use crate::saved_file::SavedFile;
 use lightcone_consistency::{
-    CheckResult, Consistency, History, LineError, Model, TestVerdict, Verdict, format_summary, parse_history,
-    parse_maelstrom_history, parse_with_best_model,
+    CheckResult, Consistency, History, LineError, Model, TestVerdict, Verdict, format_summary,
+    parse_history, parse_maelstrom_history, parse_with_best_model,
 };
 use lightcone_diagram::HistoryGeometry;
 use lightcone_export::history::ClientHistory;
@@ -122,12 +122,20 @@ impl Default for HistoryCheckState {
 
 impl HistoryCheckState {
     pub(crate) fn load_run_operations(&mut self, operations: ClientHistory) {
-        let is_unchanged = self.file_name.is_none() && self.text == operations.text && self.error.is_none();
+        let is_unchanged =
+            self.file_name.is_none() && self.text == operations.text && self.error.is_none();
         if is_unchanged && !self.results.is_empty() {
             return;
         }
         let parsed = if operations.text.is_empty() {
-            Ok((if self.model.is_workload() { Model::Register } else { self.model }, History::default()))
+            Ok((
+                if self.model.is_workload() {
+                    Model::Register
+                } else {
+                    self.model
+                },
+                History::default(),
+            ))
         } else {
             parse_with_best_model(&operations.text)
         };
@@ -157,8 +165,16 @@ impl HistoryCheckState {
     /// The opened file and its model, to store for a reload.
     pub(crate) fn to_saved_file(&self) -> Option<SavedFile> {
         let name = self.file_name.clone()?;
-        let settings = if self.has_diagram { TEST_SETTINGS } else { self.model.name() };
-        Some(SavedFile { name, settings: settings.into(), text: Some(self.text.clone()) })
+        let settings = if self.has_diagram {
+            TEST_SETTINGS
+        } else {
+            self.model.name()
+        };
+        Some(SavedFile {
+            name,
+            settings: settings.into(),
+            text: Some(self.text.clone()),
+        })
     }
 
     pub fn restore(&mut self, name: String, model_name: &str, text: String) {
@@ -166,15 +182,33 @@ impl HistoryCheckState {
             return self.open_test(Some((name, text)), true);
         }
         self.open(name, text);
-        if let Some(model) = Model::ALL.into_iter().find(|model| model.name() == model_name && *model != self.model) {
+        if let Some(model) = Model::ALL
+            .into_iter()
+            .find(|model| model.name() == model_name && *model != self.model)
+        {
             self.set_model(model);
         }
     }
 
-    fn load_history(&mut self, file: Option<String>, text: String, parsed: Result<(Model, History), LineError>) {
-        // A run's history is loaded again after every change, but a new file starts at the strictest level.
-        let shown_consistency = if file.is_none() { self.shown_consistency } else { Consistency::Linearizable };
-        *self = HistoryCheckState { file_name: file, text, shown_consistency, ..HistoryCheckState::default() };
+    fn load_history(
+        &mut self,
+        file: Option<String>,
+        text: String,
+        parsed: Result<(Model, History), LineError>,
+    ) {
+        // A run's history is loaded again after every change, but a new file starts at the
+        // strictest level.
+        let shown_consistency = if file.is_none() {
+            self.shown_consistency
+        } else {
+            Consistency::Linearizable
+        };
+        *self = HistoryCheckState {
+            file_name: file,
+            text,
+            shown_consistency,
+            ..HistoryCheckState::default()
+        };
         match parsed {
             Ok((model, history)) => {
                 (self.model, self.history) = (model, Rc::new(history));
@@ -191,7 +225,9 @@ impl HistoryCheckState {
     pub(crate) fn set_model(&mut self, model: Model) {
         match parse_history(&self.text, model) {
             Ok(mut history) => {
-                history.faults.append(&mut Rc::make_mut(&mut self.history).faults);
+                history
+                    .faults
+                    .append(&mut Rc::make_mut(&mut self.history).faults);
                 (self.model, self.history, self.error) = (model, Rc::new(history), None);
                 self.restart_check();
             }
@@ -204,22 +240,37 @@ impl HistoryCheckState {
         if !self.model.consistencies().contains(&self.shown_consistency) {
             self.shown_consistency = self.model.consistencies()[0];
         }
-        (self.results, self.shown_part, self.selected, self.worker_progress) = (Vec::new(), None, None, None);
+        (
+            self.results,
+            self.shown_part,
+            self.selected,
+            self.worker_progress,
+        ) = (Vec::new(), None, None, None);
         self.pending_check = Some(MultiLevelCheck::new(Rc::clone(&self.history), self.model));
         self.update_geometry();
     }
 
     /// Checks until `should_yield` returns true. Returns a job for a worker if it has not finished.
-    pub(crate) fn check_or_delegate(&mut self, mut should_yield: impl FnMut() -> bool) -> Option<Job> {
+    pub(crate) fn check_or_delegate(
+        &mut self,
+        mut should_yield: impl FnMut() -> bool,
+    ) -> Option<Job> {
         let check = self.pending_check.as_mut()?;
         while check.step() {
             if should_yield() {
                 self.pending_check = None;
                 self.worker_progress = Some((0, 1));
-                return Some(Job::CheckHistory { text: self.text.clone(), model: self.model });
+                return Some(Job::CheckHistory {
+                    text: self.text.clone(),
+                    model: self.model,
+                });
             }
         }
-        let results = self.pending_check.take().map(MultiLevelCheck::into_results).unwrap_or_default();
+        let results = self
+            .pending_check
+            .take()
+            .map(MultiLevelCheck::into_results)
+            .unwrap_or_default();
         self.set_results(results);
         None
     }
@@ -242,7 +293,11 @@ impl HistoryCheckState {
     }
 
     pub fn result_for(&self, consistency: Consistency) -> Option<&ConsistencyResult> {
-        let index = self.model.consistencies().iter().position(|other| *other == consistency)?;
+        let index = self
+            .model
+            .consistencies()
+            .iter()
+            .position(|other| *other == consistency)?;
         self.results.get(index)
     }
 
@@ -272,20 +327,31 @@ impl HistoryCheckState {
         Some(TestVerdict::new(&self.history, self.worst_result()?))
     }
 
-    /// A test without node logs has no bar for its verdict, and looks like any other history of registers.
+    /// A test without node logs has no bar for its verdict, and looks like any other history of
+    /// registers.
     fn failed_test_note(&self) -> Option<String> {
-        let may_be_test =
-            self.file_name.is_some() && matches!(self.model, Model::Register | Model::CasRegister | Model::Kv);
+        let may_be_test = self.file_name.is_some()
+            && matches!(self.model, Model::Register | Model::CasRegister | Model::Kv);
         let test = self.test_verdict().filter(|_| may_be_test)?;
         let differs = test.verdict != self.worst_result()?.verdict;
-        differs.then(|| format!(" {} As a Maelstrom test, it is therefore not valid.", test.evidence))
+        differs.then(|| {
+            format!(
+                " {} As a Maelstrom test, it is therefore not valid.",
+                test.evidence
+            )
+        })
     }
 
     /// Explains the current verdict.
     pub fn describe_verdict(&self) -> String {
-        match (self.result_for(self.shown_consistency), self.judgements().first()) {
+        match (
+            self.result_for(self.shown_consistency),
+            self.judgements().first(),
+        ) {
             (Some(ConsistencyResult::Inapplicable(reason)), _) => format!("{reason}."),
-            (_, Some(worst)) => format_summary(&self.history, worst) + &self.failed_test_note().unwrap_or_default(),
+            (_, Some(worst)) => {
+                format_summary(&self.history, worst) + &self.failed_test_note().unwrap_or_default()
+            }
             _ => String::new(),
         }
     }
@@ -310,7 +376,12 @@ impl HistoryCheckState {
         self.selected = operation;
         let operation = self.history.operations.get(operation?)?;
         let record = |line: usize| self.records.get(line.checked_sub(1)?).copied();
-        Some((record(operation.invoked.line)?, operation.returned.and_then(|position| record(position.line))))
+        Some((
+            record(operation.invoked.line)?,
+            operation
+                .returned
+                .and_then(|position| record(position.line)),
+        ))
     }
 
     /// The results to draw. The operations are shown even before there is a verdict.
@@ -333,7 +404,11 @@ impl HistoryCheckState {
 
     fn update_geometry(&mut self) {
         let judgements = self.drawn_judgements();
-        let mut shown: Vec<usize> = judgements.iter().flat_map(|judgement| &judgement.operations).copied().collect();
+        let mut shown: Vec<usize> = judgements
+            .iter()
+            .flat_map(|judgement| &judgement.operations)
+            .copied()
+            .collect();
         shown.sort_unstable();
         shown.dedup();
         self.geometry = HistoryGeometry::new(&self.history, &judgements);

@@ -1,4 +1,5 @@
-//! A log or history on the lab screen. The screen treats both as a list of items: events or operations.
+//! A log or history on the lab screen. The screen treats both as a list of items: events or
+//! operations.
 
 mod figure;
 
@@ -56,14 +57,20 @@ pub struct ImportedScreen {
 impl ImportedScreen {
     pub(crate) fn views(&self, file: &ImportedFile) -> [FileView; 2] {
         let offered = file.views();
-        let chosen = self.chosen_views.filter(|views| views.iter().all(|view| offered.contains(view)));
+        let chosen = self
+            .chosen_views
+            .filter(|views| views.iter().all(|view| offered.contains(view)));
         chosen.unwrap_or([offered[0], *offered.get(1).unwrap_or(&offered[0])])
     }
 
     /// The line that the File view marks.
     pub fn marked_line(&self, file: &ImportedFile) -> Option<usize> {
-        let visited = self.visited_line.filter(|(_, selected)| *selected == file.selected_position());
-        visited.map(|(line, _)| line).or_else(|| file.selected_line())
+        let visited = self
+            .visited_line
+            .filter(|(_, selected)| *selected == file.selected_position());
+        visited
+            .map(|(line, _)| line)
+            .or_else(|| file.selected_line())
     }
 }
 
@@ -82,7 +89,12 @@ impl ImportedFile {
 
     pub fn title(&self) -> String {
         match (self.kind, self.log.get().files.as_slice()) {
-            (ImportedKind::History, _) => self.history.get().file_name.clone().unwrap_or_else(|| "history".into()),
+            (ImportedKind::History, _) => self
+                .history
+                .get()
+                .file_name
+                .clone()
+                .unwrap_or_else(|| "history".into()),
             (_, []) => String::new(),
             (_, [(name, _)]) => name.clone(),
             (_, [(first, _), (second, _)]) => format!("{first} and {second}"),
@@ -93,11 +105,22 @@ impl ImportedFile {
     /// Such as "6 events on 2 processes".
     pub fn describe_size(&self) -> String {
         if !self.is_log() {
-            return pluralize(self.history.get().history.operations.len() as u64, "operation", "operations");
+            return pluralize(
+                self.history.get().history.operations.len() as u64,
+                "operation",
+                "operations",
+            );
         }
-        let lanes = self.log.get().execution().map_or(0, |execution| execution.hosts.len());
+        let lanes = self
+            .log
+            .get()
+            .execution()
+            .map_or(0, |execution| execution.hosts.len());
         let events = pluralize(self.item_count() as u64, "event", "events");
-        format!("{events} on {}", pluralize(lanes as u64, "process", "processes"))
+        format!(
+            "{events} on {}",
+            pluralize(lanes as u64, "process", "processes")
+        )
     }
 
     pub fn item_noun(&self) -> &'static str {
@@ -116,7 +139,12 @@ impl ImportedFile {
     pub fn views(&self) -> &'static [FileView] {
         use FileView::{Events, File, Operations, Reading};
         // Traces and Maelstrom's logs leave nothing to guess.
-        let is_certain = self.log.get().reading.as_ref().is_some_and(|reading| reading.preview.is_empty());
+        let is_certain = self
+            .log
+            .get()
+            .reading
+            .as_ref()
+            .is_some_and(|reading| reading.preview.is_empty());
         match (self.kind, self.has_diagram()) {
             (ImportedKind::Log, true) if is_certain => &[Events, File],
             (ImportedKind::Log, true) => &[Reading, Events, File],
@@ -129,13 +157,20 @@ impl ImportedFile {
     /// The sections of the column, with their names.
     pub fn sections(&self) -> Vec<(Section, &'static str)> {
         let has_verdict = !self.is_log() || self.log.get().execution().is_some();
-        let selection = if self.is_log() { "Selected event" } else { "Selected operation" };
+        let selection = if self.is_log() {
+            "Selected event"
+        } else {
+            "Selected operation"
+        };
         let all = [
             has_verdict.then_some((Section::Rules, "Verdict")),
             self.has_diagram().then_some((Section::Why, selection)),
             (has_verdict && !self.notes().is_empty()).then_some((Section::Steps, "Notes")),
         ];
-        all.into_iter().flatten().filter(|_| !self.is_format_form_open()).collect()
+        all.into_iter()
+            .flatten()
+            .filter(|_| !self.is_format_form_open())
+            .collect()
     }
 
     /// The verdict with its words. For the messages of a Maelstrom test, it is the test's.
@@ -143,18 +178,28 @@ impl ImportedFile {
         let checker = self.history.get();
         match self.kind {
             ImportedKind::Log if !checker.has_diagram => self.log.get().headline(),
-            ImportedKind::Log if let Some(test) = checker.test_verdict() => (test.verdict, capitalised(&test.words)),
+            ImportedKind::Log if let Some(test) = checker.test_verdict() => {
+                (test.verdict, capitalised(&test.words))
+            }
             _ => checker.headline(checker.shown_consistency),
         }
     }
 
     /// Sentences about how the file was understood.
     pub fn notes(&self) -> Vec<String> {
-        if self.is_log() { self.log.get().notes() } else { self.history.get().notes() }
+        if self.is_log() {
+            self.log.get().notes()
+        } else {
+            self.history.get().notes()
+        }
     }
 
     pub fn item_count(&self) -> usize {
-        if self.is_log() { self.log.get().view.order.len() } else { self.history.get().shown_operations.len() }
+        if self.is_log() {
+            self.log.get().view.order.len()
+        } else {
+            self.history.get().shown_operations.len()
+        }
     }
 
     /// The selected item's position, counted from 0 in the order of the diagram.
@@ -163,7 +208,10 @@ impl ImportedFile {
             return self.log.get().view.selected_position();
         }
         let checker = self.history.get();
-        checker.shown_operations.binary_search(&checker.selected?).ok()
+        checker
+            .shown_operations
+            .binary_search(&checker.selected?)
+            .ok()
     }
 
     fn selected_line(&self) -> Option<usize> {
@@ -179,17 +227,26 @@ impl ImportedFile {
     /// The command that selects the item at a position, if there is one.
     pub fn select_command(&self, position: usize) -> Option<Command> {
         Some(match self.kind {
-            ImportedKind::Log => Command::Log(LogCommand::GoToEvent(*self.log.get().view.order.get(position)?)),
-            ImportedKind::History => {
-                Command::History(HistoryCommand::GoToOperation(*self.history.get().shown_operations.get(position)?))
-            }
+            ImportedKind::Log => Command::Log(LogCommand::GoToEvent(
+                *self.log.get().view.order.get(position)?,
+            )),
+            ImportedKind::History => Command::History(HistoryCommand::GoToOperation(
+                *self.history.get().shown_operations.get(position)?,
+            )),
         })
     }
 
     /// The command that selects the next or previous item. A history starts at its violation.
     pub fn step_command(&self, forward: bool) -> Option<Command> {
-        match (self.selected_position(), self.history.get().first_violating_operation()) {
-            (Some(position), _) => self.select_command(if forward { position + 1 } else { position.checked_sub(1)? }),
+        match (
+            self.selected_position(),
+            self.history.get().first_violating_operation(),
+        ) {
+            (Some(position), _) => self.select_command(if forward {
+                position + 1
+            } else {
+                position.checked_sub(1)?
+            }),
             (None, Some(operation)) if !self.is_log() => {
                 Some(Command::History(HistoryCommand::GoToOperation(operation)))
             }
@@ -203,18 +260,33 @@ impl ImportedFile {
             ImportedKind::Log => self.log.get().event_rows(positions),
             ImportedKind::History => self.history.get().operation_rows(positions),
         };
-        TextTable { columns: columns.iter().map(ToString::to_string).collect(), rows, ..TextTable::default() }
+        TextTable {
+            columns: columns.iter().map(ToString::to_string).collect(),
+            rows,
+            ..TextTable::default()
+        }
     }
 
     pub fn line_count(&self) -> usize {
-        if self.is_log() { self.log.get().line_count } else { self.history.get().text.lines().count() }
+        if self.is_log() {
+            self.log.get().line_count
+        } else {
+            self.history.get().text.lines().count()
+        }
     }
 
     /// The lines with these numbers, which run from 1 through all files.
     pub fn lines(&self, numbers: Range<usize>) -> Vec<(usize, String)> {
         let (viewer, checker) = (self.log.get(), self.history.get());
-        let text = if self.is_log() { &viewer.text } else { &checker.text };
-        let lines = text.lines().skip(numbers.start - 1).map(|line| truncate_to_bytes(line, SHOWN_LINE_BYTES).into());
+        let text = if self.is_log() {
+            &viewer.text
+        } else {
+            &checker.text
+        };
+        let lines = text
+            .lines()
+            .skip(numbers.start - 1)
+            .map(|line| truncate_to_bytes(line, SHOWN_LINE_BYTES).into());
         numbers.zip(lines).collect()
     }
 }

@@ -1,7 +1,7 @@
 //! Long jobs, and the messages that a worker sends back.
 //!
-//! A worker is a second instance of this program. It starts with its job and ends when it answers or is cancelled. It
-//! runs its [`JobRunner`] in slices, so that it can be paused.
+//! A worker is a second instance of this program. It starts with its job and ends when it answers
+//! or is cancelled. It runs its [`JobRunner`] in slices, so that it can be paused.
 
 mod runner;
 #[cfg(test)]
@@ -105,7 +105,11 @@ impl FailingRunSummary {
         if self.rule == CONDITION_RULE_NAME {
             self.explain.clone()
         } else {
-            format!("The rule “{}” is violated. {}", identifier_to_words(&self.rule), self.explain)
+            format!(
+                "The rule “{}” is violated. {}",
+                identifier_to_words(&self.rule),
+                self.explain
+            )
         }
     }
 
@@ -114,7 +118,11 @@ impl FailingRunSummary {
         let run = lightcone_engine::run(scenario);
         let violation = run.violations().into_iter().next()?;
         let at_us = run.trace().record(violation.id).at_us;
-        let size = RunSize { acts: run.scenario().acts.len(), processes: run.names().len(), events: violation.id + 1 };
+        let size = RunSize {
+            acts: run.scenario().acts.len(),
+            processes: run.names().len(),
+            events: violation.id + 1,
+        };
         Some(runner::summarise_failure(
             run.scenario(),
             (violation.rule, violation.explain.as_str(), violation.id),
@@ -129,7 +137,13 @@ impl ShrinkProgress {
     fn new(pass: Pass, runs: u32, size: RunSize) -> ShrinkProgress {
         let actions = u32::try_from(size.acts).unwrap_or(u32::MAX);
         let processes = u32::try_from(size.processes).unwrap_or(u32::MAX);
-        ShrinkProgress { says: pass.description().into(), runs, acts: actions, processes, events: size.events }
+        ShrinkProgress {
+            says: pass.description().into(),
+            runs,
+            acts: actions,
+            processes,
+            events: size.events,
+        }
     }
 }
 
@@ -162,7 +176,10 @@ impl Job {
         match self {
             Job::Explore { .. } => "Searching for a failing run",
             Job::Shrink { .. } => "Minimising the failing run",
-            Job::ExportRecords { format: ExportFormat::JsonLines, .. } => "Writing the trace",
+            Job::ExportRecords {
+                format: ExportFormat::JsonLines,
+                ..
+            } => "Writing the trace",
             Job::ExportRecords { .. } => "Writing the file",
             Job::CheckHistory { .. } => "Checking the history",
             Job::Test(_) => "Running the tests",

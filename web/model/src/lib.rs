@@ -1,8 +1,9 @@
 //! The page's state and logic, without a browser.
 //!
-//! A [`Page`](page::Page) holds all state, and the user changes it with a [`Command`](command::Command). Its centre is the
-//! [`Session`](session::Session), a run with its view settings. Each feature has a module with its data and commands, and
-//! one of the same name in [`controllers`]. The outside world is behind the trait [`Platform`](platform::Platform).
+//! A [`Page`](page::Page) holds all state, and the user changes it with a
+//! [`Command`](command::Command). Its centre is the [`Session`](session::Session), a run with its
+//! view settings. Each feature has a module with its data and commands, and one of the same name in
+//! [`controllers`]. The outside world is behind the trait [`Platform`](platform::Platform).
 
 pub mod branches;
 pub mod canvas_state;

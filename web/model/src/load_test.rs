@@ -1,6 +1,7 @@
 //! Tracks a load test: seeded random requests, run until the last reply. Works for every lab.
 //!
-//! Progress is counted from the records alone, so faults during a load test need no special handling.
+//! Progress is counted from the records alone, so faults during a load test need no special
+//! handling.
 
 use lightcone_engine::Run;
 use lightcone_trace::{Action, NodeId, RecordId, RecordKind, Workload};
@@ -109,10 +110,13 @@ impl LoadTest {
     }
 
     fn owns_request(&self, run: &Run, id: RecordId) -> bool {
-        let Some(Action::Request(request)) = run.action_of(id) else { return false };
+        let Some(Action::Request(request)) = run.action_of(id) else {
+            return false;
+        };
         // A workload's fixed arguments distinguish its requests from those of other load tests.
         let matches_workload = |w: &Workload| {
-            let same_operation = w.operation.name == request.operation.name && w.nodes.contains(&request.node);
+            let same_operation =
+                w.operation.name == request.operation.name && w.nodes.contains(&request.node);
             same_operation && request.args.has_all_of(&w.args)
         };
         self.workloads.iter().any(matches_workload)
@@ -120,8 +124,8 @@ impl LoadTest {
 
     fn count_record(&mut self, run: &Run, id: RecordId) {
         let record = *run.trace().record(id);
-        let is_own_request =
-            matches!(record.kind, RecordKind::Request | RecordKind::Refused) && self.owns_request(run, id);
+        let is_own_request = matches!(record.kind, RecordKind::Request | RecordKind::Refused)
+            && self.owns_request(run, id);
         let counts = &mut self.counts;
         match record.kind {
             RecordKind::Request if is_own_request => {
@@ -130,7 +134,9 @@ impl LoadTest {
             }
             RecordKind::Refused if is_own_request => counts.refused += 1,
             RecordKind::Reply => {
-                let Some((_, at_us)) = counts.pending.remove(&record.cause) else { return };
+                let Some((_, at_us)) = counts.pending.remove(&record.cause) else {
+                    return;
+                };
                 counts.answered += 1;
                 counts.latencies_us.push(record.at_us - at_us);
             }
@@ -147,12 +153,15 @@ impl LoadTest {
     /// Requests not yet sent or not yet answered.
     pub fn remaining_requests(&self) -> u64 {
         let c = &self.counts;
-        self.total_requests().saturating_sub(c.answered + c.refused + c.lost)
+        self.total_requests()
+            .saturating_sub(c.answered + c.refused + c.lost)
     }
 
     pub(crate) fn is_stuck(&self, now_us: u64) -> bool {
         let longest_interval_us = self.workloads.iter().map(|w| w.every_us).max().unwrap_or(0);
-        now_us > self.counts.last_progress_us.max(self.started_at_us) + STALL_TIMEOUT_US.max(2 * longest_interval_us)
+        now_us
+            > self.counts.last_progress_us.max(self.started_at_us)
+                + STALL_TIMEOUT_US.max(2 * longest_interval_us)
     }
 
     /// Some operations never reply.
@@ -163,25 +172,40 @@ impl LoadTest {
     /// Requests answered, refused or lost. Without replies, accepted requests count as done.
     pub fn completed_requests(&self) -> u64 {
         let c = &self.counts;
-        c.refused + if self.has_replies() { c.answered + c.lost } else { c.accepted }
+        c.refused
+            + if self.has_replies() {
+                c.answered + c.lost
+            } else {
+                c.accepted
+            }
     }
 
     /// Simulated time from the start to the latest progress.
     pub fn duration_us(&self) -> u64 {
-        self.counts.last_progress_us.saturating_sub(self.started_at_us)
+        self.counts
+            .last_progress_us
+            .saturating_sub(self.started_at_us)
     }
 
     /// Median and 95th percentile of the latency.
     pub fn latency_percentiles_us(&self) -> Option<(u64, u64)> {
         let mut sorted = self.counts.latencies_us.clone();
         sorted.sort();
-        let percentile = |percent: usize| sorted.get((sorted.len() * percent).div_ceil(100).max(1) - 1).copied();
+        let percentile = |percent: usize| {
+            sorted
+                .get((sorted.len() * percent).div_ceil(100).max(1) - 1)
+                .copied()
+        };
         Some((percentile(50)?, percentile(95)?))
     }
 }
 
 impl RequestCounts {
     fn new(first_record: RecordId, started_at_us: u64) -> RequestCounts {
-        RequestCounts { counted_until: first_record, last_progress_us: started_at_us, ..RequestCounts::default() }
+        RequestCounts {
+            counted_until: first_record,
+            last_progress_us: started_at_us,
+            ..RequestCounts::default()
+        }
     }
 }

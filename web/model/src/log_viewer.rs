@@ -20,9 +20,9 @@ use lightcone_diagram::LogCutReport;
 use lightcone_diagram::scene::Scene;
 use lightcone_file_kind::is_scenario;
 use lightcone_log_import::{
-    ClockKind, Corrections, Execution, LinePart, LogFormat, LogMatches, ParsedLog, Reading, ShivizFile,
-    equivalent_format, has_json_events, is_json_event, read_matches, read_split_log, read_with_format,
-    validated_group_names,
+    ClockKind, Corrections, Execution, LinePart, LogFormat, LogMatches, ParsedLog, Reading,
+    ShivizFile, equivalent_format, has_json_events, is_json_event, read_matches, read_split_log,
+    read_with_format, validated_group_names,
 };
 use lightcone_spec::ClockLabels;
 use std::rc::Rc;
@@ -78,7 +78,8 @@ pub enum LogCommand {
     OnCompared(Box<LogCommand>),
     /// Replays the log in the simulator.
     Replay,
-    /// Reads the log again with a rule for one part of its lines, as in `--process`, `--time` and `--clock`.
+    /// Reads the log again with a rule for one part of its lines, as in `--process`, `--time` and
+    /// `--clock`.
     Correct(LinePart, String),
     /// Reads the log again without corrections and expressions.
     ResetReading,
@@ -110,7 +111,10 @@ impl LogCommand {
             LogCommand::OnCompared(command) => command.is_frequent_view_change(),
             command => matches!(
                 command,
-                LogCommand::Hover(_) | LogCommand::Zoom(..) | LogCommand::Pan(..) | LogCommand::MoveCut(..)
+                LogCommand::Hover(_)
+                    | LogCommand::Zoom(..)
+                    | LogCommand::Pan(..)
+                    | LogCommand::MoveCut(..)
             ),
         }
     }
@@ -197,7 +201,11 @@ pub(crate) fn is_log(text: &str) -> bool {
 /// Whether a text could be a log in a custom format: several lines of plain text.
 pub(crate) fn may_be_log(text: &str) -> bool {
     let is_plain = |c: char| !c.is_control() || c.is_whitespace() || c == '\x1b';
-    let lines = text.lines().filter(|line| !line.trim().is_empty()).take(2).count();
+    let lines = text
+        .lines()
+        .filter(|line| !line.trim().is_empty())
+        .take(2)
+        .count();
     lines == 2
         && !text.trim_start().starts_with(['<', '{'])
         && truncate_to_bytes(text, SNIFF_BYTES).chars().all(is_plain)
@@ -220,7 +228,9 @@ impl LogViewerState {
             }
             LogCommand::RegexForm { open } => {
                 self.regex_form.is_open = open;
-                return open.then(|| self.regex_form.preview_job(&self.text)).flatten();
+                return open
+                    .then(|| self.regex_form.preview_job(&self.text))
+                    .flatten();
             }
             LogCommand::SetEventRegex(text) => {
                 self.regex_form.event_regex = text;
@@ -270,14 +280,21 @@ impl LogViewerState {
         );
         let clears_other_selection = matches!(
             command,
-            LogCommand::Select(_) | LogCommand::GoToEvent(_) | LogCommand::Step { .. } | LogCommand::NextHit { .. }
+            LogCommand::Select(_)
+                | LogCommand::GoToEvent(_)
+                | LogCommand::Step { .. }
+                | LogCommand::NextHit { .. }
         );
         let views = [
             Some((self.execution_index, &mut self.view)),
-            self.compared.as_mut().map(|o| (o.execution_index, &mut o.view)),
+            self.compared
+                .as_mut()
+                .map(|o| (o.execution_index, &mut o.view)),
         ];
         for (n, (execution_index, view)) in views.into_iter().flatten().enumerate() {
-            let Some(execution) = self.log.executions.get(execution_index) else { continue };
+            let Some(execution) = self.log.executions.get(execution_index) else {
+                continue;
+            };
             if applies_to_both || (n == 1) == on_compared {
                 view.handle(execution, command.clone());
             } else if clears_other_selection {
@@ -288,28 +305,45 @@ impl LogViewerState {
 
     fn compare_with(&mut self, other: Option<usize>) {
         self.compared = other.and_then(|execution_index| {
-            let (above, below) =
-                (self.log.executions.get(self.execution_index)?, self.log.executions.get(execution_index)?);
+            let (above, below) = (
+                self.log.executions.get(self.execution_index)?,
+                self.log.executions.get(execution_index)?,
+            );
             let mut view = ExecutionView::new(below, &self.files, self.view.size);
-            view.handle(below, LogCommand::FoldGaps { folded: self.view.folds_gaps });
+            view.handle(
+                below,
+                LogCommand::FoldGaps {
+                    folded: self.view.folds_gaps,
+                },
+            );
             view.handle(below, LogCommand::SetClockLabels(self.view.clock_labels));
             view.align_with(&mut self.view);
-            Some(ComparedExecution { execution_index, view, first_difference: above.first_difference(below) })
+            Some(ComparedExecution {
+                execution_index,
+                view,
+                first_difference: above.first_difference(below),
+            })
         });
         self.select_first_difference();
     }
 
     /// Selects the first differing events.
     fn select_first_difference(&mut self) {
-        let Some(ComparedExecution { execution_index, view, first_difference: Some([above, below]) }) =
-            &mut self.compared
+        let Some(ComparedExecution {
+            execution_index,
+            view,
+            first_difference: Some([above, below]),
+        }) = &mut self.compared
         else {
             return;
         };
-        for (execution_index, view, event) in
-            [(self.execution_index, &mut self.view, above), (*execution_index, view, below)]
-        {
-            if let (Some(execution), Some(event)) = (self.log.executions.get(execution_index), event) {
+        for (execution_index, view, event) in [
+            (self.execution_index, &mut self.view, above),
+            (*execution_index, view, below),
+        ] {
+            if let (Some(execution), Some(event)) =
+                (self.log.executions.get(execution_index), event)
+            {
                 view.handle(execution, LogCommand::GoToEvent(*event));
             }
         }
@@ -327,7 +361,9 @@ impl LogViewerState {
     }
 
     pub fn scene(&self) -> Scene {
-        self.execution_and_view(false).map(|(execution, view)| view.scene(execution)).unwrap_or_default()
+        self.execution_and_view(false)
+            .map(|(execution, view)| view.scene(execution))
+            .unwrap_or_default()
     }
 
     /// Whether only the lower execution can have a selection.
@@ -343,13 +379,21 @@ impl LogViewerState {
     }
 
     /// Concatenates files and opens them.
-    fn open_files(&mut self, files: Vec<(String, String)>, corrections: Corrections) -> Option<MatchJob> {
-        *self = LogViewerState { is_open: true, ..LogViewerState::default() };
+    fn open_files(
+        &mut self,
+        files: Vec<(String, String)>,
+        corrections: Corrections,
+    ) -> Option<MatchJob> {
+        *self = LogViewerState {
+            is_open: true,
+            ..LogViewerState::default()
+        };
         for (name, text) in files {
             let text = normalize_lines(&text);
             // An uploaded expression may match the colours.
             let plain = strip_ansi_escapes(&text).filter(|_| {
-                ShivizFile::parse(&text).is_none_or(|shiviz_file| !shiviz_file.parser.to_lowercase().contains("1b"))
+                ShivizFile::parse(&text)
+                    .is_none_or(|shiviz_file| !shiviz_file.parser.to_lowercase().contains("1b"))
             });
             self.had_colours |= plain.is_some();
             let text = plain.map_or(text, Into::into);
@@ -372,7 +416,10 @@ impl LogViewerState {
 
     fn apply_band_word(&mut self) {
         if let Some(word) = &self.band_word {
-            self.log.executions.iter_mut().for_each(|execution| execution.set_bands(word));
+            self.log
+                .executions
+                .iter_mut()
+                .for_each(|execution| execution.set_bands(word));
         }
     }
 
@@ -382,7 +429,11 @@ impl LogViewerState {
         (self.regex_form.is_open, self.regex_form.is_matching) = (false, false);
         self.apply_band_word();
         self.view = ExecutionView::default();
-        self.show_execution(if self.execution_index < self.log.executions.len() { self.execution_index } else { 0 });
+        self.show_execution(if self.execution_index < self.log.executions.len() {
+            self.execution_index
+        } else {
+            0
+        });
     }
 
     /// Shows what the form's expressions have found. Without events, the previous reading stays.
@@ -396,16 +447,26 @@ impl LogViewerState {
 
     /// Parses with the form's expressions, using a built-in parser if one is equivalent.
     fn parse_with_form_regexes(&mut self) -> Option<MatchJob> {
-        let (from, line) = (self.regex_form.log_start_offset(&self.text), self.regex_form.first_line);
+        let (from, line) = (
+            self.regex_form.log_start_offset(&self.text),
+            self.regex_form.first_line,
+        );
         self.regex_form.error = None;
-        let (parser, delimiter) = (self.regex_form.event_regex.trim(), self.regex_form.delimiter_regex.trim());
+        let (parser, delimiter) = (
+            self.regex_form.event_regex.trim(),
+            self.regex_form.delimiter_regex.trim(),
+        );
         if parser.is_empty() && delimiter.is_empty() && from == 0 {
             self.detect_with(self.corrections.clone());
             return None;
         }
         if delimiter.is_empty() {
             let detect = || LogFormat::detect_in_files(&self.text[from..], self.files.len());
-            if let Some(format) = if parser.is_empty() { detect() } else { equivalent_format(parser) } {
+            if let Some(format) = if parser.is_empty() {
+                detect()
+            } else {
+                equivalent_format(parser)
+            } {
                 let log = read_with_format(&self.text[from..], line, format);
                 if log.left_over.is_none() || parser.is_empty() {
                     self.set_matched_log(log);
@@ -413,7 +474,11 @@ impl LogViewerState {
                 }
             }
         }
-        let groups = if parser.is_empty() { Ok(Vec::new()) } else { validated_group_names(parser) };
+        let groups = if parser.is_empty() {
+            Ok(Vec::new())
+        } else {
+            validated_group_names(parser)
+        };
         match groups {
             Ok(groups) => {
                 self.regex_form.is_matching = true;
@@ -427,7 +492,8 @@ impl LogViewerState {
                 })
             }
             Err(message) => {
-                (self.regex_form.is_open, self.regex_form.error) = (true, Some(to_sentence(&message)));
+                (self.regex_form.is_open, self.regex_form.error) =
+                    (true, Some(to_sentence(&message)));
                 None
             }
         }
@@ -443,7 +509,9 @@ impl LogViewerState {
         };
         let log = matches.map(|matches| parse(matches.into_byte_matches(job)));
         if !job.is_whole_log {
-            return self.regex_form.set_preview(log.map_err(|message| to_sentence(&message)));
+            return self
+                .regex_form
+                .set_preview(log.map_err(|message| to_sentence(&message)));
         }
         self.regex_form.is_matching = false;
         match log {
@@ -457,7 +525,10 @@ impl LogViewerState {
 
     /// A line's file, if there are several, and its number in that file.
     pub fn locate_line(&self, line: usize) -> (Option<&str>, usize) {
-        let file = self.files.partition_point(|(_, first)| *first <= line).saturating_sub(1);
+        let file = self
+            .files
+            .partition_point(|(_, first)| *first <= line)
+            .saturating_sub(1);
         match self.files.get(file) {
             Some((name, first)) if self.files.len() > 1 => (Some(name), line + 1 - first),
             _ => (None, line),
@@ -472,12 +543,20 @@ impl LogViewerState {
     }
 
     pub(crate) fn event_at_line(&self, line: usize) -> Option<u32> {
-        self.execution()?.events.iter().position(|event| event.line == line).map(|n| n as u32)
+        self.execution()?
+            .events
+            .iter()
+            .position(|event| event.line == line)
+            .map(|n| n as u32)
     }
 }
 
 fn describe_empty_log(log: &ParsedLog) -> String {
-    match log.executions.iter().find_map(|execution| execution.impossible.first()) {
+    match log
+        .executions
+        .iter()
+        .find_map(|execution| execution.impossible.first())
+    {
         Some(warning) => format!("No events found. Line {}: {}.", warning.line, warning.what),
         None => "No events found.".into(),
     }
@@ -486,17 +565,30 @@ fn describe_empty_log(log: &ParsedLog) -> String {
 /// Whether a cut is inconsistent, and an explanation.
 pub fn describe_cut(execution: &Execution, report: &LogCutReport) -> (bool, String) {
     if execution.clocks == ClockKind::Lamport {
-        return (false, "Lamport clocks alone cannot show which messages cross the cut.".into());
+        return (
+            false,
+            "Lamport clocks alone cannot show which messages cross the cut.".into(),
+        );
     }
     let Some(&(from, to)) = report.backwards.first() else {
         if execution.clocks == ClockKind::Inferred {
-            return (false, "No inferred message crosses the cut backwards, but one that is not logged may.".into());
+            return (
+                false,
+                "No inferred message crosses the cut backwards, but one that is not logged may."
+                    .into(),
+            );
         }
-        return (false, "✓ Consistent: no event inside the cut depends on one outside it.".into());
+        return (
+            false,
+            "✓ Consistent: no event inside the cut depends on one outside it.".into(),
+        );
     };
     let describe_event = |n: u32| {
         let event = &execution.events[n as usize];
-        format!("“{}” at {}", event.text, execution.hosts[event.host as usize])
+        format!(
+            "“{}” at {}",
+            event.text, execution.hosts[event.host as usize]
+        )
     };
     let more = match report.backwards.len() - 1 {
         0 => String::new(),
@@ -516,6 +608,9 @@ pub fn describe_cut(execution: &Execution, report: &LogCutReport) -> (bool, Stri
 /// A message with a capital letter and a full stop.
 pub fn to_sentence(message: &str) -> String {
     let mut chars = message.chars();
-    let first = chars.next().map(|c| c.to_uppercase().to_string()).unwrap_or_default();
+    let first = chars
+        .next()
+        .map(|c| c.to_uppercase().to_string())
+        .unwrap_or_default();
     first + chars.as_str().trim_end_matches('.') + "."
 }

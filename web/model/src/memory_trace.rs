@@ -9,12 +9,12 @@ use lightcone_base::decode::Decoder;
 use lightcone_base::format::{pluralize, with_thousands};
 use lightcone_base::json::list;
 use lightcone_coherence::{
-    ACCESSES_MAX, Access, AccessList, AccessRow, CacheConfig, CoherenceProtocol, PROCESSORS_MAX, SnoopingBus, Supplier,
-    access_table,
+    ACCESSES_MAX, Access, AccessList, AccessRow, CacheConfig, CoherenceProtocol, PROCESSORS_MAX,
+    SnoopingBus, Supplier, access_table,
 };
 use lightcone_memory_trace::{
-    AccessDetails, AccessFilter, AccessKind, LineStats, TraceAnalysis, TraceError, TraceFile, TraceGenerator,
-    TraceLineError, TraceReader, WordAccessCounts,
+    AccessDetails, AccessFilter, AccessKind, LineStats, TraceAnalysis, TraceError, TraceFile,
+    TraceGenerator, TraceLineError, TraceReader, WordAccessCounts,
 };
 use std::cell::Cell;
 use std::collections::VecDeque;
@@ -38,8 +38,13 @@ const LINE_BYTES_MIN: usize = 6;
 pub(crate) const SNIFF_BYTES: f64 = 2_048.0;
 
 /// The default: a small L1 cache, as documented for `memory-trace`.
-const DEFAULT_CACHE_CONFIG: CacheConfig =
-    CacheConfig { size: 8_192, ways: 8, line: 64, family: CoherenceProtocol::Mesi, supplier: Supplier::Cache };
+const DEFAULT_CACHE_CONFIG: CacheConfig = CacheConfig {
+    size: 8_192,
+    ways: 8,
+    line: 64,
+    family: CoherenceProtocol::Mesi,
+    supplier: Supplier::Cache,
+};
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum MemoryTraceCommand {
@@ -214,11 +219,21 @@ impl MemoryTraceState {
                     self.go_to_access(number);
                 }
             }
-            MemoryTraceCommand::CountWholeTrace { enabled: whole } => self.counts_whole_trace = *whole,
-            MemoryTraceCommand::SearchSelectedLineOnly { enabled: only } => self.searches_selected_line = *only,
+            MemoryTraceCommand::CountWholeTrace { enabled: whole } => {
+                self.counts_whole_trace = *whole
+            }
+            MemoryTraceCommand::SearchSelectedLineOnly { enabled: only } => {
+                self.searches_selected_line = *only
+            }
             MemoryTraceCommand::ToggleLineUsage(base) => {
-                let is_selected = self.selected_line.as_ref().is_some_and(|(line, _)| line == base);
-                let words = self.analysis.as_ref().map(|s| s.word_counts(&self.accesses, *base));
+                let is_selected = self
+                    .selected_line
+                    .as_ref()
+                    .is_some_and(|(line, _)| line == base);
+                let words = self
+                    .analysis
+                    .as_ref()
+                    .map(|s| s.word_counts(&self.accesses, *base));
                 self.selected_line = words.filter(|_| !is_selected).map(|words| (*base, words));
             }
             MemoryTraceCommand::Decimal { enabled: decimal } => self.decimal = *decimal,
@@ -250,21 +265,42 @@ impl MemoryTraceState {
     pub fn open(&mut self, name: String, bytes: f64) -> u32 {
         self.reset_for_new_trace(name.clone());
         (self.current_file, self.current_file_end) = (name, bytes);
-        self.status = TraceStatus::Reading { done: 0.0, total: bytes };
+        self.status = TraceStatus::Reading {
+            done: 0.0,
+            total: bytes,
+        };
         self.read_id
     }
 
     /// The trace and cache shape to store for a reload; `None` if unchanged.
     pub(crate) fn take_unsaved(&self) -> Option<SavedFile> {
         let is_unchanged = self.saved_config.get() == Some(self.cache_config);
-        if is_unchanged || self.accesses.is_empty() || matches!(self.status, TraceStatus::Reading { .. }) {
+        if is_unchanged
+            || self.accesses.is_empty()
+            || matches!(self.status, TraceStatus::Reading { .. })
+        {
             return None;
         }
         self.saved_config.set(Some(self.cache_config));
-        let CacheConfig { size, ways, line, family: protocol, supplier } = self.cache_config;
-        let settings = format!("{size} {ways} {line} {} {}", supplier.name(), protocol.name());
-        let text = (self.accesses.len() <= SAVED_TEXT_BYTES_MAX / LINE_BYTES_MIN).then(|| self.accesses.text());
-        Some(SavedFile { name: self.name.clone(), settings, text })
+        let CacheConfig {
+            size,
+            ways,
+            line,
+            family: protocol,
+            supplier,
+        } = self.cache_config;
+        let settings = format!(
+            "{size} {ways} {line} {} {}",
+            supplier.name(),
+            protocol.name()
+        );
+        let text = (self.accesses.len() <= SAVED_TEXT_BYTES_MAX / LINE_BYTES_MIN)
+            .then(|| self.accesses.text());
+        Some(SavedFile {
+            name: self.name.clone(),
+            settings,
+            text,
+        })
     }
 
     pub fn restore(&mut self, name: String, settings: &str, text: &str) {
@@ -279,7 +315,9 @@ impl MemoryTraceState {
         let skipped_count = files.len() - count;
         let total = files.iter().take(count).map(|(.., bytes)| bytes).sum();
         let mut files = files.into_iter().take(count);
-        let Some((_, name, bytes)) = files.next() else { return self.read_id };
+        let Some((_, name, bytes)) = files.next() else {
+            return self.read_id;
+        };
         self.reset_for_new_trace(format!("{count} files, one per processor"));
         (self.current_file, self.current_file_end) = (name, bytes);
         self.status = TraceStatus::Reading { done: 0.0, total };
@@ -288,19 +326,27 @@ impl MemoryTraceState {
         self.reader = self.reader_for_processor(0);
         if skipped_count > 0 {
             let skipped = pluralize(skipped_count as u64, "file was", "files were");
-            self.error = Some(format!("The limit is {PROCESSORS_MAX} processors, so {skipped} skipped."));
+            self.error = Some(format!(
+                "The limit is {PROCESSORS_MAX} processors, so {skipped} skipped."
+            ));
         }
         self.read_id
     }
 
     /// A reader for a file of one processor.
     fn reader_for_processor(&self, processor: usize) -> TraceFile {
-        TraceFile::new(TraceReader::new(PROCESSORS_MAX).decimal(self.decimal).for_processor(processor))
+        TraceFile::new(
+            TraceReader::new(PROCESSORS_MAX)
+                .decimal(self.decimal)
+                .for_processor(processor),
+        )
     }
 
     /// Consumes a chunk and returns what to read next.
     pub(crate) fn consume_chunk(&mut self, read_id: u32, chunk: Option<&[u8]>) -> NextRead {
-        let TraceStatus::Reading { done, total } = self.status else { return NextRead::Done };
+        let TraceStatus::Reading { done, total } = self.status else {
+            return NextRead::Done;
+        };
         if read_id != self.read_id {
             return NextRead::Done;
         }
@@ -312,15 +358,20 @@ impl MemoryTraceState {
         let done = done + chunk.len() as f64;
         // An empty chunk means that the file was truncated meanwhile.
         let is_last = done >= self.current_file_end || chunk.is_empty();
-        self.status = TraceStatus::Reading { done: if is_last { self.current_file_end } else { done }, total };
+        self.status = TraceStatus::Reading {
+            done: if is_last { self.current_file_end } else { done },
+            total,
+        };
         match self.parse_chunk(chunk, is_last) {
             Ok(true) if !is_last => return NextRead::SameFile,
             Ok(true) => {
                 if let Some(note) = self.reader.notes().first() {
-                    self.error.get_or_insert(format!("{}: {note}.", self.current_file));
+                    self.error
+                        .get_or_insert(format!("{}: {note}.", self.current_file));
                 }
                 if let Some((file, name, bytes)) = self.queued_files.pop_front() {
-                    (self.current_file, self.current_file_end) = (name, self.current_file_end + bytes);
+                    (self.current_file, self.current_file_end) =
+                        (name, self.current_file_end + bytes);
                     self.reader = self.reader_for_processor(self.per_processor.len());
                     self.per_processor.push(AccessList::default());
                     return NextRead::NextFile(file);
@@ -333,8 +384,13 @@ impl MemoryTraceState {
                     with_thousands(ACCESSES_MAX as u64)
                 ));
             }
-            Err(TraceError::File(message)) => self.error = Some(format!("{}: {message}.", self.current_file)),
-            Err(TraceError::Line(TraceLineError { number, what: message })) => {
+            Err(TraceError::File(message)) => {
+                self.error = Some(format!("{}: {message}.", self.current_file))
+            }
+            Err(TraceError::Line(TraceLineError {
+                number,
+                what: message,
+            })) => {
                 self.interleave_processors();
                 self.error = Some(format!(
                     "{}, line {number}: {message}. {}",
@@ -352,12 +408,21 @@ impl MemoryTraceState {
         let parts = std::mem::take(&mut self.per_processor);
         let longest = parts.iter().map(AccessList::len).max().unwrap_or(0);
         let accesses = Rc::make_mut(&mut self.accesses);
-        let round = |i: usize| parts.iter().filter(move |part| i < part.len()).map(move |part| part.get(i));
+        let round = |i: usize| {
+            parts
+                .iter()
+                .filter(move |part| i < part.len())
+                .map(move |part| part.get(i))
+        };
         let mut has_capacity = true;
-        (0..longest).flat_map(round).for_each(|access| has_capacity &= accesses.push(access));
+        (0..longest)
+            .flat_map(round)
+            .for_each(|access| has_capacity &= accesses.push(access));
         if !has_capacity {
             let limit = with_thousands(ACCESSES_MAX as u64);
-            self.error = Some(format!("The files are too long, so only the first {limit} accesses were loaded."));
+            self.error = Some(format!(
+                "The files are too long, so only the first {limit} accesses were loaded."
+            ));
         }
     }
 
@@ -372,7 +437,10 @@ impl MemoryTraceState {
         match self.accesses.len() {
             0 => "No accesses were loaded.".into(),
             1 => "The access before that line was loaded.".into(),
-            n => format!("The {} accesses before that line were loaded.", with_thousands(n as u64)),
+            n => format!(
+                "The {} accesses before that line were loaded.",
+                with_thousands(n as u64)
+            ),
         }
     }
 
@@ -384,8 +452,13 @@ impl MemoryTraceState {
         };
         let mut has_capacity = true;
         // A compressed piece can hold far more accesses than there is room for.
-        for slice in chunk.chunks(SNIFF_BYTES as usize).chain(is_last.then_some(&[][..])) {
-            self.reader.push(slice, slice.is_empty(), |access| has_capacity &= accesses.push(access))?;
+        for slice in chunk
+            .chunks(SNIFF_BYTES as usize)
+            .chain(is_last.then_some(&[][..]))
+        {
+            self.reader.push(slice, slice.is_empty(), |access| {
+                has_capacity &= accesses.push(access)
+            })?;
             if !has_capacity {
                 break;
             }
@@ -395,18 +468,29 @@ impl MemoryTraceState {
 
     /// Restarts the cache simulation.
     fn restart_simulation(&mut self) {
-        (self.analysis, self.current_access, self.selected_line, self.status) = (None, None, None, TraceStatus::Idle);
+        (
+            self.analysis,
+            self.current_access,
+            self.selected_line,
+            self.status,
+        ) = (None, None, None, TraceStatus::Idle);
         self.overview = TraceOverview::default();
         if self.accesses.is_empty() {
-            self.error.get_or_insert_with(|| format!("{} is empty: it has no accesses.", self.name));
+            self.error
+                .get_or_insert_with(|| format!("{} is empty: it has no accesses.", self.name));
             return;
         }
-        let analysis = self
-            .cache_config
-            .geometry()
-            .and_then(|geometry| TraceAnalysis::new(self.accesses.processors(), geometry, self.cache_config.rules()));
+        let analysis = self.cache_config.geometry().and_then(|geometry| {
+            TraceAnalysis::new(
+                self.accesses.processors(),
+                geometry,
+                self.cache_config.rules(),
+            )
+        });
         match analysis {
-            Ok(analysis) => (self.analysis, self.status) = (Some(analysis), TraceStatus::Simulating),
+            Ok(analysis) => {
+                (self.analysis, self.status) = (Some(analysis), TraceStatus::Simulating)
+            }
             Err(message) => self.error = Some(format!("{message}.")),
         }
     }
@@ -414,10 +498,14 @@ impl MemoryTraceState {
     /// Changes the caches, unless the new shape is invalid.
     fn set_cache_config(&mut self, config: CacheConfig) {
         let processors = self.accesses.processors();
-        let validated = config.geometry().and_then(|geometry| TraceAnalysis::new(processors, geometry, config.rules()));
+        let validated = config
+            .geometry()
+            .and_then(|geometry| TraceAnalysis::new(processors, geometry, config.rules()));
         match validated {
             // The caches are built when reading ends.
-            Ok(_) if matches!(self.status, TraceStatus::Reading { .. }) => self.cache_config = config,
+            Ok(_) if matches!(self.status, TraceStatus::Reading { .. }) => {
+                self.cache_config = config
+            }
             Ok(_) if self.accesses.is_empty() => (self.cache_config, self.error) = (config, None),
             Ok(_) => {
                 (self.cache_config, self.error) = (config, None);
@@ -433,7 +521,9 @@ impl MemoryTraceState {
 
     /// Works at least one batch, until `should_yield` returns true. Returns whether work remains.
     pub(crate) fn simulate_slice(&mut self, should_yield: impl Fn() -> bool) -> bool {
-        let (TraceStatus::Simulating, Some(analysis)) = (&self.status, &mut self.analysis) else { return false };
+        let (TraceStatus::Simulating, Some(analysis)) = (&self.status, &mut self.analysis) else {
+            return false;
+        };
         loop {
             if analysis.run(&self.accesses, ACCESSES_PER_DEADLINE_CHECK) {
                 self.finish_simulation();
@@ -450,8 +540,10 @@ impl MemoryTraceState {
         self.status = TraceStatus::Idle;
         if let Some(analysis) = &self.analysis {
             let miss_buckets = analysis.miss_histogram(OVERVIEW_BUCKETS.min(analysis.len()));
-            self.overview =
-                TraceOverview { miss_buckets, costliest_lines: analysis.costliest_lines(COSTLIEST_LINES_MAX) };
+            self.overview = TraceOverview {
+                miss_buckets,
+                costliest_lines: analysis.costliest_lines(COSTLIEST_LINES_MAX),
+            };
         }
         self.go_to_access(1);
     }
@@ -464,10 +556,16 @@ impl MemoryTraceState {
                 self.end_reading();
                 let total = self.accesses.len();
                 let noun = if total == 1 { "access" } else { "accesses" };
-                self.error = Some(format!("Stopped loading after {} {noun}.", with_thousands(total as u64)));
+                self.error = Some(format!(
+                    "Stopped loading after {} {noun}.",
+                    with_thousands(total as u64)
+                ));
             }
             TraceStatus::Simulating => {
-                let (simulated, total) = (self.analysis.as_ref().map_or(0, TraceAnalysis::len), self.accesses.len());
+                let (simulated, total) = (
+                    self.analysis.as_ref().map_or(0, TraceAnalysis::len),
+                    self.accesses.len(),
+                );
                 self.finish_simulation();
                 self.error = Some(format!(
                     "Stopped after {} of {} accesses.",
@@ -485,13 +583,19 @@ impl MemoryTraceState {
             &self.accesses,
             analysis.position(),
             forward,
-            AccessFilter { sort: self.search_kind, line: self.line_filter() },
+            AccessFilter {
+                sort: self.search_kind,
+                line: self.line_filter(),
+            },
         )
     }
 
     /// The cache line that the search is restricted to.
     pub(crate) fn line_filter(&self) -> Option<u64> {
-        self.selected_line.as_ref().filter(|_| self.searches_selected_line).map(|(line, _)| *line)
+        self.selected_line
+            .as_ref()
+            .filter(|_| self.searches_selected_line)
+            .map(|(line, _)| *line)
     }
 
     fn go_to_access(&mut self, position: usize) {
@@ -502,13 +606,23 @@ impl MemoryTraceState {
 
     /// The counters of all caches as the command line prints them.
     pub fn counters_json(&self) -> String {
-        list(self.analysis.iter().flat_map(|s| s.counters().iter().map(|c| c.json(self.cache_config.family))))
+        list(self.analysis.iter().flat_map(|s| {
+            s.counters()
+                .iter()
+                .map(|c| c.json(self.cache_config.family))
+        }))
     }
 
     /// The table of all accesses as the command line writes it, as CSV.
     pub(crate) fn table_csv(&self) -> String {
-        let Ok(geometry) = self.cache_config.geometry() else { return String::new() };
-        let mut system = SnoopingBus::new(self.accesses.processors(), geometry, self.cache_config.rules());
+        let Ok(geometry) = self.cache_config.geometry() else {
+            return String::new();
+        };
+        let mut system = SnoopingBus::new(
+            self.accesses.processors(),
+            geometry,
+            self.cache_config.rules(),
+        );
         let names: Vec<String> = (0..system.processors()).map(|p| format!("P{p}")).collect();
         let row = |(i, access): (usize, Access)| {
             let outcome = system.serve(access);
@@ -525,9 +639,19 @@ fn parse_cache_config(settings: &str) -> Option<CacheConfig> {
     let mut number = || words.next()?.parse().ok();
     let (size, ways, line) = (number()?, number()?, number()?);
     let (supplier, protocol) = (words.next()?, words.next()?);
-    let supplier = [Supplier::Cache, Supplier::Memory].into_iter().find(|s| s.name() == supplier)?;
-    let protocol = CoherenceProtocol::ALL.into_iter().find(|f| f.name() == protocol)?;
-    Some(CacheConfig { size, ways, line, family: protocol, supplier })
+    let supplier = [Supplier::Cache, Supplier::Memory]
+        .into_iter()
+        .find(|s| s.name() == supplier)?;
+    let protocol = CoherenceProtocol::ALL
+        .into_iter()
+        .find(|f| f.name() == protocol)?;
+    Some(CacheConfig {
+        size,
+        ways,
+        line,
+        family: protocol,
+        supplier,
+    })
 }
 
 fn pattern_name(generator: &TraceGenerator) -> String {

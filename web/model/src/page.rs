@@ -1,8 +1,8 @@
 //! The whole state of the page.
 //!
 //! [`Page::update`] takes a [`Message`], such as a command or a key, and passes it to the
-//! controller of its feature. Components read the page, and never change it. `window.lightcone` changes the
-//! session directly, and then sends [`Message::ChangedByScript`].
+//! controller of its feature. Components read the page, and never change it. `window.lightcone`
+//! changes the session directly, and then sends [`Message::ChangedByScript`].
 
 mod animation_frame;
 mod canvases;
@@ -40,8 +40,8 @@ pub use workers::WorkerRole;
 use crate::Store;
 use crate::command::{Command, MenuRequest, RunDialog};
 use crate::controllers::{
-    challenge, documents, embed, explore, export, guide, history_check, log_viewer, memory_trace, presentation,
-    program, script,
+    challenge, documents, embed, explore, export, guide, history_check, log_viewer, memory_trace,
+    presentation, program, script,
 };
 use crate::imported::ImportedScreen;
 use crate::panel_layout::PanelLayout;
@@ -60,7 +60,8 @@ const THEME_STORAGE_KEY: &str = "lightcone.theme";
 /// Short, so that the notice is gone before the user takes a screenshot.
 const DIAGRAM_ONLY_NOTICE_MS: u32 = 2_000;
 
-/// Makes the smallest text in a presentation at least 18 pixels high, and 24 in a window 1,920 pixels wide.
+/// Makes the smallest text in a presentation at least 18 pixels high, and 24 in a window 1,920
+/// pixels wide.
 const PRESENTATION_MIN_ZOOM: f64 = 1.66;
 
 const PRESENTATION_BASE_WIDTH_PX: f64 = 870.0;
@@ -153,15 +154,25 @@ impl Page {
 
     /// The diagram's size along the time axis in pixels, before presentation zoom.
     pub(crate) fn diagram_length(&self) -> f64 {
-        self.canvases.diagram_length(self.store.read().view_state().orientation) / self.zoom()
+        self.canvases
+            .diagram_length(self.store.read().view_state().orientation)
+            / self.zoom()
     }
 
     pub(crate) fn toggle_theme(&mut self) {
-        self.theme = if self.theme == Theme::Dark { Theme::Light } else { Theme::Dark };
+        self.theme = if self.theme == Theme::Dark {
+            Theme::Light
+        } else {
+            Theme::Dark
+        };
         self.platform.storage().write(
             StorageArea::Local,
             THEME_STORAGE_KEY,
-            if self.theme == Theme::Dark { "dark" } else { "light" },
+            if self.theme == Theme::Dark {
+                "dark"
+            } else {
+                "light"
+            },
         );
         self.platform.set_theme(self.theme);
     }
@@ -172,7 +183,8 @@ impl Page {
         self.notices.dismiss();
         if self.diagram_only {
             self.platform.focus(Region::Diagram);
-            self.notices.info("Showing only the diagram. Press d or Esc to bring back the panels.".into());
+            self.notices
+                .info("Showing only the diagram. Press d or Esc to bring back the panels.".into());
             self.notices.expire_in(DIAGRAM_ONLY_NOTICE_MS);
         }
     }

@@ -1,4 +1,5 @@
-//! The screen layout: sizes, closed panels and the largest area. Stored per lab, since labs need different layouts.
+//! The screen layout: sizes, closed panels and the largest area. Stored per lab, since labs need
+//! different layouts.
 
 use crate::screen::Section;
 
@@ -14,7 +15,11 @@ impl PanelSlot {
     /// All slots with storage id and title.
     pub const ALL: [(PanelSlot, &'static str, &'static str); 6] = [
         (PanelSlot::Section(Section::Steps), "steps", "What happens"),
-        (PanelSlot::Section(Section::Network), "network", "Delays and failures"),
+        (
+            PanelSlot::Section(Section::Network),
+            "network",
+            "Delays and failures",
+        ),
         (PanelSlot::Section(Section::Request), "act", "Requests"),
         (PanelSlot::Section(Section::Why), "inspect", "Why?"),
         (PanelSlot::Section(Section::Rules), "rules", "Rules"),
@@ -22,7 +27,10 @@ impl PanelSlot {
     ];
 
     pub fn id(self) -> &'static str {
-        PanelSlot::ALL.iter().find(|(slot, _, _)| *slot == self).map_or("", |(_, id, _)| id)
+        PanelSlot::ALL
+            .iter()
+            .find(|(slot, _, _)| *slot == self)
+            .map_or("", |(_, id, _)| id)
     }
 }
 
@@ -46,8 +54,16 @@ pub struct SizeLimits {
 impl SplitterEdge {
     pub const fn size_limits(self) -> SizeLimits {
         match self {
-            SplitterEdge::Right => SizeLimits { min: 220, default: 332, max: 640 },
-            SplitterEdge::Below => SizeLimits { min: 90, default: 280, max: 900 },
+            SplitterEdge::Right => SizeLimits {
+                min: 220,
+                default: 332,
+                max: 640,
+            },
+            SplitterEdge::Below => SizeLimits {
+                min: 90,
+                default: 280,
+                max: 900,
+            },
         }
     }
 }
@@ -125,7 +141,12 @@ impl PanelLayout {
     pub(crate) fn to_text(&self) -> String {
         let closed: Vec<&str> = self.closed.iter().map(|slot| slot.id()).collect();
         let below = self.below_px.map_or("-".into(), |px| px.to_string());
-        format!("- {} {below} {} {}", self.right_px, closed.join(","), self.main_area)
+        format!(
+            "- {} {below} {} {}",
+            self.right_px,
+            closed.join(","),
+            self.main_area
+        )
     }
 
     /// Invalid parts keep their defaults.
@@ -139,7 +160,11 @@ impl PanelLayout {
         }
         let closed = words.next().unwrap_or_default();
         let is_closed = |id: &str| closed.split(',').any(|c| c == id);
-        layout.closed = PanelSlot::ALL.iter().filter(|(_, id, _)| is_closed(id)).map(|(slot, _, _)| *slot).collect();
+        layout.closed = PanelSlot::ALL
+            .iter()
+            .filter(|(_, id, _)| is_closed(id))
+            .map(|(slot, _, _)| *slot)
+            .collect();
         let main_area = words.next().unwrap_or_default();
         layout.main_area = main_area.parse().unwrap_or_default();
         layout
@@ -147,7 +172,9 @@ impl PanelLayout {
 
     /// The page's `style` attribute.
     pub fn css_style(&self, lanes: usize) -> String {
-        let below = self.below_px.map_or(String::new(), |px| format!(";--under:{px}px"));
+        let below = self
+            .below_px
+            .map_or(String::new(), |px| format!(";--under:{px}px"));
         format!("--right:{}px;--lanes:{lanes}{below}", self.right_px)
     }
 }
@@ -164,12 +191,20 @@ mod tests {
         layout.toggle(PanelSlot::Section(Section::Rules));
         layout.main_area = MainArea::Whole;
         assert_eq!(PanelLayout::from_text(&layout.to_text()), layout);
-        assert_eq!(layout.size_px(SplitterEdge::Below), SplitterEdge::Below.size_limits().max);
+        assert_eq!(
+            layout.size_px(SplitterEdge::Below),
+            SplitterEdge::Below.size_limits().max
+        );
         layout.toggle(PanelSlot::Section(Section::Rules));
         assert!(layout.is_open(PanelSlot::Section(Section::Rules)));
         for nonsense in ["", "x", "-1 y  ,,nothing", "999999999999 0 0 "] {
             let parsed = PanelLayout::from_text(nonsense);
-            assert!(PanelSlot::ALL.iter().all(|(slot, _, _)| parsed.is_open(*slot)), "{nonsense}");
+            assert!(
+                PanelSlot::ALL
+                    .iter()
+                    .all(|(slot, _, _)| parsed.is_open(*slot)),
+                "{nonsense}"
+            );
             assert!(parsed.size_px(SplitterEdge::Right) <= SplitterEdge::Right.size_limits().max);
         }
     }

@@ -1,6 +1,7 @@
 //! Says which parts of a split build a link or a command needs.
 //!
-//! The shell can play a run and act on it. Each lab is a part, and so are programs, scripts and all other tools.
+//! The shell can play a run and act on it. Each lab is a part, and so are programs, scripts and all
+//! other tools.
 
 use crate::branches::BranchCommand;
 use crate::command::{Command, SessionCommand};
@@ -43,14 +44,18 @@ pub fn for_startup(platform: &dyn Platform) -> Vec<Part> {
 /// Whether the page will start with nothing but the run of its link.
 pub fn starts_with_plain_run(platform: &dyn Platform) -> bool {
     let link = Link::parse(platform.labs(), &platform.url_fragment());
-    !opens_tools_at_startup(platform) && !opens_tools(platform, &link) && link.value("guide").is_none()
+    !opens_tools_at_startup(platform)
+        && !opens_tools(platform, &link)
+        && link.value("guide").is_none()
 }
 
 /// A reload may restore any tool, but finds the parts in the cache.
 fn opens_tools_at_startup(platform: &dyn Platform) -> bool {
     platform.is_reload_or_history_navigation()
         || platform.query_param("present").is_some()
-        || platform.query_param("embed").is_some_and(|parts| parts.contains("code"))
+        || platform
+            .query_param("embed")
+            .is_some_and(|parts| parts.contains("code"))
 }
 
 /// Whether a link opens an exercise, or a stored session with whatever its branches contain.
@@ -70,32 +75,49 @@ pub(crate) fn for_address(platform: &dyn Platform) -> Vec<Part> {
         _ if opens_tools(platform, &link) => vec![Part::All],
         LinkTarget::Builtin(lab, _) => vec![lab_part(platform.labs(), Some(lab))],
         LinkTarget::Run(json) if json.contains("\"script\"") => {
-            vec![lab_part(platform.labs(), lab_id_in_json(json)), Part::SCRIPT]
+            vec![
+                lab_part(platform.labs(), lab_id_in_json(json)),
+                Part::SCRIPT,
+            ]
         }
         LinkTarget::Run(json) => vec![lab_part(platform.labs(), lab_id_in_json(json))],
         LinkTarget::Script(text) => vec![
-            lab_part(platform.labs(), script::lab_id(text).or(Some(platform.labs().native[0].spec().id))),
+            lab_part(
+                platform.labs(),
+                script::lab_id(text).or(Some(platform.labs().native[0].spec().id)),
+            ),
             Part::SCRIPT,
         ],
         LinkTarget::Guide(_) => vec![lab_part(
             platform.labs(),
-            guide_from_hash(platform.labs(), &fragment).map(|(source, _)| initial_lab(platform.labs(), source).id),
+            guide_from_hash(platform.labs(), &fragment)
+                .map(|(source, _)| initial_lab(platform.labs(), source).id),
         )],
         LinkTarget::Invalid(..) => vec![Part::All],
     }
 }
 
 fn lab_part(labs: Labs, id: Option<&str>) -> Part {
-    labs.native.iter().map(|lab| lab.spec().id).find(|known| Some(*known) == id).map_or(Part::All, Part::Named)
+    labs.native
+        .iter()
+        .map(|lab| lab.spec().id)
+        .find(|known| Some(*known) == id)
+        .map_or(Part::All, Part::Named)
 }
 
 /// The part that has a command's handler, and the components that it opens.
-#[deny(clippy::wildcard_enum_match_arm, reason = "a new command has to say what it needs")]
+#[deny(
+    clippy::wildcard_enum_match_arm,
+    reason = "a new command has to say what it needs"
+)]
 pub(crate) fn of_handler(command: &Command) -> Option<Part> {
     use BranchCommand::{Compare, CompareWithNew, ToggleCompareWithOriginal};
     match command {
         Command::OpenBuiltin(spec, _) if spec.program.is_none() => Some(Part::Named(spec.id)),
-        Command::Screen(ScreenCommand::OpenTool(Some(_)) | ScreenCommand::ShowSheet(Sheet::Code | Sheet::Script))
+        Command::Screen(
+            ScreenCommand::OpenTool(Some(_))
+            | ScreenCommand::ShowSheet(Sheet::Code | Sheet::Script),
+        )
         | Command::Branch(Compare(Some(_)) | CompareWithNew(_) | ToggleCompareWithOriginal)
         | Command::Challenge(_)
         | Command::Draw(_)
@@ -154,25 +176,34 @@ pub(crate) fn for_command(command: &Command, session: &Session) -> Vec<Part> {
         Command::Program(ProgramCommand::Gallery { .. }) | Command::StartScreen => false,
         Command::Program(_) => true,
         Command::Guide(GuideCommand::Loaded { text, .. }) if text.contains("```program") => true,
-        Command::WithWarnings(command, _) => for_command(command, session).contains(&Part::Interpreter),
+        Command::WithWarnings(command, _) => {
+            for_command(command, session).contains(&Part::Interpreter)
+        }
         // So far, the program may only have played its recording.
         _ => session.program().is_some(),
     };
-    let parts =
-        [runs_python.then_some(Part::Interpreter), session.is_holding().then_some(Part::SCRIPT), of_handler(command)];
+    let parts = [
+        runs_python.then_some(Part::Interpreter),
+        session.is_holding().then_some(Part::SCRIPT),
+        of_handler(command),
+    ];
     parts.into_iter().flatten().collect()
 }
 
 /// Whether a command only looks at the open run, so that it never has to wait.
 pub(crate) fn is_viewing(command: &Command) -> bool {
     use Command::{
-        CopyLink, CopyText, DiagramOnly, DismissNotice, Layout, Menu, RetryDownload, Screen, ToggleTheme, View,
+        CopyLink, CopyText, DiagramOnly, DismissNotice, Layout, Menu, RetryDownload, Screen,
+        ToggleTheme, View,
     };
     match command {
-        Command::Session(command) => !matches!(command, SessionCommand::Settle | SessionCommand::KeepRunning),
+        Command::Session(command) => !matches!(
+            command,
+            SessionCommand::Settle | SessionCommand::KeepRunning
+        ),
         Screen(_) => of_handler(command).is_none(),
-        CopyLink | CopyText(..) | DiagramOnly | DismissNotice | Layout(_) | Menu(None) | RetryDownload
-        | ToggleTheme | View(_) => true,
+        CopyLink | CopyText(..) | DiagramOnly | DismissNotice | Layout(_) | Menu(None)
+        | RetryDownload | ToggleTheme | View(_) => true,
         _ => false,
     }
 }

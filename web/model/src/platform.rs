@@ -1,4 +1,5 @@
-//! What the page needs from its surroundings. The browser provides it, and tests provide a simulated one.
+//! What the page needs from its surroundings. The browser provides it, and tests provide a
+//! simulated one.
 
 use crate::jobs::{Job, WorkerMessage};
 use crate::log_viewer::{MatchJob, Utf16Matches};
@@ -161,7 +162,14 @@ pub trait Platform {
     /// Width and height in CSS pixels; `None` if the canvas is not mounted.
     fn canvas_size(&self, canvas: CanvasId) -> Option<(f64, f64)>;
     /// With the scene that was painted last, only the difference needs painting.
-    fn paint(&self, canvas: CanvasId, scene: &Scene, previous: Option<&Scene>, theme: Theme, zoom: f64);
+    fn paint(
+        &self,
+        canvas: CanvasId,
+        scene: &Scene,
+        previous: Option<&Scene>,
+        theme: Theme,
+        zoom: f64,
+    );
     /// Moves the messages and timers of the Cluster view.
     fn animate_cluster(&self, session: &Session);
 
@@ -185,7 +193,14 @@ pub trait Platform {
     fn download_text(&self, text: &str, name: &str, media_type: &str);
     fn download_png(&self, image: PngImage<'_>, name: String, on_error: Callback<()>);
     /// `on_error` gets a sentence for the user.
-    fn download_pdf(&self, scene: Scene, theme: Theme, title: String, name: String, on_error: Callback<String>);
+    fn download_pdf(
+        &self,
+        scene: Scene,
+        theme: Theme,
+        title: String,
+        name: String,
+        on_error: Callback<String>,
+    );
     fn download_slides(&self, deck: DeckFile, on_error: Callback<String>);
     /// `on_done` gets whether it worked.
     fn copy_to_clipboard(&self, text: &str, on_done: Callback<bool>);
@@ -193,8 +208,16 @@ pub trait Platform {
 
     // Workers. Starting one gives `None` if the browser has none.
 
-    fn start_worker(&self, job: &Job, on_report: Listener<WorkerMessage>) -> Option<Box<dyn Worker>>;
-    fn start_regex_worker(&self, job: &MatchJob, on_result: Listener<Result<Utf16Matches, String>>) -> Option<Guard>;
+    fn start_worker(
+        &self,
+        job: &Job,
+        on_report: Listener<WorkerMessage>,
+    ) -> Option<Box<dyn Worker>>;
+    fn start_regex_worker(
+        &self,
+        job: &MatchJob,
+        on_result: Listener<Result<Utf16Matches, String>>,
+    ) -> Option<Guard>;
 
     // Code that is downloaded on demand.
 
@@ -206,7 +229,8 @@ pub trait Platform {
 
     // The Python interpreter.
 
-    /// While the guard exists, a program interrupts its run after this time instead of blocking the page.
+    /// While the guard exists, a program interrupts its run after this time instead of blocking the
+    /// page.
     fn limit_program_time(&self, budget_ms: f64) -> Guard;
     /// A program that was stopped while loading, if that happened since the last call.
     fn take_stopped_load(&self) -> Option<StoppedLoad>;
@@ -215,7 +239,10 @@ pub trait Platform {
 }
 
 /// A callback that sends the page a message.
-pub(crate) fn callback<T>(platform: &Rc<dyn Platform>, to_message: impl FnOnce(T) -> Message + 'static) -> Callback<T> {
+pub(crate) fn callback<T>(
+    platform: &Rc<dyn Platform>,
+    to_message: impl FnOnce(T) -> Message + 'static,
+) -> Callback<T> {
     let platform = Rc::clone(platform);
     Box::new(move |result| platform.send(to_message(result)))
 }

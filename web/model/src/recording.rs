@@ -1,5 +1,5 @@
-//! The interpreter's answers for one program of the gallery, recorded in `static/generated`. With them, a link plays while the
-//! interpreter is still being downloaded.
+//! The interpreter's answers for one program of the gallery, recorded in `static/generated`. With
+//! them, a link plays while the interpreter is still being downloaded.
 
 use crate::share_link::LinkTarget;
 use lightcone_python_rpc::{Request, Response, decode, encode};
@@ -12,7 +12,9 @@ pub const INDEX_FILE: &str = "index.json";
 /// Identifies the run that a link opens.
 pub fn link_key(target: &LinkTarget) -> Option<String> {
     match target {
-        LinkTarget::Builtin(lab, scenario) => Some(format!("{lab}/{}", scenario.as_deref().unwrap_or_default())),
+        LinkTarget::Builtin(lab, scenario) => {
+            Some(format!("{lab}/{}", scenario.as_deref().unwrap_or_default()))
+        }
         LinkTarget::Run(json) => Some(format!("{:x}", xxh64(json.as_bytes(), 0))),
         _ => None,
     }
@@ -28,7 +30,10 @@ pub struct Recording {
 
 impl Recording {
     pub fn from_bytes(bytes: &[u8]) -> Option<Recording> {
-        Some(Recording { answers: decode(bytes)?, programs: BTreeMap::new() })
+        Some(Recording {
+            answers: decode(bytes)?,
+            programs: BTreeMap::new(),
+        })
     }
 
     pub fn to_bytes(&self) -> Vec<u8> {
@@ -38,7 +43,10 @@ impl Recording {
     /// Keeps a result. Other answers depend on the interpreter's state or on the machine.
     pub fn record(&mut self, request: &[u8], answer: &[u8]) {
         let is_result = answer.starts_with(&encode(&Response::Done(())));
-        if let Some(key) = self.key(request).filter(|key| is_result && self.find(*key).is_none()) {
+        if let Some(key) = self
+            .key(request)
+            .filter(|key| is_result && self.find(*key).is_none())
+        {
             self.answers.push((key, answer.into()));
         }
     }
@@ -49,13 +57,20 @@ impl Recording {
     }
 
     fn find(&self, key: u64) -> Option<&Vec<u8>> {
-        self.answers.iter().find(|(other, _)| *other == key).map(|(_, answer)| answer)
+        self.answers
+            .iter()
+            .find(|(other, _)| *other == key)
+            .map(|(_, answer)| answer)
     }
 
     fn key(&mut self, request: &[u8]) -> Option<u64> {
-        let Request { program, mut call, .. }: Request = decode(request)?;
+        let Request {
+            program, mut call, ..
+        }: Request = decode(request)?;
         // A fingerprint stands for its pickle, which is only sent on demand.
-        call.memories_mut().into_iter().for_each(|memory| memory.pickle = None);
+        call.memories_mut()
+            .into_iter()
+            .for_each(|memory| memory.pickle = None);
         let call = encode(&call);
         if Request::header(request)?.is_load {
             self.programs.insert(program, xxh64(&call, 0));

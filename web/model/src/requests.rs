@@ -1,4 +1,5 @@
-//! The requests that a process accepts, and their default arguments. Used by forms, load tests and drawn arrows.
+//! The requests that a process accepts, and their default arguments. Used by forms, load tests and
+//! drawn arrows.
 
 use crate::command::DrawnArrow;
 use crate::session::Session;
@@ -32,21 +33,34 @@ pub struct RequestOption {
 pub fn default_text(param: &Param) -> String {
     let default = param.default.filter(|d| *d != "null").unwrap_or("");
     match param.takes {
-        ParamType::Json | ParamType::Text { .. } | ParamType::Choice(_) | ParamType::NodeOr { .. } => {
-            Payload::from_json(default).map(|param| param.display_text()).unwrap_or_default()
-        }
+        ParamType::Json
+        | ParamType::Text { .. }
+        | ParamType::Choice(_)
+        | ParamType::NodeOr { .. } => Payload::from_json(default)
+            .map(|param| param.display_text())
+            .unwrap_or_default(),
         _ => default.to_string(),
     }
 }
 
 /// Converts input to JSON, quoting it unless it is JSON already.
 fn input_to_json(text: &str) -> String {
-    let looks_like_json = text.starts_with(['{', '[', '"', '-']) || text.starts_with(|c: char| c.is_ascii_digit());
-    if text == "null" || (looks_like_json && Payload::from_json(text).is_ok()) { text.to_string() } else { quote(text) }
+    let looks_like_json =
+        text.starts_with(['{', '[', '"', '-']) || text.starts_with(|c: char| c.is_ascii_digit());
+    if text == "null" || (looks_like_json && Payload::from_json(text).is_ok()) {
+        text.to_string()
+    } else {
+        quote(text)
+    }
 }
 
-/// The arguments as JSON, omitting empty optional ones. With `omit_all_empty`, any empty argument is left to chance.
-pub fn args_json(operation: &Operation, omit_all_empty: bool, value: impl Fn(&'static Param) -> String) -> String {
+/// The arguments as JSON, omitting empty optional ones. With `omit_all_empty`, any empty argument
+/// is left to chance.
+pub fn args_json(
+    operation: &Operation,
+    omit_all_empty: bool,
+    value: impl Fn(&'static Param) -> String,
+) -> String {
     let mut args = JsonObject::new();
     for param in operation.args {
         let value = value(param);
@@ -58,16 +72,18 @@ pub fn args_json(operation: &Operation, omit_all_empty: bool, value: impl Fn(&'s
         }
         match param.takes {
             ParamType::Bool => args.raw(param.name, &value),
-            ParamType::Node(_) | ParamType::NodeOr { .. } | ParamType::Choice(_) | ParamType::Text { .. } => {
-                args.text(param.name, &value)
-            }
+            ParamType::Node(_)
+            | ParamType::NodeOr { .. }
+            | ParamType::Choice(_)
+            | ParamType::Text { .. } => args.text(param.name, &value),
             _ => args.raw(param.name, &input_to_json(&value)),
         };
     }
     args.end()
 }
 
-/// An argument's value: the user's input, else the default, else the first valid value. Process `node_index` gets the request.
+/// An argument's value: the user's input, else the default, else the first valid value. Process
+/// `node_index` gets the request.
 pub fn argument_value(
     param: &Param,
     input: Option<&String>,
@@ -81,7 +97,9 @@ pub fn argument_value(
             .cloned()
             .unwrap_or_else(|| next_process_name(node_index, names)),
         (_, Some(input)) => input.clone(),
-        (ParamType::NodeOr { words, .. } | ParamType::Choice(words), None) if param.default.is_none() => {
+        (ParamType::NodeOr { words, .. } | ParamType::Choice(words), None)
+            if param.default.is_none() =>
+        {
             words[0].into()
         }
         (_, None) if param.default.is_none() => suggestions.first().cloned().unwrap_or_default(),
@@ -91,25 +109,41 @@ pub fn argument_value(
 
 /// The name of the process after `node_index`, wrapping around.
 fn next_process_name(node_index: usize, names: &[String]) -> String {
-    names.get((node_index + 1) % names.len().max(1)).cloned().unwrap_or_default()
+    names
+        .get((node_index + 1) % names.len().max(1))
+        .cloned()
+        .unwrap_or_default()
 }
 
 /// Suggestions for an argument without a default.
-pub fn argument_suggestions(scenario: &Scenario, operation: &'static Operation, param: &Param) -> Vec<String> {
-    if param.default.is_none() { scenario.suggestions(operation, param) } else { Vec::new() }
+pub fn argument_suggestions(
+    scenario: &Scenario,
+    operation: &'static Operation,
+    param: &Param,
+) -> Vec<String> {
+    if param.default.is_none() {
+        scenario.suggestions(operation, param)
+    } else {
+        Vec::new()
+    }
 }
 
 /// The request in scenario format.
 pub fn request_json(node: &str, operation: &Operation, args: &str) -> String {
     let mut request = JsonObject::new();
-    request.text("node", node).text("op", operation.name).raw("args", args);
+    request
+        .text("node", node)
+        .text("op", operation.name)
+        .raw("args", args);
     format!("{{\"request\":{}}}", request.end())
 }
 
 /// Whether an argument can name a process with this role.
 fn can_name_role(param: &Param, role: &str) -> bool {
     match param.takes {
-        ParamType::Node(roles) | ParamType::NodeOr { roles, .. } => roles.is_empty() || roles.contains(&role),
+        ParamType::Node(roles) | ParamType::NodeOr { roles, .. } => {
+            roles.is_empty() || roles.contains(&role)
+        }
         _ => false,
     }
 }
@@ -120,13 +154,24 @@ pub fn options_for_node(s: &Session, node: NodeId) -> Vec<RequestOption> {
     let role = scenario.processes()[usize::from(node)].role;
     let accepts = |operation: &&'static Operation| operation.is_taken_by(role);
     let to_option = |operation| default_request(scenario, usize::from(node), operation, None);
-    scenario.lab.spec().operations.iter().filter(accepts).filter_map(to_option).collect()
+    scenario
+        .lab
+        .spec()
+        .operations
+        .iter()
+        .filter(accepts)
+        .filter_map(to_option)
+        .collect()
 }
 
-/// The index of the lab's situation that has an operation's name. It chooses the process and the arguments itself.
+/// The index of the lab's situation that has an operation's name. It chooses the process and the
+/// arguments itself.
 pub fn situation_for(s: &Session, operation: &Operation) -> Option<usize> {
     let name = identifier_to_words(operation.name);
-    s.run().situations().iter().position(|situation| situation.name.eq_ignore_ascii_case(&name))
+    s.run()
+        .situations()
+        .iter()
+        .position(|situation| situation.name.eq_ignore_ascii_case(&name))
 }
 
 /// A process's first requests. Labs list the most common first.
@@ -137,24 +182,36 @@ fn common_options(s: &Session, node: NodeId) -> Vec<RequestOption> {
     options
 }
 
-/// The common requests of every process that has any. Those that take the lab's first operation come first.
+/// The common requests of every process that has any. Those that take the lab's first operation
+/// come first.
 pub fn options_by_node(s: &Session) -> Vec<(NodeId, Vec<RequestOption>)> {
     let first = s.lab().spec().operations.first();
     let mut nodes: Vec<NodeId> = (0..s.run().names().len() as NodeId).collect();
     nodes.sort_by_key(|node| !first.is_some_and(|first| first.is_taken_by(s.run().role(*node))));
-    nodes.into_iter().map(|node| (node, common_options(s, node))).filter(|(_, options)| !options.is_empty()).collect()
+    nodes
+        .into_iter()
+        .map(|node| (node, common_options(s, node)))
+        .filter(|(_, options)| !options.is_empty())
+        .collect()
 }
 
-/// The first of "hello", "hello2", … or of 1, 2, … that no request has, so that the diagram tells them apart.
-/// `None` if the argument is no payload. A program's argument may mean anything.
+/// The first of "hello", "hello2", … or of 1, 2, … that no request has, so that the diagram tells
+/// them apart. `None` if the argument is no payload. A program's argument may mean anything.
 fn unused_payload(scenario: &Scenario, param: &Param, default: &str) -> Option<String> {
     let is_word = !default.is_empty() && default.chars().all(char::is_alphanumeric);
-    if !is_word || !matches!(param.takes, ParamType::Json) || scenario.lab.spec().program.is_some() {
+    if !is_word || !matches!(param.takes, ParamType::Json) || scenario.lab.spec().program.is_some()
+    {
         return None;
     }
     let payload = |planned: &PlannedAction| {
-        let Action::Request(request) = &planned.act else { return None };
-        let same = request.operation.args.iter().find(|other| other.name == param.name)?;
+        let Action::Request(request) = &planned.act else {
+            return None;
+        };
+        let same = request
+            .operation
+            .args
+            .iter()
+            .find(|other| other.name == param.name)?;
         match request.args.explicit_value(param.name) {
             Some(Value::Json(payload)) => Some(payload.display_text()),
             _ => Some(default_text(same)),
@@ -163,7 +220,9 @@ fn unused_payload(scenario: &Scenario, param: &Param, default: &str) -> Option<S
     let used: BTreeSet<String> = scenario.acts.iter().filter_map(payload).collect();
     let stem = default.trim_end_matches(|c: char| c.is_ascii_digit());
     let numbered = (2..used.len() + 3).map(|number| format!("{stem}{number}"));
-    std::iter::once(default.to_string()).chain(numbered).find(|text| !used.contains(text))
+    std::iter::once(default.to_string())
+        .chain(numbered)
+        .find(|text| !used.contains(text))
 }
 
 /// A request with default arguments. `target_arg` sets one argument to a target process.
@@ -173,20 +232,42 @@ fn default_request(
     operation: &'static Operation,
     target_arg: Option<(&'static Param, usize)>,
 ) -> Option<RequestOption> {
-    let names: Vec<String> = scenario.processes().iter().map(|param| param.name.clone()).collect();
+    let names: Vec<String> = scenario
+        .processes()
+        .iter()
+        .map(|param| param.name.clone())
+        .collect();
     let value = |param: &'static Param| {
-        let input = target_arg.filter(|(n, _)| n.name == param.name).map(|(_, target_index)| &names[target_index]);
-        let text = argument_value(param, input, node_index, &names, &argument_suggestions(scenario, operation, param));
+        let input = target_arg
+            .filter(|(n, _)| n.name == param.name)
+            .map(|(_, target_index)| &names[target_index]);
+        let text = argument_value(
+            param,
+            input,
+            node_index,
+            &names,
+            &argument_suggestions(scenario, operation, param),
+        );
         unused_payload(scenario, param, &text).unwrap_or(text)
     };
-    let action =
-        scenario.read_action(&request_json(&names[node_index], operation, &args_json(operation, false, value))).ok()?;
+    let action = scenario
+        .read_action(&request_json(
+            &names[node_index],
+            operation,
+            &args_json(operation, false, value),
+        ))
+        .ok()?;
     let display_name = |id: String| scenario.user_names().remove(&id).unwrap_or(id);
     // The menu's title already names the target.
-    let named = operation.args.iter().filter(|param| target_arg.is_none_or(|(n, _)| n.name != param.name));
+    let named = operation
+        .args
+        .iter()
+        .filter(|param| target_arg.is_none_or(|(n, _)| n.name != param.name));
     let word = |param: &'static Param| match (param.takes, value(param)) {
         (_, word) if ["", "[]", "{}", "null"].contains(&word.as_str()) => None,
-        (ParamType::Node(_), word) if param.name == "to" => Some(format!("to {}", display_name(word))),
+        (ParamType::Node(_), word) if param.name == "to" => {
+            Some(format!("to {}", display_name(word)))
+        }
         (ParamType::Node(_), word) => Some(display_name(word)),
         (ParamType::Json | ParamType::Text { .. }, word) => Some(word),
         // Options are in the full form.
@@ -195,46 +276,73 @@ fn default_request(
     let mut labels: Vec<String> = named.filter_map(word).take(LABEL_ARGUMENTS_MAX).collect();
     labels.sort_by_key(|word| word.starts_with("to "));
     Some(RequestOption {
-        label: format!("{} {}", identifier_to_words(operation.name), labels.join(" ")).trim_end().to_string(),
+        label: format!(
+            "{} {}",
+            identifier_to_words(operation.name),
+            labels.join(" ")
+        )
+        .trim_end()
+        .to_string(),
         action,
         names_target: target_arg.is_some(),
     })
 }
 
-/// Requests to `from` that may reach `to`: those that name it and, if their roles differ, those that one role sends to
-/// the other.
+/// Requests to `from` that may reach `to`: those that name it and, if their roles differ, those
+/// that one role sends to the other.
 pub fn options_between(s: &Session, from: NodeId, to: NodeId) -> Vec<RequestOption> {
     let scenario = s.run().scenario();
     let processes = scenario.processes();
     let (node_index, target_index) = (usize::from(from), usize::from(to));
     let to_option = |operation: &'static Operation| {
         let accepts = operation.is_taken_by(processes[node_index].role);
-        let target_arg = operation.args.iter().find(|p| can_name_role(p, processes[target_index].role));
-        let between_roles = operation.at.len() == 1 && processes[node_index].role != processes[target_index].role;
+        let target_arg = operation
+            .args
+            .iter()
+            .find(|p| can_name_role(p, processes[target_index].role));
+        let between_roles =
+            operation.at.len() == 1 && processes[node_index].role != processes[target_index].role;
         if from == to || !accepts || (target_arg.is_none() && !between_roles) {
             return None;
         }
-        default_request(scenario, node_index, operation, target_arg.map(|param| (param, target_index)))
+        default_request(
+            scenario,
+            node_index,
+            operation,
+            target_arg.map(|param| (param, target_index)),
+        )
     };
-    scenario.lab.spec().operations.iter().filter_map(to_option).collect()
+    scenario
+        .lab
+        .spec()
+        .operations
+        .iter()
+        .filter_map(to_option)
+        .collect()
 }
 
-/// Requests to `from` that would reach `to` now. Unless an argument names the target, the process picks it (a leader,
-/// the owner of a key), so each request is simulated.
+/// Requests to `from` that would reach `to` now. Unless an argument names the target, the process
+/// picks it (a leader, the owner of a key), so each request is simulated.
 pub fn options_reaching(s: &Session, from: NodeId, to: NodeId) -> Vec<RequestOption> {
     let mut options = options_between(s, from, to);
     options.retain(|option| {
-        option.names_target || first_recipient(s, from, &option.action).is_none_or(|first| first == to)
+        option.names_target
+            || first_recipient(s, from, &option.action).is_none_or(|first| first == to)
     });
     options
 }
 
-/// The first process that a request is sent to. If the request must wait, the last one that `from` sent to, if any.
+/// The first process that a request is sent to. If the request must wait, the last one that `from`
+/// sent to, if any.
 pub(crate) fn first_recipient(s: &Session, from: NodeId, action: &Action) -> Option<NodeId> {
     let (position, simulated) = (s.run().position(), dry_run(s, action));
     let trace = simulated.trace();
     let mut recipient = None;
-    for message in (0..trace.message_count()).rev().map(|id| trace.message(id)).filter(|m| m.from == from) {
+    for message in (0..trace.message_count())
+        .rev()
+        .map(|id| trace.message(id))
+        .filter(|m| m.from == from)
+    {
         if message.send < position {
             return recipient.or(Some(message.to));
         }
@@ -251,14 +359,19 @@ fn dry_run(s: &Session, action: &Action) -> Run {
     simulated
 }
 
-/// Makes a request. If it sends a message along the arrow at once, that message arrives where the arrow ends.
+/// Makes a request. If it sends a message along the arrow at once, that message arrives where the
+/// arrow ends.
 pub(crate) fn send_along_arrow(s: &mut Session, request: Action, arrow: DrawnArrow) {
     let retime = arrow.arrives_us.and_then(|arrives_us| {
         let mut flights = dry_run(s, &request).frame().in_flight.into_iter();
-        let flight =
-            flights.find(|f| !f.link && f.origin >= s.run().position() && (f.from, f.to) == (arrow.from, arrow.to))?;
+        let flight = flights.find(|f| {
+            !f.link && f.origin >= s.run().position() && (f.from, f.to) == (arrow.from, arrow.to)
+        })?;
         let change = MessageChange::DeliverIn(arrives_us.saturating_sub(flight.sent_us).max(1));
-        Some(Action::Message { which: MessageSelector::Id(flight.message?), surgery: change })
+        Some(Action::Message {
+            which: MessageSelector::Id(flight.message?),
+            surgery: change,
+        })
     });
     let label = s.action_label(&request);
     s.apply_actions([request].into_iter().chain(retime).collect(), &label);
@@ -272,56 +385,106 @@ mod tests {
 
     fn option_labels(scenario: &str, from: &str, to: &str) -> Vec<String> {
         let (lab, id) = scenario.split_once('/').expect("a lab and a scenario");
-        let builtin =
-            labs::find(lab).and_then(|lab| lab.spec().scenario(id)).expect("the lab and scenario are built in");
-        let s = Session::new(BUILT_IN, labs::parse(&builtin.json()).expect("built-in scenarios parse"));
-        let node_id = |name: &str| s.run().names().iter().position(|n| n == name).expect("a process") as NodeId;
+        let builtin = labs::find(lab)
+            .and_then(|lab| lab.spec().scenario(id))
+            .expect("the lab and scenario are built in");
+        let s = Session::new(
+            BUILT_IN,
+            labs::parse(&builtin.json()).expect("built-in scenarios parse"),
+        );
+        let node_id = |name: &str| {
+            s.run()
+                .names()
+                .iter()
+                .position(|n| n == name)
+                .expect("a process") as NodeId
+        };
         let checked_label = |option: RequestOption| {
             let mut s = Session::new(BUILT_IN, s.scenario());
             s.apply_action(option.action);
             assert_eq!(s.refusal(), None, "{}", option.label);
             option.label
         };
-        options_reaching(&s, node_id(from), node_id(to)).into_iter().map(checked_label).collect()
+        options_reaching(&s, node_id(from), node_id(to))
+            .into_iter()
+            .map(checked_label)
+            .collect()
     }
 
     #[test]
     fn requests_offered_between_two_lanes_fit_the_lab_and_are_accepted() {
-        assert_eq!(option_labels("vector-clocks/textbook", "P1", "P3"), ["send hello"]);
+        assert_eq!(
+            option_labels("vector-clocks/textbook", "P1", "P3"),
+            ["send hello"]
+        );
         assert_eq!(option_labels("vector-clocks/textbook", "P1", "P1"), [""; 0]);
         let labels = option_labels("raft-lock/first-election", "client_A", "S2");
-        assert!(labels.iter().any(|w| w.starts_with("acquire")), "{labels:?}");
-        assert!(!labels.iter().any(|w| w.starts_with("transfer")), "{labels:?}");
-        // A client of ZooKeeper has one server at a time, and a producer never speaks to a consumer.
-        assert!(option_labels("zk-lock/counter", "c1", "zk1").iter().any(|w| w.starts_with("lock")));
+        assert!(
+            labels.iter().any(|w| w.starts_with("acquire")),
+            "{labels:?}"
+        );
+        assert!(
+            !labels.iter().any(|w| w.starts_with("transfer")),
+            "{labels:?}"
+        );
+        // A client of ZooKeeper has one server at a time, and a producer never speaks to a
+        // consumer.
+        assert!(
+            option_labels("zk-lock/counter", "c1", "zk1")
+                .iter()
+                .any(|w| w.starts_with("lock"))
+        );
         assert_eq!(option_labels("zk-lock/counter", "c1", "zk2"), [""; 0]);
-        assert!(option_labels("queue/happy-path", "p1", "b2").iter().any(|w| w.starts_with("produce")));
+        assert!(
+            option_labels("queue/happy-path", "p1", "b2")
+                .iter()
+                .any(|w| w.starts_with("produce"))
+        );
         assert_eq!(option_labels("queue/happy-path", "p1", "w1"), [""; 0]);
         for lab in labs::LABS {
-            let s =
-                Session::new(BUILT_IN, labs::parse(&lab.spec().scenarios[0].json()).expect("built-in scenarios parse"));
+            let s = Session::new(
+                BUILT_IN,
+                labs::parse(&lab.spec().scenarios[0].json()).expect("built-in scenarios parse"),
+            );
             let n = s.run().names().len() as NodeId;
-            let some = (0..n).any(|from| (0..n).any(|to| !options_between(&s, from, to).is_empty()));
-            assert!(some, "{}: no line from lane to lane means anything", lab.spec().id);
+            let some =
+                (0..n).any(|from| (0..n).any(|to| !options_between(&s, from, to).is_empty()));
+            assert!(
+                some,
+                "{}: no line from lane to lane means anything",
+                lab.spec().id
+            );
         }
     }
 
     #[test]
     fn a_drawn_message_arrives_where_its_arrow_ends_and_is_one_step_to_undo() {
-        for (lab, from, to) in
-            [("vector-clocks", 0, 2), ("total-order", 0, 1), ("causal-multicast", 1, 0), ("causal-kv", 3, 1)]
-        {
+        for (lab, from, to) in [
+            ("vector-clocks", 0, 2),
+            ("total-order", 0, 1),
+            ("causal-multicast", 1, 0),
+            ("causal-kv", 3, 1),
+        ] {
             let text = format!(r#"{{"format":"lightcone/1","lab":"{lab}","until_ms":200}}"#);
             let mut s = Session::new(BUILT_IN, labs::parse(&text).expect("a scenario"));
             s.seek_time(10_000.0);
             let request = options_reaching(&s, from, to).remove(0).action;
-            send_along_arrow(&mut s, request, DrawnArrow { from, to, arrives_us: Some(43_210) });
+            send_along_arrow(
+                &mut s,
+                request,
+                DrawnArrow {
+                    from,
+                    to,
+                    arrives_us: Some(43_210),
+                },
+            );
             s.seek_time(200_000.0);
             let replay = lightcone_engine::run(s.scenario());
             assert_eq!(replay.hash(), s.run().hash(), "{lab}");
             let mut records = replay.trace().records.iter_from(0);
             assert!(
-                records.any(|r| (r.kind, r.node, r.at_us) == (lightcone_trace::RecordKind::Receive, to, 43_210)),
+                records.any(|r| (r.kind, r.node, r.at_us)
+                    == (lightcone_trace::RecordKind::Receive, to, 43_210)),
                 "{lab}"
             );
             s.undo();

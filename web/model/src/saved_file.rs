@@ -4,7 +4,8 @@ use crate::branches::parse_saved_object;
 use lightcone_base::json::{InputError, JsonObject};
 
 const FORMAT: &str = "lightcone-opened/1";
-/// Longest text stored, in bytes. Session storage holds about five million characters, shared with the run.
+/// Longest text stored, in bytes. Session storage holds about five million characters, shared with
+/// the run.
 pub(crate) const SAVED_TEXT_BYTES_MAX: usize = 3_000_000;
 
 #[derive(Clone, Debug, PartialEq)]
@@ -21,8 +22,14 @@ impl SavedFile {
     /// Omits the text unless there is `include_text`.
     pub fn to_json(&self, include_text: bool) -> String {
         let mut o = JsonObject::new();
-        o.text("format", FORMAT).text("name", &self.name).text("how", &self.settings);
-        if let Some(text) = self.text.as_ref().filter(|text| include_text && text.len() <= SAVED_TEXT_BYTES_MAX) {
+        o.text("format", FORMAT)
+            .text("name", &self.name)
+            .text("how", &self.settings);
+        if let Some(text) = self
+            .text
+            .as_ref()
+            .filter(|text| include_text && text.len() <= SAVED_TEXT_BYTES_MAX)
+        {
             o.text("text", text);
         }
         o.end()
@@ -32,7 +39,11 @@ impl SavedFile {
         let mut o = parse_saved_object(text, FORMAT)?;
         let (name, settings) = (o.need("name")?.string()?, o.need("how")?.string()?);
         let text = o.take("text").map(|text| text.string()).transpose()?;
-        Ok(SavedFile { name, settings, text })
+        Ok(SavedFile {
+            name,
+            settings,
+            text,
+        })
     }
 }
 
@@ -47,12 +58,19 @@ mod tests {
             settings: "lock".into(),
             text: Some("\n".repeat(length)),
         };
-        let round_trip =
-            |file: &SavedFile, include_text| SavedFile::parse(&file.to_json(include_text)).expect("saved text parses");
-        let without_text = SavedFile { text: None, ..file(0) };
+        let round_trip = |file: &SavedFile, include_text| {
+            SavedFile::parse(&file.to_json(include_text)).expect("saved text parses")
+        };
+        let without_text = SavedFile {
+            text: None,
+            ..file(0)
+        };
         assert_eq!(round_trip(&file(9), true), file(9));
         assert_eq!(round_trip(&file(9), false), without_text);
-        assert_eq!(round_trip(&file(SAVED_TEXT_BYTES_MAX + 1), true), without_text);
+        assert_eq!(
+            round_trip(&file(SAVED_TEXT_BYTES_MAX + 1), true),
+            without_text
+        );
         let json = file(9).to_json(true);
         assert!(
             (0..json.len())

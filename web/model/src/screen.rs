@@ -32,11 +32,17 @@ impl Tool {
     ];
 
     pub fn id(self) -> &'static str {
-        Tool::ALL.iter().find(|(tool, ..)| *tool == self).map_or("", |(_, id, _)| id)
+        Tool::ALL
+            .iter()
+            .find(|(tool, ..)| *tool == self)
+            .map_or("", |(_, id, _)| id)
     }
 
     pub fn title(self) -> &'static str {
-        Tool::ALL.iter().find(|(tool, ..)| *tool == self).map_or("", |(.., title)| title)
+        Tool::ALL
+            .iter()
+            .find(|(tool, ..)| *tool == self)
+            .map_or("", |(.., title)| title)
     }
 }
 
@@ -109,7 +115,10 @@ pub struct ScreenState {
 
 /// The titles of all views: the lab's own, then the page's.
 pub fn view_titles(s: &Session) -> impl Iterator<Item = &str> {
-    s.panels().iter().map(Panel::title).chain([CLUSTER_VIEW, RELATION_VIEW, CLOCK_TABLE_VIEW])
+    s.panels()
+        .iter()
+        .map(Panel::title)
+        .chain([CLUSTER_VIEW, RELATION_VIEW, CLOCK_TABLE_VIEW])
 }
 
 fn has_view(s: &Session, title: &str) -> bool {
@@ -118,15 +127,21 @@ fn has_view(s: &Session, title: &str) -> bool {
 
 /// Pictures go into the narrow left pane, and tables into the wide right one.
 fn preferred_pane(s: &Session, title: &str) -> usize {
-    let is_picture =
-        |panel: &Panel| panel.title() == title && matches!(panel, Panel::Graph { .. } | Panel::Ring { .. });
-    usize::from(![CLUSTER_VIEW, RELATION_VIEW].contains(&title) && !s.panels().iter().any(is_picture))
+    let is_picture = |panel: &Panel| {
+        panel.title() == title && matches!(panel, Panel::Graph { .. } | Panel::Ring { .. })
+    };
+    usize::from(
+        ![CLUSTER_VIEW, RELATION_VIEW].contains(&title) && !s.panels().iter().any(is_picture),
+    )
 }
 
 impl ScreenState {
     /// The screen at the start of a guide's step.
     pub(crate) fn for_guide(guide_views: Vec<String>) -> ScreenState {
-        ScreenState { guide_views, ..ScreenState::default() }
+        ScreenState {
+            guide_views,
+            ..ScreenState::default()
+        }
     }
 
     pub fn is_expanded(&self, section: Section) -> bool {
@@ -167,8 +182,18 @@ impl ScreenState {
             builtin.map_or(Vec::new(), |builtin| builtin.lesson.to_vec()),
             Vec::from_iter(builtin.and_then(|builtin| mentioned_panel(builtin.watch, s.panels()))),
         ];
-        let existing = |titles: Vec<&'a str>| titles.into_iter().filter(|title| has_view(s, title)).take(2).collect();
-        candidates.into_iter().map(existing).find(|titles: &Vec<&str>| !titles.is_empty()).unwrap_or_default()
+        let existing = |titles: Vec<&'a str>| {
+            titles
+                .into_iter()
+                .filter(|title| has_view(s, title))
+                .take(2)
+                .collect()
+        };
+        candidates
+            .into_iter()
+            .map(existing)
+            .find(|titles: &Vec<&str>| !titles.is_empty())
+            .unwrap_or_default()
     }
 
     /// The views in the two panes: the user's, else the lesson's, else the lab's best.
@@ -179,14 +204,25 @@ impl ScreenState {
         {
             return [left.clone(), right.clone()];
         }
-        let fallback = [CLUSTER_VIEW, s.panels().first().map_or(CLOCK_TABLE_VIEW, Panel::title)];
+        let fallback = [
+            CLUSTER_VIEW,
+            s.panels().first().map_or(CLOCK_TABLE_VIEW, Panel::title),
+        ];
         let wanted = s.lab().spec().screen.panes;
-        let mut panes = if wanted.iter().all(|title| has_view(s, title)) { wanted } else { fallback };
+        let mut panes = if wanted.iter().all(|title| has_view(s, title)) {
+            wanted
+        } else {
+            fallback
+        };
         let lesson = self.lesson_views(s);
         for title in &lesson {
             if !panes.contains(title) {
                 let pane = preferred_pane(s, title);
-                panes[if lesson.contains(&panes[pane]) { 1 - pane } else { pane }] = title;
+                panes[if lesson.contains(&panes[pane]) {
+                    1 - pane
+                } else {
+                    pane
+                }] = title;
             }
         }
         panes.map(String::from)
@@ -205,7 +241,10 @@ impl ScreenState {
     /// The panes beside the editor, where the variables matter more than a program's second view.
     pub(crate) fn debugger_panes(&self, s: &Session) -> [String; 2] {
         let mut panes = self.panes(s);
-        if self.last_pane.is_none() && self.guide_views.is_empty() && !panes.contains(&VARIABLES_VIEW.into()) {
+        if self.last_pane.is_none()
+            && self.guide_views.is_empty()
+            && !panes.contains(&VARIABLES_VIEW.into())
+        {
             panes[1] = VARIABLES_VIEW.into();
         }
         panes
@@ -213,9 +252,20 @@ impl ScreenState {
 
     /// The pane to show where only one fits. A comparison needs a table.
     pub(crate) fn single_pane(&self, s: &Session) -> usize {
-        let of_lesson = || self.panes(s).iter().position(|title| self.lesson_views(s).first() == Some(&title.as_str()));
-        let of_lab = || self.panes(s).iter().rposition(|title| s.panels().iter().any(|panel| panel.title() == title));
-        self.last_pane.or_else(of_lesson).or_else(|| s.comparison().and_then(|_| of_lab())).unwrap_or(0)
+        let of_lesson = || {
+            self.panes(s)
+                .iter()
+                .position(|title| self.lesson_views(s).first() == Some(&title.as_str()))
+        };
+        let of_lab = || {
+            self.panes(s)
+                .iter()
+                .rposition(|title| s.panels().iter().any(|panel| panel.title() == title))
+        };
+        self.last_pane
+            .or_else(of_lesson)
+            .or_else(|| s.comparison().and_then(|_| of_lab()))
+            .unwrap_or(0)
     }
 
     /// A projector has room for two views only if the lesson needs both.

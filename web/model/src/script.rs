@@ -19,7 +19,8 @@ pub enum ScriptCommand {
     Edit(String),
     /// Opens a text as a new run.
     Start(String),
-    /// Shows the run's script again, in place of a text that has an error or is in another notation.
+    /// Shows the run's script again, in place of a text that has an error or is in another
+    /// notation.
     DiscardDraft,
     /// The caret has moved to this byte.
     Select(usize),

@@ -47,7 +47,9 @@ use lightcone_scenario::Labs;
 use lightcone_scenario::Scenario;
 use lightcone_spec::{BuiltinScenario, ClockLabels};
 use lightcone_trace::frame::{Frame, InFlightFrame, Panel, Status};
-use lightcone_trace::{Action, MessageChange, MessageId, MessageSelector, RecordId, RecordKind, causality};
+use lightcone_trace::{
+    Action, MessageChange, MessageId, MessageSelector, RecordId, RecordKind, causality,
+};
 use playback::Playback;
 use state::{DetailSettings, Selection, Viewport};
 use std::cell::OnceCell;
@@ -56,7 +58,8 @@ use view_state::ViewState;
 
 /// Keeps frames short at any speed.
 const RECORDS_PER_FRAME: u32 = 6_000;
-/// How far playback continues past the end while messages are in flight, as a fraction of the window.
+/// How far playback continues past the end while messages are in flight, as a fraction of the
+/// window.
 const OVERRUN_FRACTION: f64 = 1.0;
 /// Smallest window, in microseconds (or thousandths of a step).
 pub(crate) const WINDOW_SPAN_MIN: f64 = 50.0;
@@ -107,16 +110,21 @@ pub struct Session {
 }
 
 impl Session {
-    /// Opens a scenario at its beginning, playing. One with a script opens at its end, where the next line would go.
+    /// Opens a scenario at its beginning, playing. One with a script opens at its end, where the
+    /// next line would go.
     pub fn new(labs: Labs, scenario: Scenario) -> Session {
         Session::from_run(labs, Run::new(scenario))
     }
 
-    /// Opens a scenario as its program defines it, which may be to run until it has settled. A saved one has a fixed end.
+    /// Opens a scenario as its program defines it, which may be to run until it has settled. A
+    /// saved one has a fixed end.
     pub fn open_ended(labs: Labs, scenario: Scenario) -> Session {
         let mut run = Run::new(scenario);
         run.extend_until_settled();
-        Session { is_open_ended: true, ..Session::from_run(labs, run) }
+        Session {
+            is_open_ended: true,
+            ..Session::from_run(labs, run)
+        }
     }
 
     fn from_run(labs: Labs, mut run: Run) -> Session {
@@ -128,9 +136,20 @@ impl Session {
         let frame = run.frame();
         let index = DiagramIndex::of(&run);
         // Other scenarios may be in a course's links, whose text counts on the lab's clocks.
-        let is_introduction = run.scenario().builtin().is_some_and(BuiltinScenario::is_introduction);
-        let clocks = if is_introduction { index.summary_clocks(&run) } else { run.scenario().lab.spec().clocks };
-        let labels = if frame.processes.len() > 10 { ClockLabels::None } else { clocks };
+        let is_introduction = run
+            .scenario()
+            .builtin()
+            .is_some_and(BuiltinScenario::is_introduction);
+        let clocks = if is_introduction {
+            index.summary_clocks(&run)
+        } else {
+            run.scenario().lab.spec().clocks
+        };
+        let labels = if frame.processes.len() > 10 {
+            ClockLabels::None
+        } else {
+            clocks
+        };
         let mut session = Session {
             labs,
             frame,
@@ -196,7 +215,11 @@ impl Session {
         self.update_load_test_counts();
         view_state::refresh(self);
         if let Some(comparison) = &mut self.comparison {
-            comparison.seek(comparison.unlinked_time_us.unwrap_or(self.playback.view_us as u64));
+            comparison.seek(
+                comparison
+                    .unlinked_time_us
+                    .unwrap_or(self.playback.view_us as u64),
+            );
         }
     }
 
@@ -223,7 +246,8 @@ impl Session {
 
     /// Extends the run by the lab's typical time span.
     fn extend_run(&mut self) {
-        self.run.extend(self.playback.view_us as u64 + self.lab().spec().diagram.span_us);
+        self.run
+            .extend(self.playback.view_us as u64 + self.lab().spec().diagram.span_us);
     }
 
     /// Whether a record belongs to a hidden message kind.
@@ -233,7 +257,9 @@ impl Session {
 
     /// Clears all faults and plays until the system is idle.
     pub fn settle(&mut self) {
-        if self.is_at_end() && self.try_acting_in_script(&[Action::Settle], &self.action_label(&Action::Settle)) {
+        if self.is_at_end()
+            && self.try_acting_in_script(&[Action::Settle], &self.action_label(&Action::Settle))
+        {
             return self.play_story();
         }
         let from_us = self.playback.view_us;
@@ -257,10 +283,14 @@ impl Session {
             if forward {
                 self.run.step();
             } else {
-                self.run.seek(before.saturating_sub(1).max(self.first_position()));
+                self.run
+                    .seek(before.saturating_sub(1).max(self.first_position()));
             }
             let position = self.run.position();
-            if position == before || position <= self.first_position() || !self.is_hidden(position - 1) {
+            if position == before
+                || position <= self.first_position()
+                || !self.is_hidden(position - 1)
+            {
                 break;
             }
         }
@@ -277,8 +307,13 @@ impl Session {
 
     /// Pauses just after a record.
     pub fn seek_event(&mut self, id: RecordId) {
-        (self.playback.playing, self.playback.awaited_effect, self.playback.long_seek_target_us) = (false, None, None);
-        self.run.seek(id.saturating_add(1).max(self.first_position()));
+        (
+            self.playback.playing,
+            self.playback.awaited_effect,
+            self.playback.long_seek_target_us,
+        ) = (false, None, None);
+        self.run
+            .seek(id.saturating_add(1).max(self.first_position()));
         self.playback.view_us = self.run.now_us() as f64;
         self.on_cursor_moved();
         self.scroll_to_cursor();
@@ -286,7 +321,10 @@ impl Session {
 
     pub fn seek_time(&mut self, at_us: f64) {
         let at_us = at_us.max(0.0);
-        (self.playback.awaited_effect, self.playback.long_seek_target_us) = (None, None);
+        (
+            self.playback.awaited_effect,
+            self.playback.long_seek_target_us,
+        ) = (None, None);
         self.run.seek_time(at_us as u64, u32::MAX);
         self.playback.view_us = at_us;
         self.on_cursor_moved();
@@ -311,7 +349,10 @@ impl Session {
             return;
         }
         let finished = self.is_at_end();
-        let (should_compare, first) = (self.is_in_the_past() && !self.is_guide_acting, self.run.position());
+        let (should_compare, first) = (
+            self.is_in_the_past() && !self.is_guide_acting,
+            self.run.position(),
+        );
         self.before_action(label);
         self.prepare_later_actions(&actions);
         // Fork only now, or this action would seem to have prevented those that were dropped.
@@ -321,14 +362,18 @@ impl Session {
                 // The action before this one may still have to send the message.
                 self.run.seek_time(self.playback.view_us as u64, u32::MAX);
             }
-            self.run.apply_action(action.clone(), self.playback.view_us as u64);
+            self.run
+                .apply_action(action.clone(), self.playback.view_us as u64);
         }
         // Finish the step, so that the action's effect is visible.
         if self.run.frame().mid_step {
             // Go no further: the user has not seen later events yet.
             self.run.seek_time(self.playback.view_us as u64, u32::MAX);
         }
-        if let Some(before) = run_without_actions.as_ref().filter(|_| !self.is_script_acting) {
+        if let Some(before) = run_without_actions
+            .as_ref()
+            .filter(|_| !self.is_script_acting)
+        {
             self.drop_impossible_actions(before);
         }
         self.after_action();
@@ -338,7 +383,14 @@ impl Session {
         self.viewport.follows_cursor = true;
         self.playback.playing |= finished;
         // The effect may wait for a timer: a disk, a bus, an election.
-        if finished && self.is_script_acting && self.frame.processes.iter().any(|process| !process.timers.is_empty()) {
+        if finished
+            && self.is_script_acting
+            && self
+                .frame
+                .processes
+                .iter()
+                .any(|process| !process.timers.is_empty())
+        {
             self.extend_run();
         }
         self.switch_axis_if_marks_overlap();
@@ -348,7 +400,10 @@ impl Session {
     /// Goes back to a message's send event and changes its delivery.
     pub(crate) fn change_sent_message(&mut self, message: MessageId, change: MessageChange) {
         self.seek_event(self.run.trace().message(message).send);
-        self.apply_action(Action::Message { which: MessageSelector::Id(message), surgery: change });
+        self.apply_action(Action::Message {
+            which: MessageSelector::Id(message),
+            surgery: change,
+        });
     }
 
     /// Acts for a script, which extends a finished run by a fixed time.
@@ -363,7 +418,8 @@ impl Session {
     /// The last refusal, if the newest record is one.
     pub fn refusal(&self) -> Option<String> {
         let id = self.frame.event?;
-        (self.run.trace().record(id).kind == RecordKind::Refused).then(|| self.run.display_label(id))
+        (self.run.trace().record(id).kind == RecordKind::Refused)
+            .then(|| self.run.display_label(id))
     }
 
     /// A restarted session with a switch of `setup.broken` toggled.
@@ -378,20 +434,34 @@ impl Session {
         let scenario = self.run.scenario();
         let next = scenario.with_setup_field(field, json);
         // The displayed item may not exist under the new setup.
-        let without_display_setting =
-            || scenario.with_setup_field(self.lab().spec().shows?, "\"\"").ok()?.with_setup_field(field, json).ok();
+        let without_display_setting = || {
+            scenario
+                .with_setup_field(self.lab().spec().shows?, "\"\"")
+                .ok()?
+                .with_setup_field(field, json)
+                .ok()
+        };
         let next = next.or_else(|e| without_display_setting().ok_or(e))?;
         if next.last_script().is_some() {
-            lightcone_script::edit::compile_possible(self.labs(), &next)
-                .map_err(|error| InputError::new(field, format!("the script needs another value: {error}")))?;
+            lightcone_script::edit::compile_possible(self.labs(), &next).map_err(|error| {
+                InputError::new(field, format!("the script needs another value: {error}"))
+            })?;
         }
         Ok(self.restarted_with(next))
     }
 
     /// The same run at the same time, with other values in some setup fields.
-    pub(crate) fn replayed_with_settings(&self, settings: &[(&str, String)]) -> Result<Session, InputError> {
-        let scenario = Scenario { acts: self.with_stable_references(0), ..self.scenario() };
-        let scenario = settings.iter().try_fold(scenario, |next, (field, json)| next.with_setup_field(field, json))?;
+    pub(crate) fn replayed_with_settings(
+        &self,
+        settings: &[(&str, String)],
+    ) -> Result<Session, InputError> {
+        let scenario = Scenario {
+            acts: self.with_stable_references(0),
+            ..self.scenario()
+        };
+        let scenario = settings.iter().try_fold(scenario, |next, (field, json)| {
+            next.with_setup_field(field, json)
+        })?;
         let mut next = self.restarted_with(scenario);
         if !(next.has_script() && self.is_at_end()) {
             next.pause_at(self.playback.view_us);
@@ -407,7 +477,9 @@ impl Session {
         next.playback.pace = self.playback.pace;
         next.viewport.window = next.default_window();
         next.detail_level = self.detail_level.clone();
-        next.view_state = self.view_state.for_restart(next.run.names() == self.run.names());
+        next.view_state = self
+            .view_state
+            .for_restart(next.run.names() == self.run.names());
         next.update_framing();
         next.builtin_id = self.builtin_id;
         self.copy_tree_to(&mut next);
@@ -416,7 +488,9 @@ impl Session {
 
     /// The causal relation between the two selected events.
     pub fn selected_relation(&self) -> Option<(RecordId, RecordId, Relation)> {
-        let [Some(a), Some(b)] = self.selection.selected else { return None };
+        let [Some(a), Some(b)] = self.selection.selected else {
+            return None;
+        };
         let len = self.run.trace().len();
         if a >= len || b >= len {
             return None;
@@ -433,7 +507,10 @@ impl Session {
     /// The event whose details are shown.
     pub fn inspected_event(&self) -> Option<RecordId> {
         let len = self.run.trace().len();
-        self.selection.inspected().or_else(|| self.last_event()).filter(|&id| id < len)
+        self.selection
+            .inspected()
+            .or_else(|| self.last_event())
+            .filter(|&id| id < len)
     }
 
     /// The diagram's settings for a canvas of this size.
@@ -452,7 +529,10 @@ impl Session {
     pub(crate) fn unframed_view(&self, width: f32, height: f32) -> DiagramView {
         let violating_events = self.run.cited_records();
         // The light cone of one violating event would fade the event that it contradicts.
-        let focus = self.selection.focus().filter(|id| self.hover().is_some() || !violating_events.contains(id));
+        let focus = self
+            .selection
+            .focus()
+            .filter(|id| self.hover().is_some() || !violating_events.contains(id));
         let (from, to) = self.viewport.window;
         DiagramView {
             height,
@@ -471,7 +551,13 @@ impl Session {
             folded: self.is_summary(),
             hidden: self.detail_level.hidden_kinds.clone(),
             lit: violating_events,
-            ringed: self.selection.highlighted.iter().copied().filter(|id| *id < self.run.trace().len()).collect(),
+            ringed: self
+                .selection
+                .highlighted
+                .iter()
+                .copied()
+                .filter(|id| *id < self.run.trace().len())
+                .collect(),
             veil: self.clocks_hidden_from(),
             ..DiagramView::whole(width, 0, from, to)
         }
@@ -482,24 +568,35 @@ impl Session {
     }
 }
 
-/// When the last message in transit arrives. Link-layer frames and heartbeats do not count, because they may never stop.
+/// When the last message in transit arrives. Link-layer frames and heartbeats do not count, because
+/// they may never stop.
 fn last_significant_arrival_us(run: &Run, frame: &Frame, index: &DiagramIndex) -> Option<u64> {
     // A script says where its run ends, and held messages never arrive.
     if run.scenario().last_script().is_some() || run.scenario().setup.ends_holding() {
         return None;
     }
-    let is_significant = |f: &&InFlightFrame| !f.link && f.message.is_some_and(|id| !index.is_routine_message(id));
-    frame.in_flight.iter().filter(is_significant).map(|flight| flight.arrive_us).max()
+    let is_significant =
+        |f: &&InFlightFrame| !f.link && f.message.is_some_and(|id| !index.is_routine_message(id));
+    frame
+        .in_flight
+        .iter()
+        .filter(is_significant)
+        .map(|flight| flight.arrive_us)
+        .max()
 }
 
 /// The default scenario. A test checks that it parses.
 pub fn default_scenario(labs: Labs) -> Scenario {
-    labs.parse(&labs.native[0].spec().scenarios[0].json()).expect("the first scenario is fine")
+    labs.parse(&labs.native[0].spec().scenarios[0].json())
+        .expect("the first scenario is fine")
 }
 
 #[cfg(test)]
 pub(crate) fn default_session() -> Session {
-    Session::new(lightcone_labs::BUILT_IN, default_scenario(lightcone_labs::BUILT_IN))
+    Session::new(
+        lightcone_labs::BUILT_IN,
+        default_scenario(lightcone_labs::BUILT_IN),
+    )
 }
 
 /// The session of a page whose address names no run.
@@ -592,12 +689,18 @@ impl Session {
 
     /// A cache key that changes with every action and whenever the run is replaced.
     pub fn scenario_cache_key(&self) -> ScenarioCacheKey {
-        ScenarioCacheKey { run_generation: self.run_generation, action_count: self.run.applied_action_count() }
+        ScenarioCacheKey {
+            run_generation: self.run_generation,
+            action_count: self.run.applied_action_count(),
+        }
     }
 
     /// A cache key that changes whenever record and message ids become invalid.
     pub fn record_ids_cache_key(&self) -> RecordIdsCacheKey {
-        RecordIdsCacheKey { run_generation: self.run_generation, trace_revision: self.run.trace().revision() }
+        RecordIdsCacheKey {
+            run_generation: self.run_generation,
+            trace_revision: self.run.trace().revision(),
+        }
     }
 
     /// The lab's views, computed once per cursor position.
@@ -615,13 +718,22 @@ impl Session {
     }
 
     pub fn builtin(&self) -> Option<&'static BuiltinScenario> {
-        self.lab().spec().scenarios.iter().find(|b| Some(b.id) == self.builtin_id)
+        self.lab()
+            .spec()
+            .scenarios
+            .iter()
+            .find(|b| Some(b.id) == self.builtin_id)
     }
 
     /// The scenario's title or, for a changed run, one that says what happens.
     pub fn title(&self) -> String {
         let has_own = self.is_story_current() && !self.has_guide() && !self.is_guide_acting;
-        if has_own { &self.story.episodes.title } else { self.run.scenario().name() }.to_string()
+        if has_own {
+            &self.story.episodes.title
+        } else {
+            self.run.scenario().name()
+        }
+        .to_string()
     }
 }
 

@@ -1,7 +1,7 @@
 //! The URL fragment, which holds a whole run or names built-in content.
 //!
-//! [`run_link`](lightcone_guides::link_packing::run_link) writes version 2. Version 1 had plain JSON in `s` and no
-//! checksum. Such links and hand-written ones are still accepted.
+//! [`run_link`](lightcone_guides::link_packing::run_link) writes version 2. Version 1 had plain
+//! JSON in `s` and no checksum. Such links and hand-written ones are still accepted.
 
 pub use lightcone_guides::link_packing::WRITTEN_CHARS_MAX;
 use lightcone_guides::link_packing::run_link::{VERSION, checksum};
@@ -46,7 +46,10 @@ pub struct Link {
 
 impl Link {
     pub fn value(&self, key: &str) -> Option<String> {
-        self.fields.iter().find(|(k, _)| k == key).map(|(_, value)| value.clone())
+        self.fields
+            .iter()
+            .find(|(k, _)| k == key)
+            .map(|(_, value)| value.clone())
     }
 
     /// Whether the link's lab needs an interpreter.
@@ -57,7 +60,9 @@ impl Link {
             LinkTarget::Builtin(lab, _) => lab.split('/').next(),
             LinkTarget::Guide(_) | LinkTarget::Invalid(..) => None,
         };
-        labs.programmable.iter().any(|candidate| lab.is_some_and(|lab| lab.eq_ignore_ascii_case(candidate.spec().id)))
+        labs.programmable
+            .iter()
+            .any(|candidate| lab.is_some_and(|lab| lab.eq_ignore_ascii_case(candidate.spec().id)))
     }
 
     /// Parses the text after `#`.
@@ -65,11 +70,19 @@ impl Link {
         let count = text.chars().count();
         if count > READ_CHARS_MAX {
             let message = format!("It has {count} characters, but the limit is {READ_CHARS_MAX}.");
-            return Link { target: LinkTarget::Invalid(None, message), fields: Vec::new(), warning: None };
+            return Link {
+                target: LinkTarget::Invalid(None, message),
+                fields: Vec::new(),
+                warning: None,
+            };
         }
         let (payload, mut warning) = strip_checksum(text);
         let fields: Vec<(String, String)> = payload.split('&').filter_map(parse_field).collect();
-        let mut link = Link { target: LinkTarget::Invalid(None, String::new()), fields, warning: None };
+        let mut link = Link {
+            target: LinkTarget::Invalid(None, String::new()),
+            fields,
+            warning: None,
+        };
         link.target = link.resolve_target(labs, payload, warning.as_deref());
         if matches!(link.target, LinkTarget::Invalid(..)) {
             // The error message covers it.
@@ -82,7 +95,12 @@ impl Link {
     fn resolve_target(&self, labs: Labs, text: &str, damage: Option<&str>) -> LinkTarget {
         if let Some(packed) = self.value("z") {
             return unpack(&packed).map_or_else(
-                || LinkTarget::Invalid(self.value("lab"), damage.unwrap_or("Its scenario is damaged.").into()),
+                || {
+                    LinkTarget::Invalid(
+                        self.value("lab"),
+                        damage.unwrap_or("Its scenario is damaged.").into(),
+                    )
+                },
                 LinkTarget::Run,
             );
         }
@@ -97,7 +115,11 @@ impl Link {
             return LinkTarget::Builtin(lab, self.value("scenario"));
         }
         if let Some(run) = self.value("s").filter(|run| run != "stored") {
-            return if script::is_script(labs, &run) { script_target(run, text) } else { LinkTarget::Run(run) };
+            return if script::is_script(labs, &run) {
+                script_target(run, text)
+            } else {
+                LinkTarget::Run(run)
+            };
         }
         if let Some(guide) = self.value("guide") {
             return LinkTarget::Guide(guide);
@@ -109,7 +131,10 @@ impl Link {
             _ if text.starts_with("s=") || text.starts_with("script=") => {
                 "It is cut off in the middle of a character.".into()
             }
-            _ => format!("It contains no scenario: “{}” is not recognised.", truncate_for_error(text)),
+            _ => format!(
+                "It contains no scenario: “{}” is not recognised.",
+                truncate_for_error(text)
+            ),
         };
         LinkTarget::Invalid(None, message)
     }
@@ -117,7 +142,10 @@ impl Link {
 
 /// An `&` that is not encoded ends the script early, and the part before it may well compile.
 fn script_target(script: String, fragment: &str) -> LinkTarget {
-    let is_field = |part: &str| part.split_once('=').is_some_and(|(key, _)| key.chars().all(char::is_alphanumeric));
+    let is_field = |part: &str| {
+        part.split_once('=')
+            .is_some_and(|(key, _)| key.chars().all(char::is_alphanumeric))
+    };
     if fragment.split_terminator('&').all(is_field) {
         LinkTarget::Script(script)
     } else {
@@ -134,7 +162,11 @@ pub(crate) fn join_sentences(parts: impl IntoIterator<Item = Option<String>>) ->
 /// Truncates text for an error message.
 pub(crate) fn truncate_for_error(text: &str) -> String {
     let short: String = text.chars().take(QUOTED_CHARS).collect();
-    if short.len() < text.len() { short + "…" } else { short }
+    if short.len() < text.len() {
+        short + "…"
+    } else {
+        short
+    }
 }
 
 fn parse_field(part: &str) -> Option<(String, String)> {
@@ -144,16 +176,30 @@ fn parse_field(part: &str) -> Option<(String, String)> {
 
 /// The link without its checksum, and a warning if the checksum or version is wrong.
 fn strip_checksum(text: &str) -> (&str, Option<String>) {
-    let version = text.strip_prefix("v=").map(|rest| rest.split('&').next().unwrap_or(rest));
-    let Some(version) = version else { return (text, None) };
+    let version = text
+        .strip_prefix("v=")
+        .map(|rest| rest.split('&').next().unwrap_or(rest));
+    let Some(version) = version else {
+        return (text, None);
+    };
     match version.parse::<u32>() {
         Ok(VERSION) => {}
         Ok(n) if n > VERSION => {
-            let message =
-                format!("It was made by a newer Lightcone (link version {n}; this page reads version {VERSION}).");
+            let message = format!(
+                "It was made by a newer Lightcone (link version {n}; this page reads version \
+                 {VERSION})."
+            );
             return (text, Some(message));
         }
-        _ => return (text, Some(format!("“{}” is not a valid link version.", truncate_for_error(version)))),
+        _ => {
+            return (
+                text,
+                Some(format!(
+                    "“{}” is not a valid link version.",
+                    truncate_for_error(version)
+                )),
+            );
+        }
     }
     let Some(at) = text.find("&k=") else {
         return (text, Some("It is incomplete: the end is missing.".into()));
@@ -163,14 +209,25 @@ fn strip_checksum(text: &str) -> (&str, Option<String>) {
     match given_digest.strip_prefix(digest.as_str()) {
         Some("") => (payload, None),
         Some(_) => (payload, Some("Extra text at the end was ignored.".into())),
-        None if digest.starts_with(given_digest) => (payload, Some("Its last characters are missing.".into())),
-        None => (payload, Some("Part of it has been changed or is missing.".into())),
+        None if digest.starts_with(given_digest) => {
+            (payload, Some("Its last characters are missing.".into()))
+        }
+        None => (
+            payload,
+            Some("Part of it has been changed or is missing.".into()),
+        ),
     }
 }
 
 /// Extracts the lab id from possibly truncated scenario JSON.
 pub fn lab_id_in_json(json: &str) -> Option<&str> {
-    let rest = json.split_once("\"lab\"")?.1.trim_start().strip_prefix(':')?.trim_start().strip_prefix('"')?;
+    let rest = json
+        .split_once("\"lab\"")?
+        .1
+        .trim_start()
+        .strip_prefix(':')?
+        .trim_start()
+        .strip_prefix('"')?;
     rest.split_once('"').map(|(lab, _)| lab)
 }
 

@@ -43,6 +43,9 @@ pub trait Storage {
 
     /// The values in both areas, this tab's first.
     fn load_saved(&self, key: &str) -> Vec<String> {
-        [StorageArea::Session, StorageArea::Local].into_iter().filter_map(|area| self.read(area, key)).collect()
+        [StorageArea::Session, StorageArea::Local]
+            .into_iter()
+            .filter_map(|area| self.read(area, key))
+            .collect()
     }
 }

@@ -15,7 +15,11 @@ impl<T: 'static> Store<T> {
     /// Calls `on_change` now and after every change.
     pub fn new(inner: T, on_change: impl Fn(&T) + 'static) -> Rc<Store<T>> {
         on_change(&inner);
-        Rc::new(Store { inner: RefCell::new(inner), version: Cell::new(0), on_change: Box::new(on_change) })
+        Rc::new(Store {
+            inner: RefCell::new(inner),
+            version: Cell::new(0),
+            on_change: Box::new(on_change),
+        })
     }
 
     pub fn read(&self) -> Ref<'_, T> {
@@ -33,7 +37,10 @@ impl<T: 'static> Store<T> {
 
     /// A handle with the current version, for use as a property.
     pub fn model(self: &Rc<Self>) -> Model<T> {
-        Model { store: Rc::clone(self), version: self.version.get() }
+        Model {
+            store: Rc::clone(self),
+            version: self.version.get(),
+        }
     }
 }
 
@@ -52,7 +59,10 @@ impl<T: 'static> Model<T> {
 impl<T> Clone for Model<T> {
     // A derive would require `T: Clone`.
     fn clone(&self) -> Self {
-        Model { store: Rc::clone(&self.store), version: self.version }
+        Model {
+            store: Rc::clone(&self.store),
+            version: self.version,
+        }
     }
 }
 

@@ -18,44 +18,80 @@ const RULER_PX: f32 = 22.0;
 
 /// The link of a lab's card on the start screen.
 pub fn card_link(spec: &LabSpec) -> Option<String> {
-    spec.introduction().map(|intro| format!("#lab={}&scenario={}", spec.id, intro.id))
+    spec.introduction()
+        .map(|intro| format!("#lab={}&scenario={}", spec.id, intro.id))
 }
 
 /// The sentence on a lab's card.
 pub fn card_text(spec: &LabSpec) -> Option<&'static str> {
-    Some(spec.screen.tagline).filter(|text| !text.is_empty()).or(spec.says.split_inclusive(". ").next())
+    Some(spec.screen.tagline)
+        .filter(|text| !text.is_empty())
+        .or(spec.says.split_inclusive(". ").next())
 }
 
 /// Lays out a lab's first scenario, and counts its messages.
-pub fn lay_out_first_scenario(labs: Labs, lab: &str, width: i32, height: i32) -> Option<(Scene, u32)> {
+pub fn lay_out_first_scenario(
+    labs: Labs,
+    lab: &str,
+    width: i32,
+    height: i32,
+) -> Option<(Scene, u32)> {
     let spec = labs.find(lab)?.spec();
-    let builtin = if spec.program.is_some() { opening_scenario(spec) } else { spec.introduction()? };
+    let builtin = if spec.program.is_some() {
+        opening_scenario(spec)
+    } else {
+        spec.introduction()?
+    };
     let mut session = Session::new(labs, labs.parse(&builtin.json()).ok()?);
     session.set_diagram_length(SPACING_WIDTH_MIN_PX.max(width.into()));
     session.seek_time(session.end_us());
     let full_view = session.diagram_view(width as f32, height as f32 + RULER_PX);
-    let (from, to) = part_with_most_steps(&session, &full_view, f64::from(width)).unwrap_or(session.window());
-    let mut view = DiagramView { now_us: None, from, to, ..full_view };
+    let (from, to) =
+        part_with_most_steps(&session, &full_view, f64::from(width)).unwrap_or(session.window());
+    let mut view = DiagramView {
+        now_us: None,
+        from,
+        to,
+        ..full_view
+    };
     if session.program().is_some() {
         // Its steps may be all that shows its routine messages.
         view.excerpt.numbered = false;
     } else {
         view.excerpt.events.clear();
     }
-    let lanes = lay_out(session.run(), session.index(), &view, session.frame()).names.len();
+    let lanes = lay_out(session.run(), session.index(), &view, session.frame())
+        .names
+        .len();
     view.height = view.height.max(RULER_PX + LANE_PX * (lanes as f32 + 0.3));
     let mut scene = lay_out(session.run(), session.index(), &view, session.frame());
-    scene.items.iter_mut().for_each(|item| item.shape.shift(0.0, -RULER_PX));
+    scene
+        .items
+        .iter_mut()
+        .for_each(|item| item.shape.shift(0.0, -RULER_PX));
     Some((scene, session.run().trace().message_count()))
 }
 
-/// The range of the axis that fits a picture of `width` pixels and has the most steps. Of equal ones, the later has more
-/// to show.
+/// The range of the axis that fits a picture of `width` pixels and has the most steps. Of equal
+/// ones, the later has more to show.
 fn part_with_most_steps(session: &Session, view: &DiagramView, width: f64) -> Option<(f64, f64)> {
     let scale = view.scale.as_ref()?;
     let span = (width - SPACING_WIDTH_MIN_PX.max(width) + session.axis_px()?).min(scale.length());
-    let steps: Vec<f64> = session.steps().iter().map(|step| scale.px_at_time(step.at_us as f64)).collect();
-    let starts = steps.iter().map(|px| (px - span * STEP_MARGIN_FRACTION).min(scale.length() - span).max(0.0));
-    let start = starts.max_by_key(|start| steps.iter().filter(|px| (*start..start + span).contains(px)).count())?;
+    let steps: Vec<f64> = session
+        .steps()
+        .iter()
+        .map(|step| scale.px_at_time(step.at_us as f64))
+        .collect();
+    let starts = steps.iter().map(|px| {
+        (px - span * STEP_MARGIN_FRACTION)
+            .min(scale.length() - span)
+            .max(0.0)
+    });
+    let start = starts.max_by_key(|start| {
+        steps
+            .iter()
+            .filter(|px| (*start..start + span).contains(px))
+            .count()
+    })?;
     Some((scale.units(start), scale.units(start + span)))
 }

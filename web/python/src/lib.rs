@@ -1,7 +1,7 @@
 //! The Python interpreter as a WebAssembly module of its own. `static/python.js` calls it.
 //!
-//! Its only import is a clock for the watchdog, so a program cannot reach the page. It does without wasm-bindgen,
-//! whose glue code cannot replace an instance after a trap.
+//! Its only import is a clock for the watchdog, so a program cannot reach the page. It does without
+//! wasm-bindgen, whose glue code cannot replace an instance after a trap.
 #![cfg(target_arch = "wasm32")]
 
 use lightcone_python::watchdog::{self, CallTimer, MeteredAllocator};
@@ -46,13 +46,18 @@ pub extern "C" fn buffer(length: usize) -> *mut u8 {
     })
 }
 
-/// Replaces the request in the buffer with its answer, and returns the answer's length. Traps after `slice_ms`, or
-/// when the watchdog stops the call.
+/// Replaces the request in the buffer with its answer, and returns the answer's length. Traps after
+/// `slice_ms`, or when the watchdog stops the call.
 #[unsafe(no_mangle)]
 pub extern "C" fn call(slice_ms: f64) -> usize {
     watchdog::install(trap);
     let (activity, timer) = (watchdog::activity(), CallTimer::default());
-    CLOCK.set(Some(CallClock { activity, timer, polled_ms: millis() as u64, slice_ms: slice_ms as u64 }));
+    CLOCK.set(Some(CallClock {
+        activity,
+        timer,
+        polled_ms: millis() as u64,
+        slice_ms: slice_ms as u64,
+    }));
     BUFFER.set(lightcone_python::call(&BUFFER.take()));
     BUFFER.with_borrow(Vec::len)
 }
@@ -69,8 +74,8 @@ pub extern "C" fn stop_line() -> u32 {
     watchdog::current_line()
 }
 
-/// `cargo xtask python` inserts a call of this function into every loop of the module, since WebAssembly has no other way
-/// to interrupt code.
+/// `cargo xtask python` inserts a call of this function into every loop of the module, since
+/// WebAssembly has no other way to interrupt code.
 #[unsafe(no_mangle)]
 pub extern "C" fn on_loop() {
     let left = ITERATIONS_LEFT.get() - 1;
@@ -85,10 +90,13 @@ pub extern "C" fn on_loop() {
 fn poll() {
     ITERATIONS_LEFT.set(POLL_INTERVAL);
     CLOCK.with(|clock| {
-        let Ok(mut clock) = clock.try_borrow_mut() else { return };
+        let Ok(mut clock) = clock.try_borrow_mut() else {
+            return;
+        };
         let Some(clock) = &mut *clock else { return };
         let now_ms = millis() as u64;
-        let elapsed_ms = (now_ms - std::mem::replace(&mut clock.polled_ms, now_ms)).min(ELAPSED_MS_MAX);
+        let elapsed_ms =
+            (now_ms - std::mem::replace(&mut clock.polled_ms, now_ms)).min(ELAPSED_MS_MAX);
         if clock.timer.poll(clock.activity, elapsed_ms) >= clock.slice_ms {
             trap(StopReason::Pending, 0);
         }
@@ -102,7 +110,10 @@ fn trap(reason: StopReason, _line: u32) -> ! {
 
 /// RustPython only uses randomness to seed hash tables.
 #[unsafe(no_mangle)]
-unsafe extern "Rust" fn __getrandom_v03_custom(destination: *mut u8, length: usize) -> Result<(), getrandom::Error> {
+unsafe extern "Rust" fn __getrandom_v03_custom(
+    destination: *mut u8,
+    length: usize,
+) -> Result<(), getrandom::Error> {
     // SAFETY: getrandom passes a buffer of this length.
     unsafe { destination.write_bytes(0, length) };
     Ok(())

@@ -23,7 +23,9 @@ fn to_json_text(value: &JsValue) -> Result<String, JsValue> {
     if let Some(text) = value.as_string() {
         return Ok(text);
     }
-    JSON::stringify(value)?.as_string().ok_or_else(|| js_error(&"expected an object or its JSON text"))
+    JSON::stringify(value)?
+        .as_string()
+        .ok_or_else(|| js_error(&"expected an object or its JSON text"))
 }
 
 fn js_error(message: &impl ToString) -> JsValue {
@@ -64,7 +66,11 @@ impl ApiBuilder {
                 Err(js_error(&"a part of Lightcone could not be downloaded"))
             }
         });
-        set_property(&self.object, name, Closure::<dyn Fn(JsValue) -> JsResult>::wrap(call).into_js_value());
+        set_property(
+            &self.object,
+            name,
+            Closure::<dyn Fn(JsValue) -> JsResult>::wrap(call).into_js_value(),
+        );
     }
 
     /// Adds a method that reads the session.
@@ -74,31 +80,54 @@ impl ApiBuilder {
     }
 
     /// Adds a method that changes the session.
-    fn add_mutator(&self, name: &str, call: impl Fn(&mut Session, JsValue) -> Result<(), JsValue> + 'static) {
+    fn add_mutator(
+        &self,
+        name: &str,
+        call: impl Fn(&mut Session, JsValue) -> Result<(), JsValue> + 'static,
+    ) {
         let (session, on_change) = (Rc::clone(&self.session), Rc::clone(&self.on_change));
         self.add_method(name, move |value| {
             session.change(|s| call(s, value))?;
             on_change();
             // Otherwise a script would take the rest of a stopped run for its end.
-            let stopped = session.read().run().interruption().filter(|i| i.kind == InterruptionKind::Stopped).cloned();
-            stopped.map_or(Ok(JsValue::UNDEFINED), |stopped| Err(js_error(&stopped.message)))
+            let stopped = session
+                .read()
+                .run()
+                .interruption()
+                .filter(|i| i.kind == InterruptionKind::Stopped)
+                .cloned();
+            stopped.map_or(Ok(JsValue::UNDEFINED), |stopped| {
+                Err(js_error(&stopped.message))
+            })
         });
     }
 }
 
 #[split_point("tools")]
 fn frame_with_panels(session: &Session) -> JsResult {
-    let frame = session.run().with_ids().frame().with_legacy_fields(session.lab().spec());
-    let snapshot = FrameWithPanels { frame: &frame, panels: &session.run().panels() };
+    let frame = session
+        .run()
+        .with_ids()
+        .frame()
+        .with_legacy_fields(session.lab().spec());
+    let snapshot = FrameWithPanels {
+        frame: &frame,
+        panels: &session.run().panels(),
+    };
     Ok(snapshot.serialize(&serde_wasm_bindgen::Serializer::json_compatible())?)
 }
 
 /// Adds the methods that move the cursor.
 fn add_seek_methods(api: &ApiBuilder) {
     api.add_mutator("seek", |session, event| {
-        let id = event.as_f64().filter(|n| n.fract() == 0.0 && (-1.0..=f64::from(RECORDS_MAX)).contains(n));
-        let id =
-            id.ok_or_else(|| js_error(&format!("seek takes an event id up to {RECORDS_MAX}, or -1 for the start")))?;
+        let id = event
+            .as_f64()
+            .filter(|n| n.fract() == 0.0 && (-1.0..=f64::from(RECORDS_MAX)).contains(n));
+        let id = id.ok_or_else(|| {
+            js_error(&format!(
+                "seek takes an event id up to {RECORDS_MAX}, or -1 for the start"
+            ))
+        })?;
         if id < 0.0 {
             session.seek_time(0.0)
         } else {
@@ -108,15 +137,25 @@ fn add_seek_methods(api: &ApiBuilder) {
     });
     api.add_mutator("run", |session, until_ms| {
         let until_us = match until_ms {
-            nothing if nothing.is_undefined() || nothing.is_null() => session.run().scenario().until_us as f64,
-            ms => {
-                ms.as_f64().map(|ms| (ms * 1000.0).round()).filter(|us| *us <= TIME_US_MAX as f64).ok_or_else(|| {
-                    js_error(&format!("run takes an optional time in milliseconds, up to {}", millis_text(TIME_US_MAX)))
-                })?
+            nothing if nothing.is_undefined() || nothing.is_null() => {
+                session.run().scenario().until_us as f64
             }
+            ms => ms
+                .as_f64()
+                .map(|ms| (ms * 1000.0).round())
+                .filter(|us| *us <= TIME_US_MAX as f64)
+                .ok_or_else(|| {
+                    js_error(&format!(
+                        "run takes an optional time in milliseconds, up to {}",
+                        millis_text(TIME_US_MAX)
+                    ))
+                })?,
         };
         if !session.run_until(until_us) {
-            let (records, at) = (session.run().trace().len(), millis_text(session.run().now_us()));
+            let (records, at) = (
+                session.run().trace().len(),
+                millis_text(session.run().now_us()),
+            );
             return Err(js_error(&format!(
                 "the run stopped at {at} ms: it reached the page's limit of {records} records"
             )));
@@ -125,17 +164,24 @@ fn add_seek_methods(api: &ApiBuilder) {
     });
 }
 
-/// Prepares `window.lightcone`. `on_change` is called after every change; `locate_event` finds an event on the screen.
+/// Prepares `window.lightcone`. `on_change` is called after every change; `locate_event` finds an
+/// event on the screen.
 pub(crate) fn install_api(
     session: &Rc<Store>,
     on_change: impl Fn() + 'static,
     locate_event: impl Fn(u32) -> Option<(f64, f64)> + 'static,
 ) {
-    let api = ApiBuilder { object: Object::new(), session: Rc::clone(session), on_change: Rc::new(on_change) };
+    let api = ApiBuilder {
+        object: Object::new(),
+        session: Rc::clone(session),
+        on_change: Rc::new(on_change),
+    };
     api.add_mutator("load", |session, scenario| {
         let text = to_json_text(&scenario)?;
         let scenario = if scenario.is_string() && may_be_script(&text) {
-            script::compile(&text, None).map_err(|e| js_error(&e))?.scenario
+            script::compile(&text, None)
+                .map_err(|e| js_error(&e))?
+                .scenario
         } else {
             labs::parse(&text).map_err(|e| js_error(&e))?
         };
@@ -146,7 +192,9 @@ pub(crate) fn install_api(
         Ok(())
     });
     api.add_mutator("act", |session, action| {
-        session.apply_action_json(&to_json_text(&action)?).map_err(|e| js_error(&e))
+        session
+            .apply_action_json(&to_json_text(&action)?)
+            .map_err(|e| js_error(&e))
     });
     add_seek_methods(&api);
     api.add_getter("frame", frame_with_panels);
@@ -157,11 +205,18 @@ pub(crate) fn install_api(
         }
         Ok(list.into())
     });
-    api.add_getter("hash", |session| Ok(format!("{:016x}", session.run().hash()).into()));
-    api.add_getter("scenario", |session| JSON::parse(&session.scenario().to_json()));
+    api.add_getter("hash", |session| {
+        Ok(format!("{:016x}", session.run().hash()).into())
+    });
+    api.add_getter("scenario", |session| {
+        JSON::parse(&session.scenario().to_json())
+    });
     api.add_method("locate", move |event| {
         let is_id = |n: &f64| n.fract() == 0.0 && (0.0..f64::from(u32::MAX)).contains(n);
-        let found = event.as_f64().filter(is_id).and_then(|id| locate_event(id as u32));
+        let found = event
+            .as_f64()
+            .filter(is_id)
+            .and_then(|id| locate_event(id as u32));
         Ok(found.map_or(JsValue::NULL, |(x, y)| {
             let point = Object::new();
             set_property(&point, "x", x);
@@ -173,10 +228,15 @@ pub(crate) fn install_api(
     UNPUBLISHED_API.set(Some(api.object));
 }
 
-/// Lets index.html publish the object and tell the scripts that wait for it. Only the first call has an effect.
+/// Lets index.html publish the object and tell the scripts that wait for it. Only the first call
+/// has an effect.
 pub(crate) fn publish_api() {
-    let Some(api) = UNPUBLISHED_API.take() else { return };
-    if let Ok(started) = Reflect::get(&window(), &"lightconeStarted".into()).and_then(JsCast::dyn_into::<Function>) {
+    let Some(api) = UNPUBLISHED_API.take() else {
+        return;
+    };
+    if let Ok(started) =
+        Reflect::get(&window(), &"lightconeStarted".into()).and_then(JsCast::dyn_into::<Function>)
+    {
         let _ = started.call1(&JsValue::NULL, &api);
     }
 }

@@ -6,21 +6,31 @@ use wasm_bindgen::JsValue;
 
 /// The id of the current entry; `None` if the user has just followed a link or typed an address.
 pub(crate) fn history_entry_id() -> Option<HistoryEntryId> {
-    window().history().ok()?.state().ok()?.as_f64().map(HistoryEntryId)
+    window()
+        .history()
+        .ok()?
+        .state()
+        .ok()?
+        .as_f64()
+        .map(HistoryEntryId)
 }
 
 /// Gives the current entry an id unless it has one.
 pub(crate) fn ensure_history_entry_id() -> HistoryEntryId {
     history_entry_id().unwrap_or_else(|| {
         let id = js_sys::Math::random();
-        let _ = window().history().and_then(|history| history.replace_state(&id.into(), ""));
+        let _ = window()
+            .history()
+            .and_then(|history| history.replace_state(&id.into(), ""));
         HistoryEntryId(id)
     })
 }
 
 /// Adds an entry with the same address as the current one.
 pub(crate) fn push_history_entry() {
-    let _ = window().history().and_then(|history| history.push_state(&JsValue::NULL, ""));
+    let _ = window()
+        .history()
+        .and_then(|history| history.push_state(&JsValue::NULL, ""));
 }
 
 /// Sets the part of the current entry's address after `#`.
@@ -31,9 +41,15 @@ pub(crate) fn replace_fragment(fragment: &str) {
 /// Removes the query string from the current entry's address.
 pub(crate) fn remove_query_string() {
     let location = window().location();
-    replace_url(&format!("{}{}", location.pathname().unwrap_or_default(), location.hash().unwrap_or_default()));
+    replace_url(&format!(
+        "{}{}",
+        location.pathname().unwrap_or_default(),
+        location.hash().unwrap_or_default()
+    ));
 }
 
 fn replace_url(url: &str) {
-    let _ = window().history().and_then(|history| history.replace_state_with_url(&history.state()?, "", Some(url)));
+    let _ = window()
+        .history()
+        .and_then(|history| history.replace_state_with_url(&history.state()?, "", Some(url)));
 }

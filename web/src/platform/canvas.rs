@@ -13,18 +13,28 @@ pub(crate) struct Surface {
 
 /// Matches a canvas's resolution to its size.
 pub(crate) fn fit_canvas(canvas: &HtmlCanvasElement) -> Option<Surface> {
-    let (w, h) = (f64::from(canvas.client_width()), f64::from(canvas.client_height()));
+    let (w, h) = (
+        f64::from(canvas.client_width()),
+        f64::from(canvas.client_height()),
+    );
     let scale = window().device_pixel_ratio().clamp(1.0, 4.0);
     let (pw, ph) = ((w * scale).round() as u32, (h * scale).round() as u32);
     if canvas.width() != pw || canvas.height() != ph {
         canvas.set_width(pw);
         canvas.set_height(ph);
     }
-    Some(Surface { context: context_2d(canvas)?, scale })
+    Some(Surface {
+        context: context_2d(canvas)?,
+        scale,
+    })
 }
 
 /// Sizes a canvas in CSS pixels. Returns the context and the device pixel ratio.
-pub(crate) fn size_canvas(canvas: &HtmlCanvasElement, w: f64, h: f64) -> Option<(CanvasRenderingContext2d, f64)> {
+pub(crate) fn size_canvas(
+    canvas: &HtmlCanvasElement,
+    w: f64,
+    h: f64,
+) -> Option<(CanvasRenderingContext2d, f64)> {
     let scale = window().device_pixel_ratio().clamp(1.0, 4.0);
     canvas.set_width((w * scale).round() as u32);
     canvas.set_height((h * scale).round() as u32);
@@ -36,7 +46,10 @@ fn context_2d(canvas: &HtmlCanvasElement) -> Option<CanvasRenderingContext2d> {
 }
 
 /// An off-screen canvas.
-pub(crate) fn offscreen_canvas(width: u32, height: u32) -> Option<(HtmlCanvasElement, CanvasRenderingContext2d)> {
+pub(crate) fn offscreen_canvas(
+    width: u32,
+    height: u32,
+) -> Option<(HtmlCanvasElement, CanvasRenderingContext2d)> {
     let canvas: HtmlCanvasElement = document().create_element("canvas").ok()?.dyn_into().ok()?;
     canvas.set_width(width);
     canvas.set_height(height);

@@ -10,7 +10,9 @@ use super::window::{document, window};
 use js_sys::{Array, Object, Promise, Reflect, Uint8Array};
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
-use web_sys::{Blob, BlobPropertyBag, ClipboardItem, HtmlAnchorElement, HtmlCanvasElement, Response};
+use web_sys::{
+    Blob, BlobPropertyBag, ClipboardItem, HtmlAnchorElement, HtmlCanvasElement, Response,
+};
 
 pub(crate) fn download_bytes(bytes: &[u8], name: &str, mime_type: &str) {
     let options = BlobPropertyBag::new();
@@ -22,10 +24,17 @@ pub(crate) fn download_bytes(bytes: &[u8], name: &str, mime_type: &str) {
 }
 
 /// Downloads a canvas as a PNG. `on_done` gets false on failure, for example if it is too large.
-pub(crate) fn download_png(canvas: &HtmlCanvasElement, name: String, on_done: impl FnOnce(bool) + 'static) {
+pub(crate) fn download_png(
+    canvas: &HtmlCanvasElement,
+    name: String,
+    on_done: impl FnOnce(bool) + 'static,
+) {
     let canvas = canvas.clone();
     spawn_local(async move {
-        let blob = JsFuture::from(png_blob_promise(&canvas)).await.ok().and_then(|blob| blob.dyn_into::<Blob>().ok());
+        let blob = JsFuture::from(png_blob_promise(&canvas))
+            .await
+            .ok()
+            .and_then(|blob| blob.dyn_into::<Blob>().ok());
         if let Some(blob) = &blob {
             download_blob(blob, &name);
         }
@@ -75,7 +84,10 @@ fn png_blob_promise(canvas: &HtmlCanvasElement) -> Promise {
 }
 
 /// Fetches files of this site; `None` if any fails.
-pub(crate) fn fetch_files<const N: usize>(paths: [&str; N], on_done: impl FnOnce(Option<[Vec<u8>; N]>) + 'static) {
+pub(crate) fn fetch_files<const N: usize>(
+    paths: [&str; N],
+    on_done: impl FnOnce(Option<[Vec<u8>; N]>) + 'static,
+) {
     let responses = paths.map(|path| window().fetch_with_str(path));
     spawn_local(async move {
         let mut files = [const { Vec::new() }; N];
@@ -109,13 +121,22 @@ pub(crate) fn download_text(text: &str, name: &str, mime_type: &str) {
 }
 
 pub(super) fn download_blob(blob: &Blob, name: &str) {
-    let Ok(url) = web_sys::Url::create_object_url_with_blob(blob) else { return };
-    if let Some(link) = document().create_element("a").ok().and_then(|e| e.dyn_into::<HtmlAnchorElement>().ok()) {
+    let Ok(url) = web_sys::Url::create_object_url_with_blob(blob) else {
+        return;
+    };
+    if let Some(link) = document()
+        .create_element("a")
+        .ok()
+        .and_then(|e| e.dyn_into::<HtmlAnchorElement>().ok())
+    {
         link.set_href(&url);
         link.set_download(name);
         link.click();
     }
-    gloo_timers::callback::Timeout::new(10_000, move || drop(web_sys::Url::revoke_object_url(&url))).forget();
+    gloo_timers::callback::Timeout::new(10_000, move || {
+        drop(web_sys::Url::revoke_object_url(&url))
+    })
+    .forget();
 }
 
 /// `None` in an insecure context.
@@ -126,7 +147,11 @@ pub(super) fn clipboard() -> Option<web_sys::Clipboard> {
 
 /// Copies text to the clipboard. `on_done` gets whether that worked.
 pub(crate) fn copy_to_clipboard(text: &str, on_done: impl FnOnce(bool) + 'static) {
-    let Some(clipboard) = clipboard() else { return on_done(false) };
+    let Some(clipboard) = clipboard() else {
+        return on_done(false);
+    };
     let promise = clipboard.write_text(text);
-    wasm_bindgen_futures::spawn_local(async move { on_done(JsFuture::from(promise).await.is_ok()) });
+    wasm_bindgen_futures::spawn_local(
+        async move { on_done(JsFuture::from(promise).await.is_ok()) },
+    );
 }

@@ -34,7 +34,8 @@ extern "C" {
     /// An empty message removes the mark.
     #[wasm_bindgen(method, js_name = markError)]
     pub(crate) fn mark_error(this: &Editor, line: u32, message: &str);
-    /// Shows a handler's course, given as JSON, and scrolls to it. Only a selected event takes the user away from typing.
+    /// Shows a handler's course, given as JSON, and scrolls to it. Only a selected event takes the
+    /// user away from typing.
     #[wasm_bindgen(method, js_name = markHandler)]
     pub(crate) fn mark_handler(this: &Editor, marks: &str, is_selected: bool);
     /// Shows the differences from another text, or stops doing so.
@@ -45,8 +46,8 @@ extern "C" {
 }
 
 impl Editor {
-    /// Downloads and opens an editor. `on_edit` is called after a pause in typing, `on_line` when the cursor moves, and
-    /// `on_go_to` when the user asks for the next event on a line.
+    /// Downloads and opens an editor. `on_edit` is called after a pause in typing, `on_line` when
+    /// the cursor moves, and `on_go_to` when the user asks for the next event on a line.
     pub(crate) async fn open(
         parent: &Element,
         text: &str,

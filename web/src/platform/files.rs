@@ -34,7 +34,12 @@ pub(crate) fn file_name_and_size(id: FileId) -> (String, f64) {
 }
 
 /// Reads the bytes `from..to`; `None` on failure.
-pub(crate) fn read_chunk(id: FileId, from: f64, to: f64, on_done: impl FnOnce(Option<Vec<u8>>) + 'static) {
+pub(crate) fn read_chunk(
+    id: FileId,
+    from: f64,
+    to: f64,
+    on_done: impl FnOnce(Option<Vec<u8>>) + 'static,
+) {
     spawn_local(async move { on_done(read_bytes(id, from, to).await) });
 }
 
@@ -66,7 +71,10 @@ pub(crate) fn read_and_decode(
     });
 }
 
-async fn decode_files(ids: &[FileId], decode: Decode) -> Result<Vec<(String, DecodedText)>, String> {
+async fn decode_files(
+    ids: &[FileId],
+    decode: Decode,
+) -> Result<Vec<(String, DecodedText)>, String> {
     let (mut texts, mut total) = (Vec::new(), 0);
     for &id in ids {
         let (name, size) = file_name_and_size(id);

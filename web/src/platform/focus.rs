@@ -1,5 +1,5 @@
-//! The keyboard focus: which element has it, moving it, and passing it to a neighbour when a key press removes the
-//! focused element.
+//! The keyboard focus: which element has it, moving it, and passing it to a neighbour when a key
+//! press removes the focused element.
 
 use super::window::{document, window};
 use gloo_timers::callback::Timeout;
@@ -8,15 +8,16 @@ use wasm_bindgen::prelude::*;
 use web_sys::{Element, Event, EventTarget, FocusEvent, HtmlElement, KeyboardEvent};
 
 /// Focusable elements.
-const FOCUSABLE_SELECTOR: &str =
-    "button:not(:disabled), summary, a[href], [tabindex], select:not(:disabled), input:not(:disabled)";
+const FOCUSABLE_SELECTOR: &str = "button:not(:disabled), summary, a[href], [tabindex], \
+                                  select:not(:disabled), input:not(:disabled)";
 /// Elements that may inherit the focus. Text fields would swallow the next shortcut.
 const NEIGHBOUR_SELECTOR: &str = "button:not(:disabled), summary, a[href]";
 /// The search for a neighbour stops at these containers.
 const PAGE_ROOT_SELECTOR: &str = ".page, #app, body";
 /// The fallback, where all shortcuts work.
 const DIAGRAM_SELECTOR: &str = "#diagram";
-/// Delays after a key press at which the focus is checked. The later ones wait for the panels to render.
+/// Delays after a key press at which the focus is checked. The later ones wait for the panels to
+/// render.
 const CHECK_DELAYS_MS: [u32; 3] = [20, 150, 400];
 
 /// The last focused element.
@@ -30,7 +31,8 @@ struct LastFocus {
 
 thread_local! {
     static LAST_FOCUS: RefCell<Option<LastFocus>> = const { RefCell::new(None) };
-    /// `IS_POINTER_DOWN`: a pointer is pressed. `FOCUSED_BY_POINTER`: the focus came from a pointer.
+    /// `IS_POINTER_DOWN`: a pointer is pressed. `FOCUSED_BY_POINTER`: the focus came from a
+    /// pointer.
     static IS_POINTER_DOWN: Cell<bool> = const { Cell::new(false) };
     static FOCUSED_BY_POINTER: Cell<bool> = const { Cell::new(false) };
 }
@@ -38,12 +40,15 @@ thread_local! {
 /// Whether the target handles Space and Enter itself. A button focused by a click does not count.
 pub(crate) fn is_keyboard_focused_button(target: Option<EventTarget>) -> bool {
     let element = target.and_then(|target| target.dyn_into::<Element>().ok());
-    !FOCUSED_BY_POINTER.get() && element.is_some_and(|element| element.matches("button, summary, a").unwrap_or(false))
+    !FOCUSED_BY_POINTER.get()
+        && element.is_some_and(|element| element.matches("button, summary, a").unwrap_or(false))
 }
 
-/// Unfocuses a clicked button. Some browsers activate it when Space is released, even if keydown was cancelled.
+/// Unfocuses a clicked button. Some browsers activate it when Space is released, even if keydown
+/// was cancelled.
 pub(crate) fn blur_button() {
-    if focused_element().is_some_and(|element| element.matches("button, summary").unwrap_or(false)) {
+    if focused_element().is_some_and(|element| element.matches("button, summary").unwrap_or(false))
+    {
         focus_selector(DIAGRAM_SELECTOR);
     }
 }
@@ -56,14 +61,21 @@ fn track_pointer_focus() {
         FOCUSED_BY_POINTER.set(is_down || FOCUSED_BY_POINTER.get());
     });
     for name in ["pointerdown", "pointerup", "pointercancel"] {
-        let _ = window().add_event_listener_with_callback_and_bool(name, on_pointer.as_ref().unchecked_ref(), true);
+        let _ = window().add_event_listener_with_callback_and_bool(
+            name,
+            on_pointer.as_ref().unchecked_ref(),
+            true,
+        );
     }
     on_pointer.forget();
 }
 
 fn centre_of(element: &Element) -> (f64, f64) {
     let rect = element.get_bounding_client_rect();
-    (rect.x() + rect.width() / 2.0, rect.y() + rect.height() / 2.0)
+    (
+        rect.x() + rect.width() / 2.0,
+        rect.y() + rect.height() / 2.0,
+    )
 }
 
 /// Checks the focus after every key that may close something.
@@ -71,27 +83,40 @@ pub(crate) fn install_focus_recovery() {
     track_pointer_focus();
     let last_focus = Closure::<dyn FnMut(FocusEvent)>::new(|e: FocusEvent| {
         FOCUSED_BY_POINTER.set(IS_POINTER_DOWN.get());
-        let element = e.target().and_then(|target| target.dyn_into::<Element>().ok());
-        LAST_FOCUS.with(|last_focus| *last_focus.borrow_mut() = element.map(|element| capture_focus(&element)));
+        let element = e
+            .target()
+            .and_then(|target| target.dyn_into::<Element>().ok());
+        LAST_FOCUS.with(|last_focus| {
+            *last_focus.borrow_mut() = element.map(|element| capture_focus(&element))
+        });
     });
-    let _ = window().add_event_listener_with_callback("focusin", last_focus.as_ref().unchecked_ref());
+    let _ =
+        window().add_event_listener_with_callback("focusin", last_focus.as_ref().unchecked_ref());
     last_focus.forget();
     let on_key = Closure::<dyn FnMut(KeyboardEvent)>::new(|e: KeyboardEvent| {
         if let (Some(element), "Enter" | " " | "Escape") = (focused_element(), e.key().as_str()) {
             LAST_FOCUS.with(|last_focus| *last_focus.borrow_mut() = Some(capture_focus(&element)));
-            CHECK_DELAYS_MS.into_iter().for_each(|ms| drop(Timeout::new(ms, recover_lost_focus).forget()));
+            CHECK_DELAYS_MS
+                .into_iter()
+                .for_each(|ms| drop(Timeout::new(ms, recover_lost_focus).forget()));
         }
     });
     // Capture, so that the element still exists. Space activates on keyup.
     for name in ["keydown", "keyup"] {
-        let _ = window().add_event_listener_with_callback_and_bool(name, on_key.as_ref().unchecked_ref(), true);
+        let _ = window().add_event_listener_with_callback_and_bool(
+            name,
+            on_key.as_ref().unchecked_ref(),
+            true,
+        );
     }
     on_key.forget();
 }
 
 fn capture_focus(element: &Element) -> LastFocus {
     let parent_within_page = |element: &Element| {
-        element.parent_element().filter(|parent| !parent.matches(PAGE_ROOT_SELECTOR).unwrap_or(true))
+        element
+            .parent_element()
+            .filter(|parent| !parent.matches(PAGE_ROOT_SELECTOR).unwrap_or(true))
     };
     LastFocus {
         centre: centre_of(element),
@@ -100,13 +125,19 @@ fn capture_focus(element: &Element) -> LastFocus {
 }
 
 fn focused_element() -> Option<Element> {
-    document().active_element().filter(|element| element.tag_name() != "BODY")
+    document()
+        .active_element()
+        .filter(|element| element.tag_name() != "BODY")
 }
 
 /// If the focus was lost, gives it to the nearest neighbour.
 fn recover_lost_focus() {
-    let last_focus = LAST_FOCUS.with(|last_focus| last_focus.borrow().clone()).filter(|_| focused_element().is_none());
-    let Some(LastFocus { ancestry, centre }) = last_focus else { return };
+    let last_focus = LAST_FOCUS
+        .with(|last_focus| last_focus.borrow().clone())
+        .filter(|_| focused_element().is_none());
+    let Some(LastFocus { ancestry, centre }) = last_focus else {
+        return;
+    };
     let is_visible = |element: &Element| element.get_bounding_client_rect().width() > 0.0;
     let previous = &ancestry[0];
     if is_visible(previous) && previous.matches(FOCUSABLE_SELECTOR).unwrap_or(false) {
@@ -125,10 +156,15 @@ fn recover_lost_focus() {
             return Some(container.clone());
         }
         let all = container.query_selector_all(NEIGHBOUR_SELECTOR).ok()?;
-        let all = (0..all.length()).filter_map(|n| all.get(n)?.dyn_into::<Element>().ok()).filter(is_visible);
+        let all = (0..all.length())
+            .filter_map(|n| all.get(n)?.dyn_into::<Element>().ok())
+            .filter(is_visible);
         all.min_by(|a, b| distance(a).total_cmp(&distance(b)))
     };
-    let next = ancestry[1..].iter().filter(|container| is_visible(container)).find_map(nearest_focusable);
+    let next = ancestry[1..]
+        .iter()
+        .filter(|container| is_visible(container))
+        .find_map(nearest_focusable);
     let next = next.or_else(|| document().query_selector(DIAGRAM_SELECTOR).ok()?);
     if let Some(next) = next {
         focus_without_scrolling(next.unchecked_ref::<HtmlElement>());
@@ -143,35 +179,50 @@ pub(crate) fn focus_selector(selector: &str) {
 pub(crate) fn select_text_area(selector: &str) {
     let area = document().query_selector(selector).ok().flatten();
     focus_element(area.as_ref());
-    if let Some(area) = area.as_ref().and_then(|area| area.dyn_ref::<web_sys::HtmlTextAreaElement>()) {
+    if let Some(area) = area
+        .as_ref()
+        .and_then(|area| area.dyn_ref::<web_sys::HtmlTextAreaElement>())
+    {
         area.select();
     }
 }
 
 /// Whether the target is a form field of any kind.
 pub(crate) fn is_form_field(target: Option<web_sys::EventTarget>) -> bool {
-    let Some(element) = target.and_then(|t| t.dyn_into::<HtmlElement>().ok()) else { return false };
+    let Some(element) = target.and_then(|t| t.dyn_into::<HtmlElement>().ok()) else {
+        return false;
+    };
     matches!(element.tag_name().as_str(), "INPUT" | "SELECT" | "TEXTAREA")
 }
 
 /// Whether the target takes typed text.
 pub(crate) fn is_text_input(target: Option<web_sys::EventTarget>) -> bool {
-    let Some(element) = target.and_then(|t| t.dyn_into::<HtmlElement>().ok()) else { return false };
+    let Some(element) = target.and_then(|t| t.dyn_into::<HtmlElement>().ok()) else {
+        return false;
+    };
     element.is_content_editable()
-        || element.matches("textarea, select, input:not([type=range]):not([type=checkbox])").unwrap_or(false)
+        || element
+            .matches("textarea, select, input:not([type=range]):not([type=checkbox])")
+            .unwrap_or(false)
 }
 
 pub(crate) fn is_check_box(target: Option<web_sys::EventTarget>) -> bool {
-    let Some(element) = target.and_then(|t| t.dyn_into::<HtmlElement>().ok()) else { return false };
+    let Some(element) = target.and_then(|t| t.dyn_into::<HtmlElement>().ok()) else {
+        return false;
+    };
     element.matches("input[type=checkbox]").unwrap_or(false)
 }
 
 /// Whether the target overflows, so that the arrow keys scroll it.
 pub(crate) fn is_scrollable(target: Option<web_sys::EventTarget>) -> bool {
-    let Some(element) = target.and_then(|t| t.dyn_into::<HtmlElement>().ok()) else { return false };
+    let Some(element) = target.and_then(|t| t.dyn_into::<HtmlElement>().ok()) else {
+        return false;
+    };
     // Measuring forces a layout, so it comes last.
-    let overflows =
-        || element.scroll_width() > element.client_width() + 1 || element.scroll_height() > element.client_height() + 1;
+    let overflows = || {
+        element.scroll_width() > element.client_width() + 1
+            || element.scroll_height() > element.client_height() + 1
+    };
     element.matches(".scroll").unwrap_or(false) && overflows()
 }
 
@@ -181,8 +232,12 @@ pub(crate) fn use_focus(container: yew::NodeRef, selector: &'static str) {
     yew::use_effect_with((), move |()| {
         let previous = document().active_element();
         // Fall back to the container if the element is gone by then, such as a dropped message.
-        let ancestor = previous.as_ref().and_then(|e| e.parent_element()?.closest("[tabindex]").ok()?);
-        let initial = container.cast::<web_sys::Element>().and_then(|e| e.query_selector(selector).ok().flatten());
+        let ancestor = previous
+            .as_ref()
+            .and_then(|e| e.parent_element()?.closest("[tabindex]").ok()?);
+        let initial = container
+            .cast::<web_sys::Element>()
+            .and_then(|e| e.query_selector(selector).ok().flatten());
         focus_element(initial.as_ref());
         move || {
             let restore_to = previous.filter(|e| e.is_connected()).or(ancestor);
@@ -208,7 +263,9 @@ pub(crate) fn focus_element(element: Option<&web_sys::Element>) {
 }
 
 pub(crate) fn nothing_has_focus() -> bool {
-    document().active_element().is_none_or(|e| e.tag_name() == "BODY")
+    document()
+        .active_element()
+        .is_none_or(|e| e.tag_name() == "BODY")
 }
 
 /// Arrow keys go from one entry of a menu to the next.
@@ -221,8 +278,15 @@ pub(crate) fn handle_menu_arrow_key(e: &web_sys::KeyboardEvent) {
     e.prevent_default();
     let mut current = document().active_element();
     while let Some(element) = current {
-        current = if forward { element.next_element_sibling() } else { element.previous_element_sibling() };
-        if let Some(next) = current.as_ref().filter(|h| h.matches("button:enabled").unwrap_or(false)) {
+        current = if forward {
+            element.next_element_sibling()
+        } else {
+            element.previous_element_sibling()
+        };
+        if let Some(next) = current
+            .as_ref()
+            .filter(|h| h.matches("button:enabled").unwrap_or(false))
+        {
             let _ = next.unchecked_ref::<HtmlElement>().focus();
             return;
         }

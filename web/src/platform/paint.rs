@@ -28,10 +28,17 @@ pub(crate) fn paint(ctx: &CanvasRenderingContext2d, scene: &Scene, theme: Theme,
 }
 
 /// Paints an area, and leaves the rest of the canvas as it is.
-pub(crate) fn paint_area(ctx: &CanvasRenderingContext2d, scene: &Scene, area: Rect, theme: Theme, scale: f64) {
+pub(crate) fn paint_area(
+    ctx: &CanvasRenderingContext2d,
+    scene: &Scene,
+    area: Rect,
+    theme: Theme,
+    scale: f64,
+) {
     // Whole device pixels, or the edges would blend with what was there.
     let [left, top] = [area.x, area.y].map(|px| (f64::from(px) * scale).floor());
-    let [right, bottom] = [area.x + area.w, area.y + area.h].map(|px| (f64::from(px) * scale).ceil());
+    let [right, bottom] =
+        [area.x + area.w, area.y + area.h].map(|px| (f64::from(px) * scale).ceil());
     ctx.save();
     let _ = ctx.reset_transform();
     ctx.begin_path();
@@ -40,7 +47,10 @@ pub(crate) fn paint_area(ctx: &CanvasRenderingContext2d, scene: &Scene, area: Re
     paint_items(
         ctx,
         scene,
-        scene.items.iter().filter(|item| item.shape.painted_bounds().overlaps(&area)),
+        scene
+            .items
+            .iter()
+            .filter(|item| item.shape.painted_bounds().overlaps(&area)),
         theme,
         scale,
     );
@@ -75,7 +85,12 @@ fn paint_items<'a>(
     let _ = ctx.set_line_dash(&js_sys::Array::new());
     painter.set_fill(ColourRole::Paper);
     // One extra pixel, or a fractional size would leave a translucent edge.
-    ctx.fill_rect(0.0, 0.0, f64::from(scene.width) + 1.0, f64::from(scene.height) + 1.0);
+    ctx.fill_rect(
+        0.0,
+        0.0,
+        f64::from(scene.width) + 1.0,
+        f64::from(scene.height) + 1.0,
+    );
     let mut clipped = false;
     for item in items {
         if item.clipped != clipped {
@@ -93,14 +108,21 @@ impl CanvasPainter<'_> {
     fn set_clip(&mut self, scene: &Scene, enabled: bool) {
         if !enabled {
             self.ctx.restore();
-            (self.fill, self.stroke, self.alpha, self.line_width, self.dash) = (None, None, -1.0, 0.0, None);
+            (
+                self.fill,
+                self.stroke,
+                self.alpha,
+                self.line_width,
+                self.dash,
+            ) = (None, None, -1.0, 0.0, None);
             (self.font, self.anchor) = ((0.0, false), None);
             return;
         }
         self.ctx.save();
         if let Some(p) = scene.clip {
             self.ctx.begin_path();
-            self.ctx.rect(p.x.into(), p.y.into(), p.w.into(), p.h.into());
+            self.ctx
+                .rect(p.x.into(), p.y.into(), p.w.into(), p.h.into());
             self.ctx.clip();
         }
     }
@@ -138,7 +160,11 @@ impl CanvasPainter<'_> {
     fn polyline_path(&self, points: &[Point], closed: bool) {
         self.ctx.begin_path();
         for (i, &(x, y)) in points.iter().enumerate() {
-            if i == 0 { self.ctx.move_to(x.into(), y.into()) } else { self.ctx.line_to(x.into(), y.into()) }
+            if i == 0 {
+                self.ctx.move_to(x.into(), y.into())
+            } else {
+                self.ctx.line_to(x.into(), y.into())
+            }
         }
         if closed {
             self.ctx.close_path();
@@ -147,7 +173,13 @@ impl CanvasPainter<'_> {
 
     fn circle_path(&self, at: Point, r: f32) {
         self.ctx.begin_path();
-        let _ = self.ctx.arc(at.0.into(), at.1.into(), r.into(), 0.0, std::f64::consts::TAU);
+        let _ = self.ctx.arc(
+            at.0.into(),
+            at.1.into(),
+            r.into(),
+            0.0,
+            std::f64::consts::TAU,
+        );
     }
 
     fn draw_item(&mut self, item: &SceneItem) {
@@ -157,7 +189,12 @@ impl CanvasPainter<'_> {
         }
         let ctx = self.ctx;
         match &item.shape {
-            Shape::Line { from, to, width, dash } => {
+            Shape::Line {
+                from,
+                to,
+                width,
+                dash,
+            } => {
                 self.set_stroke(item.ink, *width);
                 self.set_dash(*dash);
                 ctx.begin_path();
@@ -177,21 +214,47 @@ impl CanvasPainter<'_> {
             }
             Shape::Outline { points, width } => {
                 self.set_fill(ColourRole::Paper);
-                self.draw_outline(item.ink, *width, |painter| painter.polyline_path(points, true), true);
+                self.draw_outline(
+                    item.ink,
+                    *width,
+                    |painter| painter.polyline_path(points, true),
+                    true,
+                );
             }
             Shape::Disc { at, r } => {
                 self.set_fill(item.ink);
                 self.circle_path(*at, *r);
                 ctx.fill();
             }
-            Shape::Ring { at, r, width, filled } => {
+            Shape::Ring {
+                at,
+                r,
+                width,
+                filled,
+            } => {
                 self.set_fill(ColourRole::Paper);
-                self.draw_outline(item.ink, *width, |painter| painter.circle_path(*at, *r), *filled);
+                self.draw_outline(
+                    item.ink,
+                    *width,
+                    |painter| painter.circle_path(*at, *r),
+                    *filled,
+                );
             }
-            Shape::Path { points, width } => {
-                self.draw_outline(item.ink, *width, |painter| painter.polyline_path(points, false), false)
-            }
-            Shape::Text { at, size, bold, anchor, text, halo, along } => {
+            Shape::Path { points, width } => self.draw_outline(
+                item.ink,
+                *width,
+                |painter| painter.polyline_path(points, false),
+                false,
+            ),
+            Shape::Text {
+                at,
+                size,
+                bold,
+                anchor,
+                text,
+                halo,
+                along,
+            } => {
                 self.set_text_style(*size, *bold, *anchor);
                 let angle = along.map_or(0.0, |(dx, dy)| f64::from(dy.atan2(dx)));
                 self.rotate(*at, angle);
@@ -207,7 +270,8 @@ impl CanvasPainter<'_> {
         }
     }
 
-    /// Rotates around a point. Undo it with the opposite angle: `restore` would invalidate the cached styles.
+    /// Rotates around a point. Undo it with the opposite angle: `restore` would invalidate the
+    /// cached styles.
     fn rotate(&self, (x, y): (f32, f32), angle: f64) {
         if angle != 0.0 {
             let _ = self.ctx.translate(x.into(), y.into());
@@ -216,7 +280,13 @@ impl CanvasPainter<'_> {
         }
     }
 
-    fn draw_outline(&mut self, colour: ColourRole, width: f32, path: impl Fn(&CanvasPainter<'_>), filled: bool) {
+    fn draw_outline(
+        &mut self,
+        colour: ColourRole,
+        width: f32,
+        path: impl Fn(&CanvasPainter<'_>),
+        filled: bool,
+    ) {
         self.set_stroke(colour, width);
         self.set_dash(None);
         path(self);
@@ -228,7 +298,11 @@ impl CanvasPainter<'_> {
 
     fn set_text_style(&mut self, size: f32, bold: bool, anchor: TextAnchor) {
         if self.font != (size, bold) {
-            self.ctx.set_font(&format!("{} {}px {FONT_FAMILY}", if bold { 600 } else { 400 }, format_number(size)));
+            self.ctx.set_font(&format!(
+                "{} {}px {FONT_FAMILY}",
+                if bold { 600 } else { 400 },
+                format_number(size)
+            ));
             self.font = (size, bold);
         }
         if self.anchor != Some(anchor) {
@@ -243,7 +317,12 @@ impl CanvasPainter<'_> {
 
     fn draw_hatching(&mut self, r: &Rect, colour: ColourRole) {
         let ctx = self.ctx;
-        let (x, y, w, h) = (f64::from(r.x), f64::from(r.y), f64::from(r.w), f64::from(r.h));
+        let (x, y, w, h) = (
+            f64::from(r.x),
+            f64::from(r.y),
+            f64::from(r.w),
+            f64::from(r.h),
+        );
         self.set_stroke(colour, 1.3);
         self.set_dash(None);
         ctx.begin_path();

@@ -1,4 +1,5 @@
-//! Downloads the parts of a split build, with `static/parts.js`. Other builds lack only the interpreter.
+//! Downloads the parts of a split build, with `static/parts.js`. Other builds lack only the
+//! interpreter.
 
 use super::python;
 use js_sys::Promise;
@@ -34,7 +35,10 @@ pub(crate) fn install_part_loader() {
 
 /// Blocks until a part is there. Commands wait for their parts beforehand, but printing cannot.
 fn require(name: &'static str) {
-    assert!(load_now(Some(name)), "the part “{name}” could not be downloaded");
+    assert!(
+        load_now(Some(name)),
+        "the part “{name}” could not be downloaded"
+    );
     if is_loaded(None) {
         lightcone_split::set_loader(None);
     }

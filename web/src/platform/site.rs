@@ -15,7 +15,10 @@ async fn response_text(response: js_sys::Promise) -> Option<String> {
     if !response.ok() {
         return None;
     }
-    JsFuture::from(response.text().ok()?).await.ok()?.as_string()
+    JsFuture::from(response.text().ok()?)
+        .await
+        .ok()?
+        .as_string()
 }
 
 /// The value of a query parameter.
@@ -43,9 +46,15 @@ pub(crate) fn post_to_parent(json: &str, origin: &str) {
 
 /// Click handler that points a link at this page without the query string.
 pub(crate) fn point_link_at_full_page(event: &web_sys::MouseEvent) {
-    let link = event.target().and_then(|t| t.dyn_into::<web_sys::HtmlAnchorElement>().ok());
+    let link = event
+        .target()
+        .and_then(|t| t.dyn_into::<web_sys::HtmlAnchorElement>().ok());
     if let Some(link) = link {
         let location = window().location();
-        link.set_href(&format!("{}{}", location.pathname().unwrap_or_default(), location.hash().unwrap_or_default()));
+        link.set_href(&format!(
+            "{}{}",
+            location.pathname().unwrap_or_default(),
+            location.hash().unwrap_or_default()
+        ));
     }
 }

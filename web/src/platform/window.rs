@@ -24,7 +24,9 @@ pub(crate) fn document() -> web_sys::Document {
 
 /// The app's mount point. The failure panel is outside it.
 pub(crate) fn app_root() -> web_sys::Element {
-    document().get_element_by_id("app").expect("index.html has an #app element")
+    document()
+        .get_element_by_id("app")
+        .expect("index.html has an #app element")
 }
 
 /// Drops the cards that were shown while the app was loading.
@@ -56,7 +58,8 @@ pub(crate) fn install_panic_hook() {
         if worker::report_failure_if_worker(&message) {
             return;
         }
-        let scenario = CRASH_REPORT_SCENARIO.with(|s| s.try_borrow().map(|s| s.clone()).unwrap_or_default());
+        let scenario =
+            CRASH_REPORT_SCENARIO.with(|s| s.try_borrow().map(|s| s.clone()).unwrap_or_default());
         let show_failure = Reflect::get(&window(), &"lightconeFailed".into());
         if let Ok(show_failure) = show_failure.and_then(|f| f.dyn_into::<Function>()) {
             let _ = show_failure.call2(&JsValue::NULL, &message.into(), &scenario.into());
@@ -78,7 +81,10 @@ impl FrameScheduler {
             pending_flag.set(false);
             on_frame(ms);
         });
-        FrameScheduler { closure, is_pending }
+        FrameScheduler {
+            closure,
+            is_pending,
+        }
     }
 
     /// Requests a frame unless one is pending.
@@ -90,7 +96,10 @@ impl FrameScheduler {
 }
 
 /// Adds a permanent event listener to the window.
-pub(crate) fn add_window_listener<E: JsCast + 'static>(name: &str, handler: impl FnMut(E) + 'static) {
+pub(crate) fn add_window_listener<E: JsCast + 'static>(
+    name: &str,
+    handler: impl FnMut(E) + 'static,
+) {
     let mut handler = handler;
     let closure = Closure::<dyn FnMut(JsValue)>::new(move |e: JsValue| handler(e.unchecked_into()));
     let _ = window().add_event_listener_with_callback(name, closure.as_ref().unchecked_ref());
@@ -112,7 +121,9 @@ pub(crate) fn when_fonts_are_ready(on_ready: impl FnOnce() + 'static) {
 
 /// Whether the page was loaded by a reload, Back or Forward.
 pub(crate) fn is_reload_or_history_navigation() -> bool {
-    let entry = window().performance().map(|p| p.get_entries_by_type("navigation").get(0));
+    let entry = window()
+        .performance()
+        .map(|p| p.get_entries_by_type("navigation").get(0));
     let navigation_type = entry
         .and_then(|entry| Reflect::get(&entry, &"type".into()).ok())
         .and_then(|navigation_type| navigation_type.as_string());
@@ -121,7 +132,12 @@ pub(crate) fn is_reload_or_history_navigation() -> bool {
 
 /// The part of the address after `#`.
 pub(crate) fn url_fragment() -> String {
-    window().location().hash().unwrap_or_default().trim_start_matches('#').to_string()
+    window()
+        .location()
+        .hash()
+        .unwrap_or_default()
+        .trim_start_matches('#')
+        .to_string()
 }
 
 pub(crate) fn current_url() -> String {
@@ -130,7 +146,11 @@ pub(crate) fn current_url() -> String {
 
 /// The URL without query and fragment.
 pub(crate) fn base_url() -> String {
-    current_url().split(['?', '#']).next().unwrap_or_default().to_string()
+    current_url()
+        .split(['?', '#'])
+        .next()
+        .unwrap_or_default()
+        .to_string()
 }
 
 /// Percent-decodes a text.
@@ -150,16 +170,28 @@ pub(crate) fn set_root_attribute(name: &str, value: &str) {
 }
 
 pub(crate) fn window_width() -> f64 {
-    window().inner_width().ok().and_then(|width| width.as_f64()).unwrap_or_default()
+    window()
+        .inner_width()
+        .ok()
+        .and_then(|width| width.as_f64())
+        .unwrap_or_default()
 }
 
 pub(crate) fn window_height() -> f64 {
-    window().inner_height().ok().and_then(|height| height.as_f64()).unwrap_or_default()
+    window()
+        .inner_height()
+        .ok()
+        .and_then(|height| height.as_f64())
+        .unwrap_or_default()
 }
 
 /// Evaluates a media query such as `(prefers-color-scheme: dark)`.
 pub(crate) fn matches_media(query: &str) -> bool {
-    window().match_media(query).ok().flatten().is_some_and(|m| m.matches())
+    window()
+        .match_media(query)
+        .ok()
+        .flatten()
+        .is_some_and(|m| m.matches())
 }
 
 /// Whether the narrow layout applies. The style sheets use the same breakpoint.
@@ -194,12 +226,22 @@ impl ResizeWatcher {
             Timeout::new(0, move || on_resize()).forget();
         });
         let observer = ResizeObserver::new(closure.as_ref().unchecked_ref()).ok();
-        ResizeWatcher { observer, observed: RefCell::default(), _closure: closure }
+        ResizeWatcher {
+            observer,
+            observed: RefCell::default(),
+            _closure: closure,
+        }
     }
 
     /// Replaces the observed element.
     pub(crate) fn observe(&self, element: Option<Element>) {
-        let Some(observer) = self.observer.as_ref().filter(|_| *self.observed.borrow() != element) else { return };
+        let Some(observer) = self
+            .observer
+            .as_ref()
+            .filter(|_| *self.observed.borrow() != element)
+        else {
+            return;
+        };
         observer.disconnect();
         element.iter().for_each(|element| observer.observe(element));
         self.observed.replace(element);

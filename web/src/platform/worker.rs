@@ -30,33 +30,48 @@ pub(crate) struct WorkerHandle {
 
 impl WorkerHandle {
     /// Starts a job and calls `on_report` with each message.
-    pub(crate) fn start(job: &str, on_report: impl Fn(WorkerMessage) + Clone + 'static) -> Option<WorkerHandle> {
+    pub(crate) fn start(
+        job: &str,
+        on_report: impl Fn(WorkerMessage) + Clone + 'static,
+    ) -> Option<WorkerHandle> {
         let options = WorkerOptions::new();
         options.set_type(WorkerType::Module);
         let worker = Worker::new_with_options(&absolute_url("worker.js")?, &options).ok()?;
         let callback = on_report.clone();
         let on_message = Closure::<dyn FnMut(MessageEvent)>::new(move |e: MessageEvent| {
-            callback(WorkerMessage::from_json(&e.data().as_string().unwrap_or_default()));
+            callback(WorkerMessage::from_json(
+                &e.data().as_string().unwrap_or_default(),
+            ));
         });
         let on_error = Closure::<dyn FnMut(JsValue)>::new(move |_: JsValue| {
-            on_report(WorkerMessage::Error("the background worker could not be started".into()));
+            on_report(WorkerMessage::Error(
+                "the background worker could not be started".into(),
+            ));
         });
         worker.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
         worker.set_onerror(Some(on_error.as_ref().unchecked_ref()));
         let message = Object::new();
-        for (key, value) in
-            [("program", preload_url("modulepreload")?), ("wasm", preload_url("preload")?), ("job", job.to_string())]
-        {
+        for (key, value) in [
+            ("program", preload_url("modulepreload")?),
+            ("wasm", preload_url("preload")?),
+            ("job", job.to_string()),
+        ] {
             Reflect::set(&message, &key.into(), &value.into()).ok()?;
         }
         worker.post_message(&message).ok()?;
-        Some(WorkerHandle { worker, _on_message: on_message, _on_error: on_error })
+        Some(WorkerHandle {
+            worker,
+            _on_message: on_message,
+            _on_error: on_error,
+        })
     }
 }
 
 impl lightcone_model::platform::Worker for WorkerHandle {
     fn set_paused(&self, paused: bool) {
-        let _ = self.worker.post_message(&(if paused { PAUSE } else { RESUME }).into());
+        let _ = self
+            .worker
+            .post_message(&(if paused { PAUSE } else { RESUME }).into());
     }
 }
 
@@ -68,12 +83,16 @@ impl Drop for WorkerHandle {
 
 /// The absolute URL of one of the site's files.
 pub(super) fn absolute_url(file: &str) -> Option<String> {
-    web_sys::Url::new_with_base(file, &document().base_uri().ok()??).ok().map(|url| url.href())
+    web_sys::Url::new_with_base(file, &document().base_uri().ok()??)
+        .ok()
+        .map(|url| url.href())
 }
 
 /// The URL of the program's script or wasm file, from its preload link.
 fn preload_url(rel: &str) -> Option<String> {
-    let element = document().query_selector(&format!("link[rel={rel}][href*=lightcone-web]")).ok()??;
+    let element = document()
+        .query_selector(&format!("link[rel={rel}][href*=lightcone-web]"))
+        .ok()??;
     absolute_url(&element.get_attribute("href")?)
 }
 
@@ -97,10 +116,13 @@ impl WorkerLoop {
     fn listen(self: &Rc<Self>) {
         let worker_loop = Rc::clone(self);
         let on_message = Closure::<dyn FnMut(MessageEvent)>::new(move |e: MessageEvent| {
-            worker_loop.paused.set(e.data().as_string().as_deref() == Some(PAUSE));
+            worker_loop
+                .paused
+                .set(e.data().as_string().as_deref() == Some(PAUSE));
             worker_loop.schedule_slice();
         });
-        self.scope.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
+        self.scope
+            .set_onmessage(Some(on_message.as_ref().unchecked_ref()));
         // The handler lives as long as the worker.
         on_message.forget();
     }
@@ -124,7 +146,9 @@ impl WorkerLoop {
     fn run_slice(&self) -> bool {
         let deadline_ms = js_sys::Date::now() + SLICE_MS;
         loop {
-            let Some(report) = self.runner.borrow_mut().step() else { return false };
+            let Some(report) = self.runner.borrow_mut().step() else {
+                return false;
+            };
             let now = js_sys::Date::now();
             if !report.is_skippable() || now - self.last_report_ms.get() >= REPORT_EVERY_MS {
                 self.last_report_ms.set(now);
@@ -139,7 +163,9 @@ impl WorkerLoop {
 
 /// In a worker, starts the job. Returns false on the page.
 pub(crate) fn run_if_worker() -> bool {
-    let Some(scope) = worker_scope() else { return false };
+    let Some(scope) = worker_scope() else {
+        return false;
+    };
     wasm_bindgen_futures::spawn_local(async {
         if load_part(Part::All).await {
             start_job(scope);
@@ -152,19 +178,34 @@ pub(crate) fn run_if_worker() -> bool {
 
 #[split_point("tools")]
 fn start_job(scope: DedicatedWorkerGlobalScope) {
-    let global_string = |key: &str| Reflect::get(&scope, &key.into()).ok().and_then(|value| value.as_string());
-    let runner = RefCell::new(JobRunner::from_json(BUILT_IN, &global_string("lightconeJob").unwrap_or_default()));
+    let global_string = |key: &str| {
+        Reflect::get(&scope, &key.into())
+            .ok()
+            .and_then(|value| value.as_string())
+    };
+    let runner = RefCell::new(JobRunner::from_json(
+        BUILT_IN,
+        &global_string("lightconeJob").unwrap_or_default(),
+    ));
     // The page may have paused the job while the worker was loading.
     let paused = Cell::new(global_string("lightconeTold").as_deref() == Some(PAUSE));
     let (last_report_ms, is_scheduled) = (Cell::new(0.0), Cell::new(false));
-    let worker_loop = Rc::new(WorkerLoop { scope, runner, last_report_ms, paused, is_scheduled });
+    let worker_loop = Rc::new(WorkerLoop {
+        scope,
+        runner,
+        last_report_ms,
+        paused,
+        is_scheduled,
+    });
     worker_loop.listen();
     worker_loop.schedule_slice();
 }
 
 /// In a worker, reports a panic. Returns false on the page.
 pub(crate) fn report_failure_if_worker(message: &str) -> bool {
-    let Some(scope) = worker_scope() else { return false };
+    let Some(scope) = worker_scope() else {
+        return false;
+    };
     let _ = scope.post_message(&WorkerMessage::Error(message.to_string()).to_json().into());
     true
 }

@@ -39,8 +39,13 @@ impl Component for App {
     type Properties = ();
 
     fn create(ctx: &Context<Self>) -> Self {
-        let browser = Rc::new(Browser::new(ctx.link().callback(|message: Message| message)));
-        let app = App { page: Page::open(browser.clone()), browser };
+        let browser = Rc::new(Browser::new(
+            ctx.link().callback(|message: Message| message),
+        ));
+        let app = App {
+            page: Page::open(browser.clone()),
+            browser,
+        };
         listeners::install(&app, ctx.link());
         app
     }
@@ -50,7 +55,8 @@ impl Component for App {
     }
 
     fn rendered(&mut self, _ctx: &Context<Self>, is_first: bool) {
-        self.browser.fit_text(self.page.mode == PageMode::Presentation);
+        self.browser
+            .fit_text(self.page.mode == PageMode::Presentation);
         self.page.after_render();
         self.browser.after_render();
         if is_first {
@@ -67,31 +73,68 @@ impl Component for App {
         let model = page.store.model();
         if page.on_start_screen {
             return html! {
-                <div class="page start" ondragover={|e: DragEvent| e.prevent_default()} ondrop={open_files::drop_handler(page)}>
-                    <StartScreen recent_runs={recent_runs(&*page.platform)} theme={page.theme} on_command={on_command.clone()} />
-                    { self.dialogs_view(&on_command) }{ notice_view(page, &on_command) }
+                <div
+                    class="page start"
+                    ondragover={|e: DragEvent| e.prevent_default()}
+                    ondrop={open_files::drop_handler(page)}
+                >
+                    <StartScreen
+                        recent_runs={recent_runs(&*page.platform)}
+                        theme={page.theme}
+                        on_command={on_command.clone()}
+                    />
+                    { self.dialogs_view(&on_command) }
+                    { notice_view(page, &on_command) }
                 </div>
             };
         }
         let lanes = page.store.read().run().names().len();
-        let glossary_context =
-            GlossaryContext { glossary: page.glossary.clone(), lab: page.store.read().lab().spec().id };
+        let glossary_context = GlossaryContext {
+            glossary: page.glossary.clone(),
+            lab: page.store.read().lab().spec().id,
+        };
         html! {
             <ContextProvider<GlossaryContext> context={glossary_context}>
-            <div class={self.page_class()} data-panes={page.pane_height().to_string()} data-point={highlighted_parts(page)} style={page.layout.css_style(lanes)} onclick={presentation::click_handler(page, &on_command)} ondragover={|e: DragEvent| e.prevent_default()} ondrop={open_files::drop_handler(page)}>
-                { workspace::skip_link() }
-                <ScreenReaderStatus model={model.clone()} on_command={on_command.clone()} />
-                <Header model={model.clone()} theme={page.theme} guide_open={page.guide.player.is_some()} code_open={shows_editor(page)} on_command={on_command.clone()} />
-                if shows_editor(page) { { program::view(page, &model, &on_command) } }
-                { self.main_view(&model, &on_command) }
-                { self.column_view(&model, &on_command) }
-                if let Some(view) = script::view(page) { { script_panel(&model, view, &on_command) } }
-                if model.get().load_test().is_some() { { load_test::view(&model, &on_command) } }
-                { self.phone_bar_view(&on_command) }
-                <PlaybackBar model={model.clone()} shows_steps={page.guide.player.is_none()} on_command={on_command.clone()} />
-                { self.exit_control_view(&on_command) }{ self.dialogs_view(&on_command) }
-                { progress_view(page, &on_command) }{ notice_view(page, &on_command) }
-            </div>
+                <div
+                    class={self.page_class()}
+                    data-panes={page.pane_height().to_string()}
+                    data-point={highlighted_parts(page)}
+                    style={page.layout.css_style(lanes)}
+                    onclick={presentation::click_handler(page, &on_command)}
+                    ondragover={|e: DragEvent| e.prevent_default()}
+                    ondrop={open_files::drop_handler(page)}
+                >
+                    { workspace::skip_link() }
+                    <ScreenReaderStatus model={model.clone()} on_command={on_command.clone()} />
+                    <Header
+                        model={model.clone()}
+                        theme={page.theme}
+                        guide_open={page.guide.player.is_some()}
+                        code_open={shows_editor(page)}
+                        on_command={on_command.clone()}
+                    />
+                    if shows_editor(page) {
+                        { program::view(page, &model, &on_command) }
+                    }
+                    { self.main_view(&model, &on_command) }
+                    { self.column_view(&model, &on_command) }
+                    if let Some(view) = script::view(page) {
+                        { script_panel(&model, view, &on_command) }
+                    }
+                    if model.get().load_test().is_some() {
+                        { load_test::view(&model, &on_command) }
+                    }
+                    { self.phone_bar_view(&on_command) }
+                    <PlaybackBar
+                        model={model.clone()}
+                        shows_steps={page.guide.player.is_none()}
+                        on_command={on_command.clone()}
+                    />
+                    { self.exit_control_view(&on_command) }
+                    { self.dialogs_view(&on_command) }
+                    { progress_view(page, &on_command) }
+                    { notice_view(page, &on_command) }
+                </div>
             </ContextProvider<GlossaryContext>>
         }
     }
@@ -99,5 +142,7 @@ impl Component for App {
 
 #[split_point("script")]
 fn script_panel(model: &Model, view: ScriptView, on_command: &Callback<Command>) -> Html {
-    html! { <ScriptPanel model={model.clone()} view={Rc::new(view)} {on_command} /> }
+    html! {
+        <ScriptPanel model={model.clone()} view={Rc::new(view)} {on_command} />
+    }
 }

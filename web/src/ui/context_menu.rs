@@ -10,7 +10,8 @@ use lightcone_core::spec::DELAY_US_MIN;
 use lightcone_core::trace::frame::Status;
 use lightcone_core::trace::{Action, MessageChange, MessageSelector};
 use lightcone_model::command::{
-    Command, DrawnArrow, MenuRequest, MenuTarget, SessionCommand, disabled_reason, move_lane_command,
+    Command, DrawnArrow, MenuRequest, MenuTarget, SessionCommand, disabled_reason,
+    move_lane_command,
 };
 use lightcone_model::script::NameTarget;
 use lightcone_model::session::Session;
@@ -41,8 +42,16 @@ struct MenuEntry {
 }
 
 impl MenuEntry {
-    fn from_action(text: impl Into<String>, action: Action, disabled: Option<&'static str>) -> MenuEntry {
-        MenuEntry { text: text.into(), command: Command::Action(action), disabled_reason: disabled }
+    fn from_action(
+        text: impl Into<String>,
+        action: Action,
+        disabled: Option<&'static str>,
+    ) -> MenuEntry {
+        MenuEntry {
+            text: text.into(),
+            command: Command::Action(action),
+            disabled_reason: disabled,
+        }
     }
 }
 
@@ -63,9 +72,15 @@ pub(crate) fn ContextMenu(props: &Props) -> Html {
     let is_link = matches!(props.menu.target, MenuTarget::Link(..));
     let is_node = matches!(props.menu.target, MenuTarget::Node(_));
     let now = is_node.then(|| format!("now, at {} ms", millis_text(s.view_us() as u64)));
-    let height_px = if is_link { LINK_FORM_HEIGHT_PX } else { ENTRY_HEIGHT_PX * (entries.len().max(1) + 1) };
-    let style =
-        format!("left:max(6px, min({x}px - 5px, 100vw - 246px));top:max(6px, min({y}px - 5px, 100vh - {height_px}px))");
+    let height_px = if is_link {
+        LINK_FORM_HEIGHT_PX
+    } else {
+        ENTRY_HEIGHT_PX * (entries.len().max(1) + 1)
+    };
+    let style = format!(
+        "left:max(6px, min({x}px - 5px, 100vw - 246px));top:max(6px, min({y}px - 5px, 100vh - \
+         {height_px}px))"
+    );
     let item = |entry: MenuEntry| {
         let (reason, command) = (entry.disabled_reason, entry.command);
         let (on_command, pressed) = (props.on_command.clone(), pressed.clone());
@@ -78,8 +93,16 @@ pub(crate) fn ContextMenu(props: &Props) -> Html {
             }
         });
         html! {
-            <button role="menuitem" disabled={reason.is_some()} title={reason.unwrap_or("")} {onclick}>
-                { capitalised(&entry.text) }if let Some(reason) = reason { <small>{ reason }</small> }
+            <button
+                role="menuitem"
+                disabled={reason.is_some()}
+                title={reason.unwrap_or("")}
+                {onclick}
+            >
+                { capitalised(&entry.text) }
+                if let Some(reason) = reason {
+                    <small>{ reason }</small>
+                }
             </button>
         }
     };
@@ -92,27 +115,69 @@ pub(crate) fn ContextMenu(props: &Props) -> Html {
     };
     let content = match props.menu.target {
         MenuTarget::Link(from, to) => html! {
-            <div class="context link-form" role="dialog" aria-label={title.clone()} {style} ref={menu_ref}
-                onpointerdown={|e: PointerEvent| e.stop_propagation()}>
-                <b>{ title }</b><LinkForm model={props.model.clone()} link={(from, to)} on_command={props.on_command.clone()} />
+            <div
+                class="context link-form"
+                role="dialog"
+                aria-label={title.clone()}
+                {style}
+                ref={menu_ref}
+                onpointerdown={|e: PointerEvent| e.stop_propagation()}
+            >
+                <b>{ title }</b>
+                <LinkForm
+                    model={props.model.clone()}
+                    link={(from, to)}
+                    on_command={props.on_command.clone()}
+                />
             </div>
         },
         MenuTarget::Name(target) => html! {
-            <div class="context" role="dialog" aria-label={title.clone()} {style} ref={menu_ref} onpointerdown={press}>
-                <b>{ title }</b><NameForm model={props.model.clone()} {target} on_command={props.on_command.clone()} />
+            <div
+                class="context"
+                role="dialog"
+                aria-label={title.clone()}
+                {style}
+                ref={menu_ref}
+                onpointerdown={press}
+            >
+                <b>{ title }</b>
+                <NameForm
+                    model={props.model.clone()}
+                    {target}
+                    on_command={props.on_command.clone()}
+                />
             </div>
         },
         _ => html! {
-            <div class="context" role="menu" aria-label={title.clone()} {style} ref={menu_ref}
-                onpointerdown={press} ondblclick={rename_on_double_click(props, pressed.clone())} onkeydown={|e: KeyboardEvent| platform::handle_menu_arrow_key(&e)}>
-                <b>{ title }if let Some(now) = now { <small>{ format!(" {now}") }</small> }</b>{ for entries.into_iter().map(item) }
+            <div
+                class="context"
+                role="menu"
+                aria-label={title.clone()}
+                {style}
+                ref={menu_ref}
+                onpointerdown={press}
+                ondblclick={rename_on_double_click(props, pressed.clone())}
+                onkeydown={|e: KeyboardEvent| platform::handle_menu_arrow_key(&e)}
+            >
+                <b>
+                    { title }
+                    if let Some(now) = now {
+                        <small>{ format!(" {now}") }</small>
+                    }
+                </b>
+                { for entries.into_iter().map(item) }
             </div>
         },
     };
     html! {
         // Close on press, because the end of a long press also counts as a click.
-        <div class="veil" onpointerdown={props.on_command.reform(|_| Command::Menu(None))}
-            oncontextmenu={|e: MouseEvent| e.prevent_default()}>{ content }</div>
+        <div
+            class="veil"
+            onpointerdown={props.on_command.reform(|_| Command::Menu(None))}
+            oncontextmenu={|e: MouseEvent| e.prevent_default()}
+        >
+            { content }
+        </div>
     }
 }
 
@@ -139,8 +204,13 @@ fn rename_on_double_click(props: &Props, pressed: Rc<RefCell<bool>>) -> Callback
 
 /// Turns a process's menu into the field for its name.
 fn rename_command(menu: MenuRequest) -> Option<Command> {
-    let MenuTarget::Node(node) = menu.target else { return None };
-    Some(Command::Menu(Some(MenuRequest { target: MenuTarget::Name(NameTarget::Process(node)), ..menu })))
+    let MenuTarget::Node(node) = menu.target else {
+        return None;
+    };
+    Some(Command::Menu(Some(MenuRequest {
+        target: MenuTarget::Name(NameTarget::Process(node)),
+        ..menu
+    })))
 }
 
 /// Whether the target still exists. The run may have been replaced under the menu.
@@ -150,7 +220,9 @@ fn target_exists(s: &Session, target: MenuTarget) -> bool {
         MenuTarget::Node(node) | MenuTarget::Name(NameTarget::Process(node)) => has(node),
         MenuTarget::Name(NameTarget::Event(id)) => id < s.run().trace().len(),
         MenuTarget::Message(id, _) => id < s.run().trace().message_count(),
-        MenuTarget::RequestOptions(DrawnArrow { from, to, .. }) | MenuTarget::Link(from, to) => has(from) && has(to),
+        MenuTarget::RequestOptions(DrawnArrow { from, to, .. }) | MenuTarget::Link(from, to) => {
+            has(from) && has(to)
+        }
     }
 }
 
@@ -158,13 +230,25 @@ fn node_entries(s: &Session, node: u16, menu: MenuRequest) -> (String, Vec<MenuE
     let process = &s.frame().processes[usize::from(node)];
     let name = &s.run().display_names()[usize::from(node)];
     let entry = |action: Action| {
-        MenuEntry::from_action(action.kind(), action.clone(), disabled_reason(process.status, action.kind()))
+        MenuEntry::from_action(
+            action.kind(),
+            action.clone(),
+            disabled_reason(process.status, action.kind()),
+        )
     };
-    let faults = [Action::Crash(node), Action::Restart(node), Action::Pause(node), Action::Resume(node)];
+    let faults = [
+        Action::Crash(node),
+        Action::Restart(node),
+        Action::Pause(node),
+        Action::Resume(node),
+    ];
     let request_disabled = disabled_reason(process.status, "request");
-    let requests = requests::options_for_node(s, node).into_iter().take(REQUESTS_MAX);
-    let mut entries: Vec<MenuEntry> =
-        requests.map(|offer| MenuEntry::from_action(offer.label, offer.action, request_disabled)).collect();
+    let requests = requests::options_for_node(s, node)
+        .into_iter()
+        .take(REQUESTS_MAX);
+    let mut entries: Vec<MenuEntry> = requests
+        .map(|offer| MenuEntry::from_action(offer.label, offer.action, request_disabled))
+        .collect();
     entries.extend(faults.map(entry));
     let timer_disabled = match process.status {
         Status::Up => None,
@@ -174,7 +258,9 @@ fn node_entries(s: &Session, node: u16, menu: MenuRequest) -> (String, Vec<MenuE
     let before = entries.len();
     for timer in s.lab().spec().timers.iter().map(|timer| timer.name) {
         // If several timers share a name, the first one fires.
-        let Some(armed) = process.timers.iter().find(|t| t.name == timer) else { continue };
+        let Some(armed) = process.timers.iter().find(|t| t.name == timer) else {
+            continue;
+        };
         let remaining_ms = millis_text((armed.due_us as f64 - s.view_us()).max(0.0) as u64);
         entries.push(MenuEntry::from_action(
             format!("fire {timer} (in {remaining_ms} ms)"),
@@ -184,9 +270,17 @@ fn node_entries(s: &Session, node: u16, menu: MenuRequest) -> (String, Vec<MenuE
     }
     if entries.len() == before && !s.lab().spec().timers.is_empty() {
         let command = Command::Menu(None);
-        entries.push(MenuEntry { text: "fire a timer".into(), command, disabled_reason: Some("No timer is running.") });
+        entries.push(MenuEntry {
+            text: "fire a timer".into(),
+            command,
+            disabled_reason: Some("No timer is running."),
+        });
     }
-    let text = if s.view_state().collapsed.contains(&node) { "expand this lane" } else { "collapse this lane" };
+    let text = if s.view_state().collapsed.contains(&node) {
+        "expand this lane"
+    } else {
+        "collapse this lane"
+    };
     entries.push(MenuEntry {
         text: text.into(),
         command: Command::View(view_state::ViewCommand::ToggleLane(node)),
@@ -194,8 +288,10 @@ fn node_entries(s: &Session, node: u16, menu: MenuRequest) -> (String, Vec<MenuE
     });
     let is_vertical = s.view_state().orientation == Orientation::Down;
     let lanes = s.lanes();
-    for (forward, text) in [(false, ["move lane up", "move lane left"]), (true, ["move lane down", "move lane right"])]
-    {
+    for (forward, text) in [
+        (false, ["move lane up", "move lane left"]),
+        (true, ["move lane down", "move lane right"]),
+    ] {
         let (command, disabled) = move_lane_command(&lanes, node, forward);
         entries.push(MenuEntry {
             text: text[usize::from(is_vertical)].into(),
@@ -204,7 +300,10 @@ fn node_entries(s: &Session, node: u16, menu: MenuRequest) -> (String, Vec<MenuE
         });
     }
     let count = s.frame().processes.len() as u16;
-    let link = MenuRequest { target: MenuTarget::Link(node, (node + 1) % count.max(1)), position_px: menu.position_px };
+    let link = MenuRequest {
+        target: MenuTarget::Link(node, (node + 1) % count.max(1)),
+        position_px: menu.position_px,
+    };
     let link_disabled = (count < 2).then_some("There is no other process.");
     entries.push(MenuEntry {
         text: "link settings…".into(),
@@ -227,19 +326,47 @@ fn message_entries(s: &Session, id: u32, copy: u16) -> (String, Vec<MenuEntry>) 
     }
     let disabled = flight.is_none().then_some("It is no longer in transit.");
     // Name the copy only if there are several.
-    let selector = if flights().count() > 1 { MessageSelector::Copy(id, copy) } else { MessageSelector::Id(id) };
-    let entry = |text: String, change| {
-        MenuEntry::from_action(text, Action::Message { which: selector, surgery: change }, disabled)
+    let selector = if flights().count() > 1 {
+        MessageSelector::Copy(id, copy)
+    } else {
+        MessageSelector::Id(id)
     };
-    let mut entries = vec![entry("deliver now".into(), MessageChange::DeliverIn(DELAY_US_MIN))];
+    let entry = |text: String, change| {
+        MenuEntry::from_action(
+            text,
+            Action::Message {
+                which: selector,
+                surgery: change,
+            },
+            disabled,
+        )
+    };
+    let mut entries = vec![entry(
+        "deliver now".into(),
+        MessageChange::DeliverIn(DELAY_US_MIN),
+    )];
     for ms in DELAYS_MS.into_iter().filter(|_| !s.is_holding()) {
         let remaining_us = flight.map_or(0, |f| (f.arrive_us as f64 - s.view_us()).max(0.0) as u64);
-        entries.push(entry(format!("delay by {ms} ms"), MessageChange::DeliverIn(remaining_us + ms * 1000)));
+        entries.push(entry(
+            format!("delay by {ms} ms"),
+            MessageChange::DeliverIn(remaining_us + ms * 1000),
+        ));
     }
     entries.push(entry("duplicate".into(), MessageChange::Duplicate));
     entries.push(entry("drop".into(), MessageChange::Drop));
-    let copy_suffix = if copy > 1 { format!(", copy {copy}") } else { String::new() };
-    (format!("Message {} {}{copy_suffix}", s.run().quoted_message_label(id), s.message_route(id)), entries)
+    let copy_suffix = if copy > 1 {
+        format!(", copy {copy}")
+    } else {
+        String::new()
+    };
+    (
+        format!(
+            "Message {} {}{copy_suffix}",
+            s.run().quoted_message_label(id),
+            s.message_route(id)
+        ),
+        entries,
+    )
 }
 
 /// Entries for a message that is no longer in flight. Each goes back to its send event.
@@ -252,14 +379,31 @@ fn past_message_entries(s: &Session, id: u32) -> (String, Vec<MenuEntry>) {
         disabled_reason: None,
     };
     let mut entries = vec![entry("go back and drop it".into(), MessageChange::Drop)];
-    for ms in DELAYS_MS.into_iter().filter(|_| !s.run().scenario().setup.is_holding_at(message.sent_us)) {
+    for ms in DELAYS_MS
+        .into_iter()
+        .filter(|_| !s.run().scenario().setup.is_holding_at(message.sent_us))
+    {
         let later = MessageChange::DeliverIn(transit_us + ms * 1000);
         entries.push(entry(format!("go back and delay it by {ms} ms"), later));
     }
-    entries.push(entry("go back and duplicate it".into(), MessageChange::Duplicate));
+    entries.push(entry(
+        "go back and duplicate it".into(),
+        MessageChange::Duplicate,
+    ));
     let command = Command::Session(SessionCommand::SeekEvent(message.send));
-    entries.push(MenuEntry { text: "go to its send event".into(), command, disabled_reason: None });
-    (format!("Message {} {}", s.run().quoted_message_label(id), s.message_route(id)), entries)
+    entries.push(MenuEntry {
+        text: "go to its send event".into(),
+        command,
+        disabled_reason: None,
+    });
+    (
+        format!(
+            "Message {} {}",
+            s.run().quoted_message_label(id),
+            s.message_route(id)
+        ),
+        entries,
+    )
 }
 
 /// The requests that fit a drawn arrow.
@@ -272,5 +416,11 @@ fn arrow_request_entries(s: &Session, arrow: DrawnArrow) -> (String, Vec<MenuEnt
         command: Command::SendAlongArrow(offer.action, arrow),
         disabled_reason: request_disabled,
     };
-    (format!("{} → {}", name(from), name(to)), requests::options_reaching(s, from, to).into_iter().map(entry).collect())
+    (
+        format!("{} → {}", name(from), name(to)),
+        requests::options_reaching(s, from, to)
+            .into_iter()
+            .map(entry)
+            .collect(),
+    )
 }

@@ -49,13 +49,26 @@ pub(crate) fn select_command(id: RecordId, e: &MouseEvent) -> Command {
 #[hook]
 pub(crate) fn use_scroll_to_current_row(area: NodeRef, current: Option<usize>) {
     use_effect_with(current, move |_| {
-        let Some(area) = area.cast::<web_sys::Element>() else { return };
-        let Ok(Some(row)) = area.query_selector("tr.current, [aria-current=step]") else { return };
-        let (outer, inner) = (area.get_bounding_client_rect(), row.get_bounding_client_rect());
+        let Some(area) = area.cast::<web_sys::Element>() else {
+            return;
+        };
+        let Ok(Some(row)) = area.query_selector("tr.current, [aria-current=step]") else {
+            return;
+        };
+        let (outer, inner) = (
+            area.get_bounding_client_rect(),
+            row.get_bounding_client_rect(),
+        );
         // The heading covers the top row.
-        let heading = if row.tag_name() == "TR" { inner.height() } else { 0.0 };
+        let heading = if row.tag_name() == "TR" {
+            inner.height()
+        } else {
+            0.0
+        };
         let above = (inner.top() - heading - outer.top()).min(0.0);
-        area.set_scroll_top(area.scroll_top() + (above + (inner.bottom() - outer.bottom()).max(0.0).ceil()) as i32);
+        area.set_scroll_top(
+            area.scroll_top() + (above + (inner.bottom() - outer.bottom()).max(0.0).ceil()) as i32,
+        );
     });
 }
 
@@ -68,9 +81,15 @@ pub(crate) fn segmented_buttons<T: Copy + PartialEq + 'static>(
 ) -> Html {
     let button = |&(value, text): &(T, &'static str)| {
         let onclick = on_select.reform(move |_| value);
-        html! { <button aria-pressed={(value == current).to_string()} {onclick}>{ text }</button> }
+        html! {
+            <button aria-pressed={(value == current).to_string()} {onclick}>{ text }</button>
+        }
     };
-    html! { <div class="segmented" role="group" aria-label={name}>{ for choices.iter().map(button) }</div> }
+    html! {
+        <div class="segmented" role="group" aria-label={name}>
+            { for choices.iter().map(button) }
+        </div>
+    }
 }
 
 /// The same with its name in front.
@@ -80,7 +99,12 @@ pub(crate) fn choice_row<T: Copy + PartialEq + 'static>(
     current: T,
     on_select: Callback<T>,
 ) -> Html {
-    html! { <div class="row"><span>{ name }</span>{ segmented_buttons(name, choices, current, on_select) }</div> }
+    html! {
+        <div class="row">
+            <span>{ name }</span>
+            { segmented_buttons(name, choices, current, on_select) }
+        </div>
+    }
 }
 
 /// A click handler that sends a command.
@@ -88,7 +112,8 @@ pub(crate) fn send(on_command: &Callback<Command>, command: Command) -> Callback
     on_command.reform(move |_| command.clone())
 }
 
-/// An `<option>`. Sets `selected` as a property, because browsers ignore the attribute once the user has chosen.
+/// An `<option>`. Sets `selected` as a property, because browsers ignore the attribute once the
+/// user has chosen.
 pub(crate) fn select_option(value: impl ToString, selected: bool, text: impl ToString) -> Html {
     let mut option = VTag::new("option");
     option.add_attribute("value", value.to_string());
@@ -100,24 +125,38 @@ pub(crate) fn select_option(value: impl ToString, selected: bool, text: impl ToS
 /// The value of the field that an event came from.
 pub(crate) fn event_value(e: &Event) -> String {
     let target = e.target();
-    if let Some(input) = target.clone().and_then(|t| t.dyn_into::<web_sys::HtmlInputElement>().ok()) {
+    if let Some(input) = target
+        .clone()
+        .and_then(|t| t.dyn_into::<web_sys::HtmlInputElement>().ok())
+    {
         return input.value();
     }
-    target.and_then(|t| t.dyn_into::<web_sys::HtmlSelectElement>().ok()).map(|s| s.value()).unwrap_or_default()
+    target
+        .and_then(|t| t.dyn_into::<web_sys::HtmlSelectElement>().ok())
+        .map(|s| s.value())
+        .unwrap_or_default()
 }
 
 pub(crate) fn input_value(e: &InputEvent) -> String {
-    e.target().and_then(|t| t.dyn_into::<web_sys::HtmlInputElement>().ok()).map(|i| i.value()).unwrap_or_default()
+    e.target()
+        .and_then(|t| t.dyn_into::<web_sys::HtmlInputElement>().ok())
+        .map(|i| i.value())
+        .unwrap_or_default()
 }
 
 /// The picked files, sorted by name because browsers differ in their order.
 pub(crate) fn picked_files(e: &Event) -> Vec<FileId> {
-    let Some(input) = e.target().and_then(|t| t.dyn_into::<web_sys::HtmlInputElement>().ok()) else {
+    let Some(input) = e
+        .target()
+        .and_then(|t| t.dyn_into::<web_sys::HtmlInputElement>().ok())
+    else {
         return Vec::new();
     };
     let selected = input.files();
-    let mut files: Vec<web_sys::File> =
-        selected.iter().flat_map(|files| (0..files.length()).filter_map(|i| files.get(i))).collect();
+    let mut files: Vec<web_sys::File> = selected
+        .iter()
+        .flat_map(|files| (0..files.length()).filter_map(|i| files.get(i)))
+        .collect();
     files.sort_by_key(web_sys::File::name);
     // Allows picking the same file again after editing it.
     input.set_value("");
@@ -125,14 +164,21 @@ pub(crate) fn picked_files(e: &Event) -> Vec<FileId> {
 }
 
 pub(crate) fn is_checked(e: &Event) -> bool {
-    let input = e.target().and_then(|t| t.dyn_into::<web_sys::HtmlInputElement>().ok());
+    let input = e
+        .target()
+        .and_then(|t| t.dyn_into::<web_sys::HtmlInputElement>().ok());
     input.is_some_and(|i| i.checked())
 }
 
 /// A slider's value; 0 if it has none.
 pub(crate) fn input_number(e: &InputEvent) -> f64 {
-    let input = e.target().and_then(|t| t.dyn_into::<web_sys::HtmlInputElement>().ok());
-    input.map(|i| i.value_as_number()).filter(|n| n.is_finite()).unwrap_or(0.0)
+    let input = e
+        .target()
+        .and_then(|t| t.dyn_into::<web_sys::HtmlInputElement>().ok());
+    input
+        .map(|i| i.value_as_number())
+        .filter(|n| n.is_finite())
+        .unwrap_or(0.0)
 }
 
 /// Opens a dialog as modal and restores the focus afterwards.
@@ -156,7 +202,12 @@ pub(crate) fn pointer_position(e: &MouseEvent) -> Point {
     (e.offset_x() as f32, e.offset_y() as f32)
 }
 
-/// A link to the manual, which opens beside the run. `page` is a file of `docs/` as HTML, with an optional anchor.
+/// A link to the manual, which opens beside the run. `page` is a file of `docs/` as HTML, with an
+/// optional anchor.
 pub(crate) fn manual_link(page: &str) -> Html {
-    html! { <a class="to-manual" href={format!("manual/{page}")} target="_blank" rel="noopener">{ "Manual" }</a> }
+    html! {
+        <a class="to-manual" href={format!("manual/{page}")} target="_blank" rel="noopener">
+            { "Manual" }
+        </a>
+    }
 }

@@ -42,18 +42,30 @@ fn DocumentEditor(props: &DocumentEditorProps) -> Html {
     let dialog_ref = use_node_ref();
     use_modal(dialog_ref.clone());
     html! {
-        <dialog class="dialog document" aria-label={props.name} ref={dialog_ref} onclose={props.on_close.reform(drop)}>
+        <dialog
+            class="dialog document"
+            aria-label={props.name}
+            ref={dialog_ref}
+            onclose={props.on_close.reform(drop)}
+        >
             <div class="document-head">
                 <h2>{ props.name }</h2>
-                <button class="plain" onclick={props.on_close.reform(drop)} aria-label="Close">{ "×" }</button>
+                <button class="plain" onclick={props.on_close.reform(drop)} aria-label="Close">
+                    { "×" }
+                </button>
             </div>
             <div class="document-body">
                 <div class="document-form">{ props.children.clone() }</div>
-                <section class="document-pages" aria-label="Preview" tabindex="0">{ props.preview.clone() }</section>
+                <section class="document-pages" aria-label="Preview" tabindex="0">
+                    { props.preview.clone() }
+                </section>
             </div>
             <div class="document-foot">
-                if let Some(error) = &props.error { <p role="alert">{ error }</p> }
-                { props.buttons.clone() }{ manual_link(props.manual_page) }
+                if let Some(error) = &props.error {
+                    <p role="alert">{ error }</p>
+                }
+                { props.buttons.clone() }
+                { manual_link(props.manual_page) }
             </div>
         </dialog>
     }
@@ -61,48 +73,122 @@ fn DocumentEditor(props: &DocumentEditorProps) -> Html {
 
 fn render_preview(pages: &[picture::Page], theme: Theme) -> Html {
     // The SVG writer escapes all text.
-    let pages = pages.iter().zip(1..).map(|(page, number)| write_plain(&page.scene, theme, &format!("Page {number}")));
+    let pages = pages
+        .iter()
+        .zip(1..)
+        .map(|(page, number)| write_plain(&page.scene, theme, &format!("Page {number}")));
     Html::from_html_unchecked(pages.collect::<String>().into())
 }
 
-fn text_input_field(label: &'static str, value: &str, placeholder: &str, on_change: &Callback<String>) -> Html {
+fn text_input_field(
+    label: &'static str,
+    value: &str,
+    placeholder: &str,
+    on_change: &Callback<String>,
+) -> Html {
     let oninput = on_change.reform(|e: InputEvent| input_value(&e));
-    html! { <label>{ label }<input type="text" dir="auto" value={value.to_string()} placeholder={placeholder.to_string()} {oninput} /></label> }
+    html! {
+        <label>
+            { label }
+            <input
+                type="text"
+                dir="auto"
+                value={value.to_string()}
+                placeholder={placeholder.to_string()}
+                {oninput}
+            />
+        </label>
+    }
 }
 
-fn text_area_field(label: &'static str, value: &str, placeholder: &'static str, on_change: &Callback<String>) -> Html {
-    let oninput = on_change.reform(|e: InputEvent| e.target_unchecked_into::<HtmlTextAreaElement>().value());
-    html! { <label>{ label }<textarea rows="3" value={value.to_string()} {placeholder} {oninput} /></label> }
+fn text_area_field(
+    label: &'static str,
+    value: &str,
+    placeholder: &'static str,
+    on_change: &Callback<String>,
+) -> Html {
+    let oninput =
+        on_change.reform(|e: InputEvent| e.target_unchecked_into::<HtmlTextAreaElement>().value());
+    html! {
+        <label>
+            { label }
+            <textarea rows="3" value={value.to_string()} {placeholder} {oninput} />
+        </label>
+    }
 }
 
 fn button(text: &str, is_primary: bool, onclick: Callback<MouseEvent>) -> Html {
-    html! { <button class={is_primary.then_some("primary")} {onclick}>{ text }</button> }
+    html! {
+        <button class={is_primary.then_some("primary")} {onclick}>{ text }</button>
+    }
 }
 
 /// A labelled drop-down list. `on_change` gets the index of the selected option.
-fn select_field(label: &'static str, options: &[String], selected: usize, on_change: &Callback<usize>) -> Html {
+fn select_field(
+    label: &'static str,
+    options: &[String],
+    selected: usize,
+    on_change: &Callback<usize>,
+) -> Html {
     let onchange = on_change.reform(|e: Event| event_value(&e).parse().unwrap_or(0));
-    let options = options.iter().enumerate().map(|(i, text)| select_option(i, i == selected, text));
-    html! { <label>{ label }<select aria-label={label} {onchange}>{ for options }</select></label> }
+    let options = options
+        .iter()
+        .enumerate()
+        .map(|(i, text)| select_option(i, i == selected, text));
+    html! {
+        <label>
+            { label }
+            <select aria-label={label} {onchange}>{ for options }</select>
+        </label>
+    }
 }
 
 /// A file name made of a title's words and an ending.
 fn file_name_from_title(title: &str, suffix: &str) -> String {
-    let words = title.split(|c: char| c.is_ascii() && !c.is_ascii_alphanumeric()).filter(|word| !word.is_empty());
-    let stem: String = words.collect::<Vec<_>>().join("-").to_lowercase().chars().take(60).collect();
-    format!("{}{suffix}", if stem.is_empty() { "lightcone" } else { &stem })
+    let words = title
+        .split(|c: char| c.is_ascii() && !c.is_ascii_alphanumeric())
+        .filter(|word| !word.is_empty());
+    let stem: String = words
+        .collect::<Vec<_>>()
+        .join("-")
+        .to_lowercase()
+        .chars()
+        .take(60)
+        .collect();
+    format!(
+        "{}{suffix}",
+        if stem.is_empty() { "lightcone" } else { &stem }
+    )
 }
 
 pub(crate) fn view(page: &Page, on_command: &Callback<Command>) -> Html {
     if page.documents.report_open {
         // The key starts a new report if a link or a dropped file replaces the run.
         let key = page.store.read().scenario_cache_key().run_generation;
-        return html! { <ReportDialog {key} model={page.store.model()} on_command={on_command.clone()} /> };
+        return html! {
+            <ReportDialog {key} model={page.store.model()} on_command={on_command.clone()} />
+        };
     }
     if page.documents.sheets_open {
-        return html! { <SheetDialog model={page.store.model()} on_command={on_command.clone()} /> };
+        return html! {
+            <SheetDialog model={page.store.model()} on_command={on_command.clone()} />
+        };
     }
-    let Some(exercise_id) = page.documents.exercise_id else { return html! {} };
-    let (model, theme, opened_from_link) = (page.store.model(), page.theme, page.documents.opened_from_link);
-    html! { <ExerciseDialog {model} {exercise_id} {opened_from_link} {theme} on_command={on_command.clone()} /> }
+    let Some(exercise_id) = page.documents.exercise_id else {
+        return html! {};
+    };
+    let (model, theme, opened_from_link) = (
+        page.store.model(),
+        page.theme,
+        page.documents.opened_from_link,
+    );
+    html! {
+        <ExerciseDialog
+            {model}
+            {exercise_id}
+            {opened_from_link}
+            {theme}
+            on_command={on_command.clone()}
+        />
+    }
 }

@@ -36,13 +36,21 @@ impl PartialEq for GlossaryContext {
 impl GlossaryContext {
     /// The current lab's terms.
     pub(crate) fn entries(&self) -> impl Iterator<Item = &GlossaryEntry> {
-        self.glossary.iter().flat_map(|glossary| &glossary.entries).filter(|entry| entry.applies_to(self.lab))
+        self.glossary
+            .iter()
+            .flat_map(|glossary| &glossary.entries)
+            .filter(|entry| entry.applies_to(self.lab))
     }
 
     pub(crate) fn look_up(&self, word: &str) -> Option<&GlossaryEntry> {
         let glossary = self.glossary.as_ref()?;
         // A term of another lab is better than none.
-        let in_other_lab = || glossary.entries.iter().find(|e| e.spellings().any(|s| s.eq_ignore_ascii_case(word)));
+        let in_other_lab = || {
+            glossary
+                .entries
+                .iter()
+                .find(|e| e.spellings().any(|s| s.eq_ignore_ascii_case(word)))
+        };
         glossary.lookup(word, self.lab).or_else(in_other_lab)
     }
 }
@@ -50,9 +58,12 @@ impl GlossaryContext {
 /// A text in which the first occurrence of each term has an explanation.
 pub(crate) fn with_glossary_terms(text: impl Into<AttrValue>) -> Html {
     let text = text.into();
-    // Yew may let the browser paint before a child has received new properties, which would mix two sentences.
-    // It never does so before a new child is rendered, and the key makes each text a new child.
-    html! { <GlossaryText key={text.as_str()} text={text.clone()} /> }
+    // Yew may let the browser paint before a child has received new properties, which would mix two
+    // sentences. It never does so before a new child is rendered, and the key makes each text a new
+    // child.
+    html! {
+        <GlossaryText key={text.as_str()} text={text.clone()} />
+    }
 }
 
 #[derive(Properties, PartialEq)]
@@ -74,8 +85,13 @@ fn GlossaryText(props: &GlossaryTextProps) -> Html {
         }
         seen.push(entry);
         parts.push(html! { { &text[end..range.start] } });
-        let (word, definition) = (text[range.clone()].to_string(), glossary.entries[entry].text.clone());
-        parts.push(html! { <GlossaryTerm {word} term={glossary.entries[entry].term.clone()} {definition} /> });
+        let (word, definition) = (
+            text[range.clone()].to_string(),
+            glossary.entries[entry].text.clone(),
+        );
+        parts.push(html! {
+            <GlossaryTerm {word} term={glossary.entries[entry].term.clone()} {definition} />
+        });
         end = range.end;
     }
     parts.push(html! { { &text[end..] } });
@@ -96,7 +112,10 @@ struct GlossaryTermProps {
 fn popup_style(element: &Element) -> String {
     let rect = element.get_bounding_client_rect();
     let (width, height) = (platform::window_width(), platform::window_height());
-    let left = rect.left().min(width - POPUP_WIDTH_PX - WINDOW_MARGIN_PX).max(WINDOW_MARGIN_PX);
+    let left = rect
+        .left()
+        .min(width - POPUP_WIDTH_PX - WINDOW_MARGIN_PX)
+        .max(WINDOW_MARGIN_PX);
     if rect.bottom() + POPUP_HEIGHT_PX > height {
         format!("left: {left}px; bottom: {}px", height - rect.top() + 4.0)
     } else {
@@ -109,7 +128,11 @@ fn GlossaryTerm(props: &GlossaryTermProps) -> Html {
     let open = use_state(|| None::<String>);
     let setter = open.setter();
     let show = Callback::from(move |target: Option<EventTarget>| {
-        setter.set(target.and_then(|t| t.dyn_into::<Element>().ok()).map(|e| popup_style(&e)));
+        setter.set(
+            target
+                .and_then(|t| t.dyn_into::<Element>().ok())
+                .map(|e| popup_style(&e)),
+        );
     });
     let hide = show.reform(|()| None);
     let key = {
@@ -123,12 +146,24 @@ fn GlossaryTerm(props: &GlossaryTermProps) -> Html {
     };
     html! {
         <>
-            <span class="word" role="term" tabindex="0"
-                onpointerenter={show.reform(|e: PointerEvent| e.target())} onpointerleave={hide.reform(|_: PointerEvent| ())}
-                onfocus={show.reform(|e: FocusEvent| e.target())} onblur={hide.reform(|_: FocusEvent| ())}
-                onclick={show.reform(|e: MouseEvent| e.target())} onkeydown={key}>{ &props.word }</span>
+            <span
+                class="word"
+                role="term"
+                tabindex="0"
+                onpointerenter={show.reform(|e: PointerEvent| e.target())}
+                onpointerleave={hide.reform(|_: PointerEvent| ())}
+                onfocus={show.reform(|e: FocusEvent| e.target())}
+                onblur={hide.reform(|_: FocusEvent| ())}
+                onclick={show.reform(|e: MouseEvent| e.target())}
+                onkeydown={key}
+            >
+                { &props.word }
+            </span>
             if let Some(popup_css) = &*open {
-                <span class="word-says" role="status" style={popup_css.clone()}><b>{ &props.term }</b>{ format!(" {}", props.definition) }</span>
+                <span class="word-says" role="status" style={popup_css.clone()}>
+                    <b>{ &props.term }</b>
+                    { format!(" {}", props.definition) }
+                </span>
             }
         </>
     }

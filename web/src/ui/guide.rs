@@ -18,7 +18,11 @@ use yew::prelude::*;
 
 /// A paragraph of HTML from the guide's parser, which escapes all text.
 fn html_paragraph(html: &str) -> yew::Html {
-    if html.is_empty() { yew::Html::default() } else { yew::Html::from_html_unchecked(format!("<p>{html}</p>").into()) }
+    if html.is_empty() {
+        yew::Html::default()
+    } else {
+        yew::Html::from_html_unchecked(format!("<p>{html}</p>").into())
+    }
 }
 
 #[split_point("tools")]
@@ -26,10 +30,19 @@ pub(crate) fn view(page: &Page, model: &Model, on_command: &Callback<Command>) -
     let present = page.mode == PageMode::Presentation;
     match &page.guide.player {
         Some(player) => {
-            html! { <GuidePanel model={model.clone()} player={player.clone()} is_presentation={present} on_command={on_command.clone()} /> }
+            html! {
+                <GuidePanel
+                    model={model.clone()}
+                    player={player.clone()}
+                    is_presentation={present}
+                    on_command={on_command.clone()}
+                />
+            }
         }
         None if present => {
-            html! { <PresentationPanel model={model.clone()} plan={presentation::current_plan(page)} /> }
+            html! {
+                <PresentationPanel model={model.clone()} plan={presentation::current_plan(page)} />
+            }
         }
         None => html! {},
     }

@@ -24,27 +24,48 @@ pub(crate) fn render_diagram(
         let command = match gesture {
             Gesture::Click(at) => HistoryCommand::Select(checker.get().operation_at(at)),
             Gesture::Pan(right, down) => HistoryCommand::Pan(right, down),
-            Gesture::Wheel(down, _) if checker.get().has_hidden_lanes() => HistoryCommand::Pan(0.0, down),
+            Gesture::Wheel(down, _) if checker.get().has_hidden_lanes() => {
+                HistoryCommand::Pan(0.0, down)
+            }
             Gesture::Wheel(down, _) => HistoryCommand::Pan(down, 0.0),
             Gesture::Hover(_) | Gesture::Pinch(..) | Gesture::MoveCut(..) => return,
         };
         on_command.emit(Command::History(command));
     };
-    let label = format!("Diagram of {}. {}", file.describe_size(), file.history.get().describe_verdict());
-    html! { <div class="stage"><FileCanvas {id} {canvas} {label} {on_gesture} /></div> }
+    let label = format!(
+        "Diagram of {}. {}",
+        file.describe_size(),
+        file.history.get().describe_verdict()
+    );
+    html! {
+        <div class="stage">
+            <FileCanvas {id} {canvas} {label} {on_gesture} />
+        </div>
+    }
 }
 
-pub(crate) fn render_selection(checker: &HistoryCheckState, on_command: &Callback<Command>) -> Html {
+pub(crate) fn render_selection(
+    checker: &HistoryCheckState,
+    on_command: &Callback<Command>,
+) -> Html {
     let Some(operation) = checker.selected.map(|n| &checker.history.operations[n]) else {
-        return html! { <p class="note">{ "Each bar runs from an operation's call to its return. Click a bar for details." }</p> };
+        return html! {
+            <p class="note">
+                { "Each bar runs from an operation's call to its return. Click a bar for details." }
+            </p>
+        };
     };
-    html! { <>
-        <p class="what">{ describe_operation(operation) }</p>
-        if checker.file_name.is_some() {
-            <div class="links">
-                { line_link("Show the call".into(), operation.invoked.line, on_command) }
-                if let Some(end) = operation.returned { { line_link("Show the return".into(), end.line, on_command) } }
-            </div>
-        }
-    </> }
+    html! {
+        <>
+            <p class="what">{ describe_operation(operation) }</p>
+            if checker.file_name.is_some() {
+                <div class="links">
+                    { line_link("Show the call".into(), operation.invoked.line, on_command) }
+                    if let Some(end) = operation.returned {
+                        { line_link("Show the return".into(), end.line, on_command) }
+                    }
+                </div>
+            }
+        </>
+    }
 }

@@ -13,5 +13,7 @@ use yew::prelude::*;
 
 #[split_point("tools")]
 pub(crate) fn view(model: &Model, on_command: &Callback<Command>) -> Html {
-    html! { <LoadTestCard model={model.clone()} on_command={on_command.clone()} /> }
+    html! {
+        <LoadTestCard model={model.clone()} on_command={on_command.clone()} />
+    }
 }

@@ -12,8 +12,8 @@ use std::rc::Rc;
 use web_sys::{ClipboardEvent, DragEvent, FileSystemEntry};
 use yew::prelude::*;
 
-const NO_TEST: &str =
-    "This folder has no Maelstrom test (node-logs or history.edn). To open other logs, drop their files.";
+const NO_TEST: &str = "This folder has no Maelstrom test (node-logs or history.edn). To open \
+                       other logs, drop their files.";
 
 /// Opens what is pasted outside a text field.
 pub(crate) fn install_paste_listener(on_message: Callback<Message>) {
@@ -21,7 +21,10 @@ pub(crate) fn install_paste_listener(on_message: Callback<Message>) {
         if e.default_prevented() || platform::is_text_input(e.target()) {
             return;
         }
-        let text = e.clipboard_data().and_then(|data| data.get_data("text/plain").ok()).unwrap_or_default();
+        let text = e
+            .clipboard_data()
+            .and_then(|data| data.get_data("text/plain").ok())
+            .unwrap_or_default();
         on_message.emit(Message::Pasted(text));
     });
 }
@@ -30,7 +33,10 @@ pub(crate) fn drop_handler(page: &Page) -> Callback<DragEvent> {
     let browser = Rc::clone(&page.platform);
     Callback::from(move |e: DragEvent| {
         e.prevent_default();
-        if let Some(entries) = e.data_transfer().and_then(|data| platform::dropped_with_folders(&data)) {
+        if let Some(entries) = e
+            .data_transfer()
+            .and_then(|data| platform::dropped_with_folders(&data))
+        {
             return open_folders(Rc::clone(&browser), entries);
         }
         let files = e.data_transfer().and_then(|data| data.files());
@@ -50,16 +56,26 @@ fn open_folders(browser: Rc<dyn Platform>, entries: Vec<FileSystemEntry>) {
     wasm_bindgen_futures::spawn_local(async move {
         match find_test(entries).await {
             Ok((test, files)) => open_test(&browser, &test, files),
-            Err(text) => browser.send(Message::Notice { text: text.into(), is_error: true }),
+            Err(text) => browser.send(Message::Notice {
+                text: text.into(),
+                is_error: true,
+            }),
         }
     });
 }
 
-async fn find_test(entries: Vec<FileSystemEntry>) -> Result<(MaelstromTest, Vec<FileId>), &'static str> {
+async fn find_test(
+    entries: Vec<FileSystemEntry>,
+) -> Result<(MaelstromTest, Vec<FileId>), &'static str> {
     let unreadable = |_| "The browser cannot read this folder. If it is a link, drop the folder that contains it.";
-    let listed = platform::list_files(entries, MaelstromTest::may_be_in).await.map_err(unreadable)?;
+    let listed = platform::list_files(entries, MaelstromTest::may_be_in)
+        .await
+        .map_err(unreadable)?;
     if !platform::load_part(Part::All).await {
-        return Err("A part of Lightcone could not be downloaded. Check your connection and drop the folder again.");
+        return Err(
+            "A part of Lightcone could not be downloaded. Check your connection and drop the \
+             folder again.",
+        );
     }
     let (paths, entries): (Vec<_>, Vec<_>) = listed.into_iter().unzip();
     let test = MaelstromTest::find(&paths).ok_or(NO_TEST)?;
@@ -67,5 +83,8 @@ async fn find_test(entries: Vec<FileSystemEntry>) -> Result<(MaelstromTest, Vec<
     for n in test.files() {
         files.push(platform::file_of(&entries[n]).await.map_err(unreadable)?);
     }
-    Ok((test, files.into_iter().map(platform::register_file).collect()))
+    Ok((
+        test,
+        files.into_iter().map(platform::register_file).collect(),
+    ))
 }

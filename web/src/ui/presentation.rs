@@ -15,12 +15,18 @@ use wasm_bindgen::JsCast;
 use yew::prelude::*;
 
 /// In a presentation, a click outside the controls advances.
-pub(crate) fn click_handler(page: &Page, on_command: &Callback<Command>) -> Option<Callback<MouseEvent>> {
+pub(crate) fn click_handler(
+    page: &Page,
+    on_command: &Callback<Command>,
+) -> Option<Callback<MouseEvent>> {
     let on_command = on_command.clone();
     (page.mode == PageMode::Presentation).then(|| {
         Callback::from(move |e: MouseEvent| {
-            let element = e.target().and_then(|t| t.dyn_into::<web_sys::Element>().ok());
-            let is_on_control = element.is_some_and(|e| e.closest("button, input, a").ok().flatten().is_some());
+            let element = e
+                .target()
+                .and_then(|t| t.dyn_into::<web_sys::Element>().ok());
+            let is_on_control =
+                element.is_some_and(|e| e.closest("button, input, a").ok().flatten().is_some());
             if !is_on_control {
                 on_command.emit(Command::Guide(GuideCommand::Slide(SlideTarget::Next)));
             }

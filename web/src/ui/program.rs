@@ -24,7 +24,9 @@ use yew::prelude::*;
 fn render_inline_code(text: &str) -> Html {
     let part = |(i, part): (usize, &str)| {
         if i % 2 == 1 {
-            html! { <code>{ part }</code> }
+            html! {
+                <code>{ part }</code>
+            }
         } else {
             part.into()
         }
@@ -34,15 +36,31 @@ fn render_inline_code(text: &str) -> Html {
 
 #[split_point("tools")]
 pub(crate) fn view(page: &Page, model: &Model, on_command: &Callback<Command>) -> Html {
-    let (rejected, tests) = (current_rejected_edit(page).cloned(), page.program.tests.clone());
-    html! { <ProgramPanel model={model.clone()} {rejected} {tests} on_command={on_command.reform(Command::Program)} /> }
+    let (rejected, tests) = (
+        current_rejected_edit(page).cloned(),
+        page.program.tests.clone(),
+    );
+    html! {
+        <ProgramPanel
+            model={model.clone()}
+            {rejected}
+            {tests}
+            on_command={on_command.reform(Command::Program)}
+        />
+    }
 }
 
 #[split_point("program")]
 pub(crate) fn variables_view(model: &Model, on_command: &Callback<Command>) -> Html {
-    html! { <VariablesView model={model.clone()} {on_command} /> }
+    html! {
+        <VariablesView model={model.clone()} {on_command} />
+    }
 }
 
 pub(crate) fn gallery_view(page: &Page, on_command: &Callback<Command>) -> Html {
-    html! { if let Some(drafts) = &page.program.gallery { <Gallery {drafts} theme={page.theme} {on_command} /> } }
+    html! {
+        if let Some(drafts) = &page.program.gallery {
+            <Gallery {drafts} theme={page.theme} {on_command} />
+        }
+    }
 }

@@ -8,7 +8,8 @@ mod title_bar;
 mod view_menu;
 
 pub(crate) use header::{
-    Header, HeaderParts, OPEN_GALLERY, OPEN_NEW_RUN_DIALOG, lab_menu, logo, open_file_button, page_menu_items,
+    Header, HeaderParts, OPEN_GALLERY, OPEN_NEW_RUN_DIALOG, lab_menu, logo, open_file_button,
+    page_menu_items,
 };
 pub(crate) use panes::{PaneFrame, Panes, ToolPane, copy_menu, pane_menu, tool_frame};
 pub(crate) use section::{SectionFrame, SectionProps};

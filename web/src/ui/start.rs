@@ -6,7 +6,9 @@ pub(crate) use thumbnail::Thumbnail;
 
 use crate::platform::{self, WebStorage};
 use crate::ui::controls::Dropdown;
-use crate::ui::screen::{OPEN_GALLERY, OPEN_NEW_RUN_DIALOG, logo, open_file_button, page_menu_items};
+use crate::ui::screen::{
+    OPEN_GALLERY, OPEN_NEW_RUN_DIALOG, logo, open_file_button, page_menu_items,
+};
 use lightcone_core::diagram::theme::Theme;
 use lightcone_core::labs::LABS;
 use lightcone_core::labs::program::examples;
@@ -28,50 +30,85 @@ pub(crate) struct Props {
 }
 
 #[component]
-pub(crate) fn StartScreen(Props { recent_runs, theme, on_command }: &Props) -> Html {
+pub(crate) fn StartScreen(
+    Props {
+        recent_runs,
+        theme,
+        on_command,
+    }: &Props,
+) -> Html {
     let steps = use_state(BTreeMap::<String, usize>::new);
     use_effect_with(steps.setter(), |set| {
         let set = set.clone();
         platform::fetch_text("guides/index.json", move |text| {
-            set.set(text.and_then(|text| serde_json::from_str(&text).ok()).unwrap_or_default());
+            set.set(
+                text.and_then(|text| serde_json::from_str(&text).ok())
+                    .unwrap_or_default(),
+            );
         });
     });
-    html! { <>
-        <header class="top">
-            <h1>{ logo() }</h1>
-            <div class="actions">
-                { open_file_button(on_command) }
-                <Dropdown class="quiet bare hamburger" label="Menu" text="">{ page_menu_items(*theme, on_command) }</Dropdown>
-            </div>
-        </header>
-        <main>
-            <div class="hero">
-                <h2>{ "See how distributed systems work. Then break them." }</h2>
-                <p>{ "Run a protocol in your browser, follow every message, and add delays and crashes to learn why each rule exists." }</p>
-                <nav aria-label="Ways to start">
-                    <button onclick={on_command.reform(|_| OPEN_NEW_RUN_DIALOG)} title="Draw your own diagram">{ "New run…" }</button>
-                    <a class={recent_runs.is_empty().then_some("primary")} href={format!("#guide={TOUR}")}>{ "Take the tour" }</a>
-                </nav>
-            </div>
-            if !recent_runs.is_empty() {
-                <section class="recent-runs">
-                    <h3 id="recent-runs">{ "Recent runs" }</h3>
-                    <ul aria-labelledby="recent-runs">{ for recent_runs.iter().map(render_recent_run) }</ul>
-                </section>
-            }
-            <ul class="labs" aria-label="Labs">
-                { for LABS.iter().map(|lab| render_lab_card(lab.spec(), steps.get(lab.spec().id).copied())) }
-                { render_program_card(on_command) }{ render_gallery_card(on_command) }
-            </ul>
-        </main>
-    </> }
+    html! {
+        <>
+            <header class="top">
+                <h1>{ logo() }</h1>
+                <div class="actions">
+                    { open_file_button(on_command) }
+                    <Dropdown class="quiet bare hamburger" label="Menu" text="">
+                        { page_menu_items(*theme, on_command) }
+                    </Dropdown>
+                </div>
+            </header>
+            <main>
+                <div class="hero">
+                    <h2>{ "See how distributed systems work. Then break them." }</h2>
+                    <p>
+                        { "Run a protocol in your browser, follow every message, and add delays \
+                         and crashes to learn why each rule exists." }
+                    </p>
+                    <nav aria-label="Ways to start">
+                        <button
+                            onclick={on_command.reform(|_| OPEN_NEW_RUN_DIALOG)}
+                            title="Draw your own diagram"
+                        >
+                            { "New run…" }
+                        </button>
+                        <a
+                            class={recent_runs.is_empty().then_some("primary")}
+                            href={format!("#guide={TOUR}")}
+                        >
+                            { "Take the tour" }
+                        </a>
+                    </nav>
+                </div>
+                if !recent_runs.is_empty() {
+                    <section class="recent-runs">
+                        <h3 id="recent-runs">{ "Recent runs" }</h3>
+                        <ul aria-labelledby="recent-runs">
+                            { for recent_runs.iter().map(render_recent_run) }
+                        </ul>
+                    </section>
+                }
+                <ul
+                    class="labs"
+                    aria-label="Labs"
+                >
+                    { for LABS.iter().map(|lab| {
+                    render_lab_card(lab.spec(), steps.get(lab.spec().id).copied())
+                }) }
+                    { render_program_card(on_command) }
+                    { render_gallery_card(on_command) }
+                </ul>
+            </main>
+        </>
+    }
 }
 
 fn render_recent_run(run: &RecentRun) -> Html {
     html! {
         <li>
             <a href={format!("#{}", run.fragment)} title={run.title.clone()}>
-                <b>{ &run.title }</b><span>{ &run.lab }</span>
+                <b>{ &run.title }</b>
+                <span>{ &run.lab }</span>
             </a>
         </li>
     }
@@ -86,7 +123,8 @@ fn render_lab_card(spec: &LabSpec, steps: Option<usize>) -> Html {
                 <h3>{ spec.title }</h3>
                 <p>{ card_text(spec) }</p>
             </a>
-            // An `if` keeps its place while empty. With an `Option`, Yew would turn the lab's link into the guide's.
+            // An `if` keeps its place while empty. With an `Option`, Yew would turn the lab's link
+            // into the guide's.
             if let Some(steps) = steps {
                 { guide_link(spec, steps) }
             }
@@ -95,32 +133,51 @@ fn render_lab_card(spec: &LabSpec, steps: Option<usize>) -> Html {
 }
 
 fn guide_link(spec: &LabSpec, steps: usize) -> Html {
-    let stored = WebStorage.read(StorageArea::Local, &GuideResults::storage_key(&GuideSource::Builtin(spec.id)));
+    let stored = WebStorage.read(
+        StorageArea::Local,
+        &GuideResults::storage_key(&GuideSource::Builtin(spec.id)),
+    );
     let (done, next) = GuideResults::parse_progress(&stored.unwrap_or_default());
     let (text, progress) = match done {
         0 => ("Guide".into(), format!("{steps} steps")),
-        done if done < steps => {
-            (format!("Guide {}/{steps}", next + 1), format!("continue at step {} of {steps}", next + 1))
-        }
+        done if done < steps => (
+            format!("Guide {}/{steps}", next + 1),
+            format!("continue at step {} of {steps}", next + 1),
+        ),
         _ => ("Guide ✓".into(), "completed".into()),
     };
     html! {
-        <a class="to-guide" href={format!("#guide={}.{}", spec.id, next + 1)} title={format!("A guide to this lab: {progress}")}>
-            { text }<span class="sr">{ format!(" to {}: {progress}", spec.title) }</span>
+        <a
+            class="to-guide"
+            href={format!("#guide={}.{}", spec.id, next + 1)}
+            title={format!("A guide to this lab: {progress}")}
+        >
+            { text }
+            <span class="sr">{ format!(" to {}: {progress}", spec.title) }</span>
         </a>
     }
 }
 
 fn render_program_card(on_command: &Callback<Command>) -> Html {
-    let open = |command: ProgramCommand| on_command.reform(move |_| Command::Program(command.clone()));
-    let code = "def throw(self, to):\n    send(to, \"ball\")\n    self.state = \"waiting\"\n\ndef on_ball(self, sender):\n    self.state = \"has ball\"";
+    let open =
+        |command: ProgramCommand| on_command.reform(move |_| Command::Program(command.clone()));
+    let code = "def throw(self, to):\n    send(to, \"ball\")\n    self.state = \"waiting\"\n\ndef \
+                on_ball(self, sender):\n    self.state = \"has ball\"";
     html! {
         <li class="card double">
             <div>
                 <h3>{ "Your own protocol" }</h3>
-                <p>{ "Write it in Python, watch it run, and let Lightcone search for a run that breaks your rules." }</p>
-                <button onclick={open(ProgramCommand::Open(examples::STARTER_PROGRAM.into()))}>{ "New program" }</button>
-                <button class="link" onclick={open(ProgramCommand::OpenGuide)}>{ "Guide" }<span class="sr">{ " to writing a protocol" }</span></button>
+                <p>
+                    { "Write it in Python, watch it run, and let Lightcone search for a run that \
+                     breaks your rules." }
+                </p>
+                <button onclick={open(ProgramCommand::Open(examples::STARTER_PROGRAM.into()))}>
+                    { "New program" }
+                </button>
+                <button class="link" onclick={open(ProgramCommand::OpenGuide)}>
+                    { "Guide" }
+                    <span class="sr">{ " to writing a protocol" }</span>
+                </button>
             </div>
             <pre aria-hidden="true">{ code }</pre>
         </li>
@@ -132,8 +189,13 @@ fn render_gallery_card(on_command: &Callback<Command>) -> Html {
         <li class="card double">
             <div>
                 <h3>{ "Gallery" }</h3>
-                <p>{ "Classic algorithms to run and edit: Paxos, two-phase commit, Chandy–Lamport, Ricart–Agrawala, Bully and more." }</p>
-                <button onclick={on_command.reform(|_| OPEN_GALLERY)}>{ "Browse the gallery" }</button>
+                <p>
+                    { "Classic algorithms to run and edit: Paxos, two-phase commit, \
+                     Chandy–Lamport, Ricart–Agrawala, Bully and more." }
+                </p>
+                <button onclick={on_command.reform(|_| OPEN_GALLERY)}>
+                    { "Browse the gallery" }
+                </button>
             </div>
             // A real thumbnail would have to download the Python interpreter.
             <img class="sketch" src="paxos.svg" alt="" width="300" height="140" />

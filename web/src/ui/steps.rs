@@ -22,29 +22,62 @@ pub(crate) fn StepsSection(props: &SectionProps) -> Html {
         let class = (current < Some(index)).then_some("later");
         html! {
             <li {class}>
-                <button aria-current={(current == Some(index)).then_some("step")} onclick={on_command.reform(move |_| Command::Session(SessionCommand::GoToStep(index)))}>
-                    <i class="number">{ index + 1 }</i>{ " " }<span>{ &step.event.step.says }</span>
+                <button
+                    aria-current={(current == Some(index)).then_some("step")}
+                    onclick={on_command.reform(move |_| {
+                        Command::Session(SessionCommand::GoToStep(index))
+                    })}
+                >
+                    <i class="number">{ index + 1 }</i>
+                    { " " }
+                    <span>{ &step.event.step.says }</span>
                 </button>
             </li>
         }
     };
-    let content = html! { <>
-        if props.frame.is_expanded { { render_title_editor(&s, on_command) } }
-        if props.frame.is_expanded && s.event_for_new_step().is_some() {
-            { add_step_button(on_command) }
-        } else if props.frame.is_expanded {
-            <p class="note add-step">{ "Click an event in the diagram to add a step there." }</p>
-        } else if s.steps().is_empty() {
-            <p class="note">{ "Nothing has happened yet. Send a request to start." }</p>
-        }
-        <ol ref={list}>{ for s.steps().iter().enumerate().map(item) }</ol>
-        if props.frame.is_expanded { for problem in s.step_problems() { <p class="note">{ problem }</p> } }
-    </> };
-    props.frame.render("What happens", "What happens".into(), ["Edit", "Done"], content)
+    let content = html! {
+        <>
+            if props.frame.is_expanded {
+                { render_title_editor(&s, on_command) }
+            }
+            if props.frame.is_expanded && s.event_for_new_step().is_some() {
+                { add_step_button(on_command) }
+            } else if props.frame.is_expanded {
+                <p class="note add-step">
+                    { "Click an event in the diagram to add a step there." }
+                </p>
+            } else if s.steps().is_empty() {
+                <p class="note">{ "Nothing has happened yet. Send a request to start." }</p>
+            }
+            <ol
+                ref={list}
+            >
+                { for s.steps().iter().enumerate().map(item) }
+            </ol>
+            if props.frame.is_expanded {
+                for problem in s.step_problems() {
+                    <p class="note">{ problem }</p>
+                }
+            }
+        </>
+    };
+    props.frame.render(
+        "What happens",
+        "What happens".into(),
+        ["Edit", "Done"],
+        content,
+    )
 }
 
 pub(crate) fn add_step_button(on_command: &Callback<Command>) -> Html {
-    html! { <button class="add-step" onclick={on_command.reform(|_| Command::EditSteps(StepEdit::Add))}>{ "Add step here" }</button> }
+    html! {
+        <button
+            class="add-step"
+            onclick={on_command.reform(|_| Command::EditSteps(StepEdit::Add))}
+        >
+            { "Add step here" }
+        </button>
+    }
 }
 
 fn render_title_editor(s: &Session, on_command: &Callback<Command>) -> Html {
@@ -53,32 +86,83 @@ fn render_title_editor(s: &Session, on_command: &Callback<Command>) -> Html {
     };
     html! {
         <div class="title-editor">
-            <TextArea name="Title" text={s.title()} chars_max={TITLE_BYTES_MAX / 4} placeholder="Title" on_commit={on_commit(StepEdit::SetTitle)} />
-            <TextArea name="Subtitle" text={s.subtitle().to_string()} chars_max={Step::TEXT_CHARS_MAX} placeholder="Subtitle" on_commit={on_commit(StepEdit::SetSubtitle)} />
+            <TextArea
+                name="Title"
+                text={s.title()}
+                chars_max={TITLE_BYTES_MAX / 4}
+                placeholder="Title"
+                on_commit={on_commit(StepEdit::SetTitle)}
+            />
+            <TextArea
+                name="Subtitle"
+                text={s.subtitle().to_string()}
+                chars_max={Step::TEXT_CHARS_MAX}
+                placeholder="Subtitle"
+                on_commit={on_commit(StepEdit::SetSubtitle)}
+            />
         </div>
     }
 }
 
-fn render_editor(s: &Session, index: usize, step: &StoryStep, on_command: &Callback<Command>) -> Html {
+fn render_editor(
+    s: &Session,
+    index: usize,
+    step: &StoryStep,
+    on_command: &Callback<Command>,
+) -> Html {
     let (number, on_edit) = (index + 1, on_command.reform(Command::EditSteps));
     let button = |text: &'static str, name: String, edit: Option<StepEdit>| {
         let onclick = edit.map(|edit| on_edit.reform(move |_| edit.clone()));
-        html! { <button class="quiet more" aria-label={name} disabled={onclick.is_none()} {onclick}>{ text }</button> }
+        html! {
+            <button class="quiet more" aria-label={name} disabled={onclick.is_none()} {onclick}>
+                { text }
+            </button>
+        }
     };
     let later = (number < s.steps().len()).then_some(StepEdit::SwapWithNext(index));
     html! {
-        <li class={classes!("step-editor", (s.current_step() == Some(index)).then_some("current"))} key={step.event.id}>
-            <button class="number" aria-label={format!("Go to step {number}")} onclick={on_command.reform(move |_| Command::Session(SessionCommand::GoToStep(index)))}>{ number }</button>
-            <TextArea name={format!("Text of step {number}")} text={step.event.step.says.clone()} chars_max={Step::TEXT_CHARS_MAX} placeholder="What happens here"
-                on_commit={on_edit.reform(move |text: String| StepEdit::SetText(index, text.replace('\n', " ")))} />
-            <TextArea name={format!("Speaker notes of step {number}")} text={step.event.step.notes.clone()} chars_max={Step::NOTES_CHARS_MAX} placeholder="Speaker notes"
-                on_commit={on_edit.reform(move |notes| StepEdit::SetNotes(index, notes))} />
+        <li
+            class={classes!("step-editor", (s.current_step() == Some(index)).then_some("current"))}
+            key={step.event.id}
+        >
+            <button
+                class="number"
+                aria-label={format!("Go to step {number}")}
+                onclick={on_command
+                    .reform(move |_| Command::Session(SessionCommand::GoToStep(index)))}
+            >
+                { number }
+            </button>
+            <TextArea
+                name={format!("Text of step {number}")}
+                text={step.event.step.says.clone()}
+                chars_max={Step::TEXT_CHARS_MAX}
+                placeholder="What happens here"
+                on_commit={on_edit.reform(move |text: String| {
+                    StepEdit::SetText(index, text.replace('\n', " "))
+                })}
+            />
+            <TextArea
+                name={format!("Speaker notes of step {number}")}
+                text={step.event.step.notes.clone()}
+                chars_max={Step::NOTES_CHARS_MAX}
+                placeholder="Speaker notes"
+                on_commit={on_edit.reform(move |notes| StepEdit::SetNotes(index, notes))}
+            />
             <div>
-                { button("Up", format!("Move step {number} up"), index.checked_sub(1).map(StepEdit::SwapWithNext)) }
+                { button(
+                    "Up",
+                    format!("Move step {number} up"),
+                    index.checked_sub(1).map(StepEdit::SwapWithNext),
+                ) }
                 { button("Down", format!("Move step {number} down"), later) }
                 { button("Delete", format!("Delete step {number}"), Some(StepEdit::Delete(index))) }
                 if s.event_for_new_step().is_some() {
-                    { button("Move here", format!("Move here: step {number}"), Some(StepEdit::MoveToSelection(index))) }
+                    { button(
+                        "Move here",
+                        format!("Move here: step {number}"),
+                        Some(StepEdit::MoveToSelection(index)),
+                    ) }
                 }
             </div>
         </li>
@@ -97,7 +181,15 @@ struct TextAreaProps {
 
 /// Keeps the user's text across renders, and reports it when editing ends.
 #[component]
-fn TextArea(TextAreaProps { name, text, chars_max, placeholder, on_commit }: &TextAreaProps) -> Html {
+fn TextArea(
+    TextAreaProps {
+        name,
+        text,
+        chars_max,
+        placeholder,
+        on_commit,
+    }: &TextAreaProps,
+) -> Html {
     let draft = use_state(|| None::<String>);
     let value_of = |e: &Event| e.target_unchecked_into::<HtmlTextAreaElement>().value();
     let (set_draft, clear_draft) = (draft.setter(), draft.setter());
@@ -107,8 +199,15 @@ fn TextArea(TextAreaProps { name, text, chars_max, placeholder, on_commit }: &Te
         value
     });
     html! {
-        <textarea rows="2" aria-label={name.clone()} placeholder={*placeholder} maxlength={chars_max.to_string()}
-            value={(*draft).clone().unwrap_or_else(|| text.clone())} oninput={move |e: InputEvent| set_draft.set(Some(value_of(&e)))} {onchange} />
+        <textarea
+            rows="2"
+            aria-label={name.clone()}
+            placeholder={*placeholder}
+            maxlength={chars_max.to_string()}
+            value={(*draft).clone().unwrap_or_else(|| text.clone())}
+            oninput={move |e: InputEvent| set_draft.set(Some(value_of(&e)))}
+            {onchange}
+        />
     }
 }
 
@@ -119,16 +218,30 @@ pub(crate) struct CurrentStepProps {
     pub on_command: Callback<Command>,
 }
 
-/// Stands in for the list on a phone and in an embedded page. Before the first step, it says what the run is about.
+/// Stands in for the list on a phone and in an embedded page. Before the first step, it says what
+/// the run is about.
 #[component]
-pub(crate) fn CurrentStep(CurrentStepProps { model, has_why_link, on_command }: &CurrentStepProps) -> Html {
+pub(crate) fn CurrentStep(
+    CurrentStepProps {
+        model,
+        has_why_link,
+        on_command,
+    }: &CurrentStepProps,
+) -> Html {
     let s = model.get();
-    let why = on_command.reform(|_| Command::Screen(ScreenCommand::ShowSheet(Sheet::Section(Section::Why))));
+    let why = on_command
+        .reform(|_| Command::Screen(ScreenCommand::ShowSheet(Sheet::Section(Section::Why))));
     html! {
         <section class="current-step" aria-label="Current step" tabindex="0">
             if let Some(index) = s.current_step() {
                 <i class="number">{ index + 1 }</i>
-                <p>{ &s.steps()[index].event.step.says }{ " " }if *has_why_link { <button class="link inline" onclick={why}>{ "Why?" }</button> }</p>
+                <p>
+                    { &s.steps()[index].event.step.says }
+                    { " " }
+                    if *has_why_link {
+                        <button class="link inline" onclick={why}>{ "Why?" }</button>
+                    }
+                </p>
             } else {
                 <p>{ s.subtitle() }</p>
             }

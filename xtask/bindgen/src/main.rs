@@ -1,5 +1,6 @@
-//! A minimal `wasm-bindgen` program that only generates a page's JavaScript bindings. It takes the real program's
-//! arguments, so trunk can call it too. The real one also has a test runner and a web server, and is slow to build.
+//! A minimal `wasm-bindgen` program that only generates a page's JavaScript bindings. It takes the
+//! real program's arguments, so trunk can call it too. The real one also has a test runner and a
+//! web server, and is slow to build.
 
 use std::process::ExitCode;
 use wasm_bindgen_cli_support::Bindgen;
@@ -31,7 +32,9 @@ fn run() -> Result<(), String> {
             ("--out-name", value) if !value.is_empty() => name = Some(value.to_string()),
             _ if !arg.starts_with('-') && file.is_none() => file = Some(arg),
             _ => {
-                return Err(format!("this minimal build does not support `{arg}`: install wasm-bindgen-cli {VERSION}"));
+                return Err(format!(
+                    "this minimal build does not support `{arg}`: install wasm-bindgen-cli {VERSION}"
+                ));
             }
         }
     }
@@ -39,6 +42,13 @@ fn run() -> Result<(), String> {
         return Err("usage: wasm-bindgen --target=web --no-typescript --out-dir=FOLDER --out-name=NAME FILE".into());
     };
     let mut bindgen = Bindgen::new();
-    bindgen.input_path(file).out_name(&name).typescript(false).keep_lld_exports(keeps_lld_exports);
-    bindgen.web(true).and_then(|bindgen| bindgen.generate(folder)).map_err(|e| format!("{e:#}"))
+    bindgen
+        .input_path(file)
+        .out_name(&name)
+        .typescript(false)
+        .keep_lld_exports(keeps_lld_exports);
+    bindgen
+        .web(true)
+        .and_then(|bindgen| bindgen.generate(folder))
+        .map_err(|e| format!("{e:#}"))
 }

@@ -1,5 +1,5 @@
-//! Cuts a wasm file at its split points. It writes `shell.wasm` and the chunks into a folder, and prints a line for each
-//! part: its name, followed by those of the chunks that it needs.
+//! Cuts a wasm file at its split points. It writes `shell.wasm` and the chunks into a folder, and
+//! prints a line for each part: its name, followed by those of the chunks that it needs.
 
 use std::collections::BTreeMap;
 use std::error::Error;
@@ -8,7 +8,9 @@ use wasm_split_cli_support::{Options, transform};
 
 fn main() -> Result<(), Box<dyn Error>> {
     let arguments: Vec<PathBuf> = std::env::args_os().skip(1).map(PathBuf::from).collect();
-    let [input, folder] = &arguments[..] else { return Err("usage: lightcone-splitter FILE FOLDER".into()) };
+    let [input, folder] = &arguments[..] else {
+        return Err("usage: lightcone-splitter FILE FOLDER".into());
+    };
     let (module, shell) = (std::fs::read(input)?, folder.join("shell.wasm"));
     let mut options = Options::new(&module);
     options.output_dir = folder;

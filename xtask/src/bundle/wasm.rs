@@ -17,16 +17,30 @@ const OPTIMISED_BYTES_MIN: usize = 20_000;
 /// The variable with the flags for the optimised page; `None` if the user has set their own flags.
 pub(crate) fn release_flags() -> Option<(&'static str, OsString)> {
     let variables = ["CARGO_ENCODED_RUSTFLAGS", "RUSTFLAGS"];
-    variables.iter().all(|name| std::env::var_os(name).is_none()).then(|| (variables[0], path_flags()))
+    variables
+        .iter()
+        .all(|name| std::env::var_os(name).is_none())
+        .then(|| (variables[0], path_flags()))
 }
 
 impl Bundler<'_> {
     /// Returns the HTML that starts the app.
     pub(super) fn build_wasm(self, link: &Link<'_>) -> Result<String, String> {
-        let (root, bin, is_split) = (self.root, link.get("data-bin")?, self.kind != BuildKind::Dev);
-        let find_tools = || Ok((WASM_BINDGEN.find(root)?, is_split.then(|| SPLITTER.find(root)).transpose()?));
+        let (root, bin, is_split) = (
+            self.root,
+            link.get("data-bin")?,
+            self.kind != BuildKind::Dev,
+        );
+        let find_tools = || {
+            Ok((
+                WASM_BINDGEN.find(root)?,
+                is_split.then(|| SPLITTER.find(root)).transpose()?,
+            ))
+        };
         let (mut wasm, (bindgen, splitter)) = in_parallel(|| self.compile(link), find_tools)?;
-        let out = target_folder(root).join("bindgen-out").join(format!("{:?}", self.kind));
+        let out = target_folder(root)
+            .join("bindgen-out")
+            .join(format!("{:?}", self.kind));
         // wasm-bindgen takes long, and the tests would otherwise repeat what `serve` has done.
         let (stamp, input) = (out.join("input.txt"), fingerprint(&[&files::read(&wasm)?]));
         let is_current = !is_split && files::read_text(&stamp).is_ok_and(|known| known == input);
@@ -37,16 +51,28 @@ impl Bundler<'_> {
                 js = self.write_parts(&split::split(root, &splitter, &wasm, &out)?, &out)?;
                 wasm = out.join("shell.wasm");
             }
-            let (to, name) = (format!("--out-dir={}", out.display()), format!("--out-name={bin}"));
+            let (to, name) = (
+                format!("--out-dir={}", out.display()),
+                format!("--out-name={bin}"),
+            );
             // The parts import the table of functions.
             let keep_table = is_split.then_some("--keep-lld-exports");
-            run(command(root, bindgen, &["--target=web", "--no-typescript", &to, &name]).args(keep_table).arg(&wasm))?;
+            run(command(
+                root,
+                bindgen,
+                &["--target=web", "--no-typescript", &to, &name],
+            )
+            .args(keep_table)
+            .arg(&wasm))?;
             files::write(&stamp, input)?;
         }
         js += &files::read_text(&out.join(format!("{bin}.js")))?;
         let wasm = self.finish_module(&out.join(format!("{bin}_bg.wasm")))?;
         let print = fingerprint(&[&wasm, js.as_bytes()]);
-        let (wasm_name, js_name) = (format!("{bin}-{print}_bg.wasm"), format!("{bin}-{print}.js"));
+        let (wasm_name, js_name) = (
+            format!("{bin}-{print}_bg.wasm"),
+            format!("{bin}-{print}.js"),
+        );
         files::write(&self.site.join(&wasm_name), wasm)?;
         files::write(&self.site.join(&js_name), js)?;
         Ok(format!(
@@ -60,34 +86,66 @@ impl Bundler<'_> {
     /// Returns the wasm file.
     fn compile(self, link: &Link<'_>) -> Result<PathBuf, String> {
         let is_release = self.kind == BuildKind::Release;
-        let profile = link.get(if is_release { "data-cargo-profile-release" } else { "data-cargo-profile-dev" })?;
+        let profile = link.get(if is_release {
+            "data-cargo-profile-release"
+        } else {
+            "data-cargo-profile-dev"
+        })?;
         let (target, bin) = (target_folder(self.root), link.get("data-bin")?);
-        let mut build = cargo(self.root, &["rustc", "--target", WASM_TARGET, "--profile", profile]);
-        build.args([build_cache::MESSAGE_FORMAT, "--manifest-path", link.get("href")?, "--bin", bin]);
+        let mut build = cargo(
+            self.root,
+            &["rustc", "--target", WASM_TARGET, "--profile", profile],
+        );
+        build.args([
+            build_cache::MESSAGE_FORMAT,
+            "--manifest-path",
+            link.get("href")?,
+            "--bin",
+            bin,
+        ]);
         if self.kind != BuildKind::Dev {
             // The splitter finds the references between functions and data in the relocations.
-            build.args(["--features", "split", "--", "-Clink-arg=--emit-relocs", "-Cstrip=none"]);
+            build.args([
+                "--features",
+                "split",
+                "--",
+                "-Clink-arg=--emit-relocs",
+                "-Cstrip=none",
+            ]);
         }
         if self.kind == BuildKind::Test {
-            // No native build includes the components, so this one lints them. Unlike a wrapper for the workspace, this
-            // variable does not rebuild the crates below.
-            build.env("RUSTC_WRAPPER", "clippy-driver").arg("-Dwarnings");
+            // No native build includes the components, so this one lints them. Unlike a wrapper for
+            // the workspace, this variable does not rebuild the crates below.
+            build
+                .env("RUSTC_WRAPPER", "clippy-driver")
+                .arg("-Dwarnings");
         }
         build.envs(release_flags().filter(|_| is_release));
         build_cache::build(&mut build, &target, profile).result?;
-        Ok(target.join(WASM_TARGET).join(profile).join(format!("{bin}.wasm")))
+        Ok(target
+            .join(WASM_TARGET)
+            .join(profile)
+            .join(format!("{bin}.wasm")))
     }
 
     /// Returns the script that loads the parts.
     fn write_parts(self, parts: &[split::Part], chunks: &Path) -> Result<String, String> {
-        let contents = split::pack(parts, |chunk| self.finish_module(&chunks.join(format!("{chunk}.wasm"))))?;
+        let contents = split::pack(parts, |chunk| {
+            self.finish_module(&chunks.join(format!("{chunk}.wasm")))
+        })?;
         let mut entries = String::new();
         for ((name, _), bytes) in parts.iter().zip(contents) {
-            let file = write_with_hash(&self.site.join(split::FOLDER), format!("{name}.wasm").as_ref(), &bytes)?;
+            let file = write_with_hash(
+                &self.site.join(split::FOLDER),
+                format!("{name}.wasm").as_ref(),
+                &bytes,
+            )?;
             entries += &format!("  '{name}': '{}/{file}',\n", split::FOLDER);
         }
         let loader = files::read_text(&self.root.join("static/parts.js"))?;
-        Ok(format!("{loader}\nconst lightconeParts = createPartLoader({{\n{entries}}});\n\n"))
+        Ok(format!(
+            "{loader}\nconst lightconeParts = createPartLoader({{\n{entries}}});\n\n"
+        ))
     }
 
     /// The module as the site has it.

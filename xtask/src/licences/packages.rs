@@ -8,13 +8,23 @@ use std::path::{Path, PathBuf};
 
 const EDITOR: &str = "web/editor";
 
-/// Copyright notices that are in a repository but not in its published crates, by the start of the crates' names. The
-/// first match applies.
+/// Copyright notices that are in a repository but not in its published crates, by the start of the
+/// crates' names. The first match applies.
 const UNPUBLISHED_NOTICES: [(&str, &str); 4] = [
-    ("rustpython-ruff", "Copyright (c) 2022 Charles Marsh; Copyright (c) RustPython Team"),
+    (
+        "rustpython-ruff",
+        "Copyright (c) 2022 Charles Marsh; Copyright (c) RustPython Team",
+    ),
     ("rustpython-", "Copyright (c) 2026 RustPython Team"),
-    ("malachite-bigint", "Copyright (c) Steve Shi, Mikhail Hogrefe"),
-    ("malachite-", "Copyright (c) Mikhail Hogrefe, Free Software Foundation, Inc. and others named in the source"),
+    (
+        "malachite-bigint",
+        "Copyright (c) Steve Shi, Mikhail Hogrefe",
+    ),
+    (
+        "malachite-",
+        "Copyright (c) Mikhail Hogrefe, Free Software Foundation, Inc. and others named in the \
+         source",
+    ),
 ];
 
 pub(super) struct Package {
@@ -55,32 +65,57 @@ pub(super) fn all(root: &Path) -> Result<Vec<Package>, String> {
         notice: None,
         files: vec![licence_file(&root.join("static/fonts/OFL.txt"))?],
     };
-    Ok([standard_library, font].into_iter().chain(npm_packages(root)?).chain(crates(root)?).collect())
+    Ok([standard_library, font]
+        .into_iter()
+        .chain(npm_packages(root)?)
+        .chain(crates(root)?)
+        .collect())
 }
 
-/// Every crate in Cargo.lock. Build dependencies count too, since some generate shipped code: Python's standard library
-/// comes from one.
+/// Every crate in Cargo.lock. Build dependencies count too, since some generate shipped code:
+/// Python's standard library comes from one.
 fn crates(root: &Path) -> Result<Vec<Package>, String> {
     // Unlike `output`, this shows why a download failed.
     run(&mut cargo(root, &["fetch", "--locked"]))?;
-    let entries = cargo_packages(root, &["--locked", "--all-features"]).ok_or("`cargo metadata` failed")?;
-    entries.iter().filter(|entry| !entry["source"].is_null()).map(from_metadata).collect()
+    let entries =
+        cargo_packages(root, &["--locked", "--all-features"]).ok_or("`cargo metadata` failed")?;
+    entries
+        .iter()
+        .filter(|entry| !entry["source"].is_null())
+        .map(from_metadata)
+        .collect()
 }
 
 fn from_metadata(entry: &Value) -> Result<Package, String> {
     let field = |key: &str| entry[key].as_str();
-    let (Some(name), Some(version), Some(manifest)) = (field("name"), field("version"), field("manifest_path")) else {
-        return Err(format!("`cargo metadata` printed an incomplete package: {}", entry["id"]));
+    let (Some(name), Some(version), Some(manifest)) =
+        (field("name"), field("version"), field("manifest_path"))
+    else {
+        return Err(format!(
+            "`cargo metadata` printed an incomplete package: {}",
+            entry["id"]
+        ));
     };
     let files = licence_files(&Path::new(manifest).with_file_name(""))?;
-    let unpublished = UNPUBLISHED_NOTICES.iter().find(|(prefix, _)| name.starts_with(prefix));
-    let authors: Vec<&str> = entry["authors"].as_array().into_iter().flatten().filter_map(Value::as_str).collect();
+    let unpublished = UNPUBLISHED_NOTICES
+        .iter()
+        .find(|(prefix, _)| name.starts_with(prefix));
+    let authors: Vec<&str> = entry["authors"]
+        .as_array()
+        .into_iter()
+        .flatten()
+        .filter_map(Value::as_str)
+        .collect();
     let credit = (!authors.is_empty()).then(|| format!("Authors: {}", authors.join(", ")));
     Ok(Package {
         id: format!("{name} {version}"),
         licence: field("license").unwrap_or("see the text").into(),
-        source: field("repository").map_or_else(|| format!("https://crates.io/crates/{name}"), String::from),
-        notice: unpublished.map(|(_, notice)| notice.to_string()).or(credit).filter(|_| files.is_empty()),
+        source: field("repository")
+            .map_or_else(|| format!("https://crates.io/crates/{name}"), String::from),
+        notice: unpublished
+            .map(|(_, notice)| notice.to_string())
+            .or(credit)
+            .filter(|_| files.is_empty()),
         files,
     })
 }
@@ -92,38 +127,85 @@ pub(super) fn bundled_by_npm(root: &Path) -> Result<Vec<NpmPackage>, String> {
         let (_, name) = path.rsplit_once("node_modules/")?;
         let is_bundler = name == "esbuild" || name.starts_with("@esbuild/");
         let id = format!("{name} {}", entry["version"].as_str()?);
-        (!is_bundler).then(|| NpmPackage { id, folder: root.join(EDITOR).join(path) })
+        (!is_bundler).then(|| NpmPackage {
+            id,
+            folder: root.join(EDITOR).join(path),
+        })
     };
-    Ok(lock["packages"].as_object().into_iter().flatten().filter_map(package).collect())
+    Ok(lock["packages"]
+        .as_object()
+        .into_iter()
+        .flatten()
+        .filter_map(package)
+        .collect())
 }
 
 fn npm_packages(root: &Path) -> Result<Vec<Package>, String> {
-    run(&mut node::npm(&root.join(EDITOR), &["ci", "--ignore-scripts", "--no-audit", "--no-fund"]))?;
+    run(&mut node::npm(
+        &root.join(EDITOR),
+        &["ci", "--ignore-scripts", "--no-audit", "--no-fund"],
+    ))?;
     let package = |NpmPackage { id, folder }| {
         let manifest = read_json(&folder.join("package.json"))?;
-        let repository = manifest["repository"]["url"].as_str().or(manifest["repository"].as_str());
-        let source = repository.ok_or_else(|| format!("{id} names no repository"))?.trim_start_matches("git+").into();
-        let licence = manifest["license"].as_str().unwrap_or("see the text").into();
-        Ok(Package { id, licence, source, notice: None, files: licence_files(&folder)? })
+        let repository = manifest["repository"]["url"]
+            .as_str()
+            .or(manifest["repository"].as_str());
+        let source = repository
+            .ok_or_else(|| format!("{id} names no repository"))?
+            .trim_start_matches("git+")
+            .into();
+        let licence = manifest["license"]
+            .as_str()
+            .unwrap_or("see the text")
+            .into();
+        Ok(Package {
+            id,
+            licence,
+            source,
+            notice: None,
+            files: licence_files(&folder)?,
+        })
     };
     bundled_by_npm(root)?.into_iter().map(package).collect()
 }
 
-/// Searches subfolders too, where packages keep the licences of code and data that they have copied.
+/// Searches subfolders too, where packages keep the licences of code and data that they have
+/// copied.
 fn licence_files(folder: &Path) -> Result<Vec<LicenceFile>, String> {
     let is_licence = |file: &&PathBuf| {
-        let name = file.file_name().unwrap_or_default().to_string_lossy().to_lowercase();
-        let matches = ["license", "licence", "copying", "copyright", "notice"].iter().any(|word| name.contains(word));
+        let name = file
+            .file_name()
+            .unwrap_or_default()
+            .to_string_lossy()
+            .to_lowercase();
+        let matches = ["license", "licence", "copying", "copyright", "notice"]
+            .iter()
+            .any(|word| name.contains(word));
         // libffi's LICENSE-BUILDTOOLS covers only its configure scripts.
-        let is_code = [".rs", ".py", ".js", ".sh", ".a", "-buildtools"].iter().any(|suffix| name.ends_with(suffix));
-        let is_test_data = file.strip_prefix(folder).is_ok_and(|path| path.starts_with("tests"));
+        let is_code = [".rs", ".py", ".js", ".sh", ".a", "-buildtools"]
+            .iter()
+            .any(|suffix| name.ends_with(suffix));
+        let is_test_data = file
+            .strip_prefix(folder)
+            .is_ok_and(|path| path.starts_with("tests"));
         matches && !is_code && !is_test_data
     };
-    files::below(folder)?.iter().filter(is_licence).map(|file| licence_file(file)).collect()
+    files::below(folder)?
+        .iter()
+        .filter(is_licence)
+        .map(|file| licence_file(file))
+        .collect()
 }
 
 fn licence_file(path: &Path) -> Result<LicenceFile, String> {
-    Ok(LicenceFile { name: path.file_name().unwrap_or_default().to_string_lossy().into(), text: read(path)? })
+    Ok(LicenceFile {
+        name: path
+            .file_name()
+            .unwrap_or_default()
+            .to_string_lossy()
+            .into(),
+        text: read(path)?,
+    })
 }
 
 fn read_json(path: &Path) -> Result<Value, String> {
@@ -132,5 +214,7 @@ fn read_json(path: &Path) -> Result<Value, String> {
 
 fn read(path: &Path) -> Result<String, String> {
     let bytes = files::read(path)?;
-    Ok(String::from_utf8_lossy(&bytes).trim_start_matches('\u{feff}').to_string())
+    Ok(String::from_utf8_lossy(&bytes)
+        .trim_start_matches('\u{feff}')
+        .to_string())
 }

@@ -36,7 +36,11 @@ impl BuildState {
     fn wait_for_change(&self, known: &str) -> u32 {
         let count = self.count.lock().unwrap_or_else(PoisonError::into_inner);
         let same = |count: &mut u32| count.to_string() == known;
-        *self.changed.wait_timeout_while(count, WAIT, same).unwrap_or_else(PoisonError::into_inner).0
+        *self
+            .changed
+            .wait_timeout_while(count, WAIT, same)
+            .unwrap_or_else(PoisonError::into_inner)
+            .0
     }
 }
 
@@ -60,22 +64,36 @@ fn handle_request(stream: &TcpStream, site: &Path, builds: &BuildState) -> std::
         line.clear();
     }
     let mut words = request.split(' ');
-    let (method, target) = (words.next().unwrap_or_default(), words.next().unwrap_or_default());
+    let (method, target) = (
+        words.next().unwrap_or_default(),
+        words.next().unwrap_or_default(),
+    );
     let (path, query) = target.split_once('?').unwrap_or((target, ""));
     let (status, kind, body) = if !["GET", "HEAD"].contains(&method) {
         ("405 Method Not Allowed", "text/plain", Vec::new())
     } else if path == "/.build" {
-        ("200 OK", "text/plain", builds.wait_for_change(query).to_string().into_bytes())
+        (
+            "200 OK",
+            "text/plain",
+            builds.wait_for_change(query).to_string().into_bytes(),
+        )
     } else if path == "/.reload.js" {
-        ("200 OK", "text/javascript", [super::SERVED_FLAG, RELOAD].concat().into())
+        (
+            "200 OK",
+            "text/javascript",
+            [super::SERVED_FLAG, RELOAD].concat().into(),
+        )
     } else {
-        match file(site, path).and_then(|file| Some((media_type(&file), std::fs::read(&file).ok()?))) {
+        match file(site, path)
+            .and_then(|file| Some((media_type(&file), std::fs::read(&file).ok()?)))
+        {
             Some((kind, body)) if kind.starts_with("text/html") => {
                 let page = String::from_utf8_lossy(&body);
                 (
                     "200 OK",
                     kind,
-                    page.replacen("</head>", "<script src=\"/.reload.js\"></script></head>", 1).into_bytes(),
+                    page.replacen("</head>", "<script src=\"/.reload.js\"></script></head>", 1)
+                        .into_bytes(),
                 )
             }
             Some((kind, body)) => ("200 OK", kind, body),
@@ -83,7 +101,8 @@ fn handle_request(stream: &TcpStream, site: &Path, builds: &BuildState) -> std::
         }
     };
     let head = format!(
-        "HTTP/1.1 {status}\r\nContent-Type: {kind}\r\nContent-Length: {}\r\nCache-Control: no-store\r\nConnection: close\r\n\r\n",
+        "HTTP/1.1 {status}\r\nContent-Type: {kind}\r\nContent-Length: {}\r\nCache-Control: \
+         no-store\r\nConnection: close\r\n\r\n",
         body.len()
     );
     let mut stream = stream;
@@ -97,16 +116,27 @@ fn handle_request(stream: &TcpStream, site: &Path, builds: &BuildState) -> std::
 /// The file for a URL path; `None` if it would be outside the site.
 fn file(site: &Path, path: &str) -> Option<PathBuf> {
     let inside = Path::new(path.trim_start_matches('/'));
-    if !inside.components().all(|part| matches!(part, Component::Normal(_))) {
+    if !inside
+        .components()
+        .all(|part| matches!(part, Component::Normal(_)))
+    {
         return None;
     }
     let file = site.join(inside);
-    Some(if file.is_dir() { file.join("index.html") } else { file })
+    Some(if file.is_dir() {
+        file.join("index.html")
+    } else {
+        file
+    })
 }
 
 /// The media type of a file. Streaming compilation of wasm requires the correct one.
 fn media_type(file: &Path) -> &'static str {
-    match file.extension().and_then(|e| e.to_str()).unwrap_or_default() {
+    match file
+        .extension()
+        .and_then(|e| e.to_str())
+        .unwrap_or_default()
+    {
         "html" => "text/html; charset=utf-8",
         "css" => "text/css; charset=utf-8",
         "js" => "text/javascript; charset=utf-8",
@@ -149,7 +179,8 @@ mod tests {
         std::thread::spawn(move || serve(&listener, &site, &builds));
         move |target| {
             let mut stream = TcpStream::connect(address).expect("it listens");
-            write!(stream, "GET {target} HTTP/1.1\r\nHost: x\r\n\r\n").expect("the server accepts the request");
+            write!(stream, "GET {target} HTTP/1.1\r\nHost: x\r\n\r\n")
+                .expect("the server accepts the request");
             stream
         }
     }

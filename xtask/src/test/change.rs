@@ -43,7 +43,9 @@ pub(super) struct Change {
 impl Change {
     /// The uncommitted changes or, if there are none, the last commit.
     pub(super) fn find(root: &Path) -> Result<Change, String> {
-        let git = |args: &[&str]| output(&mut command(root, "git", args)).ok_or("--quick needs Git and its history");
+        let git = |args: &[&str]| {
+            output(&mut command(root, "git", args)).ok_or("--quick needs Git and its history")
+        };
         let mut changed = git(&["diff", "--name-only", "--no-renames", "HEAD"])?;
         changed += &git(&["ls-files", "--others", "--exclude-standard"])?;
         if changed.is_empty() {
@@ -55,7 +57,10 @@ impl Change {
     fn of(root: &Path, changed: &[&str]) -> Result<Change, String> {
         let packages = packages(root).ok_or("`cargo metadata` failed")?;
         let specs = files::names(&root.join("e2e/tests"))?;
-        let registry = packages.iter().find(|package| package.name == REGISTRY).ok_or("the labs have no registry")?;
+        let registry = packages
+            .iter()
+            .find(|package| package.name == REGISTRY)
+            .ok_or("the labs have no registry")?;
         let mut change = Change::default();
         for file in changed {
             let owner = owner(&packages, file);
@@ -63,25 +68,50 @@ impl Change {
             if file.starts_with("Cargo.") {
                 users.extend(&packages);
             }
-            let lab = owner.and_then(|owner| owner.folder.strip_prefix(&registry.folder)?.split(['-', '/']).next());
+            let lab = owner.and_then(|owner| {
+                owner
+                    .folder
+                    .strip_prefix(&registry.folder)?
+                    .split(['-', '/'])
+                    .next()
+            });
             let lab = lab.filter(|word| !["", "common", "test"].contains(word));
             change.labs.extend(lab.map(String::from));
             let is_test = file.contains("/tests");
             if !is_test {
                 add_users(&mut users, &packages, lab.is_some());
             }
-            change.affected.extend(users.iter().map(|package| package.name.clone()));
-            let is_in_page = users.iter().any(|package| package.name == "lightcone-web") || lab.is_some() && !is_test;
-            if is_in_page || ["static/", "e2e/", "index.html"].iter().any(|start| file.starts_with(start)) {
+            change
+                .affected
+                .extend(users.iter().map(|package| package.name.clone()));
+            let is_in_page = users.iter().any(|package| package.name == "lightcone-web")
+                || lab.is_some() && !is_test;
+            if is_in_page
+                || ["static/", "e2e/", "index.html"]
+                    .iter()
+                    .any(|start| file.starts_with(start))
+            {
                 let words = Vec::from_iter(file.split(['/', '.', '_', '-']).chain(["smoke"]));
-                let names = specs.iter().filter_map(|spec| spec.strip_suffix(".spec.ts"));
-                let is_related = |name: &&str| name.split('-').next().is_some_and(|word| words.contains(&word));
-                change.specs.extend(names.filter(is_related).map(String::from));
+                let names = specs
+                    .iter()
+                    .filter_map(|spec| spec.strip_suffix(".spec.ts"));
+                let is_related = |name: &&str| {
+                    name.split('-')
+                        .next()
+                        .is_some_and(|word| words.contains(&word))
+                };
+                change
+                    .specs
+                    .extend(names.filter(is_related).map(String::from));
             }
-            change.has_scripts |= [".js", ".ts", ".py"].iter().any(|extension| file.ends_with(extension));
+            change.has_scripts |= [".js", ".ts", ".py"]
+                .iter()
+                .any(|extension| file.ends_with(extension));
         }
         change.unaffected = packages.into_iter().map(|package| package.name).collect();
-        change.unaffected.retain(|name| !change.affected.contains(name));
+        change
+            .unaffected
+            .retain(|name| !change.affected.contains(name));
         Ok(change)
     }
 
@@ -93,10 +123,19 @@ impl Change {
 }
 
 fn owner<'a>(packages: &'a [Package], file: &str) -> Option<&'a Package> {
-    let named = OWNERS.iter().find(|(folder, _)| file.starts_with(folder)).map(|(_, name)| *name);
-    let enclosing = packages.iter().filter(|package| file.starts_with(&package.folder));
+    let named = OWNERS
+        .iter()
+        .find(|(folder, _)| file.starts_with(folder))
+        .map(|(_, name)| *name);
+    let enclosing = packages
+        .iter()
+        .filter(|package| file.starts_with(&package.folder));
     let innermost = enclosing.max_by_key(|package| package.folder.len());
-    innermost.or_else(|| packages.iter().find(|package| Some(&*package.name) == named))
+    innermost.or_else(|| {
+        packages
+            .iter()
+            .find(|package| Some(&*package.name) == named)
+    })
 }
 
 /// Adds the crates that depend on these, and then those whose tests do.
@@ -105,7 +144,8 @@ fn add_users<'a>(users: &mut Vec<&'a Package>, packages: &'a [Package], stops_at
         let is_user = |name: &String| users.iter().any(|user| user.name == *name);
         let others = packages.iter().filter(|package| !is_user(&package.name));
         let others = others.filter(|package| !stops_at_registry || package.name != REGISTRY);
-        let uses = |(name, is_for_tests): &(String, bool)| *is_for_tests == of_tests && is_user(name);
+        let uses =
+            |(name, is_for_tests): &(String, bool)| *is_for_tests == of_tests && is_user(name);
         Vec::from_iter(others.filter(|package| package.dependencies.iter().any(uses)))
     };
     while let found @ [_, ..] = &find_users(users, false)[..] {
@@ -116,15 +156,26 @@ fn add_users<'a>(users: &mut Vec<&'a Package>, packages: &'a [Package], stops_at
 
 fn packages(root: &Path) -> Option<Vec<Package>> {
     let read = |package: &Value| {
-        let folder = Path::new(package["manifest_path"].as_str()?).parent()?.strip_prefix(root).ok()?;
-        let dependency = |entry: &Value| Some((entry["name"].as_str()?.into(), entry["kind"] == "dev"));
+        let folder = Path::new(package["manifest_path"].as_str()?)
+            .parent()?
+            .strip_prefix(root)
+            .ok()?;
+        let dependency =
+            |entry: &Value| Some((entry["name"].as_str()?.into(), entry["kind"] == "dev"));
         Some(Package {
             name: package["name"].as_str()?.into(),
             folder: folder.to_string_lossy().replace('\\', "/") + "/",
-            dependencies: package["dependencies"].as_array()?.iter().filter_map(dependency).collect(),
+            dependencies: package["dependencies"]
+                .as_array()?
+                .iter()
+                .filter_map(dependency)
+                .collect(),
         })
     };
-    cargo_packages(root, &["--no-deps"])?.iter().map(read).collect()
+    cargo_packages(root, &["--no-deps"])?
+        .iter()
+        .map(read)
+        .collect()
 }
 
 #[cfg(test)]
@@ -140,15 +191,29 @@ mod tests {
     fn a_lab_affects_its_own_tests_and_those_that_name_it() {
         let change = change("core/labs/raft-lock/src/lib.rs");
         assert_eq!(Vec::from_iter(&change.affected), ["lightcone-raft-lock"]);
-        assert_eq!(change.browser_pattern(), r"\sraft\.spec|\ssmoke\.spec|\braft\b");
+        assert_eq!(
+            change.browser_pattern(),
+            r"\sraft\.spec|\ssmoke\.spec|\braft\b"
+        );
     }
 
     #[test]
     fn another_crate_affects_everything_above_it() {
         let affected = change("core/import/logs/src/read.rs").affected;
-        assert!(["lightcone-core", "lightcone-model", "lightcone"].iter().all(|name| affected.contains(*name)));
-        assert!(!affected.contains("lightcone-engine") && !affected.contains("lightcone-zk-lock"), "{affected:?}");
-        assert!(change("core/labs/common/src/lib.rs").affected.contains("lightcone-core"));
+        assert!(
+            ["lightcone-core", "lightcone-model", "lightcone"]
+                .iter()
+                .all(|name| affected.contains(*name))
+        );
+        assert!(
+            !affected.contains("lightcone-engine") && !affected.contains("lightcone-zk-lock"),
+            "{affected:?}"
+        );
+        assert!(
+            change("core/labs/common/src/lib.rs")
+                .affected
+                .contains("lightcone-core")
+        );
         assert_eq!(change("Cargo.lock").unaffected.len(), 0);
     }
 
@@ -161,7 +226,10 @@ mod tests {
             ("e2e/tests/why.spec.ts", "", "smoke why"),
         ] {
             let change = change(file);
-            assert_eq!([change.affected, change.specs].map(|set| Vec::from_iter(set).join(" ")), [affected, specs]);
+            assert_eq!(
+                [change.affected, change.specs].map(|set| Vec::from_iter(set).join(" ")),
+                [affected, specs]
+            );
         }
     }
 
@@ -169,12 +237,24 @@ mod tests {
     fn a_lab_or_an_importer_rebuilds_at_most_six_other_crates() {
         let packages = packages(&project_root()).unwrap();
         let libraries = Vec::from_iter(packages.into_iter().map(|mut package| {
-            package.dependencies.retain(|(_, is_for_tests)| !is_for_tests);
+            package
+                .dependencies
+                .retain(|(_, is_for_tests)| !is_for_tests);
             package
         }));
-        for name in ["queue", "mesi", "raft-lock", "vector-clocks", "log-import", "memory-trace"] {
-            let mut users =
-                Vec::from_iter(libraries.iter().find(|package| package.name == format!("lightcone-{name}")));
+        for name in [
+            "queue",
+            "mesi",
+            "raft-lock",
+            "vector-clocks",
+            "log-import",
+            "memory-trace",
+        ] {
+            let mut users = Vec::from_iter(
+                libraries
+                    .iter()
+                    .find(|package| package.name == format!("lightcone-{name}")),
+            );
             add_users(&mut users, &libraries, false);
             assert!(
                 (2..=7).contains(&users.len()),

@@ -27,8 +27,14 @@ impl TestCounts {
     }
 
     /// Continues after a failure, and returns the first.
-    pub(crate) fn check_all<'a>(&mut self, commands: impl IntoIterator<Item = &'a mut Command>) -> Result<(), String> {
-        commands.into_iter().map(|command| self.check(command)).fold(Ok(()), Result::and)
+    pub(crate) fn check_all<'a>(
+        &mut self,
+        commands: impl IntoIterator<Item = &'a mut Command>,
+    ) -> Result<(), String> {
+        commands
+            .into_iter()
+            .map(|command| self.check(command))
+            .fold(Ok(()), Result::and)
     }
 
     pub(crate) fn skip(&mut self, tests: usize, why: &str) {
@@ -62,7 +68,11 @@ pub(crate) fn parse_libtest(line: &str) -> Option<TestCounts> {
         let part = rest.split(';').find_map(|p| p.trim().strip_suffix(what))?;
         part.trim().parse().ok()
     };
-    Some(TestCounts { passed: of("passed")?, failed: of("failed")?, skipped: of("ignored").unwrap_or(0) })
+    Some(TestCounts {
+        passed: of("passed")?,
+        failed: of("failed")?,
+        skipped: of("ignored").unwrap_or(0),
+    })
 }
 
 /// Reads the `stats` of Playwright's JSON report.
@@ -70,7 +80,11 @@ pub(crate) fn parse_playwright(json: &str) -> Option<TestCounts> {
     let report: Value = serde_json::from_str(json).ok()?;
     let of = |key: &str| report["stats"][key].as_u64();
     // Flaky tests passed on a retry, which only CI allows. Playwright lists them by name.
-    Some(TestCounts { passed: of("expected")? + of("flaky")?, failed: of("unexpected")?, skipped: of("skipped")? })
+    Some(TestCounts {
+        passed: of("expected")? + of("flaky")?,
+        failed: of("unexpected")?,
+        skipped: of("skipped")?,
+    })
 }
 
 #[cfg(test)]
@@ -79,11 +93,20 @@ mod tests {
 
     #[test]
     fn libtest_lines_are_counted() {
-        let ok = "test result: ok. 12 passed; 0 failed; 1 ignored; 0 measured; 2 filtered out; finished in 0.00s";
-        let count = TestCounts { passed: 12, failed: 0, skipped: 1 };
+        let ok = "test result: ok. 12 passed; 0 failed; 1 ignored; 0 measured; 2 filtered out; \
+                  finished in 0.00s";
+        let count = TestCounts {
+            passed: 12,
+            failed: 0,
+            skipped: 1,
+        };
         assert_eq!(parse_libtest(ok), Some(count));
         let bad = "test result: FAILED. 3 passed; 2 failed; 0 ignored; 0 measured; 0 filtered out";
-        let count = TestCounts { passed: 3, failed: 2, skipped: 0 };
+        let count = TestCounts {
+            passed: 3,
+            failed: 2,
+            skipped: 0,
+        };
         assert_eq!(parse_libtest(bad), Some(count));
         assert_eq!(parse_libtest("test core::a ... ok"), None);
         assert_eq!(parse_libtest("test result: unclear"), None);
@@ -94,16 +117,28 @@ mod tests {
         let json = r#"{"suites":[{"title":"\"stats\""}],"errors":[],
             "stats":{"startTime":"x","duration":1.5,
             "expected": 7, "skipped": 2, "unexpected": 1, "flaky": 1}}"#;
-        let count = TestCounts { passed: 8, failed: 1, skipped: 2 };
+        let count = TestCounts {
+            passed: 8,
+            failed: 1,
+            skipped: 2,
+        };
         assert_eq!(parse_playwright(json), Some(count));
         assert_eq!(parse_playwright("{}"), None);
     }
 
     #[test]
     fn the_last_line_has_its_exact_form() {
-        let mut count = TestCounts { passed: 3, failed: 0, skipped: 0 };
+        let mut count = TestCounts {
+            passed: 3,
+            failed: 0,
+            skipped: 0,
+        };
         assert_eq!(count.to_string(), "3 passed, 0 failed");
-        count += TestCounts { passed: 1, failed: 2, skipped: 1 };
+        count += TestCounts {
+            passed: 1,
+            failed: 2,
+            skipped: 1,
+        };
         assert_eq!(count.to_string(), "4 passed, 2 failed, 1 skipped");
     }
 }

@@ -1,8 +1,8 @@
 //! Decides which ignored Rust tests can run on this machine.
 //!
-//! A running test cannot report itself as skipped: returning early counts as passing. So a test that needs a tool or the
-//! external data has `#[ignore = "reason"]`, and `cargo xtask test` runs it in a second pass if it has what it needs.
-//! The reason `slow` keeps a test for `--full`.
+//! A running test cannot report itself as skipped: returning early counts as passing. So a test
+//! that needs a tool or the external data has `#[ignore = "reason"]`, and `cargo xtask test` runs
+//! it in a second pass if it has what it needs. The reason `slow` keeps a test for `--full`.
 
 use crate::process::{command, output};
 use crate::tools::typst;
@@ -28,20 +28,28 @@ impl IgnoredTest {
     /// Reads libtest's line `test NAME ... ignored, REASON`.
     pub(crate) fn parse(line: &str) -> Option<IgnoredTest> {
         let (name, reason) = line.strip_prefix("test ")?.split_once(" ... ignored, ")?;
-        Some(IgnoredTest { name: name.into(), reason: reason.into() })
+        Some(IgnoredTest {
+            name: name.into(),
+            reason: reason.into(),
+        })
     }
 }
 
 /// Runs a command and says whether it succeeded.
 type Probe<'a> = &'a dyn Fn(&[&str]) -> bool;
 
-/// Whether the tool named in an `ignore` reason is installed; `None` if the reason names no known tool.
+/// Whether the tool named in an `ignore` reason is installed; `None` if the reason names no known
+/// tool.
 fn has_tool(reason: &str, succeeds: Probe<'_>) -> Option<bool> {
     Some(match reason.strip_prefix("needs ")? {
         tool @ ("pdftotext" | "pdfinfo") => succeeds(&[tool, "-v"]),
         tool @ ("python3" | "node") => succeeds(&[tool, "--version"]),
-        "pdflatex and TikZ" => succeeds(&["pdflatex", "--version"]) && succeeds(&["kpsewhich", "tikz.sty"]),
-        "typst" => succeeds(&["typst", "--version"]) || succeeds(&["python3", "-c", "import typst"]),
+        "pdflatex and TikZ" => {
+            succeeds(&["pdflatex", "--version"]) && succeeds(&["kpsewhich", "tikz.sty"])
+        }
+        "typst" => {
+            succeeds(&["typst", "--version"]) || succeeds(&["python3", "-c", "import typst"])
+        }
         "plantuml" => succeeds(&["plantuml", "-help"]),
         "javac" => succeeds(&["javac", "-version"]) && succeeds(&["java", "-version"]),
         "go" => succeeds(&["go", "version"]),
@@ -58,7 +66,9 @@ pub(crate) struct Selection {
 /// The data folder, if it exists.
 pub(crate) fn data_folder(root: &Path) -> Option<PathBuf> {
     let named = std::env::var_os(DATA).map(PathBuf::from);
-    named.or_else(|| Some(root.parent()?.join("shared/data"))).filter(|folder| folder.is_dir())
+    named
+        .or_else(|| Some(root.parent()?.join("shared/data")))
+        .filter(|folder| folder.is_dir())
 }
 
 pub(crate) fn select(root: &Path, tests: Vec<IgnoredTest>) -> Selection {
@@ -96,25 +106,45 @@ mod tests {
 
     #[test]
     fn a_test_runs_only_if_it_has_what_it_needs() {
-        let names = |tests: Vec<IgnoredTest>| tests.into_iter().map(|test| test.name).collect::<Vec<_>>().join(" ");
-        for (has_data, runnable, skipped) in
-            [(true, "in_js a::with_data search", "in_go"), (false, "in_js search", "in_go a::with_data")]
-        {
+        let names = |tests: Vec<IgnoredTest>| {
+            tests
+                .into_iter()
+                .map(|test| test.name)
+                .collect::<Vec<_>>()
+                .join(" ")
+        };
+        for (has_data, runnable, skipped) in [
+            (true, "in_js a::with_data search", "in_go"),
+            (false, "in_js search", "in_go a::with_data"),
+        ] {
             let ignored = OUTPUT.lines().filter_map(IgnoredTest::parse).collect();
             let selection = select_with(ignored, has_data, &|words| words[0] == "node");
-            assert_eq!([names(selection.runnable), names(selection.skipped)], [runnable, skipped]);
+            assert_eq!(
+                [names(selection.runnable), names(selection.skipped)],
+                [runnable, skipped]
+            );
         }
     }
 
     #[test]
     fn tests_that_use_tools_are_ignored_with_a_known_reason() {
-        for file in ["cli/tests/all/export/checkers.rs", "core/tests/all/log_examples.rs"] {
-            let text = std::fs::read_to_string(project_root().join(file)).unwrap_or_else(|e| panic!("{file}: {e}"));
-            let reasons = text.lines().filter_map(|line| line.strip_prefix("#[ignore = \"")?.strip_suffix("\"]"));
+        for file in [
+            "cli/tests/all/export/checkers.rs",
+            "core/tests/all/log_examples.rs",
+        ] {
+            let text = std::fs::read_to_string(project_root().join(file))
+                .unwrap_or_else(|e| panic!("{file}: {e}"));
+            let reasons = text
+                .lines()
+                .filter_map(|line| line.strip_prefix("#[ignore = \"")?.strip_suffix("\"]"));
             let reasons: Vec<&str> = reasons.filter(|reason| *reason != SLOW).collect();
             assert!(reasons.len() >= 4, "{file}: {reasons:?}");
             for reason in reasons {
-                assert_eq!(has_tool(reason, &|_| false), Some(false), "{file}: {reason}");
+                assert_eq!(
+                    has_tool(reason, &|_| false),
+                    Some(false),
+                    "{file}: {reason}"
+                );
             }
         }
     }

@@ -1,8 +1,8 @@
 //! The native build for `cargo xtask test`, which also lints.
 //!
-//! Clippy compiles the workspace's crates in the place of rustc. A separate `cargo clippy` would pass every crate and
-//! dependency through the compiler once more. Clippy does not promise the same code as rustc, so nothing from this build
-//! is published.
+//! Clippy compiles the workspace's crates in the place of rustc. A separate `cargo clippy` would
+//! pass every crate and dependency through the compiler once more. Clippy does not promise the same
+//! code as rustc, so nothing from this build is published.
 
 use crate::build_cache;
 use crate::process::{cargo, command, target_folder};
@@ -14,31 +14,42 @@ use std::process::Command;
 const PROFILE_FOLDER: &str = "debug";
 /// These have no native tests, and would add Yew and web-sys to the build.
 const WASM_ONLY: [&str; 2] = ["lightcone-web", "lightcone-python-wasm"];
-/// Together, these enable every feature of a shared dependency. Leaving one out would rebuild all that is above it.
+/// Together, these enable every feature of a shared dependency. Leaving one out would rebuild all
+/// that is above it.
 const ALWAYS_BUILT: [&str; 3] = ["lightcone", "lightcone-core", "xtask"];
 
 pub(crate) fn cargo_test(root: &Path) -> Command {
     let mut test = cargo(root, &["test", "--no-fail-fast", "--workspace"]);
-    test.args(WASM_ONLY.map(|name| format!("--exclude={name}"))).env("RUSTC_WORKSPACE_WRAPPER", "clippy-driver");
+    test.args(WASM_ONLY.map(|name| format!("--exclude={name}")))
+        .env("RUSTC_WORKSPACE_WRAPPER", "clippy-driver");
     test
 }
 
 /// The arguments that leave out the tests of these crates, as far as that saves time.
 pub(crate) fn excluding(crates: &BTreeSet<String>) -> Vec<String> {
-    let crates = crates.iter().filter(|name| !ALWAYS_BUILT.contains(&name.as_str()));
+    let crates = crates
+        .iter()
+        .filter(|name| !ALWAYS_BUILT.contains(&name.as_str()));
     crates.map(|name| format!("--exclude={name}")).collect()
 }
 
 /// The arguments that optimise core.
 pub(crate) fn optimising() -> Vec<String> {
-    let others = ["\"*\"", "lightcone", "lightcone-model", "xtask"].map(|name| format!("package.{name}.opt-level=0"));
-    let settings = others.into_iter().chain(["opt-level=1".into(), "incremental=false".into()]);
-    settings.map(|setting| format!("--config=profile.dev.{setting}")).collect()
+    let others = ["\"*\"", "lightcone", "lightcone-model", "xtask"]
+        .map(|name| format!("package.{name}.opt-level=0"));
+    let settings = others
+        .into_iter()
+        .chain(["opt-level=1".into(), "incremental=false".into()]);
+    settings
+        .map(|setting| format!("--config=profile.dev.{setting}"))
+        .collect()
 }
 
 /// The command line that [`cargo_test`] builds.
 pub(crate) fn command_line_program(root: &Path) -> PathBuf {
-    target_folder(root).join(PROFILE_FOLDER).join(format!("lightcone{}", std::env::consts::EXE_SUFFIX))
+    target_folder(root)
+        .join(PROFILE_FOLDER)
+        .join(format!("lightcone{}", std::env::consts::EXE_SUFFIX))
 }
 
 /// A compiled set of unit tests or integration tests.
@@ -52,8 +63,13 @@ pub(crate) struct TestProgram {
 impl TestProgram {
     /// Runs the tests as cargo would, but with the time of each.
     pub(crate) fn command(&self) -> Command {
-        let mut test = command(&self.package_folder, &self.executable, &["-Zunstable-options", "--report-time"]);
-        // This unlocks `--report-time`. Passing it through cargo would rebuild the dependencies that watch it.
+        let mut test = command(
+            &self.package_folder,
+            &self.executable,
+            &["-Zunstable-options", "--report-time"],
+        );
+        // This unlocks `--report-time`. Passing it through cargo would rebuild the dependencies
+        // that watch it.
         test.env("RUSTC_BOOTSTRAP", "1");
         test.env("CARGO_MANIFEST_DIR", &self.package_folder);
         test
@@ -84,37 +100,57 @@ impl TestBuild {
     fn parse(messages: &[Value]) -> TestBuild {
         let mut build = TestBuild::default();
         for message in messages {
-            build.diagnostics.extend(message["message"]["rendered"].as_str().map(String::from));
+            build
+                .diagnostics
+                .extend(message["message"]["rendered"].as_str().map(String::from));
             if message["profile"]["test"] == true
                 && let Some(executable) = message["executable"].as_str()
-                && let Some(folder) = message["manifest_path"].as_str().and_then(|path| Path::new(path).parent())
+                && let Some(folder) = message["manifest_path"]
+                    .as_str()
+                    .and_then(|path| Path::new(path).parent())
                 && let Some(id) = message["package_id"].as_str()
             {
                 let (package_folder, executable) = (folder.into(), executable.into());
-                build.programs.insert(TestProgram { package: package_name(id).into(), package_folder, executable });
+                build.programs.insert(TestProgram {
+                    package: package_name(id).into(),
+                    package_folder,
+                    executable,
+                });
             }
         }
         build
     }
 
     pub(crate) fn program_of(self, package: &str) -> Result<TestProgram, String> {
-        self.programs.into_iter().find(|program| program.package == package).ok_or(format!("{package} has no tests"))
+        self.programs
+            .into_iter()
+            .find(|program| program.package == package)
+            .ok_or(format!("{package} has no tests"))
     }
 
     pub(crate) fn deny_warnings(&self) -> Result<(), String> {
         self.print_diagnostics();
-        if self.diagnostics.is_empty() { Ok(()) } else { Err("Clippy or the compiler gave warnings".into()) }
+        if self.diagnostics.is_empty() {
+            Ok(())
+        } else {
+            Err("Clippy or the compiler gave warnings".into())
+        }
     }
 
     fn print_diagnostics(&self) {
-        self.diagnostics.iter().for_each(|diagnostic| print!("{diagnostic}"));
+        self.diagnostics
+            .iter()
+            .for_each(|diagnostic| print!("{diagnostic}"));
     }
 }
 
-/// Reads `path+file:///a/cli#lightcone@0.1.0`, or `path+file:///a/xtask#0.1.0` if the folder has the package's name.
+/// Reads `path+file:///a/cli#lightcone@0.1.0`, or `path+file:///a/xtask#0.1.0` if the folder has
+/// the package's name.
 fn package_name(id: &str) -> &str {
     let (path, fragment) = id.rsplit_once('#').unwrap_or((id, ""));
-    fragment.split_once('@').map_or_else(|| path.rsplit('/').next().unwrap_or(path), |(name, _)| name)
+    fragment
+        .split_once('@')
+        .map_or_else(|| path.rsplit('/').next().unwrap_or(path), |(name, _)| name)
 }
 
 #[cfg(test)]
@@ -131,17 +167,31 @@ mod tests {
         let build = TestBuild::parse(&[
             artifact("path+file:///a#tool@0.1.0", false, Some("/target/tool")),
             artifact("path+file:///a#library@0.1.0", false, None),
-            artifact("path+file:///a#lightcone@0.1.0", true, Some("/target/all-1")),
+            artifact(
+                "path+file:///a#lightcone@0.1.0",
+                true,
+                Some("/target/all-1"),
+            ),
             artifact("path+file:///a/xtask#0.1.0", true, Some("/target/xtask-1")),
         ]);
-        let programs = build.programs.iter().map(|program| (&*program.package, program.executable.to_str().unwrap()));
-        assert_eq!(Vec::from_iter(programs), [("lightcone", "/target/all-1"), ("xtask", "/target/xtask-1")]);
+        let programs = build
+            .programs
+            .iter()
+            .map(|program| (&*program.package, program.executable.to_str().unwrap()));
+        assert_eq!(
+            Vec::from_iter(programs),
+            [("lightcone", "/target/all-1"), ("xtask", "/target/xtask-1")]
+        );
     }
 
     #[test]
     fn a_warning_fails_the_lint() {
         let warning = json!({"message": {"level": "warning", "rendered": "warning: unused"}});
-        assert!(TestBuild::parse(&[artifact("a", false, None)]).deny_warnings().is_ok());
+        assert!(
+            TestBuild::parse(&[artifact("a", false, None)])
+                .deny_warnings()
+                .is_ok()
+        );
         assert!(TestBuild::parse(&[warning]).deny_warnings().is_err());
     }
 }

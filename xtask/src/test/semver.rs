@@ -1,7 +1,9 @@
-//! Compares the public API of `lightcone-core` with that of the last release, using cargo-semver-checks.
+//! Compares the public API of `lightcone-core` with that of the last release, using
+//! cargo-semver-checks.
 //!
-//! The tool does not follow re-exports into other crates, so it gets rustdoc's JSON of all of them, merged into one.
-//! Items may then move between crates, and what `lightcone-core` does not export may change.
+//! The tool does not follow re-exports into other crates, so it gets rustdoc's JSON of all of them,
+//! merged into one. Items may then move between crates, and what `lightcone-core` does not export
+//! may change.
 
 use super::counts::TestCounts;
 use crate::files;
@@ -13,32 +15,75 @@ use std::path::{Path, PathBuf};
 
 const RELEASE: &str = "ecc4414b6a4d00048b8d06c18c987260773938f0";
 const CRATE: &str = "lightcone-core";
-const RUSTDOC_FLAGS: &str =
-    "-Zunstable-options --output-format=json --document-private-items --document-hidden-items --cap-lints=allow";
+const RUSTDOC_FLAGS: &str = "-Zunstable-options --output-format=json --document-private-items \
+                             --document-hidden-items --cap-lints=allow";
 /// The keys under which rustdoc's JSON has ids of items.
-const ID_KEYS: [&str; 9] = ["id", "root", "items", "impls", "implementations", "fields", "variants", "tuple", "links"];
+const ID_KEYS: [&str; 9] = [
+    "id",
+    "root",
+    "items",
+    "impls",
+    "implementations",
+    "fields",
+    "variants",
+    "tuple",
+    "links",
+];
 
 pub(super) fn check(root: &Path, count: &mut TestCounts) -> Result<(), String> {
     if output(&mut command(root, "git", &["cat-file", "-e", RELEASE])).is_none() {
-        count.skip(1, &format!("Skipped the comparison with the released API: it needs `git fetch origin {RELEASE}`."));
+        count.skip(
+            1,
+            &format!(
+                "Skipped the comparison with the released API: it needs `git fetch origin \
+                 {RELEASE}`."
+            ),
+        );
         return Ok(());
     }
     let folder = target_folder(root).join("semver");
     let release = folder.join(&RELEASE[..8]);
     if !release.join(".git").exists() {
-        run(command(root, "git", &["clone", "--quiet", "--shared", "--no-checkout", "."]).arg(&release))?;
+        run(command(
+            root,
+            "git",
+            &["clone", "--quiet", "--shared", "--no-checkout", "."],
+        )
+        .arg(&release))?;
     }
-    run(&mut command(&release, "git", &["--git-dir=.git", "checkout", "--quiet", "--detach", RELEASE]))?;
-    let mut compare = command(root, SEMVER_CHECKS.find(root)?, &["semver-checks", "--release-type=minor"]);
+    run(&mut command(
+        &release,
+        "git",
+        &["--git-dir=.git", "checkout", "--quiet", "--detach", RELEASE],
+    ))?;
+    let mut compare = command(
+        root,
+        SEMVER_CHECKS.find(root)?,
+        &["semver-checks", "--release-type=minor"],
+    );
     // In a shared target folder, Cargo would take one version's crates for the other's.
-    compare.arg("--baseline-rustdoc").arg(document(&release, &release.join("target"))?);
-    count.check(compare.arg("--current-rustdoc").arg(document(root, &folder.join("current"))?))
+    compare
+        .arg("--baseline-rustdoc")
+        .arg(document(&release, &release.join("target"))?);
+    count.check(
+        compare
+            .arg("--current-rustdoc")
+            .arg(document(root, &folder.join("current"))?),
+    )
 }
 
 /// Returns the file with the merged JSON.
 fn document(workspace: &Path, target: &Path) -> Result<PathBuf, String> {
-    let tree =
-        output(&mut cargo(workspace, &["tree", "--package", CRATE, "--edges=normal,no-proc-macro", "--prefix=none"]));
+    let tree = output(&mut cargo(
+        workspace,
+        &[
+            "tree",
+            "--package",
+            CRATE,
+            "--edges=normal,no-proc-macro",
+            "--prefix=none",
+        ],
+    ));
     let tree = tree.ok_or("cannot list the crates")?;
     let mut crates = Vec::new();
     for name in tree.lines().filter_map(|line| line.split(' ').next()) {
@@ -46,26 +91,46 @@ fn document(workspace: &Path, target: &Path) -> Result<PathBuf, String> {
             crates.push(name);
         }
     }
-    let mut doc = cargo(workspace, &["doc", "--quiet", "--lib", "--no-deps", "--features=lightcone-core/pdf"]);
-    doc.args(crates.iter().map(|name| format!("--package={name}"))).arg("--target-dir").arg(target);
-    run(doc.env("RUSTC_BOOTSTRAP", "1").env("RUSTDOCFLAGS", RUSTDOC_FLAGS))?;
+    let mut doc = cargo(
+        workspace,
+        &[
+            "doc",
+            "--quiet",
+            "--lib",
+            "--no-deps",
+            "--features=lightcone-core/pdf",
+        ],
+    );
+    doc.args(crates.iter().map(|name| format!("--package={name}")))
+        .arg("--target-dir")
+        .arg(target);
+    run(doc
+        .env("RUSTC_BOOTSTRAP", "1")
+        .env("RUSTDOCFLAGS", RUSTDOC_FLAGS))?;
     let read = |name: &&str| {
         let json = files::read_text(&target.join(format!("doc/{}.json", name.replace('-', "_"))))?;
         // The tool takes hidden items for private, but former names must stay.
-        serde_json::from_str(&json.replace("#[doc(hidden)]", "#[doc(inline)]")).map_err(|e| format!("{name}: {e}"))
+        serde_json::from_str(&json.replace("#[doc(hidden)]", "#[doc(inline)]"))
+            .map_err(|e| format!("{name}: {e}"))
     };
     let file = target.join("merged.json");
-    files::write(&file, merge(crates.iter().map(read).collect::<Result<_, String>>()?).to_string())?;
+    files::write(
+        &file,
+        merge(crates.iter().map(read).collect::<Result<_, String>>()?).to_string(),
+    )?;
     Ok(file)
 }
 
-/// Adds the items of the other crates to the first. Each crate numbers its items anew, so they are matched by their paths.
+/// Adds the items of the other crates to the first. Each crate numbers its items anew, so they are
+/// matched by their paths.
 fn merge(crates: Vec<Value>) -> Value {
     let (mut ids, mut merged) = (BTreeMap::new(), Value::Null);
     for (number, mut krate) in crates.into_iter().enumerate() {
         let (index, paths) = (krate["index"].take(), krate["paths"].take());
         let mut new_id = |old: &str| {
-            let key = paths.get(old).map_or(json!([number, old]), |entry| json!([entry["kind"], entry["path"]]));
+            let key = paths.get(old).map_or(json!([number, old]), |entry| {
+                json!([entry["kind"], entry["path"]])
+            });
             let next = ids.len();
             *ids.entry(key.to_string()).or_insert(next)
         };
@@ -82,7 +147,9 @@ fn merge(crates: Vec<Value>) -> Value {
             }
         }
         for (old, entry) in paths.as_object().into_iter().flatten() {
-            let is_ours = entry["path"][0].as_str().is_some_and(|name| name.starts_with("lightcone_"));
+            let is_ours = entry["path"][0]
+                .as_str()
+                .is_some_and(|name| name.starts_with("lightcone_"));
             let mut entry = entry.clone();
             entry["crate_id"] = u8::from(!is_ours).into();
             merged["paths"][new_id(old).to_string()] = entry;
@@ -94,7 +161,9 @@ fn merge(crates: Vec<Value>) -> Value {
 fn renumber(value: &mut Value, holds_ids: bool, new_id: &mut impl FnMut(&str) -> usize) {
     match value {
         Value::Number(old) if holds_ids => *value = new_id(&old.to_string()).into(),
-        Value::Array(items) => items.iter_mut().for_each(|item| renumber(item, holds_ids, new_id)),
+        Value::Array(items) => items
+            .iter_mut()
+            .for_each(|item| renumber(item, holds_ids, new_id)),
         Value::Object(fields) => {
             for (key, field) in fields {
                 // The keys of `links` are the links' texts.
@@ -116,10 +185,16 @@ mod tests {
         let export = json!({"id": 1, "crate_id": 0, "inner": {"use": {"id": 2}}});
         let item = json!({"id": 1, "crate_id": 0, "name": "Rng"});
         let core = json!({"root": 1, "index": {"1": export}, "paths": {"2": path}});
-        let merged = merge(vec![core, json!({"root": 7, "index": {"1": item}, "paths": {"1": path}})]);
+        let merged = merge(vec![
+            core,
+            json!({"root": 7, "index": {"1": item}, "paths": {"1": path}}),
+        ]);
         let target = merged["index"][merged["root"].to_string()]["inner"]["use"]["id"].to_string();
         assert_eq!(
-            (&merged["index"][&target]["name"], &merged["paths"][&target]["crate_id"]),
+            (
+                &merged["index"][&target]["name"],
+                &merged["paths"][&target]["crate_id"]
+            ),
             (&json!("Rng"), &json!(0))
         );
     }

@@ -22,26 +22,37 @@ const NAMES: [&str; 9] = [
 
 type Variables<'a> = &'a dyn Fn(&str) -> Option<PathBuf>;
 
-/// Finds a Chromium, Chrome or Edge. Tries `LIGHTCONE_CHROMIUM`, the headless shell, an installed browser, then Debian's
-/// chromium. As root on Debian, missing packages are installed. With `None`, Playwright uses its own or says how to get it.
+/// Finds a Chromium, Chrome or Edge. Tries `LIGHTCONE_CHROMIUM`, the headless shell, an installed
+/// browser, then Debian's chromium. As root on Debian, missing packages are installed. With `None`,
+/// Playwright uses its own or says how to get it.
 pub(crate) fn find(root: &Path) -> Result<Option<PathBuf>, String> {
-    let vars = |name: &str| std::env::var_os(name).filter(|v| !v.is_empty()).map(PathBuf::from);
+    let vars = |name: &str| {
+        std::env::var_os(name)
+            .filter(|v| !v.is_empty())
+            .map(PathBuf::from)
+    };
     if let Some(named) = vars("LIGHTCONE_CHROMIUM") {
         return if named.is_file() {
             Ok(Some(named))
         } else {
-            Err(format!("LIGHTCONE_CHROMIUM points to {}, which is not a file", named.display()))
+            Err(format!(
+                "LIGHTCONE_CHROMIUM points to {}, which is not a file",
+                named.display()
+            ))
         };
     }
     let shell = on_path(SHELL).or_else(|| from_apt(root, SHELL));
-    Ok(shell.or_else(|| installed(&vars)).or_else(|| from_apt(root, "chromium")))
+    Ok(shell
+        .or_else(|| installed(&vars))
+        .or_else(|| from_apt(root, "chromium")))
 }
 
 fn installed(vars: Variables) -> Option<PathBuf> {
-    NAMES
-        .iter()
-        .find_map(|name| on_path(name))
-        .or_else(|| usual_places(std::env::consts::OS, vars).into_iter().find(|p| p.is_file()))
+    NAMES.iter().find_map(|name| on_path(name)).or_else(|| {
+        usual_places(std::env::consts::OS, vars)
+            .into_iter()
+            .find(|p| p.is_file())
+    })
 }
 
 /// Where installers put browsers without adding them to PATH.
@@ -60,9 +71,11 @@ fn usual_places(os: &str, vars: Variables) -> Vec<PathBuf> {
         "windows" => {
             let bases = ["ProgramFiles", "ProgramFiles(x86)", "LOCALAPPDATA"];
             for base in bases.into_iter().filter_map(vars) {
-                for (folder, file) in
-                    [("Chromium", "chrome.exe"), ("Google/Chrome", "chrome.exe"), ("Microsoft/Edge", "msedge.exe")]
-                {
+                for (folder, file) in [
+                    ("Chromium", "chrome.exe"),
+                    ("Google/Chrome", "chrome.exe"),
+                    ("Microsoft/Edge", "msedge.exe"),
+                ] {
                     places.push(base.join(folder).join("Application").join(file));
                 }
             }
@@ -84,15 +97,26 @@ fn usual_places(os: &str, vars: Variables) -> Vec<PathBuf> {
 
 /// Tries to install a browser with apt. Older Debian releases lack some packages.
 fn from_apt(root: &Path, package: &str) -> Option<PathBuf> {
-    debian::apt(root, &format!("Installing Debian's {package} for the tests."), &[package]);
+    debian::apt(
+        root,
+        &format!("Installing Debian's {package} for the tests."),
+        &[package],
+    );
     on_path(package)
 }
 
 /// Tries to install Firefox and WebKit. The smoke tests skip any engine that is missing.
 pub(crate) fn other_engines(root: &Path) {
-    let engines: [(&str, &[&str]); 3] =
-        [("firefox-esr", &["firefox-esr"]), ("WebKitWebDriver", &["webkit2gtk-driver"]), ("Xvfb", &["xvfb"])];
-    debian::install_missing(root, "Installing Debian's Firefox and WebKit for the smoke tests.", &engines);
+    let engines: [(&str, &[&str]); 3] = [
+        ("firefox-esr", &["firefox-esr"]),
+        ("WebKitWebDriver", &["webkit2gtk-driver"]),
+        ("Xvfb", &["xvfb"]),
+    ];
+    debian::install_missing(
+        root,
+        "Installing Debian's Firefox and WebKit for the smoke tests.",
+        &engines,
+    );
 }
 
 #[cfg(test)]

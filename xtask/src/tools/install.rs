@@ -1,4 +1,5 @@
-//! The cache: one folder for each tool, interpreter or set of compiled crates, installed atomically.
+//! The cache: one folder for each tool, interpreter or set of compiled crates, installed
+//! atomically.
 
 use crate::files;
 use std::path::{Path, PathBuf};
@@ -9,8 +10,12 @@ const STALE: Duration = Duration::from_secs(24 * 60 * 60);
 
 /// The folder that holds the tools: LIGHTCONE_TOOLS, else `lightcone` in the user's cache folder.
 pub(crate) fn cache_folder() -> Result<PathBuf, String> {
-    cache_folder_from(std::env::consts::OS, |name| std::env::var_os(name).filter(|v| !v.is_empty()).map(PathBuf::from))
-        .ok_or_else(|| "cannot find a cache folder for tools: set LIGHTCONE_TOOLS".to_string())
+    cache_folder_from(std::env::consts::OS, |name| {
+        std::env::var_os(name)
+            .filter(|v| !v.is_empty())
+            .map(PathBuf::from)
+    })
+    .ok_or_else(|| "cannot find a cache folder for tools: set LIGHTCONE_TOOLS".to_string())
 }
 
 fn cache_folder_from(os: &str, var: impl Fn(&str) -> Option<PathBuf>) -> Option<PathBuf> {
@@ -28,9 +33,12 @@ fn cache_folder_from(os: &str, var: impl Fn(&str) -> Option<PathBuf>) -> Option<
     base.map(|folder| folder.join("lightcone"))
 }
 
-/// Runs `fill` on a temporary folder, then renames it to `<cache>/<name>`, so that an interrupted install never looks
-/// finished.
-pub(crate) fn install(name: &str, fill: impl FnOnce(&Path) -> Result<(), String>) -> Result<PathBuf, String> {
+/// Runs `fill` on a temporary folder, then renames it to `<cache>/<name>`, so that an interrupted
+/// install never looks finished.
+pub(crate) fn install(
+    name: &str,
+    fill: impl FnOnce(&Path) -> Result<(), String>,
+) -> Result<PathBuf, String> {
     let cache = cache_folder()?;
     let target = cache.join(name);
     let partial = files::temporary_beside(&target);
@@ -51,7 +59,11 @@ fn remove_stale(cache: &Path) {
         let old = entry
             .metadata()
             .and_then(|m| m.modified())
-            .is_ok_and(|time| SystemTime::now().duration_since(time).is_ok_and(|age| age > STALE));
+            .is_ok_and(|time| {
+                SystemTime::now()
+                    .duration_since(time)
+                    .is_ok_and(|age| age > STALE)
+            });
         if old && entry.file_name().to_string_lossy().contains(".tmp-") {
             let _ = std::fs::remove_dir_all(entry.path());
         }
@@ -72,9 +84,18 @@ mod tests {
     #[test]
     fn each_system_has_its_cache_folder() {
         let home = ("HOME", "/home/me");
-        assert_eq!(folder("linux", &[home]), Some(Path::new("/home/me").join(".cache").join("lightcone")));
-        assert_eq!(folder("macos", &[home]), Some(Path::new("/home/me/Library/Caches/lightcone").to_path_buf()));
-        assert_eq!(folder("windows", &[home, ("LOCALAPPDATA", "local")]), Some(Path::new("local").join("lightcone")));
+        assert_eq!(
+            folder("linux", &[home]),
+            Some(Path::new("/home/me").join(".cache").join("lightcone"))
+        );
+        assert_eq!(
+            folder("macos", &[home]),
+            Some(Path::new("/home/me/Library/Caches/lightcone").to_path_buf())
+        );
+        assert_eq!(
+            folder("windows", &[home, ("LOCALAPPDATA", "local")]),
+            Some(Path::new("local").join("lightcone"))
+        );
         assert_eq!(folder("linux", &[]), None);
     }
 
@@ -82,7 +103,10 @@ mod tests {
     #[test]
     fn a_named_folder_wins() {
         let vars = [("HOME", "/home/me"), ("XDG_CACHE_HOME", "/cache")];
-        assert_eq!(folder("linux", &vars), Some(PathBuf::from("/cache/lightcone")));
+        assert_eq!(
+            folder("linux", &vars),
+            Some(PathBuf::from("/cache/lightcone"))
+        );
         let vars = [("HOME", "/home/me"), ("LIGHTCONE_TOOLS", "/tools")];
         assert_eq!(folder("linux", &vars), Some(PathBuf::from("/tools")));
     }

@@ -12,7 +12,9 @@ const OLDEST: u32 = 20;
 /// Whether a recent enough Node is installed.
 pub(crate) fn present(root: &Path) -> bool {
     let version = output(&mut command(root, "node", &["--version"]));
-    version.and_then(|text| version_in(&text)).is_some_and(|v| v.0 >= OLDEST)
+    version
+        .and_then(|text| version_in(&text))
+        .is_some_and(|v| v.0 >= OLDEST)
 }
 
 /// An npm command that does not download a browser, since tests use an installed one.
@@ -28,7 +30,8 @@ pub(crate) fn npm(folder: &Path, args: &[&str]) -> Command {
 pub(crate) fn packages(root: &Path) -> Result<PathBuf, String> {
     if !present(root) {
         return Err(format!(
-            "the browser tests need Node {OLDEST} or newer: install it, or test with --without-browser"
+            "the browser tests need Node {OLDEST} or newer: install it, or test with \
+             --without-browser"
         ));
     }
     let folder = root.join("e2e");
@@ -43,18 +46,32 @@ pub(crate) fn packages(root: &Path) -> Result<PathBuf, String> {
     Ok(folder)
 }
 
-/// Playwright with these arguments, its packages and a browser. Its script runs in Node directly: npx would be a batch file
-/// on Windows and may try to download.
+/// Playwright with these arguments, its packages and a browser. Its script runs in Node directly:
+/// npx would be a batch file on Windows and may try to download.
 pub(crate) fn playwright(root: &Path, args: &[&str]) -> Result<Command, String> {
-    let mut node = command(&packages(root)?, "node", &["node_modules/@playwright/test/cli.js"]);
-    node.args(args).envs(browser::find(root)?.map(|browser| ("LIGHTCONE_CHROMIUM_PATH", browser)));
+    let mut node = command(
+        &packages(root)?,
+        "node",
+        &["node_modules/@playwright/test/cli.js"],
+    );
+    node.args(args)
+        .envs(browser::find(root)?.map(|browser| ("LIGHTCONE_CHROMIUM_PATH", browser)));
     Ok(node)
 }
 
-/// The commands that run ESLint, and type-check the site's JavaScript and the tests. The first two skip the files in
-/// `e2e/lint/exempt.js`.
+/// The commands that run ESLint, and type-check the site's JavaScript and the tests. The first two
+/// skip the files in `e2e/lint/exempt.js`.
 pub(crate) fn linters(root: &Path) -> [Command; 3] {
-    let eslint = ["e2e/node_modules/eslint/bin/eslint.js", "--config=e2e/lint/eslint.config.js", "--max-warnings=0"];
-    let tests = ["e2e/node_modules/typescript/bin/tsc", "--noEmit", "--project", "e2e"];
+    let eslint = [
+        "e2e/node_modules/eslint/bin/eslint.js",
+        "--config=e2e/lint/eslint.config.js",
+        "--max-warnings=0",
+    ];
+    let tests = [
+        "e2e/node_modules/typescript/bin/tsc",
+        "--noEmit",
+        "--project",
+        "e2e",
+    ];
     [&eslint[..], &["e2e/lint/check-types.js"], &tests].map(|args| command(root, "node", args))
 }

@@ -1,4 +1,5 @@
-//! The tools that are written in Rust. Each is taken from PATH, from the cache or from its makers, or else compiled.
+//! The tools that are written in Rust. Each is taken from PATH, from the cache or from its makers,
+//! or else compiled.
 
 use super::{install, version_in};
 use crate::files;
@@ -132,7 +133,8 @@ impl Program {
         let mut folder = format!("{name}-{version}");
         if let Source::Folder(path) = self.source {
             // A copy that was built from other sources may lack an option.
-            let [main, manifest] = ["src/main.rs", "Cargo.toml"].map(|file| files::read(&root.join(path).join(file)));
+            let [main, manifest] =
+                ["src/main.rs", "Cargo.toml"].map(|file| files::read(&root.join(path).join(file)));
             folder += &format!("-{}", files::fingerprint(&[&main?, &manifest?]));
         }
         let file = format!("bin/{name}{EXE_SUFFIX}");
@@ -143,7 +145,10 @@ impl Program {
                 match self.download(root, &work) {
                     Ok(found) => files::rename(&found, &to.join(&file))?,
                     Err(why) => {
-                        println!("Compiling {name} {version}, because {why}. Later runs use the cached copy.");
+                        println!(
+                            "Compiling {name} {version}, because {why}. Later runs use the cached \
+                             copy."
+                        );
                         self.compile(root, &work, to)?;
                     }
                 }
@@ -154,37 +159,60 @@ impl Program {
     }
 
     fn fits(&self, root: &Path, program: &Path) -> bool {
-        let found = output(&mut command(root, program, &["--version"])).and_then(|text| version_in(&text));
+        let found =
+            output(&mut command(root, program, &["--version"])).and_then(|text| version_in(&text));
         found == version_in(self.version) || self.accepts_newer && found > version_in(self.version)
     }
 
     /// Returns the unpacked program. All supported systems come with curl and tar.
     fn download(&self, root: &Path, work: &Path) -> Result<PathBuf, String> {
-        let download = self.downloads.iter().find(|(system, ..)| *system == format!("{OS}-{ARCH}"));
+        let download = self
+            .downloads
+            .iter()
+            .find(|(system, ..)| *system == format!("{OS}-{ARCH}"));
         let (_, name, checksum) = download.ok_or("it has no download for this system")?;
         let archive = work.join("archive");
         // Give up on a connection that stalls.
-        let limits = ["--connect-timeout", "10", "--speed-time", "10", "--speed-limit", "10000"];
+        let limits = [
+            "--connect-timeout",
+            "10",
+            "--speed-time",
+            "10",
+            "--speed-limit",
+            "10000",
+        ];
         let mut curl = command(root, "curl", &["--fail", "--location", "--create-dirs"]);
-        curl.args(limits).arg("--output").arg(&archive).arg(format!("{}{name}", self.archives));
+        curl.args(limits)
+            .arg("--output")
+            .arg(&archive)
+            .arg(format!("{}{name}", self.archives));
         output(&mut curl).ok_or("it could not be downloaded")?;
         if files::hex(&Sha256::digest(files::read(&archive)?)) != *checksum {
             return Err("its download has the wrong checksum".into());
         }
-        output(&mut command(work, "tar", &["-xf", "archive"])).ok_or("its download could not be unpacked")?;
+        output(&mut command(work, "tar", &["-xf", "archive"]))
+            .ok_or("its download could not be unpacked")?;
         let mut unpacked = files::names(work)?.into_iter().map(|name| work.join(name));
         let program = unpacked.find(|file| file.ends_with(format!("{}{EXE_SUFFIX}", self.name)));
-        program.filter(|program| self.fits(root, program)).ok_or_else(|| "its download does not run here".into())
+        program
+            .filter(|program| self.fits(root, program))
+            .ok_or_else(|| "its download does not run here".into())
     }
 
     /// Optimising a tool would take minutes to save seconds.
     fn compile(&self, root: &Path, work: &Path, to: &Path) -> Result<(), String> {
         let mut install = background_cargo(root, &["install", "--quiet", "--locked"]);
         match self.source {
-            Source::Registry(options) => install.args([self.name, "--version", self.version]).args(options),
+            Source::Registry(options) => install
+                .args([self.name, "--version", self.version])
+                .args(options),
             Source::Folder(path) => install.args(["--debug", "--path", path]),
         };
-        run(install.arg("--root").arg(to).env("CARGO_TARGET_DIR", work).env("CARGO_PROFILE_DEV_DEBUG", "false"))
+        run(install
+            .arg("--root")
+            .arg(to)
+            .env("CARGO_TARGET_DIR", work)
+            .env("CARGO_PROFILE_DEV_DEBUG", "false"))
     }
 }
 
@@ -194,31 +222,74 @@ mod tests {
 
     #[test]
     fn every_wasm_bindgen_has_the_version_of_the_library() {
-        let entry = |package: &str| format!("name = \"{package}\"\nversion = \"{}\"", WASM_BINDGEN.version);
+        let entry = |package: &str| {
+            format!(
+                "name = \"{package}\"\nversion = \"{}\"",
+                WASM_BINDGEN.version
+            )
+        };
         assert!(include_str!("../../../Cargo.lock").contains(&entry("wasm-bindgen")));
         for package in ["wasm-bindgen-shared", "lightcone-bindgen"] {
-            assert!(include_str!("../../bindgen/Cargo.lock").contains(&entry(package)), "{package}");
+            assert!(
+                include_str!("../../bindgen/Cargo.lock").contains(&entry(package)),
+                "{package}"
+            );
         }
-        assert!([WASM_BINDGEN, MDBOOK].iter().all(|tool| tool.archives.matches(tool.version).count() == 2));
+        assert!(
+            [WASM_BINDGEN, MDBOOK]
+                .iter()
+                .all(|tool| tool.archives.matches(tool.version).count() == 2)
+        );
     }
 
     #[cfg(unix)]
     #[test]
     fn a_download_is_used_only_with_the_right_checksum_and_version() {
-        let folder = std::env::temp_dir().join(format!("lightcone-download-{}", std::process::id()));
+        let folder =
+            std::env::temp_dir().join(format!("lightcone-download-{}", std::process::id()));
         files::write(&folder.join("release/tool"), "#!/bin/sh\necho tool 1.2.3").unwrap();
-        run(&mut command(&folder, "sh", &["-c", "chmod +x release/tool && tar -czf tool.tar.gz release"])).unwrap();
-        let checksum = files::hex(&Sha256::digest(files::read(&folder.join("tool.tar.gz")).unwrap())).leak();
+        run(&mut command(
+            &folder,
+            "sh",
+            &[
+                "-c",
+                "chmod +x release/tool && tar -czf tool.tar.gz release",
+            ],
+        ))
+        .unwrap();
+        let checksum = files::hex(&Sha256::digest(
+            files::read(&folder.join("tool.tar.gz")).unwrap(),
+        ))
+        .leak();
         let download = |file, checksum, version| {
             let archives = format!("file://{}/", folder.display()).leak();
             let downloads = vec![(&*format!("{OS}-{ARCH}").leak(), file, checksum)].leak();
-            Program { name: "tool", version, archives, downloads, ..MDBOOK }.download(&folder, &folder.join("work"))
+            Program {
+                name: "tool",
+                version,
+                archives,
+                downloads,
+                ..MDBOOK
+            }
+            .download(&folder, &folder.join("work"))
         };
-        assert_eq!(download("missing", checksum, "1.2.3").unwrap_err(), "it could not be downloaded");
-        assert_eq!(download("tool.tar.gz", "00", "1.2.3").unwrap_err(), "its download has the wrong checksum");
+        assert_eq!(
+            download("missing", checksum, "1.2.3").unwrap_err(),
+            "it could not be downloaded"
+        );
+        assert_eq!(
+            download("tool.tar.gz", "00", "1.2.3").unwrap_err(),
+            "its download has the wrong checksum"
+        );
         assert!(!folder.join("work/release").exists());
-        assert_eq!(download("tool.tar.gz", checksum, "1.2.4").unwrap_err(), "its download does not run here");
-        assert_eq!(download("tool.tar.gz", checksum, "1.2.3"), Ok(folder.join("work/release/tool")));
+        assert_eq!(
+            download("tool.tar.gz", checksum, "1.2.4").unwrap_err(),
+            "its download does not run here"
+        );
+        assert_eq!(
+            download("tool.tar.gz", checksum, "1.2.3"),
+            Ok(folder.join("work/release/tool"))
+        );
         files::remove_folder(&folder).unwrap();
     }
 }

@@ -1,5 +1,5 @@
-//! Typst, for testing the Typst export. Its Python package installs in seconds, whereas cargo would take many minutes.
-//! Its test is skipped if it is missing.
+//! Typst, for testing the Typst export. Its Python package installs in seconds, whereas cargo would
+//! take many minutes. Its test is skipped if it is missing.
 
 use super::{install, pip};
 use crate::process::on_path;
@@ -10,7 +10,9 @@ use std::process::Command;
 const PACKAGE: &str = "typst==0.15.2";
 
 fn folder() -> Option<PathBuf> {
-    install::cache_folder().ok().map(|cache| cache.join(PACKAGE))
+    install::cache_folder()
+        .ok()
+        .map(|cache| cache.join(PACKAGE))
 }
 
 /// Installs the package into the tool cache, unless `typst` is on PATH.
@@ -25,7 +27,9 @@ pub(crate) fn fetch(root: &Path) {
 /// Prepends the package to a command's `PYTHONPATH`.
 pub(crate) fn add_to_python_path(to: &mut Command) {
     let own = std::env::var_os("PYTHONPATH").unwrap_or_default();
-    let all = folder().into_iter().chain(std::env::split_paths(&own).filter(|path| !path.as_os_str().is_empty()));
+    let all = folder()
+        .into_iter()
+        .chain(std::env::split_paths(&own).filter(|path| !path.as_os_str().is_empty()));
     if let Ok(all) = std::env::join_paths(all) {
         to.env("PYTHONPATH", all);
     }

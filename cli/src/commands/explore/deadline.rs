@@ -1,5 +1,8 @@
 //! The wall clock of a search: when to save and when to stop.
-#![allow(clippy::disallowed_types, reason = "time limits and speeds are measured in real time")]
+#![allow(
+    clippy::disallowed_types,
+    reason = "time limits and speeds are measured in real time"
+)]
 
 use super::Options;
 use crate::terminal::{Failure, input_error};
@@ -9,7 +12,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
-/// A second signal ends the program at once, but only after this delay: `timeout` sends its signal twice in a row.
+/// A second signal ends the program at once, but only after this delay: `timeout` sends its signal
+/// twice in a row.
 const REPEAT_DELAY: Duration = Duration::from_millis(250);
 
 pub(super) struct Deadline {
@@ -22,9 +26,13 @@ pub(super) struct Deadline {
 }
 
 impl Deadline {
-    /// Starts the clock. From now on, Ctrl-C and SIGTERM ask the search to stop instead of killing it.
+    /// Starts the clock. From now on, Ctrl-C and SIGTERM ask the search to stop instead of killing
+    /// it.
     pub(super) fn start(options: &Options) -> Result<Deadline, Failure> {
-        let (signal, fatal) = (Arc::new(AtomicUsize::new(0)), Arc::new(AtomicBool::new(false)));
+        let (signal, fatal) = (
+            Arc::new(AtomicUsize::new(0)),
+            Arc::new(AtomicBool::new(false)),
+        );
         for number in [SIGINT, SIGTERM] {
             flag::register_conditional_shutdown(number, 128 + number, Arc::clone(&fatal))
                 .and_then(|_| flag::register_usize(number, Arc::clone(&signal), number as usize))
@@ -39,7 +47,13 @@ impl Deadline {
             }
         });
         let start = Instant::now();
-        Ok(Deadline { start, limit: options.time_limit, last_save: start, save_every: options.save_every, signal })
+        Ok(Deadline {
+            start,
+            limit: options.time_limit,
+            last_save: start,
+            save_every: options.save_every,
+            signal,
+        })
     }
 
     /// The signal that interrupted the search, if any.
@@ -49,10 +63,14 @@ impl Deadline {
 
     /// Whether the search was interrupted or has reached its time limit.
     pub(super) fn must_stop(&self) -> bool {
-        self.signal().is_some() || self.limit.is_some_and(|limit| self.start.elapsed() >= limit)
+        self.signal().is_some()
+            || self
+                .limit
+                .is_some_and(|limit| self.start.elapsed() >= limit)
     }
 
-    /// Calls `save` if a save is due. A failure is only reported, because the next attempt may succeed.
+    /// Calls `save` if a save is due. A failure is only reported, because the next attempt may
+    /// succeed.
     pub(super) fn save_if_due(&mut self, save: impl FnOnce(&Deadline) -> Result<(), Failure>) {
         if self.last_save.elapsed() >= self.save_every {
             let _ = save(self).map_err(Failure::report);

@@ -13,10 +13,12 @@ pub(super) struct LimitOptions {
     /// Check only these rules, separated by commas
     #[arg(long, value_name = "RULES")]
     watch: Option<String>,
-    /// Search for a condition instead, such as '2 candidate and message over 500 ms'; combine with and, or, not, within 300 ms
+    /// Search for a condition instead, such as '2 candidate and message over 500 ms'; combine with
+    /// and, or, not, within 300 ms
     #[arg(long, value_name = "TEXT")]
     condition: Option<String>,
-    /// Allow only these faults: crash, pause, partition, loss, duplication, delay, reordering; or none
+    /// Allow only these faults: crash, pause, partition, loss, duplication, delay, reordering; or
+    /// none
     #[arg(long)]
     faults: Option<String>,
     /// Maximum number of faults per run [default with --systematic: 0]
@@ -27,17 +29,32 @@ pub(super) struct LimitOptions {
 impl LimitOptions {
     /// Checks the options against a lab.
     pub(super) fn to_limits(&self, spec: &'static LabSpec) -> Result<Limits, Failure> {
-        let mut limits = Limits { most: self.max_faults.map(|n| n as u32), ..Limits::from_spec(spec) };
+        let mut limits = Limits {
+            most: self.max_faults.map(|n| n as u32),
+            ..Limits::from_spec(spec)
+        };
         if let Some(rules) = &self.watch {
             let read = |name: &str| spec.rule(name).map(|rule| rule.name);
-            limits.watched = parse_name_list("--watch", "rule", rules, read, spec.rules.iter().map(|rule| rule.name))?;
+            limits.watched = parse_name_list(
+                "--watch",
+                "rule",
+                rules,
+                read,
+                spec.rules.iter().map(|rule| rule.name),
+            )?;
         }
         if let Some(faults) = &self.faults {
-            limits.faults =
-                parse_name_list("--faults", "fault", faults, Fault::from_name, Fault::ALL.map(Fault::name))?;
+            limits.faults = parse_name_list(
+                "--faults",
+                "fault",
+                faults,
+                Fault::from_name,
+                Fault::ALL.map(Fault::name),
+            )?;
         }
         if let Some(text) = &self.condition {
-            limits.condition = Some(Condition::parse(text, spec).map_err(|e| input_error(format!("--{e}")))?);
+            limits.condition =
+                Some(Condition::parse(text, spec).map_err(|e| input_error(format!("--{e}")))?);
         }
         Ok(limits)
     }
@@ -55,12 +72,15 @@ fn parse_name_list<T>(
         return Ok(Vec::new());
     }
     let read = |name: &str| read(name).ok_or(name.to_string());
-    text.split(',').map(|name| read(name.trim())).collect::<Result<_, _>>().map_err(|name| {
-        let all: Vec<&str> = all.into_iter().collect();
-        input_error(format!(
-            "{option}: there is no {noun} {name:?}; expected one of {}{}",
-            all.join(", "),
-            did_you_mean(&name, all.iter().copied())
-        ))
-    })
+    text.split(',')
+        .map(|name| read(name.trim()))
+        .collect::<Result<_, _>>()
+        .map_err(|name| {
+            let all: Vec<&str> = all.into_iter().collect();
+            input_error(format!(
+                "{option}: there is no {noun} {name:?}; expected one of {}{}",
+                all.join(", "),
+                did_you_mean(&name, all.iter().copied())
+            ))
+        })
 }

@@ -1,5 +1,5 @@
-//! The random search: tries runs in numerical order, in batches. It reports the failing run with the lowest number,
-//! however many threads there are.
+//! The random search: tries runs in numerical order, in batches. It reports the failing run with
+//! the lowest number, however many threads there are.
 
 use super::deadline::Deadline;
 use super::outcome::SearchOutcome;
@@ -24,17 +24,28 @@ struct Explorer<'a> {
     outside_count: usize,
 }
 
-pub(super) fn explore(options: &Options, inputs: SearchInputs<'_>, stream: ResultStream) -> Result<(), Failure> {
+pub(super) fn explore(
+    options: &Options,
+    inputs: SearchInputs<'_>,
+    stream: ResultStream,
+) -> Result<(), Failure> {
     let mut explorer = Explorer::new(options, inputs)?;
     let mut deadline = Deadline::start(options)?;
-    let jobs = options.jobs.unwrap_or_else(|| std::thread::available_parallelism().map_or(1, |n| n.get() as u64));
+    let jobs = options
+        .jobs
+        .unwrap_or_else(|| std::thread::available_parallelism().map_or(1, |n| n.get() as u64));
     // The threads live as long as the search, since each may start a Python interpreter.
-    let threads =
-        ThreadPoolBuilder::new().num_threads(jobs.min(BATCH_SIZE) as usize).stack_size(crate::STACK_BYTES).build();
+    let threads = ThreadPoolBuilder::new()
+        .num_threads(jobs.min(BATCH_SIZE) as usize)
+        .stack_size(crate::STACK_BYTES)
+        .build();
     let threads = threads.map_err(|error| input_error(format!("--jobs: {error}")))?;
     let initial_run_count = explorer.run_count;
     let mut failing_run = None;
-    while failing_run.is_none() && options.runs.is_none_or(|runs| explorer.run_count < runs) && !deadline.must_stop() {
+    while failing_run.is_none()
+        && options.runs.is_none_or(|runs| explorer.run_count < runs)
+        && !deadline.must_stop()
+    {
         deadline.save_if_due(|deadline| {
             explorer.save_state()?;
             explorer.save_report(
@@ -44,22 +55,33 @@ pub(super) fn explore(options: &Options, inputs: SearchInputs<'_>, stream: Resul
             )
         });
         failing_run = explorer.try_batch(&threads);
-        show_progress(&format!("{} runs, coverage {}", explorer.run_count, explorer.search.coverage().len()));
+        show_progress(&format!(
+            "{} runs, coverage {}",
+            explorer.run_count,
+            explorer.search.coverage().len()
+        ));
     }
     show_progress("");
     let rate = deadline.rate_per_second(explorer.run_count - initial_run_count);
     let mut outcome = SearchOutcome::new(failing_run);
     outcome.minimise(options, inputs.limits, &deadline);
-    // Not before minimising: if the program is killed there, the resumed search has to find the failing run again.
+    // Not before minimising: if the program is killed there, the resumed search has to find the
+    // failing run again.
     explorer.save_state()?;
-    stream.print(&report::format_result(explorer.result_json(rate, &outcome), outcome.failing_scenario()))?;
+    stream.print(&report::format_result(
+        explorer.result_json(rate, &outcome),
+        outcome.failing_scenario(),
+    ))?;
     explorer.save_report(options.report.as_deref(), rate, &outcome)?;
     outcome.finish(options, &deadline)
 }
 
 impl<'a> Explorer<'a> {
     fn new(options: &'a Options, inputs: SearchInputs<'a>) -> Result<Self, Failure> {
-        let shard = options.shard.unwrap_or(Shard { number: 1, count: 1 });
+        let shard = options.shard.unwrap_or(Shard {
+            number: 1,
+            count: 1,
+        });
         let (search, run_count) = match &options.resume {
             Some(path) if path.exists() => report::load_state(path, inputs, shard)?,
             _ => {
@@ -73,7 +95,11 @@ impl<'a> Explorer<'a> {
             options,
             inputs,
             shard,
-            search: if options.unguided { search.unguided() } else { search },
+            search: if options.unguided {
+                search.unguided()
+            } else {
+                search
+            },
             run_count,
             outside_count: 0,
         })
@@ -82,10 +108,15 @@ impl<'a> Explorer<'a> {
     fn try_batch(&mut self, threads: &ThreadPool) -> Option<FailingRun> {
         // A resumed search may be in the middle of a batch.
         let left_in_batch = BATCH_SIZE - self.search.next_run_number() % BATCH_SIZE;
-        let count = self.options.runs.map_or(left_in_batch, |runs| (runs - self.run_count).min(left_in_batch));
+        let count = self.options.runs.map_or(left_in_batch, |runs| {
+            (runs - self.run_count).min(left_in_batch)
+        });
         let batch = run_batch(&self.search, count, threads);
         self.run_count += batch.len() as u64;
-        self.outside_count += batch.iter().filter(|result| result.is_outside_assumptions).count();
+        self.outside_count += batch
+            .iter()
+            .filter(|result| result.is_outside_assumptions)
+            .count();
         let failing_run = self.search.merge_batch(batch);
         if failing_run.is_none() && count == left_in_batch {
             self.search.skip((self.shard.count - 1) * BATCH_SIZE);
@@ -95,7 +126,8 @@ impl<'a> Explorer<'a> {
 
     fn result_json(&self, rate: f64, outcome: &SearchOutcome) -> JsonObject {
         let mut o = JsonObject::new();
-        o.int("runs", self.run_count).raw("runs_per_s", &format!("{rate:.0}"));
+        o.int("runs", self.run_count)
+            .raw("runs_per_s", &format!("{rate:.0}"));
         o.int("coverage", self.search.coverage().len() as u64);
         if self.outside_count > 0 {
             o.int("runs_outside_assumptions", self.outside_count as u64);
@@ -105,11 +137,21 @@ impl<'a> Explorer<'a> {
     }
 
     fn save_state(&self) -> Result<(), Failure> {
-        let Some(path) = &self.options.resume else { return Ok(()) };
-        replace_file(path, report::state_json(&self.search, self.inputs, self.shard, self.run_count).as_bytes())
+        let Some(path) = &self.options.resume else {
+            return Ok(());
+        };
+        replace_file(
+            path,
+            report::state_json(&self.search, self.inputs, self.shard, self.run_count).as_bytes(),
+        )
     }
 
-    fn save_report(&self, path: Option<&Path>, rate: f64, outcome: &SearchOutcome) -> Result<(), Failure> {
+    fn save_report(
+        &self,
+        path: Option<&Path>,
+        rate: f64,
+        outcome: &SearchOutcome,
+    ) -> Result<(), Failure> {
         let Some(path) = path else { return Ok(()) };
         let text = report::random_report_json(
             self.result_json(rate, outcome),
@@ -139,9 +181,18 @@ fn run_batch(search: &Search, runs: u64, threads: &ThreadPool) -> Vec<RunResult>
             results.push(result);
         }
     };
-    let mut all: Vec<RunResult> = threads.broadcast(|_| work()).into_iter().flatten().collect();
+    let mut all: Vec<RunResult> = threads
+        .broadcast(|_| work())
+        .into_iter()
+        .flatten()
+        .collect();
     // Which runs were tried after the first failing one depends on thread timing.
-    let first = all.iter().filter(|t| t.found.is_some()).map(|t| t.number).min().unwrap_or(u64::MAX);
+    let first = all
+        .iter()
+        .filter(|t| t.found.is_some())
+        .map(|t| t.number)
+        .min()
+        .unwrap_or(u64::MAX);
     all.retain(|t| t.number <= first);
     all
 }

@@ -31,19 +31,34 @@ pub(super) struct SearchInputs<'a> {
 impl SearchInputs<'_> {
     /// The limits as JSON. Reports and states are matched by comparing this text.
     fn limits_json(&self) -> String {
-        let Limits { faults, most, watched, condition } = self.limits;
+        let Limits {
+            faults,
+            most,
+            watched,
+            condition,
+        } = self.limits;
         let mut o = JsonObject::new();
         o.list("faults", faults.iter().map(|fault| quote(fault.name())));
         o.raw("most", &most.map_or("null".to_string(), |n| n.to_string()));
         o.list("watched", watched.iter().map(|rule| quote(rule)));
-        o.raw("condition", &condition.as_ref().map_or("null".to_string(), |c| quote(c.text())));
+        o.raw(
+            "condition",
+            &condition
+                .as_ref()
+                .map_or("null".to_string(), |c| quote(c.text())),
+        );
         o.end()
     }
 }
 
-/// A scenario without its title and captions. They do not affect a search, so rewording them must not either.
+/// A scenario without its title and captions. They do not affect a search, so rewording them must
+/// not either.
 fn without_texts(scenario: &Scenario) -> Scenario {
-    Scenario { title: String::new(), steps: Vec::new(), ..scenario.clone() }
+    Scenario {
+        title: String::new(),
+        steps: Vec::new(),
+        ..scenario.clone()
+    }
 }
 
 /// The result to print, including the smallest failing scenario.
@@ -56,7 +71,10 @@ pub(super) fn format_result(mut result: JsonObject, failing: Option<&Scenario>) 
 
 /// A violation as another replay words it.
 fn reworded(violation: &ViolationReport, run: &Run) -> ViolationReport {
-    run.violations().into_iter().find(|other| other.rule == violation.rule).unwrap_or_else(|| violation.clone())
+    run.violations()
+        .into_iter()
+        .find(|other| other.rule == violation.rule)
+        .unwrap_or_else(|| violation.clone())
 }
 
 pub(super) fn violation_json(failing_run: &FailingRun) -> String {
@@ -69,44 +87,60 @@ pub(super) fn violation_json(failing_run: &FailingRun) -> String {
         violation = reworded(&violation, &run.with_ids());
     }
     let mut v = JsonObject::new();
-    v.int("run", failing_run.number).raw("seed", &failing_run.scenario.seed.to_string());
-    v.text("rule", failing_run.violation.rule).text("explain", &violation.explain).bool("settle", failing_run.liveness);
+    v.int("run", failing_run.number)
+        .raw("seed", &failing_run.scenario.seed.to_string());
+    v.text("rule", failing_run.violation.rule)
+        .text("explain", &violation.explain)
+        .bool("settle", failing_run.liveness);
     v.end()
 }
 
-/// The result of minimising: sizes before and after, what each pass did, and the steps to the violation.
+/// The result of minimising: sizes before and after, what each pass did, and the steps to the
+/// violation.
 pub(super) fn minimised_json(minimised: &MinimisedRun) -> String {
     let replay = minimised.replay();
     let run = replay.with_ids();
     let violation = reworded(&minimised.violation, &run);
     let steps = summary_steps(&run, &violation);
     let mut o = JsonObject::new();
-    o.int("runs", minimised.runs).text("rule", minimised.violation.rule).text("explain", &violation.explain);
-    o.int("record", minimised.violation.id).bool("settle", minimised.settle);
-    o.raw("before", &size_json(minimised.before)).raw("after", &size_json(minimised.after));
+    o.int("runs", minimised.runs)
+        .text("rule", minimised.violation.rule)
+        .text("explain", &violation.explain);
+    o.int("record", minimised.violation.id)
+        .bool("settle", minimised.settle);
+    o.raw("before", &size_json(minimised.before))
+        .raw("after", &size_json(minimised.after));
     o.list(
         "passes",
         minimised.stages.iter().map(|stage| {
             let mut o = JsonObject::new();
-            o.text("pass", stage.pass.description()).int("runs", stage.tried).int("kept", stage.kept);
+            o.text("pass", stage.pass.description())
+                .int("runs", stage.tried)
+                .int("kept", stage.kept);
             o.raw("size", &size_json(stage.size)).end()
         }),
     );
     let step = |step: &Explanation| {
         let mut o = JsonObject::new();
         o.text("text", &step.sentence).int("record", step.event);
-        o.list("messages", step.arrows.iter().map(u32::to_string)).end()
+        o.list("messages", step.arrows.iter().map(u32::to_string))
+            .end()
     };
     o.list("steps", steps.iter().map(step)).end()
 }
 
 fn size_json(size: RunSize) -> String {
     let mut o = JsonObject::new();
-    o.int("acts", size.acts as u64).int("processes", size.processes as u64).int("events", size.events).end()
+    o.int("acts", size.acts as u64)
+        .int("processes", size.processes as u64)
+        .int("events", size.events)
+        .end()
 }
 
 fn features_json(coverage: &Coverage) -> impl Iterator<Item = String> {
-    coverage.features().map(|feature| quote(&format!("{feature:016x}")))
+    coverage
+        .features()
+        .map(|feature| quote(&format!("{feature:016x}")))
 }
 
 fn read_features(doc: &JsonValue<'_>) -> Result<Coverage, InputError> {
@@ -128,24 +162,53 @@ pub(super) fn random_report_json(
         .text("format", REPORT_FORMAT)
         .raw("scenario", &inputs.base.to_json_line())
         .raw("limits", &inputs.limits_json());
-    result.raw("bad", &failing.map_or("null".to_string(), Scenario::to_json_line));
-    format!("{}\n", result.list("features", features_json(coverage)).end())
+    result.raw(
+        "bad",
+        &failing.map_or("null".to_string(), Scenario::to_json_line),
+    );
+    format!(
+        "{}\n",
+        result.list("features", features_json(coverage)).end()
+    )
 }
 
 /// The report file of a systematic search.
-pub(super) fn systematic_report_json(mut result: JsonObject, base: &Scenario, failing: Option<&Scenario>) -> String {
-    result.text("format", SYSTEMATIC_REPORT_FORMAT).raw("scenario", &base.to_json_line());
-    format!("{}\n", result.raw("bad", &failing.map_or("null".to_string(), Scenario::to_json_line)).end())
+pub(super) fn systematic_report_json(
+    mut result: JsonObject,
+    base: &Scenario,
+    failing: Option<&Scenario>,
+) -> String {
+    result
+        .text("format", SYSTEMATIC_REPORT_FORMAT)
+        .raw("scenario", &base.to_json_line());
+    format!(
+        "{}\n",
+        result
+            .raw(
+                "bad",
+                &failing.map_or("null".to_string(), Scenario::to_json_line)
+            )
+            .end()
+    )
 }
 
 /// The state file for `--resume`.
-pub(super) fn state_json(search: &Search, inputs: SearchInputs<'_>, shard: Shard, run_count: u64) -> String {
+pub(super) fn state_json(
+    search: &Search,
+    inputs: SearchInputs<'_>,
+    shard: Shard,
+    run_count: u64,
+) -> String {
     let mut o = JsonObject::new();
     let json = |scenario: &Scenario| without_texts(scenario).to_json_line();
-    o.text("format", STATE_FORMAT).raw("scenario", &json(inputs.base)).raw("limits", &inputs.limits_json());
+    o.text("format", STATE_FORMAT)
+        .raw("scenario", &json(inputs.base))
+        .raw("limits", &inputs.limits_json());
     o.list("shard", [shard.number.to_string(), shard.count.to_string()]);
-    o.raw("next", &search.next_run_number().to_string()).raw("tried", &run_count.to_string());
-    o.list("features", features_json(search.coverage())).list("kept", search.corpus().iter().map(json));
+    o.raw("next", &search.next_run_number().to_string())
+        .raw("tried", &run_count.to_string());
+    o.list("features", features_json(search.coverage()))
+        .list("kept", search.corpus().iter().map(json));
     format!("{}\n", o.end())
 }
 
@@ -153,16 +216,28 @@ pub(super) fn state_json(search: &Search, inputs: SearchInputs<'_>, shard: Shard
 pub(super) fn saved_program(path: &Path) -> Option<String> {
     let text = input::read_text(path).ok()?;
     let mut keys = ["scenario", "setup", PROGRAM_KEY].into_iter();
-    keys.try_fold(JsonValue::parse(&text).ok()?, |doc, key| doc.object().ok()?.take(key))?.string().ok()
+    keys.try_fold(JsonValue::parse(&text).ok()?, |doc, key| {
+        doc.object().ok()?.take(key)
+    })?
+    .string()
+    .ok()
 }
 
 /// Reads a state file, which must belong to the same search. Also returns the number of runs tried.
-pub(super) fn load_state(path: &Path, inputs: SearchInputs<'_>, shard: Shard) -> Result<(Search, u64), Failure> {
+pub(super) fn load_state(
+    path: &Path,
+    inputs: SearchInputs<'_>,
+    shard: Shard,
+) -> Result<(Search, u64), Failure> {
     let text = input::read_text(path)?;
     read_state(&text, inputs, shard).map_err(|e| file_error(path, e))
 }
 
-fn read_state(text: &str, inputs: SearchInputs<'_>, shard: Shard) -> Result<(Search, u64), InputError> {
+fn read_state(
+    text: &str,
+    inputs: SearchInputs<'_>,
+    shard: Shard,
+) -> Result<(Search, u64), InputError> {
     let doc = JsonValue::parse(text)?;
     let mut object = doc.object()?;
     let format = object.need("format")?;
@@ -175,41 +250,64 @@ fn read_state(text: &str, inputs: SearchInputs<'_>, shard: Shard) -> Result<(Sea
     }
     let limits = object.need("limits")?;
     if limits.payload()?.json() != inputs.limits_json() {
-        return limits.error("this state file is from a search with different rules, conditions or faults");
+        return limits
+            .error("this state file is from a search with different rules, conditions or faults");
     }
     let saved_shard = object.need("shard")?;
-    let numbers = saved_shard.list()?.iter().map(|n| n.int(1, u64::MAX)).collect::<Result<Vec<u64>, InputError>>()?;
+    let numbers = saved_shard
+        .list()?
+        .iter()
+        .map(|n| n.int(1, u64::MAX))
+        .collect::<Result<Vec<u64>, InputError>>()?;
     if numbers != [shard.number, shard.count] {
         return saved_shard.error("this state file is from another shard");
     }
-    let (next, run_count) = (object.need("next")?.int(0, u64::MAX / 2)?, object.need("tried")?.int(0, u64::MAX / 2)?);
+    let (next, run_count) = (
+        object.need("next")?.int(0, u64::MAX / 2)?,
+        object.need("tried")?.int(0, u64::MAX / 2)?,
+    );
     let coverage = read_features(&object.need("features")?)?;
     let corpus = object.need("kept")?.list()?;
-    let with_texts = |corpus| Scenario { title: inputs.base.title.clone(), steps: inputs.base.steps.clone(), ..corpus };
+    let with_texts = |corpus| Scenario {
+        title: inputs.base.title.clone(),
+        steps: inputs.base.steps.clone(),
+        ..corpus
+    };
     let corpus = corpus
         .iter()
         .map(|doc| labs::parse(doc.payload()?.json()).map(with_texts))
         .collect::<Result<Vec<_>, InputError>>()?;
     object.finish()?;
-    Ok((Search::resume(inputs.base.clone(), next, coverage, corpus), run_count))
+    Ok((
+        Search::resume(inputs.base.clone(), next, coverage, corpus),
+        run_count,
+    ))
 }
 
-/// Merges reports, keeping the failing run with the lowest number. Also returns whether there is one.
+/// Merges reports, keeping the failing run with the lowest number. Also returns whether there is
+/// one.
 pub(super) fn merge(paths: &[PathBuf]) -> Result<(String, bool), Failure> {
     let (mut runs, mut coverage) = (0_u64, Coverage::default());
     let mut first: Option<ReportedFailure> = None;
     let mut inputs: Option<(Scenario, String)> = None;
     let mut report_texts: BTreeSet<String> = BTreeSet::new();
-    let identity = |(scenario, limits): &(Scenario, String)| (without_texts(scenario), limits.clone());
+    let identity =
+        |(scenario, limits): &(Scenario, String)| (without_texts(scenario), limits.clone());
     for path in paths {
         let text = input::read_text(path)?;
         if !report_texts.insert(text.clone()) {
-            return Err(file_error(path, "this report was given more than once, so its runs would count twice"));
+            return Err(file_error(
+                path,
+                "this report was given more than once, so its runs would count twice",
+            ));
         }
         let report = read_report(&text).map_err(|e| file_error(path, e))?;
         runs = runs.saturating_add(report.runs);
         coverage.add(&report.coverage);
-        if inputs.as_ref().is_some_and(|inputs| identity(inputs) != identity(&report.inputs)) {
+        if inputs
+            .as_ref()
+            .is_some_and(|inputs| identity(inputs) != identity(&report.inputs))
+        {
             return Err(file_error(
                 path,
                 "this report is from another search with a different scenario or different limits",
@@ -217,23 +315,40 @@ pub(super) fn merge(paths: &[PathBuf]) -> Result<(String, bool), Failure> {
         }
         inputs = Some(report.inputs);
         if let Some(failing) = report.failing_run
-            && first.as_ref().is_none_or(|f| failing.run_number < f.run_number)
+            && first
+                .as_ref()
+                .is_none_or(|f| failing.run_number < f.run_number)
         {
             first = Some(failing);
         }
     }
     let mut o = JsonObject::new();
-    o.raw("runs", &runs.to_string()).int("coverage", coverage.len() as u64);
+    o.raw("runs", &runs.to_string())
+        .int("coverage", coverage.len() as u64);
     let has_failure = first.is_some();
-    o.raw("violation", first.as_ref().map_or("null", |f| &f.violation_json));
-    if let Some(minimised) = first.as_ref().map(|f| &f.minimised_json).filter(|json| *json != "null") {
+    o.raw(
+        "violation",
+        first.as_ref().map_or("null", |f| &f.violation_json),
+    );
+    if let Some(minimised) = first
+        .as_ref()
+        .map(|f| &f.minimised_json)
+        .filter(|json| *json != "null")
+    {
         o.raw("shrunk", minimised);
     }
     let failing = first.as_ref().map_or("null", |f| &f.scenario_json);
-    let (scenario, limits) =
-        inputs.map_or(("null".into(), "null".into()), |(scenario, limits)| (scenario.to_json_line(), limits));
-    o.text("format", REPORT_FORMAT).raw("scenario", &scenario).raw("limits", &limits).raw("bad", failing);
-    Ok((format!("{}\n", o.list("features", features_json(&coverage)).end()), has_failure))
+    let (scenario, limits) = inputs.map_or(("null".into(), "null".into()), |(scenario, limits)| {
+        (scenario.to_json_line(), limits)
+    });
+    o.text("format", REPORT_FORMAT)
+        .raw("scenario", &scenario)
+        .raw("limits", &limits)
+        .raw("bad", failing);
+    Ok((
+        format!("{}\n", o.list("features", features_json(&coverage)).end()),
+        has_failure,
+    ))
 }
 
 struct ShardReport {
@@ -280,5 +395,10 @@ fn read_report(text: &str) -> Result<ShardReport, InputError> {
             scenario_json: labs::parse(failing_scenario.payload()?.json())?.to_json_line(),
         })
     };
-    Ok(ShardReport { runs, coverage, inputs: (scenario, limits), failing_run: failing })
+    Ok(ShardReport {
+        runs,
+        coverage,
+        inputs: (scenario, limits),
+        failing_run: failing,
+    })
 }

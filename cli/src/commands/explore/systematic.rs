@@ -27,7 +27,8 @@ struct SearchTotals {
     failing_run: Option<FailingRun>,
 }
 
-/// Tries all orders of a scenario's actions. If it has none, uses a few random requests for each successive seed.
+/// Tries all orders of a scenario's actions. If it has none, uses a few random requests for each
+/// successive seed.
 pub(super) fn explore(
     options: &Options,
     inputs: SearchInputs<'_>,
@@ -36,27 +37,51 @@ pub(super) fn explore(
 ) -> Result<(), Failure> {
     let SearchInputs { base, limits } = inputs;
     if limits.condition.is_some() {
-        return Err(input_error("--systematic only checks rules and cannot be used with --condition"));
+        return Err(input_error(
+            "--systematic only checks rules and cannot be used with --condition",
+        ));
     }
     if options.shard.is_some() || options.resume.is_some() {
-        return Err(input_error("--systematic cannot be used with --shard or --resume"));
+        return Err(input_error(
+            "--systematic cannot be used with --shard or --resume",
+        ));
     }
     let mut deadline = Deadline::start(options)?;
-    let save_report = |path: Option<&Path>, totals: &SearchTotals, rate: f64, outcome: &SearchOutcome| {
-        let Some(path) = path else { return Ok(()) };
-        replace_file(
-            path,
-            report::systematic_report_json(result_json(totals, rate, outcome), base, outcome.failing_scenario())
+    let save_report =
+        |path: Option<&Path>, totals: &SearchTotals, rate: f64, outcome: &SearchOutcome| {
+            let Some(path) = path else { return Ok(()) };
+            replace_file(
+                path,
+                report::systematic_report_json(
+                    result_json(totals, rate, outcome),
+                    base,
+                    outcome.failing_scenario(),
+                )
                 .as_bytes(),
-        )
+            )
+        };
+    let default_runs = if options.time_limit.is_some() {
+        u64::MAX
+    } else {
+        1
     };
-    let default_runs = if options.time_limit.is_some() { u64::MAX } else { 1 };
-    let runs = if base.acts.is_empty() { options.runs.unwrap_or(default_runs) } else { 1 };
+    let runs = if base.acts.is_empty() {
+        options.runs.unwrap_or(default_runs)
+    } else {
+        1
+    };
     let mut totals = SearchTotals::default();
     while totals.runs < runs && totals.failing_run.is_none() && !deadline.must_stop() {
         let seed = base.seed.wrapping_add(totals.runs);
-        let mut search =
-            SystematicSearch::new(&Scenario { seed, ..base.clone() }, limits.clone(), depth).map_err(input_error)?;
+        let mut search = SystematicSearch::new(
+            &Scenario {
+                seed,
+                ..base.clone()
+            },
+            limits.clone(),
+            depth,
+        )
+        .map_err(input_error)?;
         let before = totals.stats;
         totals.runs += 1;
         loop {
@@ -77,11 +102,18 @@ pub(super) fn explore(
         }
     }
     show_progress("");
-    print_message(totals.stats.summary(totals.exhaustive_runs == totals.runs, depth));
+    print_message(
+        totals
+            .stats
+            .summary(totals.exhaustive_runs == totals.runs, depth),
+    );
     let rate = deadline.rate_per_second(totals.stats.states);
     let mut outcome = SearchOutcome::new(totals.failing_run.take());
     outcome.minimise(options, limits, &deadline);
-    stream.print(&report::format_result(result_json(&totals, rate, &outcome), outcome.failing_scenario()))?;
+    stream.print(&report::format_result(
+        result_json(&totals, rate, &outcome),
+        outcome.failing_scenario(),
+    ))?;
     save_report(options.report.as_deref(), &totals, rate, &outcome)?;
     outcome.finish(options, &deadline)
 }
@@ -111,10 +143,23 @@ fn merge_stats(a: SearchStats, b: SearchStats) -> SearchStats {
 
 fn result_json(totals: &SearchTotals, rate: f64, outcome: &SearchOutcome) -> JsonObject {
     let mut o = JsonObject::new();
-    let SearchStats { states, again: revisited, ends, cut, longest, unreal: unreproducible } = totals.stats;
-    o.int("runs", totals.runs).int("whole", totals.exhaustive_runs).int("states", states);
-    o.raw("states_per_s", &format!("{rate:.0}")).int("known_again", revisited);
-    o.int("ends", ends).int("cut", cut).int("longest", longest as u64).int("unreal", unreproducible);
+    let SearchStats {
+        states,
+        again: revisited,
+        ends,
+        cut,
+        longest,
+        unreal: unreproducible,
+    } = totals.stats;
+    o.int("runs", totals.runs)
+        .int("whole", totals.exhaustive_runs)
+        .int("states", states);
+    o.raw("states_per_s", &format!("{rate:.0}"))
+        .int("known_again", revisited);
+    o.int("ends", ends)
+        .int("cut", cut)
+        .int("longest", longest as u64)
+        .int("unreal", unreproducible);
     outcome.add_to_json(&mut o);
     o
 }

@@ -6,7 +6,9 @@ use super::files::has_extension;
 use crate::output::write_file;
 use crate::terminal::{Failure, file_error};
 use crate::testing::worker::Outcome;
-use crate::testing::{Verdict, failing_run, format_score, format_total, paragraphs, replay_link, safe_file_stem};
+use crate::testing::{
+    Verdict, failing_run, format_score, format_total, paragraphs, replay_link, safe_file_stem,
+};
 use lightcone_core::diagram::svg::escape;
 use lightcone_core::grading::TestResult;
 use lightcone_guides::link_packing::run_link::percent_encode;
@@ -20,13 +22,16 @@ const PROLOGUE: &str = "<!doctype html>\n<html lang=\"en\">\n<meta charset=\"utf
     <meta name=\"generator\" content=\"lightcone grade\">\n";
 /// A second line of defence, since the file quotes students' programs and lecturers open it too.
 const CONTENT_POLICY: &str = "default-src 'none'; style-src 'unsafe-inline'";
-const CAPTION: &str = "The smallest failing run that was found. It may leave out some of the test’s actions.";
+const CAPTION: &str =
+    "The smallest failing run that was found. It may leave out some of the test’s actions.";
 
 pub(super) fn is_feedback_file(path: &Path) -> bool {
     let mut start = [0; PROLOGUE.len()];
     has_extension(&path.to_string_lossy(), &["html"])
         && path.symlink_metadata().is_ok_and(|file| file.is_file())
-        && File::open(path).and_then(|mut file| file.read_exact(&mut start)).is_ok()
+        && File::open(path)
+            .and_then(|mut file| file.read_exact(&mut start))
+            .is_ok()
         && start == PROLOGUE.as_bytes()
 }
 
@@ -47,19 +52,32 @@ impl FeedbackFolder {
         let mut taken = BTreeSet::new();
         let choose = |name: &str| {
             let stem = safe_file_stem(name.rsplit_once('.').map_or(name, |(stem, _)| stem));
-            let candidates =
-                (1_u64..).map(|n| if n == 1 { format!("{stem}.html") } else { format!("{stem}-{n}.html") });
+            let candidates = (1_u64..).map(|n| {
+                if n == 1 {
+                    format!("{stem}.html")
+                } else {
+                    format!("{stem}-{n}.html")
+                }
+            });
             // Some file systems ignore case.
-            let mut paths = candidates.filter(|name| taken.insert(name.to_lowercase())).map(|name| folder.join(name));
+            let mut paths = candidates
+                .filter(|name| taken.insert(name.to_lowercase()))
+                .map(|name| folder.join(name));
             paths
                 .find(|path| path.symlink_metadata().is_err() || is_feedback_file(path))
                 .expect("numbers do not run out")
         };
-        Ok(FeedbackFolder { paths: names.map(choose).collect(), site: site.into() })
+        Ok(FeedbackFolder {
+            paths: names.map(choose).collect(),
+            site: site.into(),
+        })
     }
 
     pub(super) fn write(&self, index: usize, name: &str, outcome: &Outcome) -> Result<(), Failure> {
-        let (title, total) = (format!("Test results for {}", escape(name)), format_total(&outcome.report));
+        let (title, total) = (
+            format!("Test results for {}", escape(name)),
+            format_total(&outcome.report),
+        );
         let mut html = format!(
             "{PROLOGUE}<meta http-equiv=\"Content-Security-Policy\" content=\"{CONTENT_POLICY}\">\n\
              <meta name=\"viewport\" content=\"width=device-width\">\n<title>{title}</title>\n<style>\n{}</style>\n\
@@ -67,7 +85,13 @@ impl FeedbackFolder {
             include_str!("feedback.css")
         );
         for (number, test) in outcome.report.tests.iter().enumerate() {
-            html += &self.section(test, outcome.figures.get(&number).map(|svg| with_unique_ids(svg, number)));
+            html += &self.section(
+                test,
+                outcome
+                    .figures
+                    .get(&number)
+                    .map(|svg| with_unique_ids(svg, number)),
+            );
         }
         write_file(&self.paths[index], (html + "</html>\n").as_bytes())
     }
@@ -76,17 +100,33 @@ impl FeedbackFolder {
         let verdict = Verdict::of(test);
         let (verdict, mark) = (verdict.label(), verdict.symbol());
         let class = verdict.replace(' ', "-");
-        let (name, score) = (escape(&test.name), format_score(test.points(), test.max_points));
-        let mut html =
-            format!("<section class=\"{class}\">\n<h2>{mark} {name} <small>{verdict}, {score}</small></h2>\n");
+        let (name, score) = (
+            escape(&test.name),
+            format_score(test.points(), test.max_points),
+        );
+        let mut html = format!(
+            "<section class=\"{class}\">\n<h2>{mark} {name} <small>{verdict}, {score}</small></h2>\n"
+        );
         if !test.description.is_empty() {
-            html += &format!("<p class=\"description\">{}</p>\n", escape(&test.description));
+            html += &format!(
+                "<p class=\"description\">{}</p>\n",
+                escape(&test.description)
+            );
         }
-        html.extend(paragraphs(test).iter().map(|paragraph| format!("<p>{}</p>\n", escape(paragraph))));
-        html.extend(figure.map(|svg| format!("<figure>\n{svg}<figcaption>{CAPTION}</figcaption>\n</figure>\n")));
+        html.extend(
+            paragraphs(test)
+                .iter()
+                .map(|paragraph| format!("<p>{}</p>\n", escape(paragraph))),
+        );
+        html.extend(
+            figure.map(|svg| {
+                format!("<figure>\n{svg}<figcaption>{CAPTION}</figcaption>\n</figure>\n")
+            }),
+        );
         if let Some(run) = failing_run(test) {
             let link = replay_link(&self.site, run);
-            let replay = link.map(|link| format!("<a href=\"{}\">Replay this run</a> · ", escape(&link)));
+            let replay =
+                link.map(|link| format!("<a href=\"{}\">Replay this run</a> · ", escape(&link)));
             html += &format!(
                 "<p>{}<a download=\"{}.lightcone.json\" href=\"data:application/json,{}\">Save this run</a> \
                  and drop the file on Lightcone’s page.</p>\n",
@@ -102,5 +142,6 @@ impl FeedbackFolder {
 /// The figures of one document share their ids, so each would be clipped to the first one's plot. Users' text is not
 /// affected, because its quotes are escaped.
 fn with_unique_ids(svg: &str, number: usize) -> String {
-    svg.replace(" id=\"", &format!(" id=\"f{number}-")).replace("=\"url(#", &format!("=\"url(#f{number}-"))
+    svg.replace(" id=\"", &format!(" id=\"f{number}-"))
+        .replace("=\"url(#", &format!("=\"url(#f{number}-"))
 }

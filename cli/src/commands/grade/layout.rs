@@ -1,4 +1,5 @@
-//! Tells from their paths which files are students' work, and whose. Folders and archives follow the same rules.
+//! Tells from their paths which files are students' work, and whose. Folders and archives follow
+//! the same rules.
 //!
 //! The parts of a path are separated by `/`.
 
@@ -8,11 +9,12 @@ use std::collections::{BTreeMap, BTreeSet};
 /// Moodle puts this after a student's name and number.
 const MOODLE_MARKER: &str = "_assignsubmission_";
 /// What operating systems and tools add to a folder.
-const CLUTTER: &str = "__MACOSX Thumbs.db desktop.ini __pycache__ node_modules site-packages .git .github .hg .svn .idea \
-                       .vs .vscode .history .ipynb_checkpoints .venv .env .conda .tox .mypy_cache .pytest_cache .ruff_cache";
+const CLUTTER: &str = "__MACOSX Thumbs.db desktop.ini __pycache__ node_modules site-packages .git \
+                       .github .hg .svn .idea .vs .vscode .history .ipynb_checkpoints .venv .env \
+                       .conda .tox .mypy_cache .pytest_cache .ruff_cache";
 /// What a virtual environment consists of. Its folder may hold the student's program too.
-const ENVIRONMENT_PARTS: &str =
-    "bin Scripts lib Lib lib64 include Include share etc Library Tools DLLs conda-meta pyvenv.cfg CACHEDIR.TAG";
+const ENVIRONMENT_PARTS: &str = "bin Scripts lib Lib lib64 include Include share etc Library \
+                                 Tools DLLs conda-meta pyvenv.cfg CACHEDIR.TAG";
 /// Folders for the code within one student's work.
 const SOURCE_FOLDERS: &str = "src source code";
 /// A hidden file of these kinds may be somebody's work.
@@ -29,7 +31,9 @@ pub(super) fn split_path(path: &str) -> (&str, &str) {
 
 /// `a`, `a/b` and `a/b/c` for `a/b/c`.
 fn prefixes(path: &str) -> impl Iterator<Item = &str> {
-    path.match_indices('/').map(|(i, _)| &path[..i]).chain([path])
+    path.match_indices('/')
+        .map(|(i, _)| &path[..i])
+        .chain([path])
 }
 
 /// What all paths of one student start with in Moodle's download.
@@ -37,15 +41,21 @@ pub(super) fn moodle_student(path: &str) -> Option<&str> {
     path.split_once(MOODLE_MARKER).map(|(student, _)| student)
 }
 
-/// Registrars enter a dot for the missing part of a name, as in ". Suharti". Platforms add a number to it.
+/// Registrars enter a dot for the missing part of a name, as in ". Suharti". Platforms add a number
+/// to it.
 fn is_hidden(name: &str) -> bool {
     let has_number = name.split('_').any(|part| part.parse::<u64>().is_ok());
-    name.strip_prefix('.').is_some_and(|rest| !rest.starts_with([' ', ',']) && !has_number)
+    name.strip_prefix('.')
+        .is_some_and(|rest| !rest.starts_with([' ', ',']) && !has_number)
 }
 
-/// Whether a file only accompanies another: as its metadata on macOS, or as an editor's lock or swap file.
+/// Whether a file only accompanies another: as its metadata on macOS, or as an editor's lock or
+/// swap file.
 fn is_companion(name: &str) -> bool {
-    ["._", ".#", ".~", "~$"].iter().any(|prefix| name.starts_with(prefix)) || has_extension(name, &["swp"])
+    ["._", ".#", ".~", "~$"]
+        .iter()
+        .any(|prefix| name.starts_with(prefix))
+        || has_extension(name, &["swp"])
 }
 
 /// The folder of the virtual environment that this file or folder reveals.
@@ -54,20 +64,25 @@ fn environment_folder(path: &str) -> Option<&str> {
     let (parent, folder_name) = split_path(folder);
     match (folder_name, name) {
         (_, "pyvenv.cfg" | "conda-meta") => Some(folder),
-        ("Lib" | "lib", "site-packages") | ("Scripts" | "bin", "activate" | "activate_this.py") => Some(parent),
+        ("Lib" | "lib", "site-packages") | ("Scripts" | "bin", "activate" | "activate_this.py") => {
+            Some(parent)
+        }
         (_, "site-packages") if split_path(parent).1 == "lib" => Some(split_path(parent).0),
         _ => None,
     }
 }
 
-/// Sorts files (`Some`) and folders (`None`), and removes what tools have added. Of the folders, it keeps those that are
-/// then empty, so that their students are noticed.
+/// Sorts files (`Some`) and folders (`None`), and removes what tools have added. Of the folders, it
+/// keeps those that are then empty, so that their students are noticed.
 pub(super) fn remove_clutter<T>(
     mut entries: Vec<(String, Option<T>)>,
     warn: impl Fn(String),
 ) -> Vec<(String, Option<T>)> {
     let paths = entries.iter().flat_map(|(path, _)| prefixes(path));
-    let environments: BTreeSet<String> = paths.filter_map(environment_folder).map(String::from).collect();
+    let environments: BTreeSet<String> = paths
+        .filter_map(environment_folder)
+        .map(String::from)
+        .collect();
     // An archive may list a folder besides its files.
     entries.retain(|(path, file)| file.is_some() || !environments.contains(path));
     let (mut kept, mut hidden) = (Vec::new(), BTreeSet::new());
@@ -78,7 +93,9 @@ pub(super) fn remove_clutter<T>(
                 || is_among(ENVIRONMENT_PARTS, name) && environments.contains(folder)
                 || prefix == path && file.is_some() && is_companion(name)
         };
-        let Some(removed) = prefixes(&path).find(|prefix| is_clutter(prefix) || is_hidden(split_path(prefix).1)) else {
+        let Some(removed) =
+            prefixes(&path).find(|prefix| is_clutter(prefix) || is_hidden(split_path(prefix).1))
+        else {
             kept.push((path, file));
             continue;
         };
@@ -90,35 +107,66 @@ pub(super) fn remove_clutter<T>(
         // A student's own folder can be an environment too.
         let is_only_environment =
             environments.contains(folder) && name.contains("env") && moodle_student(name).is_none();
-        kept.push((if is_only_environment { parent } else { folder }.into(), None));
+        kept.push((
+            if is_only_environment { parent } else { folder }.into(),
+            None,
+        ));
     }
     for path in hidden {
         warn(format!("{path}: skipped, because it is hidden"));
     }
     kept.sort_by(|a, b| a.0.split('/').cmp(b.0.split('/')));
     kept.dedup_by(|a, b| a.0 == b.0 && a.1.is_none() && b.1.is_none());
-    let parents: BTreeSet<String> =
-        kept.iter().flat_map(|(path, _)| prefixes(split_path(path).0)).map(String::from).collect();
+    let parents: BTreeSet<String> = kept
+        .iter()
+        .flat_map(|(path, _)| prefixes(split_path(path).0))
+        .map(String::from)
+        .collect();
     kept.retain(|(path, file)| !path.is_empty() && (file.is_some() || !parents.contains(path)));
     kept
 }
 
-/// The outermost folders and files that have no program, unless they clearly belong to a student who has one.
+/// The outermost folders and files that have no program, unless they clearly belong to a student
+/// who has one.
 pub(super) fn without_program<'a>(programs: &[&'a str], others: &[&'a str]) -> BTreeSet<&'a str> {
     let with_program: BTreeSet<&str> = programs.iter().flat_map(|path| prefixes(path)).collect();
-    let students: BTreeSet<&str> = programs.iter().filter_map(|path| moodle_student(path)).collect();
+    let students: BTreeSet<&str> = programs
+        .iter()
+        .filter_map(|path| moodle_student(path))
+        .collect();
     // A folder around everything holds the class, not a student.
-    let nested: Vec<&str> = programs.iter().chain(others).copied().filter(|path| path.contains('/')).collect();
-    let wraps = |folder: &&str| nested.iter().all(|path| prefixes(path).any(|prefix| prefix == *folder));
-    let wrappers: Vec<&str> = nested.iter().take(1).flat_map(|path| prefixes(path)).take_while(wraps).collect();
+    let nested: Vec<&str> = programs
+        .iter()
+        .chain(others)
+        .copied()
+        .filter(|path| path.contains('/'))
+        .collect();
+    let wraps = |folder: &&str| {
+        nested
+            .iter()
+            .all(|path| prefixes(path).any(|prefix| prefix == *folder))
+    };
+    let wrappers: Vec<&str> = nested
+        .iter()
+        .take(1)
+        .flat_map(|path| prefixes(path))
+        .take_while(wraps)
+        .collect();
     let mut program_counts = BTreeMap::<&str, usize>::new();
     for path in programs {
         let (folder, _) = split_path(path);
         let (parent, name) = split_path(folder);
-        *program_counts.entry(if is_among(SOURCE_FOLDERS, name) { parent } else { folder }).or_default() += 1;
+        *program_counts
+            .entry(if is_among(SOURCE_FOLDERS, name) {
+                parent
+            } else {
+                folder
+            })
+            .or_default() += 1;
     }
     // A folder with several programs may hold a tutor's group.
-    let is_student = |folder: &str| program_counts.get(folder) == Some(&1) && !wrappers.contains(&folder);
+    let is_student =
+        |folder: &str| program_counts.get(folder) == Some(&1) && !wrappers.contains(&folder);
     let has_program = |path: &str| match moodle_student(path) {
         Some(student) => students.contains(student),
         None => prefixes(path).any(is_student),
@@ -127,7 +175,12 @@ pub(super) fn without_program<'a>(programs: &[&'a str], others: &[&'a str]) -> B
         let student_bytes = moodle_student(path).map_or(0, str::len);
         prefixes(path).find(|prefix| prefix.len() > student_bytes && !with_program.contains(prefix))
     };
-    others.iter().copied().filter(|path| !has_program(path)).filter_map(outermost).collect()
+    others
+        .iter()
+        .copied()
+        .filter(|path| !has_program(path))
+        .filter_map(outermost)
+        .collect()
 }
 
 #[test]
@@ -135,13 +188,21 @@ fn students_without_a_program_are_found_at_any_depth() {
     for (paths, expected) in [
         ("al/a.py al/r.pdf bo/r.pdf bo/s.pdf", "bo"),
         ("index.html w/x/al.py w/x/bo.pdf", "index.html w/x/bo.pdf"),
-        ("g/al/src/a.py g/al/docs/r.pdf g/bo/r.pdf h/cy.py h/di.py h/ed.rar", "g/bo h/ed.rar"),
         (
-            "g/a_assignsubmission_file/a.py g/a_assignsubmission_text/t h/b_assignsubmission_file/r",
+            "g/al/src/a.py g/al/docs/r.pdf g/bo/r.pdf h/cy.py h/di.py h/ed.rar",
+            "g/bo h/ed.rar",
+        ),
+        (
+            "g/a_assignsubmission_file/a.py g/a_assignsubmission_text/t \
+             h/b_assignsubmission_file/r",
             "h/b_assignsubmission_file",
         ),
     ] {
-        let (programs, others): (Vec<&str>, Vec<&str>) = paths.split(' ').partition(|path| path.ends_with(".py"));
-        assert_eq!(Vec::from_iter(without_program(&programs, &others)).join(" "), expected);
+        let (programs, others): (Vec<&str>, Vec<&str>) =
+            paths.split(' ').partition(|path| path.ends_with(".py"));
+        assert_eq!(
+            Vec::from_iter(without_program(&programs, &others)).join(" "),
+            expected
+        );
     }
 }

@@ -20,7 +20,10 @@ const LOCAL_PAGE_URL: &str = "http://127.0.0.1:8080/";
 /// Less than `test` spends, because minimising would otherwise take most of the time for a class.
 const SHRINK_BUDGET: u32 = 40;
 
-const UNPACKER: Unpacker = Unpacker { is_wanted: is_python, file_bytes_max: PROGRAM_BYTES_MAX };
+const UNPACKER: Unpacker = Unpacker {
+    is_wanted: is_python,
+    file_bytes_max: PROGRAM_BYTES_MAX,
+};
 
 fn is_python(name: &str) -> bool {
     has_extension(name, &["py"])
@@ -38,22 +41,34 @@ pub(super) fn grade(options: &Options, tests_path: &PathBuf) -> Result<(), Failu
     // The results of an earlier run may be replaced, but a submission may not.
     let is_table = |path: &&PathBuf| {
         path.is_file()
-            && fs::read_to_string(path).is_ok_and(|old| old.trim_start_matches('\u{feff}').starts_with("File,Total"))
+            && fs::read_to_string(path)
+                .is_ok_and(|old| old.trim_start_matches('\u{feff}').starts_with("File,Total"))
     };
-    files::exclude(&mut paths, &[Some(tests_path), options.output.as_ref().filter(is_table)]);
+    files::exclude(
+        &mut paths,
+        &[Some(tests_path), options.output.as_ref().filter(is_table)],
+    );
     paths.retain(|path| !feedback::is_feedback_file(path));
     let stream = check_outputs(paths.iter().chain([tests_path]), &[options.output.as_ref()])?;
     let tests = TestsFile::read(tests_path)?;
     let programs = select_programs(UNPACKER.expand(folder, &paths)?, &tests);
     if programs.is_empty() {
-        return Err(file_error(folder, "there are no Python programs (.py) here"));
+        return Err(file_error(
+            folder,
+            "there are no Python programs (.py) here",
+        ));
     }
     let site = options.page_url.as_deref().unwrap_or(LOCAL_PAGE_URL);
     let names = programs.iter().map(|program| program.name.as_str());
-    let feedback = feedback_path.as_ref().map(|path| FeedbackFolder::create(path, names, site)).transpose()?;
+    let feedback = feedback_path
+        .as_ref()
+        .map(|path| FeedbackFolder::create(path, names, site))
+        .transpose()?;
     let grades = grade_all(&programs, &tests, feedback.as_ref(), options)?;
 
-    let columns = ["File", "Total"].into_iter().chain(tests.listing.tests.iter().map(|test| test.name.as_str()));
+    let columns = ["File", "Total"]
+        .into_iter()
+        .chain(tests.listing.tests.iter().map(|test| test.name.as_str()));
     let mut table = vec![columns.map(String::from).collect()];
     for Grade { row, problem } in grades {
         // Such a mark is not a verdict, so it must not go unnoticed.
@@ -65,11 +80,17 @@ pub(super) fn grade(options: &Options, tests_path: &PathBuf) -> Result<(), Failu
         write_file(output, csv(table.iter()).as_bytes())?;
     }
     if let Some(path) = feedback_path {
-        let hint = format!(" Its links lead to {site}; use --link URL for the page that your students use.");
+        let hint = format!(
+            " Its links lead to {site}; use --link URL for the page that your students use."
+        );
         print_message(format!(
             "Feedback is in {}.{}",
             path.display(),
-            if options.page_url.is_none() { &hint } else { "" }
+            if options.page_url.is_none() {
+                &hint
+            } else {
+                ""
+            }
         ));
     }
     Ok(())
@@ -82,8 +103,14 @@ fn feedback_path(options: &Options) -> Option<PathBuf> {
         name.push("-feedback");
         Some(table.with_file_name(name))
     };
-    let table = options.output.as_ref().filter(|table| is_replaceable(table) && !options.no_feedback);
-    options.feedback.clone().or_else(|| table.and_then(sibling_path))
+    let table = options
+        .output
+        .as_ref()
+        .filter(|table| is_replaceable(table) && !options.no_feedback);
+    options
+        .feedback
+        .clone()
+        .or_else(|| table.and_then(sibling_path))
 }
 
 /// Keeps the programs and the unreadable archives, and warns about students who handed in neither.
@@ -93,7 +120,11 @@ fn select_programs(files: Vec<HandedIn>, tests: &TestsFile) -> Vec<HandedIn> {
         let (folder, name) = split_path(&file.name);
         if is_python(name) && is_tests_file(&file, tests) {
             // A platform may have put the student's name before it.
-            others.push(if name.starts_with("test") { folder.into() } else { file.name });
+            others.push(if name.starts_with("test") {
+                folder.into()
+            } else {
+                file.name
+            });
         } else if is_python(name) || matches!(file.content, Content::Unreadable(_)) {
             programs.push(file);
         } else {
@@ -101,20 +132,35 @@ fn select_programs(files: Vec<HandedIn>, tests: &TestsFile) -> Vec<HandedIn> {
         }
     }
     if !programs.is_empty() {
-        let names: Vec<&str> = programs.iter().map(|program| program.name.as_str()).collect();
-        for name in without_program(&names, &others.iter().map(String::as_str).collect::<Vec<_>>()) {
-            warn(format!("{name}: skipped, because there is no Python program here"));
+        let names: Vec<&str> = programs
+            .iter()
+            .map(|program| program.name.as_str())
+            .collect();
+        for name in without_program(
+            &names,
+            &others.iter().map(String::as_str).collect::<Vec<_>>(),
+        ) {
+            warn(format!(
+                "{name}: skipped, because there is no Python program here"
+            ));
         }
     }
     programs
 }
 
-/// Whether a file is a copy of the tests, or another version of them: students add scenarios, and lecturers hide some.
+/// Whether a file is a copy of the tests, or another version of them: students add scenarios, and
+/// lecturers hide some.
 fn is_tests_file(file: &HandedIn, tests: &TestsFile) -> bool {
-    let Ok(source) = read(&file.content) else { return false };
+    let Ok(source) = read(&file.content) else {
+        return false;
+    };
     let has_line = |start: &str| source.lines().any(|line| line.starts_with(start));
-    source.split_whitespace().eq(tests.source.split_whitespace())
-        || split_path(&file.name).1.contains("test") && has_line("def scenario_") && !has_line("class ")
+    source
+        .split_whitespace()
+        .eq(tests.source.split_whitespace())
+        || split_path(&file.name).1.contains("test")
+            && has_line("def scenario_")
+            && !has_line("class ")
 }
 
 /// Grades several programs at a time, and returns the grades in the order of `programs`.
@@ -124,27 +170,55 @@ fn grade_all(
     feedback: Option<&FeedbackFolder>,
     options: &Options,
 ) -> Result<Vec<Grade>, Failure> {
-    let extras = feedback.map_or(Extras::NONE, |_| Extras { shrink_budget: Some(SHRINK_BUDGET), draws_figure: true });
-    let tester = Tester { tests: Some(tests), limits: options.limits, extras };
+    let extras = feedback.map_or(Extras::NONE, |_| Extras {
+        shrink_budget: Some(SHRINK_BUDGET),
+        draws_figure: true,
+    });
+    let tester = Tester {
+        tests: Some(tests),
+        limits: options.limits,
+        extras,
+    };
     let grade_one = |index: usize| {
         let HandedIn { name, content } = &programs[index];
         let outcome = match read(content) {
             Ok(program) => tester.test(&program, |_| {})?,
             Err(reason) => Outcome::unreadable(tests, &reason),
         };
-        feedback.map(|feedback| feedback.write(index, name, &outcome)).transpose()?;
-        let points = [outcome.report.points()].into_iter().chain(outcome.report.tests.iter().map(TestResult::points));
-        let row = [name.clone()].into_iter().chain(points.map(format_points)).collect();
+        feedback
+            .map(|feedback| feedback.write(index, name, &outcome))
+            .transpose()?;
+        let points = [outcome.report.points()]
+            .into_iter()
+            .chain(outcome.report.tests.iter().map(TestResult::points));
+        let row = [name.clone()]
+            .into_iter()
+            .chain(points.map(format_points))
+            .collect();
         let unchecked = outcome.report.tests.iter().find(|test| test.is_unchecked());
-        let unchecked = unchecked.map(|test| format!("the test {} was not checked against any rule", test.name));
-        Ok(Grade { row, problem: outcome.problem.or(unchecked) })
+        let unchecked = unchecked
+            .map(|test| format!("the test {} was not checked against any rule", test.name));
+        Ok(Grade {
+            row,
+            problem: outcome.problem.or(unchecked),
+        })
     };
-    let show = |done| show_progress_bar(done, programs.len(), &format!("{done} of {} graded", programs.len()));
-    let (next, done, has_failed) = (AtomicUsize::new(0), AtomicUsize::new(0), AtomicBool::new(false));
+    let show = |done| {
+        show_progress_bar(
+            done,
+            programs.len(),
+            &format!("{done} of {} graded", programs.len()),
+        )
+    };
+    let (next, done, has_failed) = (
+        AtomicUsize::new(0),
+        AtomicUsize::new(0),
+        AtomicBool::new(false),
+    );
     let work = || {
         let mut grades: Vec<(usize, Result<Grade, Failure>)> = Vec::new();
-        while let Some(index) =
-            Some(next.fetch_add(1, Relaxed)).filter(|i| *i < programs.len() && !has_failed.load(Relaxed))
+        while let Some(index) = Some(next.fetch_add(1, Relaxed))
+            .filter(|i| *i < programs.len() && !has_failed.load(Relaxed))
         {
             let grade = grade_one(index);
             has_failed.fetch_or(grade.is_err(), Relaxed);
@@ -155,9 +229,14 @@ fn grade_all(
     };
     show(0);
     // With 0, the pool has a thread for each core.
-    let pool = ThreadPoolBuilder::new().num_threads(options.jobs.unwrap_or(0) as usize).build();
-    let mut grades: Vec<_> =
-        pool.map_or_else(|_| vec![work()], |pool| pool.broadcast(|_| work())).into_iter().flatten().collect();
+    let pool = ThreadPoolBuilder::new()
+        .num_threads(options.jobs.unwrap_or(0) as usize)
+        .build();
+    let mut grades: Vec<_> = pool
+        .map_or_else(|_| vec![work()], |pool| pool.broadcast(|_| work()))
+        .into_iter()
+        .flatten()
+        .collect();
     show_progress("");
     grades.sort_by_key(|(index, _)| *index);
     grades.into_iter().map(|(_, grade)| grade).collect()
@@ -166,7 +245,9 @@ fn grade_all(
 fn read(content: &Content) -> Result<String, String> {
     match content {
         // Opening a pipe would block.
-        Content::OnDisk(path) if path.is_file() => read_program(File::open(path).map_err(|e| e.to_string())?),
+        Content::OnDisk(path) if path.is_file() => {
+            read_program(File::open(path).map_err(|e| e.to_string())?)
+        }
         Content::Unpacked(bytes) => read_program(bytes.as_slice()),
         Content::Unreadable(reason) => Err(reason.clone()),
         Content::OnDisk(_) | Content::Skipped => Err("it is not a regular file".into()),

@@ -1,6 +1,7 @@
 //! Replays answers in a [child process](crate::child).
 //!
-//! The parent sends the assignment, and then a task and a run for each replay. The child answers each with a verdict.
+//! The parent sends the assignment, and then a task and a run for each replay. The child answers
+//! each with a verdict.
 
 use crate::child::{Child, Limits, Parent, Stop};
 use crate::terminal::Failure;
@@ -19,7 +20,9 @@ impl Worker {
     pub(super) fn start(assignment: &Guide, limits: Limits) -> io::Result<Worker> {
         let mut child = Child::start("grade", limits)?;
         child.send(&assignment.handout);
-        child.receive::<()>().map_err(|_| io::Error::other("it ended while loading the assignment"))?;
+        child
+            .receive::<()>()
+            .map_err(|_| io::Error::other("it ended while loading the assignment"))?;
         Ok(Worker(child))
     }
 
@@ -33,7 +36,8 @@ impl Worker {
 /// The child's side.
 pub(super) fn serve() -> Result<(), Failure> {
     let parent = Parent::connect()?;
-    let assignment = Guide::parse(BUILT_IN, &parent.receive::<String>()?).map_err(|_| Parent::misuse())?;
+    let assignment =
+        Guide::parse(BUILT_IN, &parent.receive::<String>()?).map_err(|_| Parent::misuse())?;
     parent.send(&())?;
     loop {
         let (task, run): (usize, String) = parent.receive()?;

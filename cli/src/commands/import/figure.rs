@@ -56,7 +56,11 @@ impl FigureOptions {
         out: &Path,
     ) -> Result<(), Failure> {
         let format = self.format.for_path(out)?;
-        let title = if execution.label.is_empty() { file_name(name) } else { execution.label.clone() };
+        let title = if execution.label.is_empty() {
+            file_name(name)
+        } else {
+            execution.label.clone()
+        };
         let mut options = LogFigure::default();
         options.preset = self.size.preset;
         options.width = self.size.width;
@@ -68,19 +72,39 @@ impl FigureOptions {
         if self.caption {
             options.title.clone_from(&title);
         }
-        if self.labels.is_some_and(|labels| !LogGeometry::can_show(execution, labels)) {
-            warn(format!("--labels: {name} has no such clocks, so the option is ignored"));
+        if self
+            .labels
+            .is_some_and(|labels| !LogGeometry::can_show(execution, labels))
+        {
+            warn(format!(
+                "--labels: {name} has no such clocks, so the option is ignored"
+            ));
         }
         let figure = options.lay_out(execution);
         let (scene, theme) = (&figure.scene, self.theme);
-        self.size.save(out, format, scene, theme, &title, || svg::write_log(scene, execution, theme, &title))?;
+        self.size.save(out, format, scene, theme, &title, || {
+            svg::write_log(scene, execution, theme, &title)
+        })?;
         if let Some(step) = figure.next_step {
-            let subject = pluralize(figure.omitted as u64, "later event has", "later events have");
-            let whole = if options.preset == Some(FigurePreset::Slide) { "" } else { ", or write an SVG file" };
-            warn(format!("{subject} no room in the figure; continue with --from-step {step}{whole}"));
+            let subject = pluralize(
+                figure.omitted as u64,
+                "later event has",
+                "later events have",
+            );
+            let whole = if options.preset == Some(FigurePreset::Slide) {
+                ""
+            } else {
+                ", or write an SVG file"
+            };
+            warn(format!(
+                "{subject} no room in the figure; continue with --from-step {step}{whole}"
+            ));
         }
         if scene.clockless > 0 {
-            warn(format!("{} no room; use a larger --width", pluralize(scene.clockless, "clock has", "clocks have")));
+            warn(format!(
+                "{} no room; use a larger --width",
+                pluralize(scene.clockless, "clock has", "clocks have")
+            ));
         }
         Ok(())
     }
@@ -90,21 +114,35 @@ impl FigureOptions {
         if [self.from_step, self.to_step, self.from_us, self.to_us] == [None; 4] {
             return Ok(None);
         }
-        let mut steps: Vec<u32> = execution.placements().iter().map(|place| place.step).collect();
-        let (from, to) = (self.from_step.unwrap_or(1), self.to_step.unwrap_or(u64::MAX));
+        let mut steps: Vec<u32> = execution
+            .placements()
+            .iter()
+            .map(|place| place.step)
+            .collect();
+        let (from, to) = (
+            self.from_step.unwrap_or(1),
+            self.to_step.unwrap_or(u64::MAX),
+        );
         let last = steps.iter().copied().max().unwrap_or(0);
         if from > to {
             return Err(input_error("--from-step must not be after --to-step"));
         }
         if from > u64::from(last) {
-            return Err(input_error(format!("--from-step: the log ends at step {last}")));
+            return Err(input_error(format!(
+                "--from-step: the log ends at step {last}"
+            )));
         }
         if self.from_us.or(self.to_us).is_some() {
-            steps = self.events_in_time_range(execution)?.into_iter().map(|n| steps[n]).collect();
+            steps = self
+                .events_in_time_range(execution)?
+                .into_iter()
+                .map(|n| steps[n])
+                .collect();
         }
         steps.retain(|step| (from..=to).contains(&u64::from(*step)));
         let ends = steps.iter().copied().min().zip(steps.iter().copied().max());
-        ends.map(Some).ok_or_else(|| input_error("--from-ms, --to-ms: the log has no event in this range"))
+        ends.map(Some)
+            .ok_or_else(|| input_error("--from-ms, --to-ms: the log has no event in this range"))
     }
 
     fn events_in_time_range(&self, execution: &Execution) -> Result<Vec<usize>, Failure> {
@@ -113,14 +151,25 @@ impl FigureOptions {
             return Err(input_error("--from-ms must be before --to-ms"));
         }
         let times: Vec<Option<u64>> = execution.events.iter().map(LogEvent::time_us).collect();
-        let Some((first, last)) = times.iter().flatten().min().zip(times.iter().flatten().max()) else {
+        let Some((first, last)) = times
+            .iter()
+            .flatten()
+            .min()
+            .zip(times.iter().flatten().max())
+        else {
             return Err(input_error(
-                "--from-ms, --to-ms: this log has no times with a known unit; use --from-step and --to-step",
+                "--from-ms, --to-ms: this log has no times with a known unit; use --from-step and \
+                 --to-step",
             ));
         };
         if from_us > last - first {
-            return Err(input_error(format!("--from-ms: the log ends at {} ms", millis_text(last - first))));
+            return Err(input_error(format!(
+                "--from-ms: the log ends at {} ms",
+                millis_text(last - first)
+            )));
         }
-        Ok((0..times.len()).filter(|n| times[*n].is_some_and(|us| (from_us..=to_us).contains(&(us - first)))).collect())
+        Ok((0..times.len())
+            .filter(|n| times[*n].is_some_and(|us| (from_us..=to_us).contains(&(us - first))))
+            .collect())
     }
 }

@@ -8,18 +8,23 @@ use std::collections::BTreeSet;
 const LISTED_LANES_MAX: usize = 12;
 const ALTERNATIVES_MAX: usize = 3;
 
-/// Where the order of events comes from. Each sentence appears once, since a file of traces has thousands of executions.
+/// Where the order of events comes from. Each sentence appears once, since a file of traces has
+/// thousands of executions.
 pub(super) fn about_order(log: &ParsedLog) -> BTreeSet<String> {
     let note = |execution: &Execution| match execution.clocks {
         _ if execution.has_version_vectors() => Some(
-            "a receive does not advance its process's own entry, so the clocks are taken to count only writes or sends"
+            "a receive does not advance its process's own entry, so the clocks are taken to count \
+             only writes or sends"
                 .into(),
         ),
-        ClockKind::Messages => {
-            Some("no vector clocks, so the order is inferred only from messages with ids or recorded calls".into())
-        }
+        ClockKind::Messages => Some(
+            "no vector clocks, so the order is inferred only from messages with ids or recorded \
+             calls"
+                .into(),
+        ),
         ClockKind::Inferred => Some(format!(
-            "no vector clocks, so the order across processes follows {} and is not causal; arrows are inferred from the text",
+            "no vector clocks, so the order across processes follows {} and is not causal; arrows \
+             are inferred from the text",
             execution.order.source()
         )),
         ClockKind::Vector | ClockKind::Lamport => None,
@@ -27,35 +32,49 @@ pub(super) fn about_order(log: &ParsedLog) -> BTreeSet<String> {
     log.executions.iter().filter_map(note).collect()
 }
 
-/// The lanes, the lines used, any doubts, and the options that change them. A user's expression has no reading.
+/// The lanes, the lines used, any doubts, and the options that change them. A user's expression has
+/// no reading.
 pub(super) fn about_reading(log: &ParsedLog, reading: Option<&Reading>) -> Vec<String> {
     let Some(reading) = reading.filter(|reading| !reading.preview.is_empty()) else {
         return Vec::from_iter(log.ignored_clocks_warning());
     };
     let mut seen = BTreeSet::new();
-    let hosts = log.executions.iter().flat_map(|execution| &execution.hosts).filter(|host| seen.insert(*host));
+    let hosts = log
+        .executions
+        .iter()
+        .flat_map(|execution| &execution.hosts)
+        .filter(|host| seen.insert(*host));
     let mut lanes = Vec::from_iter(hosts.map(|host| shorten(host, 60)));
     let count = pluralize(lanes.len() as u64, "lane", "lanes");
     if lanes.len() > LISTED_LANES_MAX {
         lanes.splice(LISTED_LANES_MAX.., ["…".into()]);
     }
-    let (used, total) =
-        (with_thousands(reading.lines_used as u64), pluralize(reading.lines_total as u64, "line", "lines"));
+    let (used, total) = (
+        with_thousands(reading.lines_used as u64),
+        pluralize(reading.lines_total as u64, "line", "lines"),
+    );
     let mut notes = vec![format!(
         "{count} ({}) from {used} of {total}; --process, --time and --clock change this reading",
         lanes.join(", ")
     )];
-    notes.extend(reading.doubts.iter().map(|doubt| format!("WARNING: {doubt}")));
+    notes.extend(
+        reading
+            .doubts
+            .iter()
+            .map(|doubt| format!("WARNING: {doubt}")),
+    );
     if !reading.doubts.is_empty() {
         let others = log
             .process_choices
             .iter()
             .filter(|choice| choice.is_likely && Some(&choice.rule) != log.process_rule.as_ref());
-        notes.extend(
-            others
-                .take(ALTERNATIVES_MAX)
-                .map(|choice| format!("--process {} gives {}", shell_quote(&choice.rule.to_string()), choice.examples)),
-        );
+        notes.extend(others.take(ALTERNATIVES_MAX).map(|choice| {
+            format!(
+                "--process {} gives {}",
+                shell_quote(&choice.rule.to_string()),
+                choice.examples
+            )
+        }));
     }
     notes
 }

@@ -7,7 +7,9 @@ use crate::output::check_outputs;
 use crate::terminal::{Failure, file_error, input_error, warn};
 use lightcone_core::base::decode::strip_ansi_escapes;
 use lightcone_core::base::json::JsonObject;
-use lightcone_core::consistency::{Model, SearchLimits, TestVerdict, Verdict, check_history, parse_maelstrom_history};
+use lightcone_core::consistency::{
+    Model, SearchLimits, TestVerdict, Verdict, check_history, parse_maelstrom_history,
+};
 use lightcone_core::log_import::{Execution, LogFormat, MaelstromTest, read_with_format};
 use std::path::{Path, PathBuf};
 
@@ -19,67 +21,126 @@ struct Judgement {
     evidence: String,
 }
 
-/// The files that the arguments stand for, each with its name, if they are a folder or a history with node logs.
+/// The files that the arguments stand for, each with its name, if they are a folder or a history
+/// with node logs.
 pub(super) fn test_files(arguments: &[&String]) -> Result<Option<Vec<(String, PathBuf)>>, Failure> {
     let first = Path::new(arguments[0]);
     if let ([_], true) = (arguments, first.is_dir()) {
         let root = first.canonicalize().map_err(|e| file_error(first, e))?;
         // The history is beside this folder.
-        let (folder, root) =
-            if root.ends_with("node-logs") { (first.join(".."), root.parent()) } else { (first.into(), Some(&*root)) };
+        let (folder, root) = if root.ends_with("node-logs") {
+            (first.join(".."), root.parent())
+        } else {
+            (first.into(), Some(&*root))
+        };
         let mut files = Vec::new();
-        list_files(&folder, &root.and_then(Path::file_name).unwrap_or_default().to_string_lossy(), &mut files)?;
+        list_files(
+            &folder,
+            &root
+                .and_then(Path::file_name)
+                .unwrap_or_default()
+                .to_string_lossy(),
+            &mut files,
+        )?;
         return Ok(Some(files));
     }
     let names: Vec<String> = arguments.iter().map(|path| file_name(path)).collect();
-    let is_test =
-        |test: MaelstromTest| names.len() > 1 && test.history.is_some() && test.files().count() == names.len();
-    Ok(MaelstromTest::find(&names)
-        .is_some_and(is_test)
-        .then(|| names.iter().cloned().zip(arguments.iter().map(PathBuf::from)).collect()))
+    let is_test = |test: MaelstromTest| {
+        names.len() > 1 && test.history.is_some() && test.files().count() == names.len()
+    };
+    Ok(MaelstromTest::find(&names).is_some_and(is_test).then(|| {
+        names
+            .iter()
+            .cloned()
+            .zip(arguments.iter().map(PathBuf::from))
+            .collect()
+    }))
 }
 
 pub(super) fn command(options: &Options, files: Vec<(String, PathBuf)>) -> Result<(), Failure> {
     let name = &options.log;
-    let file_options =
-        [&options.parser, &options.delimiter, &options.process, &options.time, &options.clock, &options.band];
+    let file_options = [
+        &options.parser,
+        &options.delimiter,
+        &options.process,
+        &options.time,
+        &options.clock,
+        &options.band,
+    ];
     if file_options.into_iter().any(Option::is_some) || options.execution != 1 {
-        return Err(input_error(format!("{name}: a Maelstrom test takes only the options for pictures")));
+        return Err(input_error(format!(
+            "{name}: a Maelstrom test takes only the options for pictures"
+        )));
     }
     let (names, paths): (Vec<String>, Vec<PathBuf>) = files.into_iter().unzip();
     let test = MaelstromTest::find(&names).ok_or_else(|| {
-        input_error(format!("{name}: this folder has no Maelstrom test (node-logs or history.edn); name a log file"))
+        input_error(format!(
+            "{name}: this folder has no Maelstrom test (node-logs or history.edn); name a log file"
+        ))
     })?;
-    let inputs: Vec<String> = test.files().map(|n| paths[n].display().to_string()).collect();
+    let inputs: Vec<String> = test
+        .files()
+        .map(|n| paths[n].display().to_string())
+        .collect();
     let stream = check_outputs(&inputs, &[options.output.as_ref()])?;
     warn_about(name, test.choice_note());
-    let execution = read_node_logs(name, &test.node_logs.iter().map(|n| &paths[*n]).collect::<Vec<_>>())?;
+    let execution = read_node_logs(
+        name,
+        &test
+            .node_logs
+            .iter()
+            .map(|n| &paths[*n])
+            .collect::<Vec<_>>(),
+    )?;
     let judgement = judge(test.history.map(|n| paths[n].as_path()))?;
-    warn(format!("{name}: {}. {}", judgement.words, judgement.evidence));
+    warn(format!(
+        "{name}: {}. {}",
+        judgement.words, judgement.evidence
+    ));
     match (&execution, &options.output) {
         (Some(execution), Some(out)) => options.figure.write(execution, &test.folder, &[], out)?,
         (None, out) if out.is_some() || judgement.verdict.is_none() => {
-            return Err(input_error(format!("{name}: {}", MaelstromTest::NO_MESSAGES)));
+            return Err(input_error(format!(
+                "{name}: {}",
+                MaelstromTest::NO_MESSAGES
+            )));
         }
         (None, _) => warn_about(name, [MaelstromTest::NO_MESSAGES]),
         (Some(_), None) => {}
     }
     let execution = execution.unwrap_or_default();
     let mut o = JsonObject::new();
-    o.int("lost_messages", execution.lost.len() as u64).text("test", &test.folder);
+    o.int("lost_messages", execution.lost.len() as u64)
+        .text("test", &test.folder);
     if let Some(model) = judgement.model {
         o.text("model", model.name());
     }
-    o.text("verdict", &judgement.words).text("evidence", &judgement.evidence);
-    stream.print(&format!("{},{}\n", summary_json(&execution).trim_end_matches('}'), &o.end()[1..]))?;
-    if judgement.verdict == Some(Verdict::No) { Err(Failure::Violated) } else { Ok(()) }
+    o.text("verdict", &judgement.words)
+        .text("evidence", &judgement.evidence);
+    stream.print(&format!(
+        "{},{}\n",
+        summary_json(&execution).trim_end_matches('}'),
+        &o.end()[1..]
+    ))?;
+    if judgement.verdict == Some(Verdict::No) {
+        Err(Failure::Violated)
+    } else {
+        Ok(())
+    }
 }
 
 /// Lists the files below a folder, each with its path from `name` on.
-fn list_files(folder: &Path, name: &str, files: &mut Vec<(String, PathBuf)>) -> Result<(), Failure> {
+fn list_files(
+    folder: &Path,
+    name: &str,
+    files: &mut Vec<(String, PathBuf)>,
+) -> Result<(), Failure> {
     for entry in folder.read_dir().map_err(|e| file_error(folder, e))? {
         let entry = entry.map_err(|e| file_error(folder, e))?;
-        let (name, path) = (format!("{name}/{}", entry.file_name().to_string_lossy()), entry.path());
+        let (name, path) = (
+            format!("{name}/{}", entry.file_name().to_string_lossy()),
+            entry.path(),
+        );
         if !path.is_dir() {
             files.push((name, path));
         } else if MaelstromTest::may_be_in(&name) {
@@ -89,34 +150,80 @@ fn list_files(folder: &Path, name: &str, files: &mut Vec<(String, PathBuf)>) -> 
     Ok(())
 }
 
-/// Reads the logs as one execution, and warns about what they lack. `None` if they have no messages.
+/// Reads the logs as one execution, and warns about what they lack. `None` if they have no
+/// messages.
 fn read_node_logs(name: &str, paths: &[&PathBuf]) -> Result<Option<Execution>, Failure> {
     let files = JoinedFiles::read(name, paths)?;
-    let warn_at = |line: usize, message: &str| warn(format!("{}: {message}", files.locate(line, "")));
+    let warn_at =
+        |line: usize, message: &str| warn(format!("{}: {message}", files.locate(line, "")));
     let plain = strip_ansi_escapes(&files.text);
-    let mut log = read_with_format(plain.as_ref().unwrap_or(&files.text), 1, LogFormat::Maelstrom);
-    let Some(execution) = log.executions.pop().filter(|execution| !execution.events.is_empty()) else {
+    let mut log = read_with_format(
+        plain.as_ref().unwrap_or(&files.text),
+        1,
+        LogFormat::Maelstrom,
+    );
+    let Some(execution) = log
+        .executions
+        .pop()
+        .filter(|execution| !execution.events.is_empty())
+    else {
         return Ok(None);
     };
     if let Some((line, count)) = log.left_over {
-        warn_at(line, &format!("{} not part of any event", super::format_line_count(count)));
+        warn_at(
+            line,
+            &format!("{} not part of any event", super::format_line_count(count)),
+        );
     }
     for warnings in [&execution.gaps, &execution.impossible] {
-        warnings.iter().take(WARNINGS_MAX).for_each(|warning| warn_at(warning.line, &warning.what));
+        warnings
+            .iter()
+            .take(WARNINGS_MAX)
+            .for_each(|warning| warn_at(warning.line, &warning.what));
         if warnings.len() > WARNINGS_MAX {
-            warn(format!("{name}: and {} more like these", warnings.len() - WARNINGS_MAX));
+            warn(format!(
+                "{name}: and {} more like these",
+                warnings.len() - WARNINGS_MAX
+            ));
         }
     }
     Ok(Some(execution))
 }
 
 fn judge(path: Option<&Path>) -> Result<Judgement, Failure> {
-    let unchecked = |evidence: String| Judgement { model: None, verdict: None, words: "not checked".into(), evidence };
-    let Some(path) = path else { return Ok(unchecked(MaelstromTest::NO_HISTORY.into())) };
+    let unchecked = |evidence: String| Judgement {
+        model: None,
+        verdict: None,
+        words: "not checked".into(),
+        evidence,
+    };
+    let Some(path) = path else {
+        return Ok(unchecked(MaelstromTest::NO_HISTORY.into()));
+    };
     let checked = parse_maelstrom_history(&read_text(path)?).and_then(|(model, history)| {
-        let result = check_history(&history, model, model.consistencies()[0], SearchLimits::default())?;
-        let TestVerdict { verdict, words, evidence, .. } = TestVerdict::new(&history, &result);
-        Ok(Judgement { model: Some(model), verdict: Some(verdict), words, evidence })
+        let result = check_history(
+            &history,
+            model,
+            model.consistencies()[0],
+            SearchLimits::default(),
+        )?;
+        let TestVerdict {
+            verdict,
+            words,
+            evidence,
+            ..
+        } = TestVerdict::new(&history, &result);
+        Ok(Judgement {
+            model: Some(model),
+            verdict: Some(verdict),
+            words,
+            evidence,
+        })
     });
-    Ok(checked.unwrap_or_else(|e| unchecked(format!("{}: {e}.", path.file_name().unwrap_or_default().display()))))
+    Ok(checked.unwrap_or_else(|e| {
+        unchecked(format!(
+            "{}: {e}.",
+            path.file_name().unwrap_or_default().display()
+        ))
+    }))
 }

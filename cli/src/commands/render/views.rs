@@ -29,8 +29,15 @@ pub(super) fn command(options: &Options) -> Result<(), Failure> {
     let index = DiagramIndex::of(&run);
     let mut source = ViewSource::of(&run, &index);
     source.clocks = options.labels.unwrap_or(source.clocks);
-    let title = options.view.as_ref().map_or_else(|| Ok(source.main_view()), |id| find_view(source, id))?;
-    if options.slides { write_slides(source, &title, options) } else { write_view(source, title, options) }
+    let title = options
+        .view
+        .as_ref()
+        .map_or_else(|| Ok(source.main_view()), |id| find_view(source, id))?;
+    if options.slides {
+        write_slides(source, &title, options)
+    } else {
+        write_view(source, title, options)
+    }
 }
 
 fn reject_diagram_options(options: &Options) -> Result<(), Failure> {
@@ -45,13 +52,21 @@ fn reject_diagram_options(options: &Options) -> Result<(), Failure> {
         ("--detail", !options.slides && options.detail.is_some()),
         ("--step", options.slides && options.step.is_some()),
         ("--width", options.slides && options.width.is_some()),
-        ("--preset", options.slides && options.preset.is_some_and(|preset| preset != FigurePreset::Slide)),
+        (
+            "--preset",
+            options.slides
+                && options
+                    .preset
+                    .is_some_and(|preset| preset != FigurePreset::Slide),
+        ),
     ];
     let mode = if options.slides { "--slides" } else { "--view" };
     given
         .iter()
         .find(|(_, is_given)| *is_given)
-        .map_or(Ok(()), |(option, _)| Err(input_error(format!("{option}: cannot be used with {mode}"))))
+        .map_or(Ok(()), |(option, _)| {
+            Err(input_error(format!("{option}: cannot be used with {mode}")))
+        })
 }
 
 fn find_view(source: ViewSource<'_>, id: &str) -> Result<String, Failure> {
@@ -59,45 +74,79 @@ fn find_view(source: ViewSource<'_>, id: &str) -> Result<String, Failure> {
     let found = names.iter().find(|name| name.id == id || name.title == id);
     found.map(|name| name.title.clone()).ok_or_else(|| {
         let ids = Vec::from_iter(names.iter().map(|name| name.id.as_str()));
-        input_error(format!("--view: there is no view {id:?}; this run has {}", ids.join(", ")))
+        input_error(format!(
+            "--view: there is no view {id:?}; this run has {}",
+            ids.join(", ")
+        ))
     })
 }
 
 fn write_view(source: ViewSource<'_>, title: String, options: &Options) -> Result<(), Failure> {
-    if let Some(format) = options.format.filter(|format| format.source() != ExportSource::Scene) {
+    if let Some(format) = options
+        .format
+        .filter(|format| format.source() != ExportSource::Scene)
+    {
         return Err(input_error(format!(
             "--format: a view is a picture, so it cannot be written as {}",
             format.extension()
         )));
     }
-    let format = picture::output_format(&options.output, options.format, &picture::PICTURE_FORMATS)?;
+    let format =
+        picture::output_format(&options.output, options.format, &picture::PICTURE_FORMATS)?;
     let mut figure = ViewFigure::default();
     figure.view = title;
     figure.moment = options.step.unwrap_or_default();
     figure.preset = options.preset;
     figure.width = options.width;
     figure.has_title = options.caption || figure.moment == Moment::EveryStep;
-    let scene = figure.lay_out(source).map_err(|problem| input_error(format!("--step: {problem}")))?;
+    let scene = figure
+        .lay_out(source)
+        .map_err(|problem| input_error(format!("--step: {problem}")))?;
     let svg = || write_plain(&scene, options.theme, &figure.view);
     match format {
-        ExportFormat::Png => write_file(&options.output, &picture::encode_png(&scene, &svg(), options.png_scale())?),
-        _ => picture::save(&options.output, format, &scene, options.theme, &figure.view, svg),
+        ExportFormat::Png => write_file(
+            &options.output,
+            &picture::encode_png(&scene, &svg(), options.png_scale())?,
+        ),
+        _ => picture::save(
+            &options.output,
+            format,
+            &scene,
+            options.theme,
+            &figure.view,
+            svg,
+        ),
     }
 }
 
 fn slide_format(options: &Options) -> Result<SlideFormat, Failure> {
     let out = &options.output;
-    let extension = out.extension().unwrap_or_default().to_string_lossy().to_lowercase();
-    match options.format.map_or(extension.as_str(), |format| format.extension()) {
-        "pdf" => picture::output_format(out, Some(ExportFormat::Pdf), &[ExportFormat::Pdf]).map(|_| SlideFormat::Pdf),
+    let extension = out
+        .extension()
+        .unwrap_or_default()
+        .to_string_lossy()
+        .to_lowercase();
+    match options
+        .format
+        .map_or(extension.as_str(), |format| format.extension())
+    {
+        "pdf" => picture::output_format(out, Some(ExportFormat::Pdf), &[ExportFormat::Pdf])
+            .map(|_| SlideFormat::Pdf),
         _ if is_stdout(out) => Err(input_error("--slides: standard output needs --format pdf")),
         "png" => Ok(SlideFormat::Png),
         "gif" => Ok(SlideFormat::Gif),
-        _ => Err(input_error(format!("{}: the file extension of slides must be one of .pdf .png .gif", out.display()))),
+        _ => Err(input_error(format!(
+            "{}: the file extension of slides must be one of .pdf .png .gif",
+            out.display()
+        ))),
     }
 }
 
-fn write_slides(source: ViewSource<'_>, view_title: &str, options: &Options) -> Result<(), Failure> {
+fn write_slides(
+    source: ViewSource<'_>,
+    view_title: &str,
+    options: &Options,
+) -> Result<(), Failure> {
     let (format, out) = (slide_format(options)?, &options.output);
     let detail = match options.detail {
         None => Some(DetailLevel::Automatic),
@@ -105,10 +154,19 @@ fn write_slides(source: ViewSource<'_>, view_title: &str, options: &Options) -> 
         Some(Detail::Summary) => Some(DetailLevel::Summary),
         Some(Detail::All) => None,
     };
-    let slides =
-        lay_out_slides(source, view_title, detail).map_err(|problem| input_error(format!("--slides: {problem}")))?;
+    let slides = lay_out_slides(source, view_title, detail)
+        .map_err(|problem| input_error(format!("--slides: {problem}")))?;
     // Without its printed size, a slide has whole numbers of pixels.
-    let svg = |scene: &Scene| write_plain(&Scene { millimetres: None, ..scene.clone() }, options.theme, "");
+    let svg = |scene: &Scene| {
+        write_plain(
+            &Scene {
+                millimetres: None,
+                ..scene.clone()
+            },
+            options.theme,
+            "",
+        )
+    };
     match format {
         SlideFormat::Png => slides.iter().enumerate().try_for_each(|(index, slide)| {
             let path = out.with_file_name(png_name(
@@ -119,24 +177,42 @@ fn write_slides(source: ViewSource<'_>, view_title: &str, options: &Options) -> 
             check_outputs([&options.scenario], &[Some(&path)])?;
             write_file(
                 &path,
-                &picture::encode_png(&slide.scene, &svg(&slide.scene), options.scale.unwrap_or(PNG_SCALE))?,
+                &picture::encode_png(
+                    &slide.scene,
+                    &svg(&slide.scene),
+                    options.scale.unwrap_or(PNG_SCALE),
+                )?,
             )
         }),
-        SlideFormat::Gif if options.scale.is_some() => Err(input_error("--scale: a GIF always has 1440 × 810 pixels")),
+        SlideFormat::Gif if options.scale.is_some() => {
+            Err(input_error("--scale: a GIF always has 1440 × 810 pixels"))
+        }
         SlideFormat::Gif => {
             let mut gif = GifWriter::default();
             for slide in &slides {
                 gif.add(
                     slide,
-                    picture::render_svg(&svg(&slide.scene), &picture::load_fonts(&slide.scene), GifWriter::SCALE)?
-                        .take(),
+                    picture::render_svg(
+                        &svg(&slide.scene),
+                        &picture::load_fonts(&slide.scene),
+                        GifWriter::SCALE,
+                    )?
+                    .take(),
                 );
             }
             write_file(out, &gif.finish())
         }
         _ => {
             let pages = Vec::from_iter(slides.into_iter().map(|slide| Page::from(slide.scene)));
-            write_file(out, &pdf::write_pages(&pages, options.theme, &Story::of(source.run).title, PDF_FONTS))
+            write_file(
+                out,
+                &pdf::write_pages(
+                    &pages,
+                    options.theme,
+                    &Story::of(source.run).title,
+                    PDF_FONTS,
+                ),
+            )
         }
     }
 }

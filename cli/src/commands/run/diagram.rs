@@ -1,4 +1,5 @@
-//! The space-time diagram as text: one column per process, one row per event, and time running downwards.
+//! The space-time diagram as text: one column per process, one row per event, and time running
+//! downwards.
 
 use crate::terminal::{BOLD, ERROR_STYLE, FAINT, escape_controls};
 use anstyle::Style;
@@ -11,27 +12,46 @@ use lightcone_core::trace::{LAYER_LINK, NO_NODE, NONE, NodeId, Record, RecordId,
 const LANE_WIDTH: usize = 3;
 /// Descriptions get at least this many columns, even if the lanes fill the terminal.
 const TEXT_WIDTH_MIN: usize = 30;
-const LEGEND: &str = "● event  ○ request, reply or change of state  ├─>● message arrives\n\
-                      × crash or lost message  ┊ crashed or paused  ! part of a violation";
+const LEGEND: &str = "● event  ○ request, reply or change of state  ├─>● message arrives\n× crash \
+                      or lost message  ┊ crashed or paused  ! part of a violation";
 
 /// The diagram, with ANSI styles, wrapped at `width` columns.
 pub(super) fn format_diagram(run: &Run, width: usize) -> String {
     let (trace, index) = (run.trace(), DiagramIndex::of(run));
-    let blamed: Vec<RecordId> = run.violations().into_iter().flat_map(|v| v.events.into_iter().chain([v.id])).collect();
-    let (id_width, time_width) = (trace.len().to_string().len().max(2), format_millis(trace.last_us()).len());
+    let blamed: Vec<RecordId> = run
+        .violations()
+        .into_iter()
+        .flat_map(|v| v.events.into_iter().chain([v.id]))
+        .collect();
+    let (id_width, time_width) = (
+        trace.len().to_string().len().max(2),
+        format_millis(trace.last_us()).len(),
+    );
     let margin = |id: &str, time: &str| format!("{id:>id_width$} {time:>time_width$}");
     let blank = margin("", "");
-    let text_width = width.saturating_sub(blank.len() + 3 + LANE_WIDTH * trace.width()).max(TEXT_WIDTH_MIN);
+    let text_width = width
+        .saturating_sub(blank.len() + 3 + LANE_WIDTH * trace.width())
+        .max(TEXT_WIDTH_MIN);
     let mut out = String::new();
     for (row, names) in header_rows(run.display_names()).iter().enumerate().rev() {
-        let margin = if row == 0 { &margin("id", "ms") } else { &blank };
+        let margin = if row == 0 {
+            &margin("id", "ms")
+        } else {
+            &blank
+        };
         out += &format!("{BOLD}{margin}   {names}{BOLD:#}\n");
     }
-    let mut lanes: Vec<char> = format!("{:LANE_WIDTH$}", '│').repeat(trace.width()).chars().collect();
+    let mut lanes: Vec<char> = format!("{:LANE_WIDTH$}", '│')
+        .repeat(trace.width())
+        .chars()
+        .collect();
     let mut hidden = 0;
     for id in 0..trace.len() {
         let (record, is_blamed) = (trace.record(id), blamed.contains(&id));
-        if !is_blamed && run.event_name(id).is_none() && (is_housekeeping(record) || index.is_routine(id)) {
+        if !is_blamed
+            && run.event_name(id).is_none()
+            && (is_housekeeping(record) || index.is_routine(id))
+        {
             hidden += u32::from(record.kind != RecordKind::Boot);
             continue;
         }
@@ -40,12 +60,25 @@ pub(super) fn format_diagram(run: &Run, width: usize) -> String {
             RecordKind::Restart | RecordKind::Resume => lanes[lane_column(record.node)] = '│',
             _ => {}
         }
-        let (flag, style) = if is_blamed { ('!', ERROR_STYLE) } else { (' ', Style::new()) };
+        let (flag, style) = if is_blamed {
+            ('!', ERROR_STYLE)
+        } else {
+            (' ', Style::new())
+        };
         let margin = margin(&id.to_string(), &format_millis(record.at_us));
-        let first = format!("{FAINT}{margin}{FAINT:#} {style}{flag}{style:#} {}", draw_row(run, record, lanes.clone()));
+        let first = format!(
+            "{FAINT}{margin}{FAINT:#} {style}{flag}{style:#} {}",
+            draw_row(run, record, lanes.clone())
+        );
         let continued = format!("{blank}   {}", String::from_iter(&lanes));
-        for (i, line) in textwrap::wrap(&escape_controls(&describe_record(run, id)), text_width).iter().enumerate() {
-            out += &format!("{}{style}{line}{style:#}\n", if i == 0 { &first } else { &continued });
+        for (i, line) in textwrap::wrap(&escape_controls(&describe_record(run, id)), text_width)
+            .iter()
+            .enumerate()
+        {
+            out += &format!(
+                "{}{style}{line}{style:#}\n",
+                if i == 0 { &first } else { &continued }
+            );
         }
     }
     out += &format!("\n{LEGEND}\n");
@@ -67,11 +100,14 @@ fn lane_column(node: NodeId) -> usize {
 }
 
 fn is_housekeeping(record: &Record) -> bool {
-    matches!(record.kind, RecordKind::Boot | RecordKind::Link | RecordKind::Persist)
-        || record.kind == RecordKind::Drop && record.code & LAYER_LINK != 0
+    matches!(
+        record.kind,
+        RecordKind::Boot | RecordKind::Link | RecordKind::Persist
+    ) || record.kind == RecordKind::Drop && record.code & LAYER_LINK != 0
 }
 
-/// The rows of process names, bottom row first. Each name starts above its lane, in the lowest row that has room.
+/// The rows of process names, bottom row first. Each name starts above its lane, in the lowest row
+/// that has room.
 fn header_rows(names: &[String]) -> Vec<String> {
     let mut rows: Vec<String> = Vec::new();
     for (lane, name) in names.iter().enumerate() {
@@ -113,14 +149,20 @@ fn draw_row(run: &Run, record: &Record, mut cells: Vec<char>) -> String {
 fn describe_record(run: &Run, id: RecordId) -> String {
     let (record, label) = (run.trace().record(id), run.display_label(id));
     let kind = record.kind.name();
-    let text = if label.contains(kind) || matches!(record.kind, RecordKind::State | RecordKind::Drop) {
-        label
-    } else {
-        format!("{kind} {label}")
-    };
-    let text = run.event_name(id).map(|name| format!("{name}: ")).unwrap_or_default() + &text;
-    let clock =
-        run.own_clock(id).map_or(String::new(), |(_, after)| format!(" {}", format!("{after:?}").replace(' ', "")));
+    let text =
+        if label.contains(kind) || matches!(record.kind, RecordKind::State | RecordKind::Drop) {
+            label
+        } else {
+            format!("{kind} {label}")
+        };
+    let text = run
+        .event_name(id)
+        .map(|name| format!("{name}: "))
+        .unwrap_or_default()
+        + &text;
+    let clock = run.own_clock(id).map_or(String::new(), |(_, after)| {
+        format!(" {}", format!("{after:?}").replace(' ', ""))
+    });
     if record.kind == RecordKind::Receive {
         // The arrow is drawn in the row of its arrival, so the text has to say where it started.
         return format!("{text}{clock} (sent at #{})", record.cause);

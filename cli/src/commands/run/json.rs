@@ -29,37 +29,58 @@ impl RecordStats {
 }
 
 /// The whole object, on one line.
-pub(super) fn result_json(run: &Run, stats: &RecordStats, story: &Story, steps: &[KeyEvent]) -> String {
+pub(super) fn result_json(
+    run: &Run,
+    stats: &RecordStats,
+    story: &Story,
+    steps: &[KeyEvent],
+) -> String {
     let scenario = run.scenario();
     let mut o = JsonObject::new();
-    o.text("lab", scenario.lab.spec().id).raw("seed", &scenario.seed.to_string());
-    o.int("until_us", scenario.until_us).int("events", run.trace().len());
+    o.text("lab", scenario.lab.spec().id)
+        .raw("seed", &scenario.seed.to_string());
+    o.int("until_us", scenario.until_us)
+        .int("events", run.trace().len());
     o.text("trace_hash", &format!("{:016x}", run.hash()));
     o.list(
         "violations",
         run.violations().iter().map(|v| {
             let mut o = JsonObject::new();
-            o.int("id", v.id).text("rule", v.rule).text("explain", &v.explain);
+            o.int("id", v.id)
+                .text("rule", v.rule)
+                .text("explain", &v.explain);
             o.list("events", v.events.iter().map(u32::to_string)).end()
         }),
     );
     o.list(
         "not_checked",
-        run.unchecked_rules()
-            .iter()
-            .map(|unchecked| JsonObject::new().text("rule", unchecked.rule).text("reason", &unchecked.reason).end()),
+        run.unchecked_rules().iter().map(|unchecked| {
+            JsonObject::new()
+                .text("rule", unchecked.rule)
+                .text("reason", &unchecked.reason)
+                .end()
+        }),
     );
     o.list(
         "broken_assumptions",
         run.broken_assumptions().iter().map(|assumption| {
-            JsonObject::new().int("id", assumption.record).text("explain", &assumption.explain).end()
+            JsonObject::new()
+                .int("id", assumption.record)
+                .text("explain", &assumption.explain)
+                .end()
         }),
     );
-    o.raw("metrics", &metrics_json(run, stats)).list("replies", stats.replies.iter().map(String::as_str));
+    o.raw("metrics", &metrics_json(run, stats))
+        .list("replies", stats.replies.iter().map(String::as_str));
     o.list("deliveries", stats.deliveries.iter().map(String::as_str));
     o.list(
         "steps",
-        steps.iter().map(|step| JsonObject::new().int("event", step.id).text("says", &step.step.says).end()),
+        steps.iter().map(|step| {
+            JsonObject::new()
+                .int("event", step.id)
+                .text("says", &step.step.says)
+                .end()
+        }),
     );
     o.text("outcome", &story.outcome);
     o.raw("state", &state_json(run)).end()
@@ -88,7 +109,9 @@ fn metrics_json(run: &Run, stats: &RecordStats) -> String {
 fn output_json(run: &Run, id: u32) -> String {
     let record = run.trace().record(id);
     let mut o = JsonObject::new();
-    o.int("id", id).int("at_us", record.at_us).text("node", &run.names()[usize::from(record.node)]);
+    o.int("id", id)
+        .int("at_us", record.at_us)
+        .text("node", &run.names()[usize::from(record.node)]);
     o.raw("data", &run.data(id)).end()
 }
 
@@ -108,7 +131,11 @@ fn state_json(run: &Run) -> String {
     o.raw("in_flight", &list(in_flight.iter().map(u32::to_string)));
     if let Some(groups) = &frame.network.groups {
         let sides = (0..=groups.iter().copied().max().unwrap_or(0)).map(|g| {
-            let members = run.names().iter().zip(groups).filter(|(_, group)| **group == g);
+            let members = run
+                .names()
+                .iter()
+                .zip(groups)
+                .filter(|(_, group)| **group == g);
             list(members.map(|(name, _)| quote(name)))
         });
         o.raw("partition", &list(sides));

@@ -10,7 +10,13 @@ use lightcone_core::engine::{NOT_SETTLED, Run};
 use std::collections::BTreeMap;
 
 /// The summary, with ANSI styles, wrapped at `width` columns.
-pub(super) fn format_summary(run: &Run, story: &Story, steps: &[KeyEvent], options: &Options, width: usize) -> String {
+pub(super) fn format_summary(
+    run: &Run,
+    story: &Story,
+    steps: &[KeyEvent],
+    options: &Options,
+    width: usize,
+) -> String {
     let scenario = run.scenario();
     let (title, lab) = (escape_controls(&story.title), scenario.lab.spec().id);
     let mut lines = vec![
@@ -24,20 +30,42 @@ pub(super) fn format_summary(run: &Run, story: &Story, steps: &[KeyEvent], optio
         ),
         String::new(),
     ];
-    lines.extend((1..).zip(steps).map(|(number, step)| format!("{number}. {}", escape_controls(&step.step.says))));
+    lines.extend(
+        (1..)
+            .zip(steps)
+            .map(|(number, step)| format!("{number}. {}", escape_controls(&step.step.says))),
+    );
     lines.extend([escape_controls(&story.outcome), String::new()]);
     lines.extend(rule_lines(run));
-    let wrapping =
-        textwrap::Options::new(width).subsequent_indent("  ").word_splitter(textwrap::WordSplitter::NoHyphenation);
-    let wrapped: Vec<String> = lines.iter().map(|line| textwrap::fill(line, &wrapping)).collect();
+    let wrapping = textwrap::Options::new(width)
+        .subsequent_indent("  ")
+        .word_splitter(textwrap::WordSplitter::NoHyphenation);
+    let wrapped: Vec<String> = lines
+        .iter()
+        .map(|line| textwrap::fill(line, &wrapping))
+        .collect();
     // Commands are not wrapped, so that they can be copied.
-    format!("{}\n\n{}\n", wrapped.join("\n"), suggested_commands(run, options).join("\n"))
+    format!(
+        "{}\n\n{}\n",
+        wrapped.join("\n"),
+        suggested_commands(run, options).join("\n")
+    )
 }
 
 fn rule_lines(run: &Run) -> Vec<String> {
     let (violations, unchecked) = (run.violations(), run.unchecked_rules());
-    let holds = |name: &&str| violations.iter().all(|v| v.rule != *name) && unchecked.iter().all(|u| u.rule != *name);
-    let held: Vec<&str> = run.scenario().lab.spec().rules.iter().map(|rule| rule.name).filter(holds).collect();
+    let holds = |name: &&str| {
+        violations.iter().all(|v| v.rule != *name) && unchecked.iter().all(|u| u.rule != *name)
+    };
+    let held: Vec<&str> = run
+        .scenario()
+        .lab
+        .spec()
+        .rules
+        .iter()
+        .map(|rule| rule.name)
+        .filter(holds)
+        .collect();
     let mut lines: Vec<String> = violations
         .iter()
         .map(|v| {
@@ -50,9 +78,16 @@ fn rule_lines(run: &Run) -> Vec<String> {
         })
         .collect();
     let broken = run.broken_assumptions();
-    lines.extend(broken.iter().map(|assumption| format!("! {}", escape_controls(&assumption.explain))));
+    lines.extend(
+        broken
+            .iter()
+            .map(|assumption| format!("! {}", escape_controls(&assumption.explain))),
+    );
     if !held.is_empty() && !broken.is_empty() {
-        lines.push(format!("{FAINT}– not violated, but not guaranteed:{FAINT:#} {}", held.join(", ")));
+        lines.push(format!(
+            "{FAINT}– not violated, but not guaranteed:{FAINT:#} {}",
+            held.join(", ")
+        ));
     } else if !held.is_empty() {
         lines.push(format!(
             "{SUCCESS_STYLE}✓ {} held:{SUCCESS_STYLE:#} {}",
@@ -61,17 +96,28 @@ fn rule_lines(run: &Run) -> Vec<String> {
         ));
     }
     let mut by_reason: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
-    unchecked.iter().for_each(|rule| by_reason.entry(&rule.reason).or_default().push(rule.rule));
+    unchecked
+        .iter()
+        .for_each(|rule| by_reason.entry(&rule.reason).or_default().push(rule.rule));
     for (reason, rules) in by_reason {
-        let reason = if reason == NOT_SETTLED { "add --settle to check liveness" } else { reason };
-        lines.push(format!("{FAINT}– not checked:{FAINT:#} {} ({reason})", rules.join(", ")));
+        let reason = if reason == NOT_SETTLED {
+            "add --settle to check liveness"
+        } else {
+            reason
+        };
+        lines.push(format!(
+            "{FAINT}– not checked:{FAINT:#} {} ({reason})",
+            rules.join(", ")
+        ));
     }
     lines
 }
 
 fn suggested_commands(run: &Run, options: &Options) -> Vec<String> {
     let name = shell_quote(&options.scenario) + &options.scenario_options.to_arguments();
-    let until = options.until_us.map_or(String::new(), |us| format!(" --until-ms {}", millis_text(us)));
+    let until = options.until_us.map_or(String::new(), |us| {
+        format!(" --until-ms {}", millis_text(us))
+    });
     let changes = until + if options.settle { " --settle" } else { "" };
     let mut lines = Vec::new();
     if !options.diagram {
@@ -79,7 +125,9 @@ fn suggested_commands(run: &Run, options: &Options) -> Vec<String> {
     }
     // `render` lacks `--until-ms` and `--settle`, so suggest it only if neither was given.
     if run.is_violated() && changes.is_empty() {
-        lines.push(format!("Figure:  lightcone render {name} --preset page -o violation.svg"));
+        lines.push(format!(
+            "Figure:  lightcone render {name} --preset page -o violation.svg"
+        ));
     }
     lines.push(format!("Details: lightcone run {name}{changes} --json"));
     lines

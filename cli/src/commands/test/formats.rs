@@ -1,4 +1,5 @@
-//! The results of `test` for other programs. `site` is the address of the page, for links that replay failures.
+//! The results of `test` for other programs. `site` is the address of the page, for links that
+//! replay failures.
 
 use crate::testing::{Verdict, failing_run, format_points, format_total, paragraphs, replay_link};
 use lightcone_core::base::json::{JsonObject, quote};
@@ -13,17 +14,26 @@ fn link(test: &TestResult, site: Option<&str>) -> Option<String> {
 fn details(test: &TestResult, site: Option<&str>) -> String {
     let description = Some(test.description.clone()).filter(|text| !text.is_empty());
     let replay = link(test, site).map(|link| format!("Replay: {link}"));
-    description.into_iter().chain(paragraphs(test)).chain(replay).collect::<Vec<_>>().join("\n")
+    description
+        .into_iter()
+        .chain(paragraphs(test))
+        .chain(replay)
+        .collect::<Vec<_>>()
+        .join("\n")
 }
 
 pub(super) fn json(report: &TestReport, site: Option<&str>) -> String {
     let test_json = |test: &TestResult| {
         let mut object = JsonObject::new();
-        object.text("name", &test.name).bool("passed", test.passed() && !test.is_unchecked());
+        object
+            .text("name", &test.name)
+            .bool("passed", test.passed() && !test.is_unchecked());
         if test.is_unchecked() {
             object.text("status", Verdict::of(test).label());
         }
-        object.raw("points", &format_points(test.points())).raw("max_points", &format_points(test.max_points));
+        object
+            .raw("points", &format_points(test.points()))
+            .raw("max_points", &format_points(test.max_points));
         match &test.status {
             TestStatus::Passed { notes } if !notes.is_empty() => {
                 _ = object.list("notes", notes.iter().map(|n| quote(n)))
@@ -32,7 +42,9 @@ pub(super) fn json(report: &TestReport, site: Option<&str>) -> String {
             _ => {}
         }
         if let Some(run) = failing_run(test) {
-            object.text("rule", &run.rule).list("story", run.story.iter().map(|sentence| quote(sentence)));
+            object
+                .text("rule", &run.rule)
+                .list("story", run.story.iter().map(|sentence| quote(sentence)));
             object.raw("scenario", &run.public_scenario);
         }
         if let Some(link) = link(test, site) {
@@ -41,11 +53,17 @@ pub(super) fn json(report: &TestReport, site: Option<&str>) -> String {
         object.end()
     };
     let mut object = JsonObject::new();
-    object.raw("points", &format_points(report.points())).raw("max_points", &format_points(report.max_points()));
-    object.list("tests", report.tests.iter().map(test_json)).end() + "\n"
+    object
+        .raw("points", &format_points(report.points()))
+        .raw("max_points", &format_points(report.max_points()));
+    object
+        .list("tests", report.tests.iter().map(test_json))
+        .end()
+        + "\n"
 }
 
-/// Gradescope's `results.json`. Its formats are `text`, so that a program's messages cannot add markup.
+/// Gradescope's `results.json`. Its formats are `text`, so that a program's messages cannot add
+/// markup.
 pub(super) fn gradescope(report: &TestReport, site: Option<&str>) -> String {
     let test_json = |test: &TestResult| {
         let mut object = JsonObject::new();
@@ -53,42 +71,71 @@ pub(super) fn gradescope(report: &TestReport, site: Option<&str>) -> String {
             // Neither of the two values of `status` would be true.
             object.text("name", &format!("{} (not checked)", test.name));
         } else {
-            object.text("name", &test.name).text("status", Verdict::of(test).label());
+            object
+                .text("name", &test.name)
+                .text("status", Verdict::of(test).label());
         }
-        object.raw("score", &format_points(test.points())).raw("max_score", &format_points(test.max_points));
+        object
+            .raw("score", &format_points(test.points()))
+            .raw("max_score", &format_points(test.max_points));
         object.text("output", &details(test, site)).end()
     };
     let mut object = JsonObject::new();
-    object.raw("score", &format_points(report.points())).text("output", &format_total(report));
+    object
+        .raw("score", &format_points(report.points()))
+        .text("output", &format_total(report));
     for key in ["output_format", "test_output_format", "test_name_format"] {
         object.text(key, "text");
     }
-    object.list("tests", report.tests.iter().map(test_json)).end() + "\n"
+    object
+        .list("tests", report.tests.iter().map(test_json))
+        .end()
+        + "\n"
 }
 
 /// JUnit XML, with one suite that is named after the program.
 pub(super) fn junit(report: &TestReport, program: &str, site: Option<&str>) -> String {
-    let (suite, failures) = (escape(program), report.tests.iter().filter(|test| !test.passed()).count());
-    let skipped = match report.tests.iter().filter(|test| test.is_unchecked()).count() {
+    let (suite, failures) = (
+        escape(program),
+        report.tests.iter().filter(|test| !test.passed()).count(),
+    );
+    let skipped = match report
+        .tests
+        .iter()
+        .filter(|test| test.is_unchecked())
+        .count()
+    {
         0 => String::new(),
         count => format!(" skipped=\"{count}\""),
     };
-    let counts = format!("tests=\"{}\" failures=\"{failures}\" errors=\"0\"", report.tests.len());
+    let counts = format!(
+        "tests=\"{}\" failures=\"{failures}\" errors=\"0\"",
+        report.tests.len()
+    );
     let mut xml = format!(
-        "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites {counts}>\n  <testsuite name=\"{suite}\" {counts}{skipped}>\n"
+        "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites {counts}>\n  <testsuite \
+         name=\"{suite}\" {counts}{skipped}>\n"
     );
     for test in &report.tests {
         let text = escape(&details(test, site));
         let content = match &test.status {
             TestStatus::Failed { explain, run } => {
                 let rule = escape(run.as_ref().map_or("not-run", |run| &run.rule));
-                format!("<failure type=\"{rule}\" message=\"{}\">{text}</failure>", escape(explain))
+                format!(
+                    "<failure type=\"{rule}\" message=\"{}\">{text}</failure>",
+                    escape(explain)
+                )
             }
-            _ if test.is_unchecked() => format!("<skipped message=\"not checked\">{text}</skipped>"),
+            _ if test.is_unchecked() => {
+                format!("<skipped message=\"not checked\">{text}</skipped>")
+            }
             _ if text.is_empty() => String::new(),
             _ => format!("<system-out>{text}</system-out>"),
         };
-        xml += &format!("    <testcase classname=\"{suite}\" name=\"{}\">{content}</testcase>\n", escape(&test.name));
+        xml += &format!(
+            "    <testcase classname=\"{suite}\" name=\"{}\">{content}</testcase>\n",
+            escape(&test.name)
+        );
     }
     xml + "  </testsuite>\n</testsuites>\n"
 }

@@ -24,7 +24,8 @@ class Process:
     def on_ack(self, sender):
         pass
 "#;
-const GO: &str = "def scenario_go():\n    at(10, 'P1', 'go')\n    at(90, 'P2', 'go')\n    until(200)\n";
+const GO: &str =
+    "def scenario_go():\n    at(10, 'P1', 'go')\n    at(90, 'P2', 'go')\n    until(200)\n";
 
 fn first_scenario(program: &str, tests: &str) -> Scenario {
     let lab = load(program, tests);
@@ -33,7 +34,9 @@ fn first_scenario(program: &str, tests: &str) -> Scenario {
 
 fn plain_and_annotated() -> [Scenario; 2] {
     let plain = RELAY.replace("pass", "self.phase += 1");
-    let annotated = RELAY.replace("pass", "self.phase += 1; print('here')").replace("phase", "state");
+    let annotated = RELAY
+        .replace("pass", "self.phase += 1; print('here')")
+        .replace("phase", "state");
     [plain, annotated].map(|program| first_scenario(&program, GO))
 }
 
@@ -44,9 +47,15 @@ fn annotations_change_neither_the_faults_of_a_variation_nor_its_end() {
             let mut run = explore::run_variation(&scenario, number, &Limits::default());
             run.settle();
             let records = (0..run.trace().len()).map(|id| run.trace().record(id));
-            let events =
-                records.filter(|r| !matches!(r.kind, RecordKind::State | RecordKind::Local | RecordKind::Send));
-            Vec::from_iter(events.map(|record| (record.at_us, record.node, record.kind, record.message)))
+            let events = records.filter(|r| {
+                !matches!(
+                    r.kind,
+                    RecordKind::State | RecordKind::Local | RecordKind::Send
+                )
+            });
+            Vec::from_iter(
+                events.map(|record| (record.at_us, record.node, record.kind, record.message)),
+            )
         });
         assert_eq!(plain, annotated, "variation {number}");
     }
@@ -54,7 +63,8 @@ fn annotations_change_neither_the_faults_of_a_variation_nor_its_end() {
 
 #[test]
 fn annotations_do_not_guide_a_search() {
-    let mut searches = plain_and_annotated().map(|scenario| Search::new(Scenario::empty(scenario.lab)));
+    let mut searches =
+        plain_and_annotated().map(|scenario| Search::new(Scenario::empty(scenario.lab)));
     for number in 0..scaled_cases(40).max(2) {
         let [plain, annotated] = searches.each_mut().map(|search| {
             let result = search.attempt(number);
@@ -67,7 +77,9 @@ fn annotations_do_not_guide_a_search() {
 
 /// A program whose operation `go` runs `body`.
 fn program_with(body: &str) -> String {
-    format!("class Process:\n    def go(self):\n        {body}\n    def on_note(self, sender):\n        pass\n")
+    format!(
+        "class Process:\n    def go(self):\n        {body}\n    def on_note(self, sender):\n        pass\n"
+    )
 }
 
 /// The number of deliveries and of messages must match the disk.
@@ -79,13 +91,27 @@ def finally_in_step(processes):
 
 #[test]
 fn a_crash_loses_only_messages_after_the_last_write() {
-    let tests = format!("{IN_STEP}def scenario_go():\n    search(15)\n    workload(0, 'P1', 'go', 4, 50)\n");
+    let tests = format!(
+        "{IN_STEP}def scenario_go():\n    search(15)\n    workload(0, 'P1', 'go', 4, 50)\n"
+    );
     for (body, passes) in [
-        ("self.state = now(); deliver(1); send('P2', 'note'); self.disk[now()] = 1", true),
-        ("send('P2', 'note'); self.state = self.disk[now()] = now(); deliver(1)", true),
-        ("deliver(1); self.disk[now()] = 1; send('P2', 'note')", false),
+        (
+            "self.state = now(); deliver(1); send('P2', 'note'); self.disk[now()] = 1",
+            true,
+        ),
+        (
+            "send('P2', 'note'); self.state = self.disk[now()] = now(); deliver(1)",
+            true,
+        ),
+        (
+            "deliver(1); self.disk[now()] = 1; send('P2', 'note')",
+            false,
+        ),
     ] {
-        let report = runner(&program_with(body), Some(&tests)).expect("both load").with_shrink_budget(0).finish();
+        let report = runner(&program_with(body), Some(&tests))
+            .expect("both load")
+            .with_shrink_budget(0)
+            .finish();
         assert_eq!(report.all_passed(), passes, "{body}");
     }
 }
@@ -93,15 +119,21 @@ fn a_crash_loses_only_messages_after_the_last_write() {
 #[test]
 fn a_saved_crash_before_a_write_replays_but_does_not_count_in_a_search() {
     let program = program_with("deliver(1); send('P2', 'note'); self.disk[0] = 1");
-    let tests = format!("{IN_STEP}def scenario_go():\n    at(1, 'P1', 'go')\n    crash(after_event(4), 'P1')\n");
+    let tests = format!(
+        "{IN_STEP}def scenario_go():\n    at(1, 'P1', 'go')\n    crash(after_event(4), 'P1')\n"
+    );
     let run = explore::run_and_settle(first_scenario(&program, &tests));
     assert!(run.is_violated() && explore::is_outside_assumptions(&run));
 }
 
 #[test]
 fn too_many_annotations_are_left_out_without_an_error() {
-    let program = program_with("for self.n in range(10_005): self.state = self.n\n        deliver(1)");
-    let run = lightcone_core::engine::run(first_scenario(&program, "def scenario_go():\n    at(1, 'P1', 'go')\n"));
+    let program =
+        program_with("for self.n in range(10_005): self.state = self.n\n        deliver(1)");
+    let run = lightcone_core::engine::run(first_scenario(
+        &program,
+        "def scenario_go():\n    at(1, 'P1', 'go')\n",
+    ));
     assert_eq!(run.violations(), []);
     assert!(run.data(run.trace().len() - 1).contains("10004"));
 }

@@ -11,7 +11,8 @@ pub enum Axis {
     Time,
     /// One step per event, which spreads out simultaneous events.
     Logical,
-    /// Compressed time, shared by all lanes: idle periods are shortened, simultaneous events spread out.
+    /// Compressed time, shared by all lanes: idle periods are shortened, simultaneous events spread
+    /// out.
     Story,
 }
 
@@ -25,7 +26,11 @@ impl DiagramIndex {
             Axis::Time => trace.record(id).at_us as f64,
             Axis::Logical => {
                 let (kind, step) = (trace.record(id).kind, f64::from(self.step(id)));
-                let half = if takes_step(kind) || kind == RecordKind::Boot { 0.0 } else { 0.5 };
+                let half = if takes_step(kind) || kind == RecordKind::Boot {
+                    0.0
+                } else {
+                    0.5
+                };
                 (step + half) * LOGICAL_STEP
             }
             Axis::Story => self.compressed_axis.position(id),
@@ -52,7 +57,11 @@ impl DiagramIndex {
             (Axis::Logical, None) => 0.0,
             (Axis::Story, Some(id)) => {
                 let (event_us, at) = (trace.record(id).at_us as f64, self.units(axis, trace, id));
-                if us > event_us { self.compressed_axis.position_after_record(id, us).max(at) } else { at }
+                if us > event_us {
+                    self.compressed_axis.position_after_record(id, us).max(at)
+                } else {
+                    at
+                }
             }
             (Axis::Story, None) => self.compressed_axis.position_at(us),
         }
@@ -64,7 +73,11 @@ impl DiagramIndex {
             Axis::Time => units,
             Axis::Logical => {
                 let id = self.first_at_step((units / LOGICAL_STEP).max(0.0) as u32);
-                if id < trace.len() { trace.record(id).at_us as f64 } else { u64::MAX as f64 }
+                if id < trace.len() {
+                    trace.record(id).at_us as f64
+                } else {
+                    u64::MAX as f64
+                }
             }
             Axis::Story => self.compressed_axis.time_at(units),
         }

@@ -1,4 +1,5 @@
-//! Former names of methods, and released functions that nothing here calls, for code outside this repository.
+//! Former names of methods, and released functions that nothing here calls, for code outside this
+//! repository.
 
 mod histogram;
 pub(crate) mod overview;
@@ -7,8 +8,8 @@ use crate::legend::LegendSymbol;
 use crate::scene::{Point, Rect, Scene, Shape};
 use crate::search::{Query, Search};
 use crate::{
-    Axis, DiagramIndex, DiagramView, FigurePreset, FigureRequest, FigureSize, Highlights, KeyEvent, LogCut,
-    LogGeometry, RecordFilter, fit_figure,
+    Axis, DiagramIndex, DiagramView, FigurePreset, FigureRequest, FigureSize, Highlights, KeyEvent,
+    LogCut, LogGeometry, RecordFilter, fit_figure,
 };
 use lightcone_base::ids::{NodeId, RecordId};
 use lightcone_engine::Run;
@@ -160,7 +161,8 @@ pub fn key_events_view(
     )
 }
 
-/// The range and the highlights for an axis that is `length_px` long. `fixed_range` fixes the range.
+/// The range and the highlights for an axis that is `length_px` long. `fixed_range` fixes the
+/// range.
 #[doc(hidden)]
 pub fn fit_highlights(
     run: &Run,
@@ -169,9 +171,17 @@ pub fn fit_highlights(
     length_px: f64,
     fixed_range: Option<(f64, f64)>,
 ) -> ((f64, f64), Highlights) {
-    let base =
-        DiagramView { width: length_px as f32, labels: ClockLabels::None, ..DiagramView::summary(run, index, axis) };
-    let view = fit_figure(run, index, base, FigureRequest::story(FigureSize::FixedWidth, fixed_range));
+    let base = DiagramView {
+        width: length_px as f32,
+        labels: ClockLabels::None,
+        ..DiagramView::summary(run, index, axis)
+    };
+    let view = fit_figure(
+        run,
+        index,
+        base,
+        FigureRequest::story(FigureSize::FixedWidth, fixed_range),
+    );
     ((view.from, view.to), view.excerpt)
 }
 
@@ -183,23 +193,52 @@ const TOOTH_SIZE: Point = (1.5, 5.0);
 pub fn tear_edges(x: f32, top: f32, bottom: f32) -> [Shape; 2] {
     [x - TEAR_HALF_WIDTH, x + TEAR_HALF_WIDTH].map(|x| {
         let corner = |i: u32| {
-            (x + if i.is_multiple_of(2) { -TOOTH_SIZE.0 } else { TOOTH_SIZE.0 }, top + i as f32 * TOOTH_SIZE.1)
+            (
+                x + if i.is_multiple_of(2) {
+                    -TOOTH_SIZE.0
+                } else {
+                    TOOTH_SIZE.0
+                },
+                top + i as f32 * TOOTH_SIZE.1,
+            )
         };
-        Shape::Path { points: (0..=((bottom - top) / TOOTH_SIZE.1) as u32).map(corner).collect(), width: 0.8 }
+        Shape::Path {
+            points: (0..=((bottom - top) / TOOTH_SIZE.1) as u32)
+                .map(corner)
+                .collect(),
+            width: 0.8,
+        }
     })
 }
 
 /// The steps of the run's [`Story`] that begin among `records`.
-pub fn automatic_steps(run: &Run, _index: &DiagramIndex, records: Range<RecordId>, _existing: usize) -> Vec<KeyEvent> {
+pub fn automatic_steps(
+    run: &Run,
+    _index: &DiagramIndex,
+    records: Range<RecordId>,
+    _existing: usize,
+) -> Vec<KeyEvent> {
     let story = Story::of(run);
-    let steps = story.steps.iter().filter(|step| records.contains(&step.first));
+    let steps = story
+        .steps
+        .iter()
+        .filter(|step| records.contains(&step.first));
     steps
-        .map(|step| KeyEvent { id: step.first, step: KeyEvent::automatic(step.first, &step.text).to_stored(run) })
+        .map(|step| KeyEvent {
+            id: step.first,
+            step: KeyEvent::automatic(step.first, &step.text).to_stored(run),
+        })
         .collect()
 }
 
 /// A step at an event, with a sentence that describes it.
 pub fn step_at(run: &Run, _index: &DiagramIndex, id: RecordId) -> KeyEvent {
-    let sentence = format!("{}.", crate::tooltips::describe_event(run, id).trim_end_matches('.'));
-    KeyEvent { id, step: KeyEvent::automatic(id, &sentence).to_stored(run) }
+    let sentence = format!(
+        "{}.",
+        crate::tooltips::describe_event(run, id).trim_end_matches('.')
+    );
+    KeyEvent {
+        id,
+        step: KeyEvent::automatic(id, &sentence).to_stored(run),
+    }
 }

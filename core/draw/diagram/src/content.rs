@@ -1,4 +1,5 @@
-//! Chooses the marks and arrows of a view. A summary hides bookkeeping, and gives each step of a process one mark.
+//! Chooses the marks and arrows of a view. A summary hides bookkeeping, and gives each step of a
+//! process one mark.
 
 mod clocks;
 
@@ -34,7 +35,8 @@ pub(crate) struct Mark {
     pub(crate) is_faint: bool,
     /// What a delivery delivers.
     pub(crate) chip: Option<String>,
-    /// Whether this is a chip that follows another mark of its step, and has no position of its own on the axis.
+    /// Whether this is a chip that follows another mark of its step, and has no position of its own
+    /// on the axis.
     pub(crate) is_attached: bool,
     pub(crate) clock: Option<Clock>,
     pub(crate) note: Option<String>,
@@ -48,7 +50,8 @@ pub(crate) struct Mark {
 #[derive(Clone, Debug)]
 pub(crate) struct Transmission {
     pub(crate) arrow: Arrow,
-    /// Where the line begins: at the origin, or at a retransmission, so that it does not seem to cross a partition.
+    /// Where the line begins: at the origin, or at a retransmission, so that it does not seem to
+    /// cross a partition.
     pub(crate) start: RecordId,
     pub(crate) lanes: [usize; 2],
     pub(crate) hint: Rc<MessageHint>,
@@ -93,12 +96,23 @@ impl Content {
         let mut additions = pinned.clone();
         for &id in content.pinned_messages.iter().filter(|_| plan.is_some()) {
             let message = trace.message(id);
-            let arrows = index.arrows_between(message.sent_us, message.sent_us).filter(|arrow| arrow.message == id);
+            let arrows = index
+                .arrows_between(message.sent_us, message.sent_us)
+                .filter(|arrow| arrow.message == id);
             additions.extend(arrows.map(|arrow| arrow.end).chain([message.send]));
         }
         additions.sort_unstable();
         additions.dedup();
-        let mut selector = Selector { run, trace, index, view, plan, additions, pinned, content };
+        let mut selector = Selector {
+            run,
+            trace,
+            index,
+            view,
+            plan,
+            additions,
+            pinned,
+            content,
+        };
         selector.select_marks(marks_max);
         if !selector.content.is_dense {
             selector.select_arrows();
@@ -110,30 +124,41 @@ impl Content {
     /// The position in `marks` of the mark that stands for a record.
     pub(crate) fn mark_of(&self, id: RecordId) -> Option<usize> {
         let first = self.marks.partition_point(|mark| mark.step.end <= id);
-        let mut step = self.marks[first..].iter().take_while(|mark| mark.step.start <= id);
+        let mut step = self.marks[first..]
+            .iter()
+            .take_while(|mark| mark.step.start <= id);
         Some(first + step.position(|mark| mark.id == id || mark.shared.contains(&id))?)
     }
 
     /// Whether more than `limit` pairs of arrows cross, with time to scale.
     pub(crate) fn has_more_crossings_than(&self, trace: &Trace, limit: usize) -> bool {
-        let times = |drawn: &Transmission| [drawn.start, drawn.arrow.end].map(|id| trace.record(id).at_us);
+        let times =
+            |drawn: &Transmission| [drawn.start, drawn.arrow.end].map(|id| trace.record(id).at_us);
         let lane_at = |drawn: &Transmission, us: u64| {
-            let ([from_us, to_us], [from, to]) = (times(drawn), drawn.lanes.map(|lane| lane as f64));
+            let ([from_us, to_us], [from, to]) =
+                (times(drawn), drawn.lanes.map(|lane| lane as f64));
             from + (to - from) * (us - from_us) as f64 / (to_us - from_us) as f64
         };
         let pairs = self.arrows.iter().enumerate().flat_map(|(i, later)| {
-            let overlapping =
-                self.arrows[..i].iter().rev().take_while(move |earlier| times(earlier)[1] > times(later)[0]);
+            let overlapping = self.arrows[..i]
+                .iter()
+                .rev()
+                .take_while(move |earlier| times(earlier)[1] > times(later)[0]);
             overlapping.map(move |earlier| (earlier, later))
         });
         let cross = |&(earlier, later): &(&Transmission, &Transmission)| {
             let shared = [times(earlier)[0].max(times(later)[0]), times(earlier)[1]];
-            shared.map(|us| lane_at(earlier, us) - lane_at(later, us)).iter().product::<f64>() < 0.0
+            shared
+                .map(|us| lane_at(earlier, us) - lane_at(later, us))
+                .iter()
+                .product::<f64>()
+                < 0.0
         };
         pairs.filter(cross).nth(limit).is_some()
     }
 
-    /// Why a message is hidden, as a plural; `None` if it is drawn. The reason is empty if no note needs to name it.
+    /// Why a message is hidden, as a plural; `None` if it is drawn. The reason is empty if no note
+    /// needs to name it.
     pub(crate) fn hides(
         &self,
         run: &Run,
@@ -143,19 +168,29 @@ impl Content {
     ) -> Option<&'static str> {
         let message = run.trace().message(id);
         let hint = index.hints.message(id);
-        let bookkeeping = hint.and_then(|hint| hint.bookkeeping).filter(|_| view.folded);
-        let (Some(from), Some(to)) = (self.lanes.of_node(message.from), self.lanes.of_node(message.to)) else {
+        let bookkeeping = hint
+            .and_then(|hint| hint.bookkeeping)
+            .filter(|_| view.folded);
+        let (Some(from), Some(to)) = (
+            self.lanes.of_node(message.from),
+            self.lanes.of_node(message.to),
+        ) else {
             return bookkeeping.or(Some(""));
         };
         if self.pinned_messages.binary_search(&id).is_ok() {
             None
-        } else if view.hidden.iter().any(|kind| *kind != LINK_LAYER) && view.hidden.contains(&run.message_kind(id)) {
+        } else if view.hidden.iter().any(|kind| *kind != LINK_LAYER)
+            && view.hidden.contains(&run.message_kind(id))
+        {
             Some(run.message_kind(id))
         } else if from == to && message.from != message.to {
             Some(WITHIN_GROUP)
         } else if let Some(plan) = view.overview() {
             (!plan.shows_message(id)).then_some("")
-        } else if view.folded && view.hides_faint && hint.is_some_and(|hint| hint.stroke == Stroke::Faint) {
+        } else if view.folded
+            && view.hides_faint
+            && hint.is_some_and(|hint| hint.stroke == Stroke::Faint)
+        {
             bookkeeping.or(Some("minor replies"))
         } else {
             bookkeeping
@@ -170,21 +205,30 @@ struct Selector<'a> {
     view: &'a DiagramView,
     plan: Option<&'a OverviewPlan>,
     pinned: Vec<RecordId>,
-    /// What an overview draws besides its plan: the pinned records, and both ends of the pinned messages. Sorted.
+    /// What an overview draws besides its plan: the pinned records, and both ends of the pinned
+    /// messages. Sorted.
     additions: Vec<RecordId>,
     content: Content,
 }
 
 fn starts_step(kind: RecordKind) -> bool {
     use RecordKind::{Boot, Crash, Pause, Receive, Request, Restart, Resume, Timeout};
-    matches!(kind, Boot | Request | Receive | Timeout | Crash | Restart | Pause | Resume)
+    matches!(
+        kind,
+        Boot | Request | Receive | Timeout | Crash | Restart | Pause | Resume
+    )
 }
 
 impl Selector<'_> {
     fn select_marks(&mut self, marks_max: usize) {
         let Range { start: mut id, end } = self.content.records;
-        while let Some(first) = self.next_step(id).filter(|first| *first < end && !self.content.is_dense) {
-            id = (first + 1..end).find(|&next| !self.continues_step(first, next)).unwrap_or(end);
+        while let Some(first) = self
+            .next_step(id)
+            .filter(|first| *first < end && !self.content.is_dense)
+        {
+            id = (first + 1..end)
+                .find(|&next| !self.continues_step(first, next))
+                .unwrap_or(end);
             self.select_step(first..id);
             self.content.is_dense = self.content.marks.len() > marks_max;
         }
@@ -194,7 +238,11 @@ impl Selector<'_> {
         // A request that has waited for its turn gets a mark of its own when it is served.
         if self.plan.is_some_and(|plan| {
             plan.starts_section(id)
-                && plan.story.log.owner(id).is_some_and(|episode| plan.story.log.episode(episode).request.is_some())
+                && plan
+                    .story
+                    .log
+                    .owner(id)
+                    .is_some_and(|episode| plan.story.log.episode(episode).request.is_some())
         }) {
             return false;
         }
@@ -207,7 +255,9 @@ impl Selector<'_> {
 
     /// The start of the first step of a process from `from` on that may have a mark.
     fn next_step(&self, from: RecordId) -> Option<RecordId> {
-        let Some(plan) = self.plan else { return Some(from) };
+        let Some(plan) = self.plan else {
+            return Some(from);
+        };
         let next_in = |ids: &Vec<RecordId>| ids.get(ids.partition_point(|id| *id < from)).copied();
         let next = [&plan.records, &self.additions]
             .into_iter()
@@ -219,7 +269,8 @@ impl Selector<'_> {
 
     /// Whether an overview leaves a record out.
     fn is_closed(&self, id: RecordId) -> bool {
-        self.plan.is_some_and(|plan| !plan.shows(id) && self.additions.binary_search(&id).is_err())
+        self.plan
+            .is_some_and(|plan| !plan.shows(id) && self.additions.binary_search(&id).is_err())
     }
 
     fn ends_minor_arrow(&self, id: RecordId) -> bool {
@@ -227,15 +278,22 @@ impl Selector<'_> {
     }
 
     fn subject(&self, id: RecordId, step: &Range<RecordId>) -> Option<SubjectId> {
-        std::iter::once(id).chain(step.clone()).find_map(|id| self.index.hints.tracks.subject_of(id))
+        std::iter::once(id)
+            .chain(step.clone())
+            .find_map(|id| self.index.hints.tracks.subject_of(id))
     }
 
     /// The bar at a record, unless all who took part share one lane.
     fn bar(&self, id: RecordId, step: &Range<RecordId>) -> Option<(Vec<usize>, Hue)> {
         let (bar, all) = (self.plan?.bars.get(&id)?, &self.content.lanes);
-        let members = bar.members.iter().copied().chain([self.trace.record(id).node]);
-        let mut lanes: Vec<usize> =
-            members.filter_map(|node| Some(all.track_of(all.open(node)?, self.subject(id, step)))).collect();
+        let members = bar
+            .members
+            .iter()
+            .copied()
+            .chain([self.trace.record(id).node]);
+        let mut lanes: Vec<usize> = members
+            .filter_map(|node| Some(all.track_of(all.open(node)?, self.subject(id, step))))
+            .collect();
         lanes.sort_unstable();
         lanes.dedup();
         (lanes.len() > 1).then_some((lanes, bar.hue))
@@ -253,14 +311,19 @@ impl Selector<'_> {
 
     /// Whether a message is drawn. If not, the note under the diagram says so.
     fn shows_message(&mut self, id: MessageId) -> bool {
-        self.content.hides(self.run, self.index, self.view, id).inspect(|plural| self.note_hidden(plural)).is_none()
+        self.content
+            .hides(self.run, self.index, self.view, id)
+            .inspect(|plural| self.note_hidden(plural))
+            .is_none()
     }
 
     /// Whether a record is drawn for its own sake, with a mark that it may share.
     fn is_shown(&mut self, id: RecordId, record: &Record) -> bool {
         let is_summary = self.view.folded;
         match record.kind {
-            RecordKind::Send => sent_messages(record).fold(false, |any, message| self.shows_message(message) | any),
+            RecordKind::Send => {
+                sent_messages(record).fold(false, |any, message| self.shows_message(message) | any)
+            }
             _ if self.is_closed(id) => false,
             RecordKind::Receive => self.shows_message(record.message),
             RecordKind::Link if self.view.hidden.contains(&LINK_LAYER) && !self.is_pinned(id) => {
@@ -269,19 +332,31 @@ impl Selector<'_> {
             }
             _ if !is_summary => true,
             RecordKind::Local | RecordKind::Deliver => {
-                let bookkeeping =
-                    self.index.hints.bookkeeping(id).filter(|_| !(self.is_pinned(id) && record.kind.ticks()));
-                bookkeeping.inspect(|plural| self.note_hidden(plural)).is_none()
+                let bookkeeping = self
+                    .index
+                    .hints
+                    .bookkeeping(id)
+                    .filter(|_| !(self.is_pinned(id) && record.kind.ticks()));
+                bookkeeping
+                    .inspect(|plural| self.note_hidden(plural))
+                    .is_none()
             }
-            RecordKind::Crash | RecordKind::Restart | RecordKind::Pause | RecordKind::Resume | RecordKind::Link => true,
+            RecordKind::Crash
+            | RecordKind::Restart
+            | RecordKind::Pause
+            | RecordKind::Resume
+            | RecordKind::Link => true,
             // Without hints or bands, nothing else would show a change of state.
             RecordKind::State => {
                 let is_plain = !self.index.hints.is_from_lab() && self.trace.bands.is_empty();
                 is_plain && self.run.scenario().lab.spec().diagram.mark_states
             }
             RecordKind::Persist => {
-                let in_group =
-                    self.content.lanes.of_node(record.node).is_some_and(|lane| self.content.lanes.all[lane].is_group);
+                let in_group = self
+                    .content
+                    .lanes
+                    .of_node(record.node)
+                    .is_some_and(|lane| self.content.lanes.all[lane].is_group);
                 self.note_hidden(if in_group { "" } else { "disk writes" });
                 false
             }
@@ -295,15 +370,27 @@ impl Selector<'_> {
         let mut unmarked: Vec<RecordId> = Vec::new();
         for id in step.clone() {
             let record = self.trace.record(id);
-            let Some(lane) = self.content.lanes.open(record.node) else { continue };
+            let Some(lane) = self.content.lanes.open(record.node) else {
+                continue;
+            };
             if !has_mark(record.kind) || self.index.excludes(id) {
                 continue;
             }
             let is_named = self.run.event_name(id).is_some();
             if let Some(bar) = self.bar(id, &step).filter(|_| !is_named) {
                 let mark = self.new_mark(id, lane, &step);
-                let (kind, hue) = if mark.chip.is_some() { (mark.kind, mark.hue) } else { (RecordKind::Send, bar.1) };
-                self.content.marks.push(Mark { kind, hue, is_faint: false, bar: Some(bar), ..mark });
+                let (kind, hue) = if mark.chip.is_some() {
+                    (mark.kind, mark.hue)
+                } else {
+                    (RecordKind::Send, bar.1)
+                };
+                self.content.marks.push(Mark {
+                    kind,
+                    hue,
+                    is_faint: false,
+                    bar: Some(bar),
+                    ..mark
+                });
                 continue;
             }
             if !is_named && !self.is_shown(id, record) {
@@ -343,9 +430,14 @@ impl Selector<'_> {
     fn matters(&self, id: RecordId) -> bool {
         let record = self.trace.record(id);
         if let Some(plan) = self.plan.filter(|_| !self.is_pinned(id)) {
-            let is_in_group =
-                self.content.lanes.of_node(record.node).is_some_and(|lane| self.content.lanes.all[lane].is_group);
-            if !plan.shows(id) || is_in_group && (!plan.is_featured(id) || record.kind == RecordKind::Timeout) {
+            let is_in_group = self
+                .content
+                .lanes
+                .of_node(record.node)
+                .is_some_and(|lane| self.content.lanes.all[lane].is_group);
+            if !plan.shows(id)
+                || is_in_group && (!plan.is_featured(id) || record.kind == RecordKind::Timeout)
+            {
                 return false;
             }
             // A band shows a change of state better than a mark.
@@ -353,27 +445,47 @@ impl Selector<'_> {
                 return true;
             }
         }
-        let has_text = self.hints(id).is_some_and(|hints| hints.callout.is_some() || hints.note.is_some());
+        let has_text = self
+            .hints(id)
+            .is_some_and(|hints| hints.callout.is_some() || hints.note.is_some());
         // A request that is answered at once would otherwise leave no trace.
-        let is_answered_at_once =
-            record.kind == RecordKind::Reply && self.trace.record(record.cause.min(id)).at_us == record.at_us;
-        let is_request =
-            record.kind == RecordKind::Request && (!self.index.hints.is_from_lab() || self.hints(id).is_some());
-        self.is_pinned(id) || has_text || is_request || is_answered_at_once || self.default_note(id).is_some()
+        let is_answered_at_once = record.kind == RecordKind::Reply
+            && self.trace.record(record.cause.min(id)).at_us == record.at_us;
+        let is_request = record.kind == RecordKind::Request
+            && (!self.index.hints.is_from_lab() || self.hints(id).is_some());
+        self.is_pinned(id)
+            || has_text
+            || is_request
+            || is_answered_at_once
+            || self.default_note(id).is_some()
     }
 
-    /// Lets the records without a mark share one of their step's marks, and adds one if they need it.
+    /// Lets the records without a mark share one of their step's marks, and adds one if they need
+    /// it.
     fn place_unmarked(&mut self, step: &Range<RecordId>, first_mark: usize, unmarked: &[RecordId]) {
-        let Some(&first) = unmarked.first() else { return };
-        let (input, has_marks) = (self.trace.record(first), self.content.marks.len() > first_mark);
-        let Some(lane) = self.content.lanes.open(input.node) else { return };
+        let Some(&first) = unmarked.first() else {
+            return;
+        };
+        let (input, has_marks) = (
+            self.trace.record(first),
+            self.content.marks.len() > first_mark,
+        );
+        let Some(lane) = self.content.lanes.open(input.node) else {
+            return;
+        };
         let is_timeout = input.kind == RecordKind::Timeout;
         let changes_band = || {
-            let starts = self.index.hints.lane_bands(&self.content.lanes.all[lane], step);
-            starts.last().is_some_and(|start| start.record >= step.start && start.band.is_some())
+            let starts = self
+                .index
+                .hints
+                .lane_bands(&self.content.lanes.all[lane], step);
+            starts
+                .last()
+                .is_some_and(|start| start.record >= step.start && start.band.is_some())
         };
         let needed = unmarked.iter().copied().find(|&id| self.matters(id));
-        // With clocks, a timeout that is drawn at all needs its own mark, because it has its own clock.
+        // With clocks, a timeout that is drawn at all needs its own mark, because it has its own
+        // clock.
         let shows_tick = is_timeout
             && !self.is_closed(first)
             && self.view.labels != ClockLabels::None
@@ -398,13 +510,26 @@ impl Selector<'_> {
             self.note_hidden("timers");
         }
         for &id in unmarked.iter().filter(|&&id| Some(id) != extra_mark) {
-            let is_hidden_message = matches!(self.trace.record(id).kind, RecordKind::Send | RecordKind::Receive);
-            let is_hidden_tick = self.trace.record(id).kind.ticks() && self.view.labels != ClockLabels::None;
-            let (hints, note) = (self.hints(id).cloned().unwrap_or_default(), self.default_note(id));
+            let is_hidden_message = matches!(
+                self.trace.record(id).kind,
+                RecordKind::Send | RecordKind::Receive
+            );
+            let is_hidden_tick =
+                self.trace.record(id).kind.ticks() && self.view.labels != ClockLabels::None;
+            let (hints, note) = (
+                self.hints(id).cloned().unwrap_or_default(),
+                self.default_note(id),
+            );
             let marks = &mut self.content.marks[first_mark..];
-            let host = marks.iter().rposition(|mark| mark.id < id && !mark.is_attached).unwrap_or(0);
-            let Some(host) = marks.get_mut(host) else { return };
-            host.shared.extend((!is_hidden_message && !is_hidden_tick).then_some(id));
+            let host = marks
+                .iter()
+                .rposition(|mark| mark.id < id && !mark.is_attached)
+                .unwrap_or(0);
+            let Some(host) = marks.get_mut(host) else {
+                return;
+            };
+            host.shared
+                .extend((!is_hidden_message && !is_hidden_tick).then_some(id));
             host.note = hints.note.or(note).or(host.note.take());
             // Of several entries that are committed at once, the last says the most.
             host.callout = hints.callout.or(host.callout.take());
@@ -414,38 +539,62 @@ impl Selector<'_> {
 
     /// The text beside a mark in a lab whose messages do not show what was requested or answered.
     fn default_note(&self, id: RecordId) -> Option<String> {
-        let (style, record) = (self.run.scenario().lab.spec().diagram, self.trace.record(id));
+        let (style, record) = (
+            self.run.scenario().lab.spec().diagram,
+            self.trace.record(id),
+        );
         let is_unhinted = !self.index.hints.is_from_lab();
         match record.kind {
             RecordKind::Request if style.label_marks || is_unhinted && style.label_requests => {}
             RecordKind::Reply | RecordKind::Local
                 if style.label_marks && self.index.hints.bookkeeping(id).is_none() => {}
             RecordKind::Crash if style.label_marks && record.cause != NONE => {
-                return self.run.display_label(id).split(':').next().map(String::from);
+                return self
+                    .run
+                    .display_label(id)
+                    .split(':')
+                    .next()
+                    .map(String::from);
             }
             _ => return None,
         }
-        let arrow = if record.kind == RecordKind::Reply { "→ " } else { "" };
-        Some(format!("{arrow}{}", shorten(&self.run.display_label(id), NOTE_CHARS_MAX)))
+        let arrow = if record.kind == RecordKind::Reply {
+            "→ "
+        } else {
+            ""
+        };
+        Some(format!(
+            "{arrow}{}",
+            shorten(&self.run.display_label(id), NOTE_CHARS_MAX)
+        ))
     }
 
     fn new_mark(&self, id: RecordId, lane: usize, step: &Range<RecordId>) -> Mark {
         let record = self.trace.record(id);
         let hints = self.hints(id).cloned().unwrap_or_default();
-        let drawn = |message: &MessageId| self.content.hides(self.run, self.index, self.view, *message).is_none();
+        let drawn = |message: &MessageId| {
+            self.content
+                .hides(self.run, self.index, self.view, *message)
+                .is_none()
+        };
         let message = match record.kind {
             RecordKind::Receive => Some(record.message),
             _ => sent_messages(record).find(drawn),
         };
         let message = message.and_then(|message| self.index.hints.message(message));
-        let is_chip = record.kind == RecordKind::Deliver && self.index.hints.bookkeeping(id).is_none();
+        let is_chip =
+            record.kind == RecordKind::Deliver && self.index.hints.bookkeeping(id).is_none();
         let chip = hints.chip.filter(|_| is_chip);
         let in_group = self.content.lanes.all[lane].is_group;
         let note = match record.kind {
-            RecordKind::Crash | RecordKind::Restart | RecordKind::Pause | RecordKind::Resume if in_group => {
+            RecordKind::Crash | RecordKind::Restart | RecordKind::Pause | RecordKind::Resume
+                if in_group =>
+            {
                 Some(crate::tooltips::describe_event(self.run, id))
             }
-            RecordKind::Local | RecordKind::State if !self.index.hints.is_from_lab() && self.view.folded => {
+            RecordKind::Local | RecordKind::State
+                if !self.index.hints.is_from_lab() && self.view.folded =>
+            {
                 Some(shorten(&self.run.display_label(id), NOTE_CHARS_MAX))
             }
             RecordKind::Reply if self.view.folded && self.default_note(id).is_none() => {
@@ -456,7 +605,11 @@ impl Selector<'_> {
         // In a summary, whatever is neither a message nor a fault is a local event.
         let is_minor = matches!(
             record.kind,
-            RecordKind::Request | RecordKind::Reply | RecordKind::State | RecordKind::Persist | RecordKind::Boot
+            RecordKind::Request
+                | RecordKind::Reply
+                | RecordKind::State
+                | RecordKind::Persist
+                | RecordKind::Boot
         ) || record.kind == RecordKind::Deliver && !is_chip
             || matches!(record.kind, RecordKind::Send | RecordKind::Receive) && message.is_none();
         Mark {
@@ -473,8 +626,13 @@ impl Selector<'_> {
                 .as_ref()
                 .map(|(_, hue)| *hue)
                 .or(message.map(|hint| hint.hue))
-                .unwrap_or(if is_minor && !self.view.folded { Hue::Grey } else { Hue::Black }),
-            is_faint: self.ends_minor_arrow(id) || message.is_some_and(|hint| hint.stroke == Stroke::Faint),
+                .unwrap_or(if is_minor && !self.view.folded {
+                    Hue::Grey
+                } else {
+                    Hue::Black
+                }),
+            is_faint: self.ends_minor_arrow(id)
+                || message.is_some_and(|hint| hint.stroke == Stroke::Faint),
             chip: chip.map(|(text, _)| text),
             is_attached: false,
             clock: None,
@@ -487,20 +645,33 @@ impl Selector<'_> {
 
     fn select_arrows(&mut self) {
         // Between the neighbouring records, so that arrows which only pass through are found too.
-        let time = |id: Option<RecordId>| id.filter(|&id| id < self.trace.len()).map(|id| self.trace.record(id).at_us);
+        let time = |id: Option<RecordId>| {
+            id.filter(|&id| id < self.trace.len())
+                .map(|id| self.trace.record(id).at_us)
+        };
         let from_us = time(self.content.records.start.checked_sub(1)).map_or(0, |us| us + 1);
-        let to_us = time(Some(self.content.records.end)).map_or(u64::MAX, |us| us.saturating_sub(1));
+        let to_us =
+            time(Some(self.content.records.end)).map_or(u64::MAX, |us| us.saturating_sub(1));
         let from_us = from_us.min(time(Some(self.content.records.start)).unwrap_or(u64::MAX));
-        let (index, frame_hint) = (self.index, Rc::new(MessageHint::new(Hue::Grey).saying(&[]).faint()));
+        let (index, frame_hint) = (
+            self.index,
+            Rc::new(MessageHint::new(Hue::Grey).saying(&[]).faint()),
+        );
         let arrows: Vec<Arrow> = match self.plan {
             Some(plan) => {
-                let later = &plan.records[plan.records.partition_point(|id| *id < self.content.records.start)..];
+                let later = &plan.records[plan
+                    .records
+                    .partition_point(|id| *id < self.content.records.start)..];
                 let known = later
                     .iter()
                     .take_while(|id| **id < self.trace.len())
                     .chain(self.additions.iter().filter(|id| !plan.shows(**id)));
-                let arrows = known.filter_map(|&id| arrow_ending_at(self.trace, id, self.trace.record(id)));
-                arrows.filter(|(sent_us, _)| *sent_us <= to_us).map(|(_, arrow)| arrow).collect()
+                let arrows =
+                    known.filter_map(|&id| arrow_ending_at(self.trace, id, self.trace.record(id)));
+                arrows
+                    .filter(|(sent_us, _)| *sent_us <= to_us)
+                    .map(|(_, arrow)| arrow)
+                    .collect()
             }
             None => index.arrows_between(from_us, to_us).copied().collect(),
         };
@@ -525,11 +696,14 @@ impl Selector<'_> {
                 message => Some(self.trace.message(message).to),
             };
             let lanes = &self.content.lanes;
-            let ends =
-                lanes.of_node(self.trace.record(arrow.origin).node).zip(receiver.and_then(|node| lanes.of_node(node)));
+            let ends = lanes
+                .of_node(self.trace.record(arrow.origin).node)
+                .zip(receiver.and_then(|node| lanes.of_node(node)));
             if let (Some((from, to)), Some(hint)) = (ends, hint) {
                 let track = |(id, lane): (RecordId, usize)| {
-                    self.content.mark_of(id).map_or(lane, |mark| self.content.marks[mark].lane)
+                    self.content
+                        .mark_of(id)
+                        .map_or(lane, |mark| self.content.marks[mark].lane)
                 };
                 let lanes = [(arrow.origin, from), (arrow.end, to)].map(track);
                 let hint = if self.ends_minor_arrow(arrow.end) {
@@ -537,9 +711,20 @@ impl Selector<'_> {
                 } else {
                     Rc::clone(hint)
                 };
-                let tells_story = self.view.folded && self.view.axis == crate::Axis::Story && self.view.cut.is_none();
-                let start = index.retransmissions.of_arrival(arrow.end).filter(|_| tells_story).unwrap_or(arrow.origin);
-                self.content.arrows.push(Transmission { arrow, start, lanes, hint });
+                let tells_story = self.view.folded
+                    && self.view.axis == crate::Axis::Story
+                    && self.view.cut.is_none();
+                let start = index
+                    .retransmissions
+                    .of_arrival(arrow.end)
+                    .filter(|_| tells_story)
+                    .unwrap_or(arrow.origin);
+                self.content.arrows.push(Transmission {
+                    arrow,
+                    start,
+                    lanes,
+                    hint,
+                });
             }
         }
     }

@@ -69,7 +69,10 @@ struct IntervalIndex<T> {
 
 impl<T> Default for IntervalIndex<T> {
     fn default() -> Self {
-        IntervalIndex { intervals: Vec::new(), block_starts_us: Vec::new() }
+        IntervalIndex {
+            intervals: Vec::new(),
+            block_starts_us: Vec::new(),
+        }
     }
 }
 
@@ -79,13 +82,22 @@ impl<T> IntervalIndex<T> {
         if self.intervals.len().is_multiple_of(BLOCK_LEN) {
             self.block_starts_us.push(u64::MAX);
         }
-        let earliest = self.block_starts_us.last_mut().expect("every interval belongs to a block");
+        let earliest = self
+            .block_starts_us
+            .last_mut()
+            .expect("every interval belongs to a block");
         *earliest = (*earliest).min(from_us);
-        self.intervals.push(Interval { from_us, to_us, item });
+        self.intervals.push(Interval {
+            from_us,
+            to_us,
+            item,
+        });
     }
 
     fn overlapping(&self, from_us: u64, to_us: u64) -> impl Iterator<Item = &T> {
-        let first = self.intervals.partition_point(|interval| interval.to_us < from_us);
+        let first = self
+            .intervals
+            .partition_point(|interval| interval.to_us < from_us);
         let blocks = first / BLOCK_LEN..self.block_starts_us.len();
         blocks
             .filter(move |&b| self.block_starts_us[b] <= to_us)
@@ -165,16 +177,35 @@ pub(super) fn takes_step(kind: RecordKind) -> bool {
 }
 
 /// The arrow that ends at a record, with its start time in µs.
-pub(crate) fn arrow_ending_at(trace: &Trace, id: RecordId, record: &Record) -> Option<(u64, Arrow)> {
-    if record.cause == NONE || !matches!(record.kind, RecordKind::Receive | RecordKind::Drop | RecordKind::Link) {
+pub(crate) fn arrow_ending_at(
+    trace: &Trace,
+    id: RecordId,
+    record: &Record,
+) -> Option<(u64, Arrow)> {
+    if record.cause == NONE
+        || !matches!(
+            record.kind,
+            RecordKind::Receive | RecordKind::Drop | RecordKind::Link
+        )
+    {
         return None;
     }
     let cause = trace.record(record.cause);
     // A retransmission is caused by a `send` on the same process, which needs no arrow.
     let arrives = record.kind != RecordKind::Link || cause.node != record.node;
     let link = record.kind == RecordKind::Link || cause.kind == RecordKind::Link;
-    let copy = if record.kind == RecordKind::Link { 1 } else { record.count };
-    let arrow = Arrow { message: record.message, copy, origin: record.cause, end: id, link };
+    let copy = if record.kind == RecordKind::Link {
+        1
+    } else {
+        record.count
+    };
+    let arrow = Arrow {
+        message: record.message,
+        copy,
+        origin: record.cause,
+        end: id,
+        link,
+    };
     arrives.then_some((cause.at_us, arrow))
 }
 
@@ -186,7 +217,11 @@ impl DiagramIndex {
 
     /// Indexes a filtered run.
     pub fn filtered(run: &Run, filter: RecordFilter) -> DiagramIndex {
-        DiagramIndex { filter: Some(Rc::new(filter)), ..DiagramIndex::default() }.updated(run)
+        DiagramIndex {
+            filter: Some(Rc::new(filter)),
+            ..DiagramIndex::default()
+        }
+        .updated(run)
     }
 
     fn updated(mut self, run: &Run) -> DiagramIndex {
@@ -200,7 +235,9 @@ impl DiagramIndex {
     }
 
     pub fn excludes(&self, id: RecordId) -> bool {
-        self.filter.as_ref().is_some_and(|filter| filter.excludes(id))
+        self.filter
+            .as_ref()
+            .is_some_and(|filter| filter.excludes(id))
     }
 
     /// Indexes the records added since the last call.
@@ -208,7 +245,12 @@ impl DiagramIndex {
         let trace = run.trace();
         if self.revision != trace.revision() || self.indexed_records > trace.len() {
             let (compressed_axis, filter) = (self.compressed_axis.cleared(), self.filter.take());
-            *self = DiagramIndex { revision: trace.revision(), compressed_axis, filter, ..DiagramIndex::default() };
+            *self = DiagramIndex {
+                revision: trace.revision(),
+                compressed_axis,
+                filter,
+                ..DiagramIndex::default()
+            };
         }
         let mut band_changes = trace.bands.iter_from(self.indexed_band_changes).peekable();
         for id in self.indexed_records..trace.len() {
@@ -216,8 +258,15 @@ impl DiagramIndex {
             let step = self.steps.last().copied().unwrap_or(0);
             self.steps.push(step + u32::from(takes_step(record.kind)));
             self.add_to_compressed_axis(run, id);
-            self.moments.add_record(run, id, record, self.compressed_axis.routine().is_routine(id));
-            let band_change = band_changes.next_if(|change| change.record == id).map(|change| &change.band);
+            self.moments.add_record(
+                run,
+                id,
+                record,
+                self.compressed_axis.routine().is_routine(id),
+            );
+            let band_change = band_changes
+                .next_if(|change| change.record == id)
+                .map(|change| &change.band);
             self.hints.add_record(run, id, band_change, &|message| {
                 self.compressed_axis.routine().is_routine_message(message)
             });
@@ -238,8 +287,12 @@ impl DiagramIndex {
                     self.status_changes.push(id);
                     self.landmarks.push(id);
                 }
-                RecordKind::Request | RecordKind::Act | RecordKind::Network => self.landmarks.push(id),
-                RecordKind::Send | RecordKind::Receive | RecordKind::Deliver => self.track_hold_back(run, id, record),
+                RecordKind::Request | RecordKind::Act | RecordKind::Network => {
+                    self.landmarks.push(id)
+                }
+                RecordKind::Send | RecordKind::Receive | RecordKind::Deliver => {
+                    self.track_hold_back(run, id, record)
+                }
                 RecordKind::Link => self.register_message_kind(LINK_LAYER),
                 RecordKind::Violation => {
                     self.violations.push(id);
@@ -254,7 +307,12 @@ impl DiagramIndex {
             self.bands[usize::from(change.node)].push((change.record, change.band));
             self.moments.add_band_change(run, change);
             if let Some(phases) = &run.scenario().lab.spec().phases {
-                self.phases.add_band_change(phases, trace.width(), change, trace.record(change.record).at_us);
+                self.phases.add_band_change(
+                    phases,
+                    trace.width(),
+                    change,
+                    trace.record(change.record).at_us,
+                );
             }
         }
         self.indexed_band_changes = trace.bands.len();
@@ -285,15 +343,25 @@ impl DiagramIndex {
     }
 
     /// A process's band changes in `first..end`, preceded by the last one before `first`.
-    pub fn bands(&self, node: NodeId, first: RecordId, end: RecordId) -> &[(RecordId, Option<Band>)] {
-        let Some(all) = self.bands.get(usize::from(node)) else { return &[] };
+    pub fn bands(
+        &self,
+        node: NodeId,
+        first: RecordId,
+        end: RecordId,
+    ) -> &[(RecordId, Option<Band>)] {
+        let Some(all) = self.bands.get(usize::from(node)) else {
+            return &[];
+        };
         let from = all.partition_point(|(id, _)| *id < first).saturating_sub(1);
         &all[from..all.partition_point(|(id, _)| *id < end).max(from)]
     }
 
     /// A process's band just after a record.
     pub fn band(&self, node: NodeId, id: RecordId) -> Option<Band> {
-        self.bands(node, id, id.saturating_add(1)).last().filter(|(at, _)| *at <= id).and_then(|(_, band)| *band)
+        self.bands(node, id, id.saturating_add(1))
+            .last()
+            .filter(|(at, _)| *at <= id)
+            .and_then(|(_, band)| *band)
     }
 
     fn register_message_kind(&mut self, kind: &'static str) {
@@ -307,16 +375,33 @@ impl DiagramIndex {
         if record.kind == RecordKind::Send {
             self.register_message_kind(run.message_kind(record.message));
         }
-        let Some((origin, n)) = run.application_message(id) else { return };
-        let key = DeliveryKey { receiver: record.node, origin, sequence: n };
+        let Some((origin, n)) = run.application_message(id) else {
+            return;
+        };
+        let key = DeliveryKey {
+            receiver: record.node,
+            origin,
+            sequence: n,
+        };
         if record.kind == RecordKind::Deliver {
             let last = self.delivered.entry((record.node, origin)).or_insert(0);
             *last = n.max(*last);
-            let Some(from) = self.waiting.remove(&key) else { return };
-            let hold = HoldBack { node: record.node, origin, from, to: Some(id) };
-            self.holds.push(run.trace().record(from).at_us, record.at_us, hold);
+            let Some(from) = self.waiting.remove(&key) else {
+                return;
+            };
+            let hold = HoldBack {
+                node: record.node,
+                origin,
+                from,
+                to: Some(id),
+            };
+            self.holds
+                .push(run.trace().record(from).at_us, record.at_us, hold);
         } else if (record.kind == RecordKind::Receive || record.node == origin)
-            && self.delivered.get(&(record.node, origin)).is_none_or(|last| n > *last)
+            && self
+                .delivered
+                .get(&(record.node, origin))
+                .is_none_or(|last| n > *last)
         {
             self.waiting.entry(key).or_insert(id);
         }
@@ -356,20 +441,36 @@ impl DiagramIndex {
         let record = trace.record(id);
         match self.hints.message(record.message) {
             Some(message) => message.bookkeeping.is_some(),
-            None => self.hints.bookkeeping(id).is_some() || record.kind == RecordKind::Timeout && self.is_routine(id),
+            None => {
+                self.hints.bookkeeping(id).is_some()
+                    || record.kind == RecordKind::Timeout && self.is_routine(id)
+            }
         }
     }
 
-    /// The longest wording and the colour of a process's band, just before the record at `position`.
-    pub fn drawn_band(&self, node: NodeId, position: RecordId) -> Option<(&str, lightcone_trace::hints::Hue)> {
+    /// The longest wording and the colour of a process's band, just before the record at
+    /// `position`.
+    pub fn drawn_band(
+        &self,
+        node: NodeId,
+        position: RecordId,
+    ) -> Option<(&str, lightcone_trace::hints::Hue)> {
         let band = self.band_hint(node, position)?;
         Some((band.wordings.first()?, band.hue))
     }
 
     /// Like [`DiagramIndex::drawn_band`], with all wordings.
-    pub fn band_hint(&self, node: NodeId, position: RecordId) -> Option<&lightcone_trace::hints::BandHint> {
+    pub fn band_hint(
+        &self,
+        node: NodeId,
+        position: RecordId,
+    ) -> Option<&lightcone_trace::hints::BandHint> {
         let starts = self.hints.bands(node.into(), &(position..position));
-        starts.last().filter(|start| start.record < position)?.band.as_deref()
+        starts
+            .last()
+            .filter(|start| start.record < position)?
+            .band
+            .as_deref()
     }
 
     /// The name that is written beside an event, such as `a3`.
@@ -379,7 +480,10 @@ impl DiagramIndex {
 
     /// The colour of a message's arrow.
     pub fn message_hue(&self, message: MessageId) -> lightcone_trace::hints::Hue {
-        self.hints.message(message).map(|hint| hint.hue).unwrap_or_default()
+        self.hints
+            .message(message)
+            .map(|hint| hint.hue)
+            .unwrap_or_default()
     }
 
     /// Whether a record is worth room in a figure: visible, not routine and not a process's start.
@@ -392,13 +496,22 @@ impl DiagramIndex {
     }
 
     /// The lanes without a notable event among `records`. Empty if that applies to all.
-    pub fn idle_lanes(&self, trace: &Trace, records: impl Iterator<Item = RecordId>) -> Vec<NodeId> {
+    pub fn idle_lanes(
+        &self,
+        trace: &Trace,
+        records: impl Iterator<Item = RecordId>,
+    ) -> Vec<NodeId> {
         let mut active = vec![false; trace.width()];
-        for id in records.filter(|&id| has_mark(trace.record(id).kind) && self.is_notable(trace, id)) {
+        for id in
+            records.filter(|&id| has_mark(trace.record(id).kind) && self.is_notable(trace, id))
+        {
             active[usize::from(trace.record(id).node)] = true;
         }
         let has_activity = active.contains(&true);
-        (0..active.len()).filter(|&i| has_activity && !active[i]).map(|i| i as NodeId).collect()
+        (0..active.len())
+            .filter(|&i| has_activity && !active[i])
+            .map(|i| i as NodeId)
+            .collect()
     }
 
     pub fn is_routine_message(&self, message: MessageId) -> bool {
@@ -420,15 +533,25 @@ impl DiagramIndex {
         self.compressed_axis.gaps(from, to)
     }
 
-    /// Like [`Self::folds`], plus the gap that is still growing at the end of a run known up to `known_us`.
+    /// Like [`Self::folds`], plus the gap that is still growing at the end of a run known up to
+    /// `known_us`.
     pub fn gaps(&self, from: f64, to: f64, known_us: u64) -> Vec<IdleGap> {
-        let last = self.compressed_axis.trailing_gap(known_us, self.compressed_axis.position_at(known_us as f64));
-        self.folds(from, to).iter().copied().chain(last.filter(|gap| gap.from <= to && from <= gap.to)).collect()
+        let last = self
+            .compressed_axis
+            .trailing_gap(known_us, self.compressed_axis.position_at(known_us as f64));
+        self.folds(from, to)
+            .iter()
+            .copied()
+            .chain(last.filter(|gap| gap.from <= to && from <= gap.to))
+            .collect()
     }
 
     /// Step of a record on the logical axis, counted from 1.
     pub fn step(&self, id: RecordId) -> u32 {
-        self.steps.get(id as usize).copied().unwrap_or_else(|| self.step_count())
+        self.steps
+            .get(id as usize)
+            .copied()
+            .unwrap_or_else(|| self.step_count())
     }
 
     /// Number of steps of the whole run.
@@ -449,10 +572,18 @@ mod tests {
 
     #[test]
     fn finds_exactly_the_arrows_in_a_time_range() {
-        let alphabet = lightcone_labs::LABS[0].spec().scenario("alphabet").expect("the scenario is built in");
+        let alphabet = lightcone_labs::LABS[0]
+            .spec()
+            .scenario("alphabet")
+            .expect("the scenario is built in");
         let run = run(lightcone_labs::parse(&alphabet.json()).expect("a scenario"));
         let index = DiagramIndex::of(&run);
-        for (from, to) in [(0, 400_000), (50_000, 60_000), (100_000, 100_000), (399_000, 400_000)] {
+        for (from, to) in [
+            (0, 400_000),
+            (50_000, 60_000),
+            (100_000, 100_000),
+            (399_000, 400_000),
+        ] {
             let found: Vec<RecordId> = index.arrows_between(from, to).map(|a| a.end).collect();
             let all = (0..run.trace().len()).filter(|&id| {
                 let r = run.trace().record(id);

@@ -5,7 +5,8 @@ use std::ops::RangeInclusive;
 
 /// The width of a column of the lookup table, roughly that of a label.
 const COLUMN_PX: f32 = 56.0;
-/// Bounds the table of a viewport without a real width. Everything beyond shares the last column, which is slow.
+/// Bounds the table of a viewport without a real width. Everything beyond shares the last column,
+/// which is slow.
 const COLUMNS_MAX: f32 = 100_000.0;
 /// The cost of a place that must not be used.
 pub(crate) const FORBIDDEN: f32 = 1e6;
@@ -42,7 +43,10 @@ pub(crate) struct LabelPlacer {
 impl LabelPlacer {
     pub(crate) fn new(bounds: Rect) -> LabelPlacer {
         LabelPlacer {
-            columns: vec![Column::default(); (bounds.w / COLUMN_PX).clamp(0.0, COLUMNS_MAX) as usize + 1],
+            columns: vec![
+                Column::default();
+                (bounds.w / COLUMN_PX).clamp(0.0, COLUMNS_MAX) as usize + 1
+            ],
             bounds,
         }
     }
@@ -68,7 +72,12 @@ impl LabelPlacer {
 
     pub(crate) fn add_line(&mut self, from: Point, to: Point, cost: f32, round: usize) {
         for column in self.columns_of(from.0.min(to.0), from.0.max(to.0)) {
-            self.columns[column].segments.push(Segment { from, to, cost, round });
+            self.columns[column].segments.push(Segment {
+                from,
+                to,
+                cost,
+                round,
+            });
         }
     }
 
@@ -77,8 +86,14 @@ impl LabelPlacer {
         let columns = self.columns_of(rect.x, rect.x + rect.w);
         let mut total = 0.0;
         for column in columns.clone() {
-            // A line that spans several columns counts in the first one that it shares with the rectangle.
-            let is_first = |line: &&Segment| column == self.column(line.from.0.min(line.to.0)).max(*columns.start());
+            // A line that spans several columns counts in the first one that it shares with the
+            // rectangle.
+            let is_first = |line: &&Segment| {
+                column
+                    == self
+                        .column(line.from.0.min(line.to.0))
+                        .max(*columns.start())
+            };
             let lines = self.columns[column].segments.iter().filter(is_first);
             total += lines
                 .filter(|line| Some(line.round) != except && crosses(line, rect))
@@ -88,16 +103,25 @@ impl LabelPlacer {
         total
     }
 
-    /// The cost of the dearest area under a rectangle; [`FORBIDDEN`] if it sticks out of the bounds.
+    /// The cost of the dearest area under a rectangle; [`FORBIDDEN`] if it sticks out of the
+    /// bounds.
     pub(crate) fn cover(&self, rect: &Rect) -> f32 {
-        if !self.bounds.contains((rect.x, rect.y)) || !self.bounds.contains((rect.x + rect.w, rect.y + rect.h)) {
+        if !self.bounds.contains((rect.x, rect.y))
+            || !self.bounds.contains((rect.x + rect.w, rect.y + rect.h))
+        {
             return FORBIDDEN;
         }
-        let areas = self.columns[self.columns_of(rect.x, rect.x + rect.w)].iter().flat_map(|column| &column.areas);
-        areas.filter(|(area, _)| area.overlaps(rect)).map(|(_, cost)| *cost).fold(0.0, f32::max)
+        let areas = self.columns[self.columns_of(rect.x, rect.x + rect.w)]
+            .iter()
+            .flat_map(|column| &column.areas);
+        areas
+            .filter(|(area, _)| area.overlaps(rect))
+            .map(|(_, cost)| *cost)
+            .fold(0.0, f32::max)
     }
 
-    /// The cheapest candidate below `cost_max`, with its cost. Each candidate comes with a penalty of its own.
+    /// The cheapest candidate below `cost_max`, with its cost. Each candidate comes with a penalty
+    /// of its own.
     pub(crate) fn cheapest(
         &self,
         candidates: &mut dyn Iterator<Item = (Rect, f32)>,
@@ -119,7 +143,11 @@ impl LabelPlacer {
     }
 
     /// Reserves the cheapest candidate, with a margin at its sides.
-    pub(crate) fn place(&mut self, candidates: &mut dyn Iterator<Item = (Rect, f32)>, cost_max: f32) -> Option<Rect> {
+    pub(crate) fn place(
+        &mut self,
+        candidates: &mut dyn Iterator<Item = (Rect, f32)>,
+        cost_max: f32,
+    ) -> Option<Rect> {
         let (rect, _) = self.cheapest(candidates, cost_max)?;
         self.reserve(rect.padded(2.5, 0.0));
         Some(rect)
@@ -129,11 +157,16 @@ impl LabelPlacer {
 /// Whether a line passes through a rectangle.
 fn crosses(line: &Segment, rect: &Rect) -> bool {
     let (mut enter, mut leave) = (0.0_f32, 1.0_f32);
-    for (start, end, low, length) in
-        [(line.from.0, line.to.0, rect.x, rect.w), (line.from.1, line.to.1, rect.y, rect.h)]
-    {
-        // Along an axis on which the line does not move, these are infinite, and have the same sign if it misses.
-        let (a, b) = ((low - start) / (end - start), (low + length - start) / (end - start));
+    for (start, end, low, length) in [
+        (line.from.0, line.to.0, rect.x, rect.w),
+        (line.from.1, line.to.1, rect.y, rect.h),
+    ] {
+        // Along an axis on which the line does not move, these are infinite, and have the same sign
+        // if it misses.
+        let (a, b) = (
+            (low - start) / (end - start),
+            (low + length - start) / (end - start),
+        );
         (enter, leave) = (enter.max(a.min(b)), leave.min(a.max(b)));
     }
     enter <= leave
@@ -144,17 +177,37 @@ mod tests {
     use super::*;
     use proptest::prelude::*;
 
-    const BOUNDS: Rect = Rect { x: 0.0, y: 0.0, w: 300.0, h: 100.0 };
+    const BOUNDS: Rect = Rect {
+        x: 0.0,
+        y: 0.0,
+        w: 300.0,
+        h: 100.0,
+    };
 
     #[test]
     fn labels_avoid_lines_and_each_other() {
         let mut placer = LabelPlacer::new(BOUNDS);
         placer.add_line((0.0, 0.0), (100.0, 100.0), 1.0, 0);
-        let on_line = Rect { x: 40.0, y: 40.0, w: 20.0, h: 10.0 };
-        let beside = Rect { x: 80.0, y: 20.0, w: 20.0, h: 10.0 };
-        let mut place = |places: &[Rect]| placer.place(&mut places.iter().map(|rect| (*rect, 0.0)), 2.0);
+        let on_line = Rect {
+            x: 40.0,
+            y: 40.0,
+            w: 20.0,
+            h: 10.0,
+        };
+        let beside = Rect {
+            x: 80.0,
+            y: 20.0,
+            w: 20.0,
+            h: 10.0,
+        };
+        let mut place =
+            |places: &[Rect]| placer.place(&mut places.iter().map(|rect| (*rect, 0.0)), 2.0);
         assert_eq!(place(&[on_line, beside]), Some(beside));
-        assert_eq!(place(&[beside, on_line]), Some(on_line), "a crossing is better than no label");
+        assert_eq!(
+            place(&[beside, on_line]),
+            Some(on_line),
+            "a crossing is better than no label"
+        );
         assert_eq!(place(&[beside, on_line, Rect { x: 290.0, ..beside }]), None);
     }
 

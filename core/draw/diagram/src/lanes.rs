@@ -41,20 +41,39 @@ impl Lanes {
         let (trace, names, hints) = (run.trace(), run.display_names(), &index.hints);
         // What the user points at is always drawn, so it brings back its lane and opens its group.
         let pinned = view.pinned_records(trace, index);
-        let messages: Vec<_> = view.pinned_messages(trace, &pinned).into_iter().map(|id| trace.message(id)).collect();
+        let messages: Vec<_> = view
+            .pinned_messages(trace, &pinned)
+            .into_iter()
+            .map(|id| trace.message(id))
+            .collect();
         let is_needed = |node: NodeId| {
             index.filter().is_none()
                 && (pinned.iter().any(|&id| trace.record(id).node == node)
-                    || messages.iter().any(|message| message.from == node || message.to == node))
+                    || messages
+                        .iter()
+                        .any(|message| message.from == node || message.to == node))
         };
-        let mut lanes = Lanes { all: Vec::new(), by_node: vec![None; names.len()] };
-        let tracks = view.scale.as_ref().map_or_else(|| hints.tracks.rows(), |scale| Arc::clone(&scale.tracks));
+        let mut lanes = Lanes {
+            all: Vec::new(),
+            by_node: vec![None; names.len()],
+        };
+        let tracks = view
+            .scale
+            .as_ref()
+            .map_or_else(|| hints.tracks.rows(), |scale| Arc::clone(&scale.tracks));
         let has_groups = view.folded && (!hints.groups_need_overview || view.overview().is_some());
         for node in index.lane_order(names.len(), &view.order) {
-            if lanes.by_node[usize::from(node)].is_some() || view.left_out.contains(&node) && !is_needed(node) {
+            if lanes.by_node[usize::from(node)].is_some()
+                || view.left_out.contains(&node) && !is_needed(node)
+            {
                 continue;
             }
-            let group = hints.run.groups.iter().enumerate().find(|(_, group)| group.members.contains(&node));
+            let group = hints
+                .run
+                .groups
+                .iter()
+                .enumerate()
+                .find(|(_, group)| group.members.contains(&node));
             let group = group.filter(|(_, group)| has_groups && group.members.len() > 1);
             let mut lane = Lane {
                 node,
@@ -71,11 +90,20 @@ impl Lanes {
             if let Some((number, group)) = group
                 && let is_member = (|node: &NodeId| group.members.contains(node))
                 && !view.expanded.iter().chain(&view.collapsed).any(is_member)
-                && !messages.iter().any(|message| is_member(&message.from) && is_member(&message.to))
+                && !messages
+                    .iter()
+                    .any(|message| is_member(&message.from) && is_member(&message.to))
             {
-                group.members.iter().for_each(|&member| lanes.by_node[usize::from(member)] = Some(lanes.all.len()));
-                (lane.name, lane.subtitle) = (group.name.into(), format!("{} {}", group.members.len(), group.plural));
-                (lane.band_slot, lane.is_group, lane.leads_open_group) = (names.len() + number, true, false);
+                group
+                    .members
+                    .iter()
+                    .for_each(|&member| lanes.by_node[usize::from(member)] = Some(lanes.all.len()));
+                (lane.name, lane.subtitle) = (
+                    group.name.into(),
+                    format!("{} {}", group.members.len(), group.plural),
+                );
+                (lane.band_slot, lane.is_group, lane.leads_open_group) =
+                    (names.len() + number, true, false);
             }
             lanes.push_with_tracks(lane, &tracks);
         }
@@ -83,10 +111,23 @@ impl Lanes {
     }
 
     fn push_with_tracks(&mut self, lane: Lane, tracks: &[TrackRow]) {
-        let (first, owner) =
-            (self.all.len(), if lane.is_group { TrackOwner::Group } else { TrackOwner::Process(lane.node) });
-        for row in tracks.iter().filter(|row| row.owner == owner && !lane.is_thin) {
-            self.all.push(Lane { track: Some(row.clone()), is_continuation: self.all.len() > first, ..lane.clone() });
+        let (first, owner) = (
+            self.all.len(),
+            if lane.is_group {
+                TrackOwner::Group
+            } else {
+                TrackOwner::Process(lane.node)
+            },
+        );
+        for row in tracks
+            .iter()
+            .filter(|row| row.owner == owner && !lane.is_thin)
+        {
+            self.all.push(Lane {
+                track: Some(row.clone()),
+                is_continuation: self.all.len() > first,
+                ..lane.clone()
+            });
         }
         if self.all.len() == first {
             self.all.push(lane);
@@ -100,13 +141,22 @@ impl Lanes {
 
     /// The positions of all tracks of the lane that starts at a position.
     pub(crate) fn tracks_from(&self, first: usize) -> Range<usize> {
-        first..first + 1 + self.all[first + 1..].iter().take_while(|lane| lane.is_continuation).count()
+        first
+            ..first
+                + 1
+                + self.all[first + 1..]
+                    .iter()
+                    .take_while(|lane| lane.is_continuation)
+                    .count()
     }
 
-    /// The position of a subject's track in the lane that starts at `first`, or else of the row for all others, or `first`.
+    /// The position of a subject's track in the lane that starts at `first`, or else of the row for
+    /// all others, or `first`.
     pub(crate) fn track_of(&self, first: usize, subject: Option<SubjectId>) -> usize {
         let fits = |row: &TrackRow| row.subject == subject || row.subject.is_none();
-        self.tracks_from(first).find(|&lane| self.all[lane].track.as_ref().is_some_and(fits)).unwrap_or(first)
+        self.tracks_from(first)
+            .find(|&lane| self.all[lane].track.as_ref().is_some_and(fits))
+            .unwrap_or(first)
     }
 
     /// The position of a process's lane; `None` if it is left out, or for the network.
@@ -123,43 +173,80 @@ impl Lanes {
 impl DiagramIndex {
     /// The first member of a process's group, or the process itself.
     pub fn group_leader(&self, node: NodeId) -> NodeId {
-        self.hints.run.groups.iter().find(|group| group.members.contains(&node)).map_or(node, |group| group.members[0])
+        self.hints
+            .run
+            .groups
+            .iter()
+            .find(|group| group.members.contains(&node))
+            .map_or(node, |group| group.members[0])
     }
 
-    /// All `count` lanes in display order: those in `first`, or else in the order that the lab suggests.
+    /// All `count` lanes in display order: those in `first`, or else in the order that the lab
+    /// suggests.
     pub fn lane_order(&self, count: usize, first: &[NodeId]) -> Vec<NodeId> {
-        lane_order(count, if first.is_empty() { &self.hints.run.order } else { first })
+        lane_order(
+            count,
+            if first.is_empty() {
+                &self.hints.run.order
+            } else {
+                first
+            },
+        )
     }
 }
 
 impl DiagramView {
-    /// Whether one mark or box may stand for several events. It may not if each event has its own clock or name.
+    /// Whether one mark or box may stand for several events. It may not if each event has its own
+    /// clock or name.
     pub(crate) fn shares_marks(&self) -> bool {
         self.folded && self.labels == ClockLabels::None && !self.numbers_events
     }
 
-    /// The records that are drawn even if they are bookkeeping: selected or named ones, steps and violations. Sorted.
+    /// The records that are drawn even if they are bookkeeping: selected or named ones, steps and
+    /// violations. Sorted.
     pub(crate) fn pinned_records(&self, trace: &Trace, index: &DiagramIndex) -> Vec<RecordId> {
         // An overview has the numbers of automatic steps above its lanes.
-        let steps = self.excerpt.events.iter().filter(|event| !event.is_automatic() || self.overview().is_none());
+        let steps = self
+            .excerpt
+            .events
+            .iter()
+            .filter(|event| !event.is_automatic() || self.overview().is_none());
         let steps = steps.map(|event| event.id);
-        let marked = [&self.lit, &self.ringed, &self.hits, &index.hints.named].into_iter().flatten().copied();
-        let mut all: Vec<RecordId> = self.chosen.into_iter().flatten().chain(steps).chain(marked).collect();
+        let marked = [&self.lit, &self.ringed, &self.hits, &index.hints.named]
+            .into_iter()
+            .flatten()
+            .copied();
+        let mut all: Vec<RecordId> = self
+            .chosen
+            .into_iter()
+            .flatten()
+            .chain(steps)
+            .chain(marked)
+            .collect();
         all.retain(|&id| id < trace.len());
         all.sort_unstable();
         all.dedup();
         all
     }
 
-    /// The messages that are drawn even if they are bookkeeping: those of `pinned` records, and the evidence.
+    /// The messages that are drawn even if they are bookkeeping: those of `pinned` records, and the
+    /// evidence.
     pub(crate) fn pinned_messages(&self, trace: &Trace, pinned: &[RecordId]) -> Vec<MessageId> {
         let mut all = self.evidence.clone();
         // An automatic step needs only a place for its number, and must not take a group apart.
         let needs_arrow = |id: &&RecordId| {
             self.chosen.contains(&Some(**id))
-                || !self.excerpt.events.iter().any(|event| event.id == **id && event.is_automatic())
+                || !self
+                    .excerpt
+                    .events
+                    .iter()
+                    .any(|event| event.id == **id && event.is_automatic())
         };
-        for record in pinned.iter().filter(needs_arrow).map(|&id| trace.record(id)) {
+        for record in pinned
+            .iter()
+            .filter(needs_arrow)
+            .map(|&id| trace.record(id))
+        {
             let sent = crate::index::sent_messages(record);
             let is_link = record.kind == RecordKind::Link;
             all.extend(if sent.is_empty() && record.message != NONE && !is_link {

@@ -1,4 +1,5 @@
-//! From a run and a view to a scene: [`Content`] says what is drawn, [`Projection`] where, and [`Painter`] how.
+//! From a run and a view to a scene: [`Content`] says what is drawn, [`Projection`] where, and
+//! [`Painter`] how.
 
 mod background;
 mod cut;
@@ -16,10 +17,12 @@ mod sheet;
 mod steps;
 mod upcoming;
 
-pub use history::{HistoryFigure, HistoryGeometry, HistoryViewport, lay_out_history, trim_judgements};
+pub use history::{
+    HistoryFigure, HistoryGeometry, HistoryViewport, lay_out_history, trim_judgements,
+};
 pub use log::{
-    LOG_LABELLED_STEP_PX, LOG_LANE_PX, LOG_STEP_PX, LogCut, LogCutReport, LogFigure, LogGeometry, LogViewport,
-    lay_out_log,
+    LOG_LABELLED_STEP_PX, LOG_LANE_PX, LOG_STEP_PX, LogCut, LogCutReport, LogFigure, LogGeometry,
+    LogViewport, lay_out_log,
 };
 pub use sheet::ImportedFigure;
 pub use upcoming::ring_upcoming_event;
@@ -54,7 +57,8 @@ pub(super) const VERTICAL_LANE_SPACING: f32 = 170.0;
 const THIN_LANE_SPACING: [f32; 2] = [18.0, 36.0];
 /// The position of omitted lanes.
 const OFF_SCREEN: f32 = -1_000.0;
-/// With more marks than this, lanes show density instead. Exports have a higher limit, since readers cannot zoom in.
+/// With more marks than this, lanes show density instead. Exports have a higher limit, since
+/// readers cannot zoom in.
 const MARKS_MAX: usize = 3_000;
 pub(crate) const EXPORT_MARKS_MAX: usize = 50_000;
 /// The opacity of events that are concurrent with the one in focus.
@@ -68,12 +72,22 @@ pub(crate) fn height_for(lanes: usize, spacing: f32) -> f32 {
 /// Like [`height_for`], with the tracks and headings of a view.
 pub(crate) fn row_height(lanes: &Lanes, view: &DiagramView, spacing: f32) -> f32 {
     let tracks = (lanes.all.len() - lanes.count()) as f32 * TRACK_SPACING.min(spacing * 0.38);
-    height_for(lanes.count(), spacing) + tracks + if view.is_overview() { HEADINGS_HEIGHT } else { 0.0 }
+    height_for(lanes.count(), spacing)
+        + tracks
+        + if view.is_overview() {
+            HEADINGS_HEIGHT
+        } else {
+            0.0
+        }
 }
 
 /// The length of the time axis in one row of a view.
 pub(crate) fn axis_length(lanes: &Lanes, view: &DiagramView) -> f32 {
-    let length = if view.orientation == Orientation::Down { view.height } else { view.width };
+    let length = if view.orientation == Orientation::Down {
+        view.height
+    } else {
+        view.width
+    };
     (length - lane_names::names_extent(lanes, view) - RIGHT_MARGIN).max(1.0)
 }
 
@@ -90,8 +104,18 @@ pub fn lay_out(run: &Run, index: &DiagramIndex, view: &DiagramView, frame: &Fram
     scene
 }
 
-fn lay_out_rows(run: &Run, index: &DiagramIndex, view: &DiagramView, frame: &Frame, height: f32) -> Scene {
-    let rows = if view.orientation == Orientation::Right { view.rows.max(1) } else { 1 };
+fn lay_out_rows(
+    run: &Run,
+    index: &DiagramIndex,
+    view: &DiagramView,
+    frame: &Frame,
+    height: f32,
+) -> Scene {
+    let rows = if view.orientation == Orientation::Right {
+        view.rows.max(1)
+    } else {
+        1
+    };
     let row_height = height / f32::from(rows);
     let draw = |row: u8| RowLayout::new(run, index, view, frame, row, row_height).draw();
     let mut scene = draw(0);
@@ -113,14 +137,42 @@ fn append_row(scene: &mut Scene, row: Scene, offset: f32) {
         }
         scene.items.push(item);
     }
-    scene.rows.push(WrappedRow { items: first_item..scene.items.len(), offset });
-    scene.events.extend(row.events.into_iter().map(|event| EventHitbox { at: lower(event.at), ..event }));
+    scene.rows.push(WrappedRow {
+        items: first_item..scene.items.len(),
+        offset,
+    });
+    scene
+        .events
+        .extend(row.events.into_iter().map(|event| EventHitbox {
+            at: lower(event.at),
+            ..event
+        }));
     let arrows = row.arrows.into_iter();
-    scene.arrows.extend(arrows.map(|arrow| ArrowHitbox { from: lower(arrow.from), to: lower(arrow.to), ..arrow }));
-    scene.ballots.extend(row.ballots.into_iter().map(|(chip, id)| (Rect { y: chip.y + dy, ..chip }, id)));
-    let new_symbols: Vec<_> = row.legend.into_iter().filter(|entry| !scene.legend.contains(entry)).collect();
+    scene.arrows.extend(arrows.map(|arrow| ArrowHitbox {
+        from: lower(arrow.from),
+        to: lower(arrow.to),
+        ..arrow
+    }));
+    scene
+        .ballots
+        .extend(row.ballots.into_iter().map(|(chip, id)| {
+            (
+                Rect {
+                    y: chip.y + dy,
+                    ..chip
+                },
+                id,
+            )
+        }));
+    let new_symbols: Vec<_> = row
+        .legend
+        .into_iter()
+        .filter(|entry| !scene.legend.contains(entry))
+        .collect();
     scene.legend.extend(new_symbols);
-    scene.legend.sort_by_key(|(symbol, _)| !matches!(symbol, LegendSymbol::Band(_)));
+    scene
+        .legend
+        .sort_by_key(|(symbol, _)| !matches!(symbol, LegendSymbol::Band(_)));
     scene.note.merge(row.note);
     scene.named = (scene.named.0 + row.named.0, scene.named.1 + row.named.1);
     scene.clockless += row.clockless;
@@ -131,7 +183,11 @@ fn append_row(scene: &mut Scene, row: Scene, offset: f32) {
 }
 
 fn marks_max(view: &DiagramView) -> usize {
-    if view.now_us.or(view.seen_us).is_some() { MARKS_MAX } else { EXPORT_MARKS_MAX }
+    if view.now_us.or(view.seen_us).is_some() {
+        MARKS_MAX
+    } else {
+        EXPORT_MARKS_MAX
+    }
 }
 
 /// Whether a view has too many events for marks and arrows, and shows their density instead.
@@ -141,7 +197,11 @@ pub fn is_dense(run: &Run, index: &DiagramIndex, view: &DiagramView) -> bool {
 }
 
 /// First record that a view shows, and the one after the last.
-pub fn visible_records(trace: &Trace, index: &DiagramIndex, view: &DiagramView) -> (RecordId, RecordId) {
+pub fn visible_records(
+    trace: &Trace,
+    index: &DiagramIndex,
+    view: &DiagramView,
+) -> (RecordId, RecordId) {
     let records = Projection::new(trace, index, view, 0.0, 1.0, None).records();
     (records.start, records.end)
 }
@@ -179,8 +239,17 @@ impl<'a> RowLayout<'a> {
     ) -> RowLayout<'a> {
         let (trace, lanes) = (run.trace(), Lanes::of(run, index, view));
         let is_vertical = view.orientation == Orientation::Down;
-        let ruler_height = RULER_HEIGHT + if view.is_overview() { HEADINGS_HEIGHT } else { 0.0 };
-        let (breadth, top) = if is_vertical { (view.width, VERTICAL_RULER_WIDTH) } else { (height, ruler_height) };
+        let ruler_height = RULER_HEIGHT
+            + if view.is_overview() {
+                HEADINGS_HEIGHT
+            } else {
+                0.0
+            };
+        let (breadth, top) = if is_vertical {
+            (view.width, VERTICAL_RULER_WIDTH)
+        } else {
+            (height, ruler_height)
+        };
         let plot = Rect {
             x: lane_names::names_extent(&lanes, view),
             y: top,
@@ -188,18 +257,32 @@ impl<'a> RowLayout<'a> {
             h: (breadth - top - 2.0).max(1.0),
         };
         let is_wrapped = view.rows > 1 && !is_vertical;
-        let projection = Projection::new(trace, index, view, plot.x, plot.w, is_wrapped.then_some(row));
+        let projection = Projection::new(
+            trace,
+            index,
+            view,
+            plot.x,
+            plot.w,
+            is_wrapped.then_some(row),
+        );
         let content = Content::select(run, index, view, projection.records(), marks_max(view));
         let track_spacing = track_spacing(&lanes, plot.h);
-        let (lane_ys, lane_spacing) = lane_positions(&lanes, view, &plot, track_spacing.unwrap_or(0.0));
-        let middle = |first: usize| f32::midpoint(lane_ys[first], lane_ys[lanes.tracks_from(first).end - 1]);
+        let (lane_ys, lane_spacing) =
+            lane_positions(&lanes, view, &plot, track_spacing.unwrap_or(0.0));
+        let middle =
+            |first: usize| f32::midpoint(lane_ys[first], lane_ys[lanes.tracks_from(first).end - 1]);
         let y_of = |node: usize| lanes.of_node(node as NodeId).map_or(OFF_SCREEN, middle);
         let scene = Scene {
             width: view.width,
             height,
             lanes: (0..run.names().len()).map(y_of).collect(),
             plot: Some(plot),
-            clip: Some(Rect { x: plot.x - 8.0, y: 0.0, w: plot.w + 16.0, h: breadth }),
+            clip: Some(Rect {
+                x: plot.x - 8.0,
+                y: 0.0,
+                w: plot.w + 16.0,
+                h: breadth,
+            }),
             orientation: view.orientation,
             millimetres: view.millimetres,
             has_pinned_chips: view.axis == Axis::Time,
@@ -208,7 +291,9 @@ impl<'a> RowLayout<'a> {
         let mut painter = Painter::new(scene, plot.padded(7.0, 1.0), lane_ys, lane_spacing);
         painter.track_spacing = track_spacing;
         painter.piles_marks = !view.folded || projection.scale.is_none();
-        let focus = view.focus.filter(|&id| id < trace.len() && trace.record(id).stamp != NONE);
+        let focus = view
+            .focus
+            .filter(|&id| id < trace.len() && trace.record(id).stamp != NONE);
         let is_last_row = !is_wrapped || row + 1 == view.rows;
         RowLayout {
             run,
@@ -288,9 +373,16 @@ impl<'a> RowLayout<'a> {
 
     /// Where a record is drawn, or would be. `None` if it has no lane.
     fn point_of(&self, id: RecordId) -> Option<Point> {
-        let marked = self.content.mark_of(id).and_then(|mark| self.spots.get(mark)).map(|spot| spot.at);
+        let marked = self
+            .content
+            .mark_of(id)
+            .and_then(|mark| self.spots.get(mark))
+            .map(|spot| spot.at);
         marked.or_else(|| {
-            Some((self.projection.x_of(id), self.lane_y(self.content.lanes.of_node(self.trace.record(id).node)?)))
+            Some((
+                self.projection.x_of(id),
+                self.lane_y(self.content.lanes.of_node(self.trace.record(id).node)?),
+            ))
         })
     }
 
@@ -300,15 +392,22 @@ impl<'a> RowLayout<'a> {
         Some(self.projection.x_of_cursor(self.frame.event, now_us))
     }
 
-    /// Whether the past and the future of the event in focus are bands. They are not if states need the lanes.
+    /// Whether the past and the future of the event in focus are bands. They are not if states need
+    /// the lanes.
     fn shows_cones_as_bands(&self) -> bool {
         self.trace.bands.is_empty()
     }
 
     /// The opacity of a record, which is lower if it is concurrent with the one in focus.
     fn alpha_of(&self, id: RecordId) -> f32 {
-        let is_related = |focus: RecordId| focus == id || happened_before(self.trace, id.min(focus), id.max(focus));
-        if self.shows_cones_as_bands() || self.focus.is_none_or(is_related) { 1.0 } else { CONCURRENT_ALPHA }
+        let is_related = |focus: RecordId| {
+            focus == id || happened_before(self.trace, id.min(focus), id.max(focus))
+        };
+        if self.shows_cones_as_bands() || self.focus.is_none_or(is_related) {
+            1.0
+        } else {
+            CONCURRENT_ALPHA
+        }
     }
 }
 
@@ -316,17 +415,24 @@ impl<'a> RowLayout<'a> {
 fn track_spacing(lanes: &Lanes, room: f32) -> Option<f32> {
     // Tracks need the height of a letter before lanes get room between them.
     let spacing = |gap: f32| room / (lanes.all.len() as f32 + gap * lanes.count() as f32);
-    (lanes.count() < lanes.all.len()).then(|| spacing(1.3).clamp(15.0, TRACK_SPACING).min(spacing(0.4)))
+    (lanes.count() < lanes.all.len())
+        .then(|| spacing(1.3).clamp(15.0, TRACK_SPACING).min(spacing(0.4)))
 }
 
 /// The position of each lane, and the distance between two open ones.
-fn lane_positions(lanes: &Lanes, view: &DiagramView, plot: &Rect, track_spacing: f32) -> (Vec<f32>, f32) {
+fn lane_positions(
+    lanes: &Lanes,
+    view: &DiagramView,
+    plot: &Rect,
+    track_spacing: f32,
+) -> (Vec<f32>, f32) {
     let down = usize::from(view.orientation == Orientation::Down);
     let thin = lanes.all.iter().filter(|lane| lane.is_thin).count() as f32;
     let open = lanes.count() as f32 - thin;
     let narrow = THIN_LANE_SPACING[down].min(plot.h / (thin + open).max(1.0));
     let room = plot.h - narrow * thin - track_spacing * (lanes.all.len() - lanes.count()) as f32;
-    // Each lane is in the middle of its strip. The outer halves of the outer strips need only the margin.
+    // Each lane is in the middle of its strip. The outer halves of the outer strips need only the
+    // margin.
     let even_spacing = room / open.max(1.0);
     let inner = if down == 0 && open > 1.0 && thin == 0.0 {
         (room - 2.0 * LANE_MARGIN.min(even_spacing * 0.62)) / (open - 1.0)
@@ -337,7 +443,11 @@ fn lane_positions(lanes: &Lanes, view: &DiagramView, plot: &Rect, track_spacing:
     let mut at = plot.y + (room - spacing * open) / 2.0;
     let place = |lane: &Lane| {
         let breadth = if lane.is_thin { narrow } else { spacing };
-        at += if lane.is_continuation { track_spacing } else { breadth };
+        at += if lane.is_continuation {
+            track_spacing
+        } else {
+            breadth
+        };
         at - breadth / 2.0
     };
     (lanes.all.iter().map(place).collect(), spacing)

@@ -1,11 +1,12 @@
 //! The space-time diagram, laid out once into a [`scene::Scene`] that every output is painted from.
 //!
-//! [`DiagramIndex`] grows with the run and answers time range queries. [`layout::lay_out`] turns a [`DiagramView`] of a run into
-//! shapes. [`svg`] writes them to a file; the page paints the same scene on a canvas. [`time_series`] and
-//! [`violation_summary`] compute the charts and captions that accompany a diagram.
+//! [`DiagramIndex`] grows with the run and answers time range queries. [`layout::lay_out`] turns a
+//! [`DiagramView`] of a run into shapes. [`svg`] writes them to a file; the page paints the same
+//! scene on a canvas. [`time_series`] and [`violation_summary`] compute the charts and captions
+//! that accompany a diagram.
 //!
-//! Drawing never affects a run, so floats are safe here. This crate depends on no particular lab: labs declare what to
-//! show in their specs and frames.
+//! Drawing never affects a run, so floats are safe here. This crate depends on no particular lab:
+//! labs declare what to show in their specs and frames.
 
 mod axis;
 mod compat;
@@ -37,16 +38,16 @@ pub use compat::overview::{Overview, lay_out_overview};
 pub use compat::{automatic_steps, fit_highlights, key_events_view, step_at, tear_edges};
 pub use index::{Arrow, DiagramIndex, IdleGap, KeyMoment, Phase};
 pub use layout::{
-    HistoryFigure, HistoryGeometry, HistoryViewport, ImportedFigure, LOG_LABELLED_STEP_PX, LOG_LANE_PX, LOG_STEP_PX,
-    LogCut, LogCutReport, LogFigure, LogGeometry, LogViewport, is_dense, lay_out, lay_out_history, lay_out_log,
-    ring_upcoming_event, trim_judgements, visible_records,
+    HistoryFigure, HistoryGeometry, HistoryViewport, ImportedFigure, LOG_LABELLED_STEP_PX,
+    LOG_LANE_PX, LOG_STEP_PX, LogCut, LogCutReport, LogFigure, LogGeometry, LogViewport, is_dense,
+    lay_out, lay_out_history, lay_out_log, ring_upcoming_event, trim_judgements, visible_records,
 };
 pub use message_kinds::{LINK_LAYER, kind_of_message, message_kind_of_record, message_style_index};
 pub use scale::AxisScale;
 pub use selection::{
-    DefaultView, DetailLevel, DetailRequest, FIT_TOLERANCE, FigurePreset, FigureRequest, FigureSize, Framing,
-    Highlights, KeyEvent, RecordFilter, ResolvedSteps, axis_range, default_view, figure_view, fit_figure,
-    fit_story_figure, landing_time_us, range_with_margins,
+    DefaultView, DetailLevel, DetailRequest, FIT_TOLERANCE, FigurePreset, FigureRequest,
+    FigureSize, Framing, Highlights, KeyEvent, RecordFilter, ResolvedSteps, axis_range,
+    default_view, figure_view, fit_figure, fit_story_figure, landing_time_us, range_with_margins,
 };
 pub use transcript::{Transcript, TranscriptArrow, TranscriptNote, record_note};
 
@@ -97,7 +98,8 @@ pub struct DiagramView {
     pub now_us: Option<u64>,
     /// Leave out the line and the time of the cursor, as when the run is over.
     pub hides_cursor: bool,
-    /// How far a run in progress is known. An export of the visible part sets this, but not `now_us`.
+    /// How far a run in progress is known. An export of the visible part sets this, but not
+    /// `now_us`.
     pub seen_us: Option<u64>,
     /// Draw a summary, which hides bookkeeping, instead of every event.
     pub folded: bool,
@@ -113,7 +115,8 @@ pub struct DiagramView {
     pub veil: Option<RecordId>,
     /// Lanes that are drawn as a thin line only.
     pub collapsed: Vec<NodeId>,
-    /// Lanes to show first, in this order; the rest follow by id. If empty, the lab's order applies.
+    /// Lanes to show first, in this order; the rest follow by id. If empty, the lab's order
+    /// applies.
     pub order: Vec<NodeId>,
     /// Search hits among the visible records, sorted.
     pub hits: Vec<RecordId>,
@@ -147,11 +150,18 @@ pub fn event_name(run: &Run, id: RecordId) -> Option<String> {
     Some(format!("{process}.{}", run.trace().component(record, node)))
 }
 
-/// What people read for an event: the user's name for it, or else [`event_name`] with its process's display name.
+/// What people read for an event: the user's name for it, or else [`event_name`] with its process's
+/// display name.
 pub fn display_event_name(run: &Run, id: RecordId) -> Option<String> {
     let record = run.trace().record(id);
-    let process = run.display_names().get(usize::from(record.node)).filter(|_| record.kind.ticks())?;
-    Some(run.event_name(id).map_or_else(|| format!("{process}.{}", record.tick), String::from))
+    let process = run
+        .display_names()
+        .get(usize::from(record.node))
+        .filter(|_| record.kind.ticks())?;
+    Some(
+        run.event_name(id)
+            .map_or_else(|| format!("{process}.{}", record.tick), String::from),
+    )
 }
 
 /// All `count` lanes in display order, starting with those in `first`.
@@ -206,7 +216,13 @@ impl DiagramView {
 
     /// Turns the view so that time runs downwards. Its width becomes its height.
     pub fn down(self, lanes: usize) -> DiagramView {
-        let width = layout::VERTICAL_RULER_WIDTH + layout::VERTICAL_LANE_SPACING * lanes.max(1) as f32;
-        DiagramView { width, height: self.width, orientation: Orientation::Down, ..self }
+        let width =
+            layout::VERTICAL_RULER_WIDTH + layout::VERTICAL_LANE_SPACING * lanes.max(1) as f32;
+        DiagramView {
+            width,
+            height: self.width,
+            orientation: Orientation::Down,
+            ..self
+        }
     }
 }

@@ -7,36 +7,87 @@ use super::theme::ColourRole;
 use lightcone_trace::RecordKind;
 
 /// A quarter of a circle of radius 1, clockwise from its top.
-const QUARTER: [Point; 5] = [(0.0, -1.0), (0.383, -0.924), (0.707, -0.707), (0.924, -0.383), (1.0, 0.0)];
+const QUARTER: [Point; 5] = [
+    (0.0, -1.0),
+    (0.383, -0.924),
+    (0.707, -0.707),
+    (0.924, -0.383),
+    (1.0, 0.0),
+];
 
 /// The shapes of a mark, each with its colour if that is not the mark's own.
 pub fn mark_shapes(kind: RecordKind, at: Point, r: f32) -> Vec<(Shape, Option<ColourRole>)> {
     let (x, y) = at;
     let own = |shape| (shape, None);
-    let line = |from, to, width| Shape::Line { from, to, width, dash: None };
-    let diamond = || Shape::Polygon(vec![(x, y - r * 1.3), (x + r * 1.3, y), (x, y + r * 1.3), (x - r * 1.3, y)]);
+    let line = |from, to, width| Shape::Line {
+        from,
+        to,
+        width,
+        dash: None,
+    };
+    let diamond = || {
+        Shape::Polygon(vec![
+            (x, y - r * 1.3),
+            (x + r * 1.3, y),
+            (x, y + r * 1.3),
+            (x - r * 1.3, y),
+        ])
+    };
     match kind {
         RecordKind::Send => vec![own(Shape::Disc { at, r })],
-        RecordKind::Receive => vec![own(Shape::Ring { at, r: r - 0.6, width: 1.5, filled: true })],
+        RecordKind::Receive => vec![own(Shape::Ring {
+            at,
+            r: r - 0.6,
+            width: 1.5,
+            filled: true,
+        })],
         RecordKind::Local => vec![own(diamond())],
-        RecordKind::Timeout => vec![own(diamond()), (Shape::Disc { at, r: r * 0.35 }, Some(ColourRole::Paper))],
-        RecordKind::Deliver => vec![own(rounded_rect(Rect::around(at, 2.2 * r, 2.2 * r), r / 2.0))],
+        RecordKind::Timeout => vec![
+            own(diamond()),
+            (Shape::Disc { at, r: r * 0.35 }, Some(ColourRole::Paper)),
+        ],
+        RecordKind::Deliver => vec![own(rounded_rect(
+            Rect::around(at, 2.2 * r, 2.2 * r),
+            r / 2.0,
+        ))],
         RecordKind::Request | RecordKind::Reply => {
             let (left, right, top) = (x - r * 0.7, x + r * 0.9, y - r * 1.2);
             let points = vec![(left, top), (right, top), (right, y), (left, y)];
-            let flag =
-                if kind == RecordKind::Reply { Shape::Polygon(points) } else { Shape::Outline { points, width: 1.2 } };
+            let flag = if kind == RecordKind::Reply {
+                Shape::Polygon(points)
+            } else {
+                Shape::Outline { points, width: 1.2 }
+            };
             vec![own(line((left, top), (left, y + r * 1.2), 1.2)), own(flag)]
         }
-        RecordKind::State => vec![own(Shape::Outline { points: square(at, r * 0.65), width: 1.3 })],
+        RecordKind::State => vec![own(Shape::Outline {
+            points: square(at, r * 0.65),
+            width: 1.3,
+        })],
         RecordKind::Persist => vec![own(Shape::Polygon(square(at, r * 0.6)))],
-        RecordKind::Crash => cross(at, r * 1.25, 2.6).map(|stroke| (stroke, Some(ColourRole::Bad))).to_vec(),
+        RecordKind::Crash => cross(at, r * 1.25, 2.6)
+            .map(|stroke| (stroke, Some(ColourRole::Bad)))
+            .to_vec(),
         RecordKind::Restart => {
-            vec![own(Shape::Ring { at, r: r * 1.1, width: 1.6, filled: true }), own(Shape::Disc { at, r: r * 0.5 })]
+            vec![
+                own(Shape::Ring {
+                    at,
+                    r: r * 1.1,
+                    width: 1.6,
+                    filled: true,
+                }),
+                own(Shape::Disc { at, r: r * 0.5 }),
+            ]
         }
-        RecordKind::Pause => {
-            [-0.5, 0.5].map(|side| own(line((x + r * side, y - r * 1.1), (x + r * side, y + r * 1.1), 2.2))).to_vec()
-        }
+        RecordKind::Pause => [-0.5, 0.5]
+            .map(|side| {
+                own(line(
+                    (x + r * side, y - r * 1.1),
+                    (x + r * side, y + r * 1.1),
+                    2.2,
+                ))
+            })
+            .to_vec(),
         RecordKind::Resume => {
             vec![own(Shape::Outline {
                 points: vec![(x - r * 0.7, y - r), (x + r, y), (x - r * 0.7, y + r)],
@@ -51,16 +102,27 @@ pub fn mark_shapes(kind: RecordKind, at: Point, r: f32) -> Vec<(Shape, Option<Co
 
 fn square(centre: Point, r: f32) -> Vec<Point> {
     let (x, y) = centre;
-    vec![(x - r, y - r), (x + r, y - r), (x + r, y + r), (x - r, y + r)]
+    vec![
+        (x - r, y - r),
+        (x + r, y - r),
+        (x + r, y + r),
+        (x - r, y + r),
+    ]
 }
 
 /// The two strokes of a cross that reaches `r` pixels from its centre.
 pub(crate) fn cross(centre: Point, r: f32, width: f32) -> [Shape; 2] {
     let (x, y) = centre;
-    [r, -r].map(|rise| Shape::Line { from: (x - r, y - rise), to: (x + r, y + rise), width, dash: None })
+    [r, -r].map(|rise| Shape::Line {
+        from: (x - r, y - rise),
+        to: (x + r, y + rise),
+        width,
+        dash: None,
+    })
 }
 
-/// A filled rectangle with round corners. It is a polygon, so that every output format draws it alike.
+/// A filled rectangle with round corners. It is a polygon, so that every output format draws it
+/// alike.
 pub fn rounded_rect(rect: Rect, radius: f32) -> Shape {
     let r = radius.min(rect.w / 2.0).min(rect.h / 2.0);
     let Rect { x, y, w, h } = rect.padded(-r, -r);
@@ -79,7 +141,11 @@ pub fn arrowhead(from: Point, tip: Point, size: f32) -> Shape {
     let (ux, uy) = (dx / length, dy / length);
     let base = (tip.0 - ux * size, tip.1 - uy * size);
     let half = size * 0.42;
-    Shape::Polygon(vec![tip, (base.0 - uy * half, base.1 + ux * half), (base.0 + uy * half, base.1 - ux * half)])
+    Shape::Polygon(vec![
+        tip,
+        (base.0 - uy * half, base.1 + ux * half),
+        (base.0 + uy * half, base.1 - ux * half),
+    ])
 }
 
 /// The point `pixels` before the end of a line.
@@ -112,7 +178,11 @@ mod tests {
         let is_triangle = |shape: &Shape| matches!(shape, Shape::Polygon(points) | Shape::Outline { points, .. } if points.len() == 3);
         assert!(is_triangle(&arrowhead((0.0, 0.0), (9.0, 9.0), 5.0)));
         for (i, shapes) in marks.iter().enumerate() {
-            assert!(!shapes.iter().any(|(shape, _)| is_triangle(shape)), "{:?}", kinds[i]);
+            assert!(
+                !shapes.iter().any(|(shape, _)| is_triangle(shape)),
+                "{:?}",
+                kinds[i]
+            );
             assert!(!marks[..i].contains(shapes), "{:?}", kinds[i]);
         }
     }

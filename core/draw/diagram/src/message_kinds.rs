@@ -9,23 +9,40 @@ pub const LINK_LAYER: &str = "link layer";
 
 /// The kind of a message in transit. `link` is true for a link-layer frame.
 pub fn kind_of_message(run: &Run, message: Option<MessageId>, link: bool) -> &'static str {
-    message.filter(|_| !link).map_or(LINK_LAYER, |message| run.message_kind(message))
+    message
+        .filter(|_| !link)
+        .map_or(LINK_LAYER, |message| run.message_kind(message))
 }
 
 /// The message kind whose filter hides a record, if any.
 pub fn message_kind_of_record(run: &Run, record: &Record) -> Option<&'static str> {
     match record.kind {
         RecordKind::Link => Some(LINK_LAYER),
-        RecordKind::Drop => (run.trace().record(record.cause).kind == RecordKind::Link).then_some(LINK_LAYER),
+        RecordKind::Drop => {
+            (run.trace().record(record.cause).kind == RecordKind::Link).then_some(LINK_LAYER)
+        }
         RecordKind::Send | RecordKind::Receive => Some(run.message_kind(record.message)),
         _ => None,
     }
 }
 
-/// The index of a message kind's shape and colour. For kinds that the lab declares, it is the same in every run.
+/// The index of a message kind's shape and colour. For kinds that the lab declares, it is the same
+/// in every run.
 pub fn message_style_index(run: &Run, index: &DiagramIndex, message_kind: &str) -> usize {
     let declared = run.scenario().lab.spec().sorts;
-    let undeclared = || index.kinds().iter().filter(|kind| !declared.contains(kind) && **kind != LINK_LAYER);
-    let position = declared.iter().position(|declared| *declared == message_kind);
-    position.unwrap_or_else(|| declared.len() + undeclared().position(|kind| *kind == message_kind).unwrap_or(0))
+    let undeclared = || {
+        index
+            .kinds()
+            .iter()
+            .filter(|kind| !declared.contains(kind) && **kind != LINK_LAYER)
+    };
+    let position = declared
+        .iter()
+        .position(|declared| *declared == message_kind);
+    position.unwrap_or_else(|| {
+        declared.len()
+            + undeclared()
+                .position(|kind| *kind == message_kind)
+                .unwrap_or(0)
+    })
 }

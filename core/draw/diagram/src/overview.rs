@@ -1,4 +1,5 @@
-//! What an overview draws of each step of a story: its arrows, only the featured ones, a bar, or a folded column.
+//! What an overview draws of each step of a story: its arrows, only the featured ones, a bar, or a
+//! folded column.
 
 pub(crate) mod bands;
 
@@ -86,7 +87,8 @@ pub(crate) struct OverviewPlan {
 
 impl PartialEq for OverviewPlan {
     fn eq(&self, other: &OverviewPlan) -> bool {
-        (&self.story.steps, self.compression, &self.records) == (&other.story.steps, other.compression, &other.records)
+        (&self.story.steps, self.compression, &self.records)
+            == (&other.story.steps, other.compression, &other.records)
     }
 }
 
@@ -101,12 +103,19 @@ struct Traffic {
 }
 
 impl Traffic {
-    /// A process and all that messages link it to. Those beyond a partition may be in the same episode, but took no part.
+    /// A process and all that messages link it to. Those beyond a partition may be in the same
+    /// episode, but took no part.
     fn connected_to(&self, node: NodeId, includes_featured: bool) -> Vec<NodeId> {
         let mut members = vec![node];
-        let links =
-            self.links.iter().filter(|(_, is_featured)| includes_featured || !is_featured).map(|(link, _)| link);
-        while let Some(link) = links.clone().find(|[from, to]| members.contains(from) != members.contains(to)) {
+        let links = self
+            .links
+            .iter()
+            .filter(|(_, is_featured)| includes_featured || !is_featured)
+            .map(|(link, _)| link);
+        while let Some(link) = links
+            .clone()
+            .find(|[from, to]| members.contains(from) != members.contains(to))
+        {
             members.push(link[usize::from(members.contains(&link[0]))]);
         }
         members
@@ -126,10 +135,15 @@ impl OverviewPlan {
             let is_open = open.contains(&i);
             let detail = match compression {
                 _ if step.is_folded && !is_open => StepDetail::Folded,
-                _ if step.is_folded && step.episodes.len() > OPEN_EPISODES_MAX && has_outline(story, step) => {
+                _ if step.is_folded
+                    && step.episodes.len() > OPEN_EPISODES_MAX
+                    && has_outline(story, step) =>
+                {
                     StepDetail::Outline
                 }
-                Compression::Outlines | Compression::ShortHeadings | Compression::Numbers if !is_open => {
+                Compression::Outlines | Compression::ShortHeadings | Compression::Numbers
+                    if !is_open =>
+                {
                     StepDetail::Outline
                 }
                 Compression::Bars if !is_open => StepDetail::Bars,
@@ -138,8 +152,22 @@ impl OverviewPlan {
             let next = story.steps.get(i + 1).filter(|_| step.is_folded);
             let last = next.map_or(step.end, |next| step.end.min(next.first - 1));
             let [from_us, to_us] = [step.first, last].map(|id| run.trace().record(id).at_us);
-            let time = format_times(from_us, if is_open || step.is_folded { to_us } else { from_us });
-            Section { first: step.first, last, heading: step.heading.clone(), time, detail, is_open }
+            let time = format_times(
+                from_us,
+                if is_open || step.is_folded {
+                    to_us
+                } else {
+                    from_us
+                },
+            );
+            Section {
+                first: step.first,
+                last,
+                heading: step.heading.clone(),
+                time,
+                detail,
+                is_open,
+            }
         };
         let mut plan = OverviewPlan {
             story: Arc::clone(story),
@@ -163,7 +191,11 @@ impl OverviewPlan {
     fn prominence(&self, run: &Run, id: RecordId) -> Prominence {
         let (log, record) = (&self.story.log, run.trace().record(id));
         let ends_arrow = matches!(record.kind, RecordKind::Receive | RecordKind::Drop);
-        if ends_arrow { log.prominence(id).max(log.prominence(record.cause)) } else { log.prominence(id) }
+        if ends_arrow {
+            log.prominence(id).max(log.prominence(record.cause))
+        } else {
+            log.prominence(id)
+        }
     }
 
     fn traffic(&self, run: &Run, index: &DiagramIndex) -> Vec<Traffic> {
@@ -172,17 +204,26 @@ impl OverviewPlan {
         let (mut changes, mut last_change) = (index.changes().iter().copied().peekable(), 0);
         for id in 0..log.record_count() {
             last_change = changes.next_if_eq(&id).unwrap_or(last_change);
-            let (Some(episode), record) = (log.owner(id), run.trace().record(id)) else { continue };
+            let (Some(episode), record) = (log.owner(id), run.trace().record(id)) else {
+                continue;
+            };
             let traffic = &mut all[episode as usize];
-            // A process that hears of a round only after a later repair was not there at the time of its bar.
+            // A process that hears of a round only after a later repair was not there at the time
+            // of its bar.
             let is_in_time = last_change <= log.episode(episode).deciding;
-            let is_featured = record.kind == RecordKind::Receive && self.prominence(run, id) == Prominence::Featured;
+            let is_featured = record.kind == RecordKind::Receive
+                && self.prominence(run, id) == Prominence::Featured;
             if is_in_time && record.kind == RecordKind::Receive {
-                traffic.links.push(([run.trace().message(record.message).from, record.node], is_featured));
+                traffic.links.push((
+                    [run.trace().message(record.message).from, record.node],
+                    is_featured,
+                ));
             }
             if is_featured {
                 traffic.featured_arrows += 1;
-                traffic.hue.get_or_insert_with(|| index.message_hue(record.message));
+                traffic
+                    .hue
+                    .get_or_insert_with(|| index.message_hue(record.message));
             }
         }
         all
@@ -207,16 +248,24 @@ impl OverviewPlan {
 
     fn add_record(&mut self, run: &Run, index: &DiagramIndex, id: RecordId) {
         let (record, prominence) = (run.trace().record(id), self.prominence(run, id));
-        let is_message = matches!(record.kind, RecordKind::Send | RecordKind::Receive | RecordKind::Drop);
+        let is_message = matches!(
+            record.kind,
+            RecordKind::Send | RecordKind::Receive | RecordKind::Drop
+        );
         let detail = match self.story.step_of(id) {
             Some(step) => self.sections[step].detail,
-            None if self.compression == Compression::Folds && self.fold_at(id).is_none() => StepDetail::Arrows,
+            None if self.compression == Compression::Folds && self.fold_at(id).is_none() => {
+                StepDetail::Arrows
+            }
             None => return,
         };
         let is_drawn = match detail {
-            StepDetail::Arrows => prominence > Prominence::Ordinary || !index.is_bookkeeping(run.trace(), id),
+            StepDetail::Arrows => {
+                prominence > Prominence::Ordinary || !index.is_bookkeeping(run.trace(), id)
+            }
             StepDetail::Bars
-                if (is_message || matches!(record.kind, RecordKind::Request | RecordKind::Reply))
+                if (is_message
+                    || matches!(record.kind, RecordKind::Request | RecordKind::Reply))
                     && self.bar_of(id).is_some() =>
             {
                 false
@@ -231,9 +280,13 @@ impl OverviewPlan {
         if record.kind == RecordKind::Send {
             let is_wanted = |message: &MessageId| {
                 prominence > Prominence::Ordinary
-                    || index.hints.message(*message).is_some_and(|hint| hint.bookkeeping.is_none())
+                    || index
+                        .hints
+                        .message(*message)
+                        .is_some_and(|hint| hint.bookkeeping.is_none())
             };
-            self.messages.extend(sent_messages(record).filter(is_wanted));
+            self.messages
+                .extend(sent_messages(record).filter(is_wanted));
         } else if is_message && record.message != NONE {
             self.records.push(record.cause);
             self.messages.push(record.message);
@@ -243,8 +296,13 @@ impl OverviewPlan {
                 .owner(id)
                 .map(|episode| self.story.log.episode(episode))
                 .filter(|episode| episode.round.is_some() && episode.deciding > episode.first);
-            let is_aside = |round: &Episode| id != round.deciding && !happened_before(run.trace(), id, round.deciding);
-            if prominence == Prominence::Ordinary && record.kind == RecordKind::Receive && round.is_some_and(is_aside) {
+            let is_aside = |round: &Episode| {
+                id != round.deciding && !happened_before(run.trace(), id, round.deciding)
+            };
+            if prominence == Prominence::Ordinary
+                && record.kind == RecordKind::Receive
+                && round.is_some_and(is_aside)
+            {
                 self.minor_arrows.push(id);
             }
         }
@@ -253,11 +311,14 @@ impl OverviewPlan {
     /// The deciding record of the bar that stands for a record's episode.
     pub(crate) fn bar_of(&self, id: RecordId) -> Option<RecordId> {
         let log = &self.story.log;
-        Some(log.episode(log.owner(id)?).deciding).filter(|deciding| self.bars.contains_key(deciding))
+        Some(log.episode(log.owner(id)?).deciding)
+            .filter(|deciding| self.bars.contains_key(deciding))
     }
 
     pub(crate) fn starts_section(&self, id: RecordId) -> bool {
-        self.sections.binary_search_by_key(&id, |section| section.first).is_ok()
+        self.sections
+            .binary_search_by_key(&id, |section| section.first)
+            .is_ok()
     }
 
     pub(crate) fn shows(&self, id: RecordId) -> bool {
@@ -289,9 +350,13 @@ impl OverviewPlan {
 }
 
 fn has_outline(story: &Story, step: &StoryStep) -> bool {
-    let is_featured =
-        |id| story.log.prominence(id) == Prominence::Featured && story.step_of(id) == story.step_of(step.first);
-    step.episodes.iter().any(|&episode| story.log.episode(episode).round.is_some())
+    let is_featured = |id| {
+        story.log.prominence(id) == Prominence::Featured
+            && story.step_of(id) == story.step_of(step.first)
+    };
+    step.episodes
+        .iter()
+        .any(|&episode| story.log.episode(episode).round.is_some())
         || (step.first..=step.end).any(is_featured)
 }
 
@@ -301,16 +366,25 @@ fn bar_for(run: &Run, episode: &Episode, traffic: &Traffic, detail: StepDetail) 
     let hue = match detail {
         _ if is_fault => None,
         StepDetail::Outline => episode.round,
-        StepDetail::Bars => episode.round.or(traffic.hue.filter(|_| traffic.featured_arrows > 1)),
+        StepDetail::Bars => episode
+            .round
+            .or(traffic.hue.filter(|_| traffic.featured_arrows > 1)),
         StepDetail::Arrows | StepDetail::Folded => None,
     }?;
     // A process that only forwards a request has its own arrows in an outline.
-    let mut members = traffic.connected_to(node, detail != StepDetail::Outline || episode.request.is_none());
+    let mut members = traffic.connected_to(
+        node,
+        detail != StepDetail::Outline || episode.request.is_none(),
+    );
     if detail == StepDetail::Outline && traffic.featured_arrows > 0 {
         // The arrows already show the client's part.
         members.retain(|&member| run.role(member) == run.role(node));
     }
-    Some(Bar { hue, members, caption: (episode.round == Some(Hue::Grey)).then_some(episode.kind.singular) })
+    Some(Bar {
+        hue,
+        members,
+        caption: (episode.round == Some(Hue::Grey)).then_some(episode.kind.singular),
+    })
 }
 
 /// A time or a range, to two or three digits.
@@ -321,9 +395,15 @@ fn format_times(from_us: u64, to_us: u64) -> String {
         1_000_000..10_000_000 => ("s", 1_000_000, 10_000),
         _ => ("s", 1_000_000, 100_000),
     };
-    let rounded = |us: u64| lightcone_base::json::millis_text((us + step_us / 2) / step_us * step_us * 1_000 / unit_us);
+    let rounded = |us: u64| {
+        lightcone_base::json::millis_text((us + step_us / 2) / step_us * step_us * 1_000 / unit_us)
+    };
     let (from, to) = (rounded(from_us), rounded(to_us));
-    if from == to { format!("{from} {unit}") } else { format!("{from} to {to} {unit}") }
+    if from == to {
+        format!("{from} {unit}")
+    } else {
+        format!("{from} to {to} {unit}")
+    }
 }
 
 impl DiagramView {
@@ -342,10 +422,16 @@ impl AxisScale {
         self.overview.is_some()
     }
 
-    /// If a record is closed in this overview, the record that stands for it: that of its bar, or the first of its step.
+    /// If a record is closed in this overview, the record that stands for it: that of its bar, or
+    /// the first of its step.
     pub fn representative(&self, id: RecordId) -> Option<RecordId> {
-        let plan = self.overview.as_ref().filter(|plan| !plan.shows(id) || plan.bars.contains_key(&id))?;
-        let section = plan.section_of(id).filter(|section| section.detail != StepDetail::Arrows)?;
+        let plan = self
+            .overview
+            .as_ref()
+            .filter(|plan| !plan.shows(id) || plan.bars.contains_key(&id))?;
+        let section = plan
+            .section_of(id)
+            .filter(|section| section.detail != StepDetail::Arrows)?;
         Some(plan.bar_of(id).unwrap_or(section.first))
     }
 }

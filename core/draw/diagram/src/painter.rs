@@ -1,8 +1,8 @@
-//! The visual style of a space-time diagram: bands, arrows, marks and their labels. It knows neither runs nor labs,
-//! so simulated runs and imported logs look alike.
+//! The visual style of a space-time diagram: bands, arrows, marks and their labels. It knows
+//! neither runs nor labs, so simulated runs and imported logs look alike.
 //!
-//! Time always runs along x here. If it runs downwards, the finished scene is transposed; only text needs special
-//! handling, because it stays upright.
+//! Time always runs along x here. If it runs downwards, the finished scene is transposed; only text
+//! needs special handling, because it stays upright.
 
 mod arrows;
 mod bands;
@@ -49,11 +49,21 @@ pub(crate) struct TextStyle {
 
 impl TextStyle {
     /// Small grey text.
-    pub(crate) const MUTED: TextStyle =
-        TextStyle { size: SMALL_FONT, bold: false, ink: ColourRole::Muted, alpha: 1.0, halo: false };
+    pub(crate) const MUTED: TextStyle = TextStyle {
+        size: SMALL_FONT,
+        bold: false,
+        ink: ColourRole::Muted,
+        alpha: 1.0,
+        halo: false,
+    };
 
     pub(crate) const fn bold(size: f32, ink: ColourRole) -> TextStyle {
-        TextStyle { size, bold: true, ink, ..TextStyle::MUTED }
+        TextStyle {
+            size,
+            bold: true,
+            ink,
+            ..TextStyle::MUTED
+        }
     }
 
     pub(crate) const fn with_halo(self) -> TextStyle {
@@ -62,7 +72,15 @@ impl TextStyle {
 
     /// A text that starts at, is centred on or ends at `at`, on its baseline.
     pub(crate) fn shape(self, at: Point, anchor: TextAnchor, text: String) -> Shape {
-        Shape::Text { at, size: self.size, bold: self.bold, anchor, text, halo: self.halo, along: None }
+        Shape::Text {
+            at,
+            size: self.size,
+            bold: self.bold,
+            anchor,
+            text,
+            halo: self.halo,
+            along: None,
+        }
     }
 }
 
@@ -109,7 +127,9 @@ impl Painter {
 
     /// Half the thickness of a band.
     pub(crate) fn band_half(&self) -> f32 {
-        let single = (self.lane_spacing * 0.19).clamp(8.0, 12.5).min(self.lane_spacing * 0.42);
+        let single = (self.lane_spacing * 0.19)
+            .clamp(8.0, 12.5)
+            .min(self.lane_spacing * 0.42);
         self.track_spacing.map_or(single, |spacing| spacing * 0.44)
     }
 
@@ -120,15 +140,43 @@ impl Painter {
 
     /// Adds a shape to the part that scrolls.
     pub(crate) fn add(&mut self, shape: Shape, ink: ColourRole, alpha: f32) {
-        self.scene.items.push(SceneItem { shape, ink, alpha, clipped: true, part: self.owner });
+        self.scene.items.push(SceneItem {
+            shape,
+            ink,
+            alpha,
+            clipped: true,
+            part: self.owner,
+        });
     }
 
     pub(crate) fn add_unclipped(&mut self, shape: Shape, ink: ColourRole, alpha: f32) {
-        self.scene.items.push(SceneItem { shape, ink, alpha, clipped: false, part: None });
+        self.scene.items.push(SceneItem {
+            shape,
+            ink,
+            alpha,
+            clipped: false,
+            part: None,
+        });
     }
 
-    pub(crate) fn line(&mut self, ends: [Point; 2], width: f32, dash: Option<(f32, f32)>, ink: ColourRole, alpha: f32) {
-        self.add(Shape::Line { from: ends[0], to: ends[1], width, dash }, ink, alpha);
+    pub(crate) fn line(
+        &mut self,
+        ends: [Point; 2],
+        width: f32,
+        dash: Option<(f32, f32)>,
+        ink: ColourRole,
+        alpha: f32,
+    ) {
+        self.add(
+            Shape::Line {
+                from: ends[0],
+                to: ends[1],
+                width,
+                dash,
+            },
+            ink,
+            alpha,
+        );
     }
 
     /// A rounded rectangle with a tint and an outline.
@@ -137,13 +185,21 @@ impl Painter {
         self.add(fill.clone(), ColourRole::tint(hue), alpha);
         if let Shape::Polygon(mut points) = fill {
             points.push(points[0]);
-            self.add(Shape::Path { points, width: 1.1 }, ColourRole::ink(hue), alpha.sqrt());
+            self.add(
+                Shape::Path { points, width: 1.1 },
+                ColourRole::ink(hue),
+                alpha.sqrt(),
+            );
         }
     }
 
     /// The extent of an upright box along and across the time axis.
     pub(crate) fn upright(&self, w: f32, h: f32) -> Size {
-        if self.is_vertical() { Size { w: h, h: w } } else { Size { w, h } }
+        if self.is_vertical() {
+            Size { w: h, h: w }
+        } else {
+            Size { w, h }
+        }
     }
 
     pub(crate) fn text_size(&self, text: &str, style: TextStyle) -> Size {
@@ -151,28 +207,76 @@ impl Painter {
     }
 
     /// An upright text in `rect`. Without an `indent` from the left it is centred.
-    pub(crate) fn text_shape(&self, rect: Rect, indent: Option<f32>, text: String, style: TextStyle) -> Shape {
-        let rect = if self.is_vertical() { rect.transposed() } else { rect };
-        let at = (rect.x + indent.unwrap_or(rect.w / 2.0), rect.y + (rect.h + style.size * 0.7) / 2.0);
-        let anchor = if indent.is_some() { TextAnchor::Start } else { TextAnchor::Middle };
-        style.shape(if self.is_vertical() { transposed(at) } else { at }, anchor, text)
+    pub(crate) fn text_shape(
+        &self,
+        rect: Rect,
+        indent: Option<f32>,
+        text: String,
+        style: TextStyle,
+    ) -> Shape {
+        let rect = if self.is_vertical() {
+            rect.transposed()
+        } else {
+            rect
+        };
+        let at = (
+            rect.x + indent.unwrap_or(rect.w / 2.0),
+            rect.y + (rect.h + style.size * 0.7) / 2.0,
+        );
+        let anchor = if indent.is_some() {
+            TextAnchor::Start
+        } else {
+            TextAnchor::Middle
+        };
+        style.shape(
+            if self.is_vertical() {
+                transposed(at)
+            } else {
+                at
+            },
+            anchor,
+            text,
+        )
     }
 
     /// Writes a text in the middle of `rect`.
     pub(crate) fn write(&mut self, rect: Rect, text: String, style: TextStyle) {
-        self.add(self.text_shape(rect, None, text, style), style.ink, style.alpha);
+        self.add(
+            self.text_shape(rect, None, text, style),
+            style.ink,
+            style.alpha,
+        );
     }
 
-    /// Writes a text just above or below a point on a lane, if there is room. Returns whether there was.
-    pub(crate) fn write_beside(&mut self, at: Point, text: &str, style: TextStyle, cost_max: f32) -> bool {
+    /// Writes a text just above or below a point on a lane, if there is room. Returns whether there
+    /// was.
+    pub(crate) fn write_beside(
+        &mut self,
+        at: Point,
+        text: &str,
+        style: TextStyle,
+        cost_max: f32,
+    ) -> bool {
         let (Size { w, h }, offset) = (self.text_size(text, style), self.band_half() + 2.5);
         let bounds = self.placer.bounds;
-        let centred = (at.0 - w / 2.0).min(bounds.x + bounds.w - w - 0.1).max(bounds.x);
-        let xs = [(centred, 0.0), (at.0 - 4.0, 0.1), (at.0 + 4.0 - w, 0.15), (at.0 + 9.0, 0.2), (at.0 - 9.0 - w, 0.25)];
+        let centred = (at.0 - w / 2.0)
+            .min(bounds.x + bounds.w - w - 0.1)
+            .max(bounds.x);
+        let xs = [
+            (centred, 0.0),
+            (at.0 - 4.0, 0.1),
+            (at.0 + 4.0 - w, 0.15),
+            (at.0 + 9.0, 0.2),
+            (at.0 - 9.0 - w, 0.25),
+        ];
         let rows = [(at.1 - offset - h, 0.0), (at.1 + offset, 0.05)];
-        let mut places = xs.into_iter().flat_map(|(x, a)| rows.map(|(y, b)| (Rect { x, y, w, h }, a + b)));
+        let mut places = xs
+            .into_iter()
+            .flat_map(|(x, a)| rows.map(|(y, b)| (Rect { x, y, w, h }, a + b)));
         let place = self.placer.place(&mut places, cost_max);
-        place.inspect(|rect| self.write(*rect, text.into(), style.with_halo())).is_some()
+        place
+            .inspect(|rect| self.write(*rect, text.into(), style.with_halo()))
+            .is_some()
     }
 
     /// The finished scene.
@@ -190,7 +294,10 @@ pub(crate) fn truncate_to_width(text: &str, size: f32, bold: bool, available_px:
     if fitting_prefix(&line, size, bold, available_px).len() == line.len() {
         return line;
     }
-    format!("{}…", fitting_prefix(&line, size, bold, available_px - size))
+    format!(
+        "{}…",
+        fitting_prefix(&line, size, bold, available_px - size)
+    )
 }
 
 /// The longest start of a text that fits into `available_px` pixels.

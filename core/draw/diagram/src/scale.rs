@@ -1,4 +1,5 @@
-//! The story axis, fitted to a picture: to scale where it can be, and stretched where marks and words need room.
+//! The story axis, fitted to a picture: to scale where it can be, and stretched where marks and
+//! words need room.
 
 mod items;
 mod spacing;
@@ -28,7 +29,8 @@ pub(crate) struct Silence {
     pub(crate) to_px: f32,
 }
 
-/// A monotonic map from the story axis to pixels. Zooming and panning only scale and move it, so nothing jumps.
+/// A monotonic map from the story axis to pixels. Zooming and panning only scale and move it, so
+/// nothing jumps.
 #[derive(Clone, Debug, PartialEq)]
 pub struct AxisScale {
     /// At least two, ascending in every field.
@@ -45,11 +47,17 @@ pub struct AxisScale {
     pub(crate) tracks: Arc<[TrackRow]>,
 }
 
-/// Follows the line through the knots, which `input` and `output` give coordinates. Beyond the ends it stays level.
+/// Follows the line through the knots, which `input` and `output` give coordinates. Beyond the ends
+/// it stays level.
 fn interpolate(knots: &[Knot], at: f64, input: fn(&Knot) -> f64, output: fn(&Knot) -> f64) -> f64 {
     let next = knots.partition_point(|knot| input(knot) < at);
-    match (next.checked_sub(1).map(|before| &knots[before]), knots.get(next)) {
-        (Some(a), Some(b)) => output(a) + (output(b) - output(a)) * (at - input(a)) / (input(b) - input(a)),
+    match (
+        next.checked_sub(1).map(|before| &knots[before]),
+        knots.get(next),
+    ) {
+        (Some(a), Some(b)) => {
+            output(a) + (output(b) - output(a)) * (at - input(a)) / (input(b) - input(a))
+        }
         (Some(end), None) | (None, Some(end)) => output(end),
         (None, None) => 0.0,
     }
@@ -59,7 +67,18 @@ impl AxisScale {
     /// The scale of an overview until it is fitted, and on an axis that is linear.
     pub(crate) fn unfitted(plan: OverviewPlan, tracks: Arc<[TrackRow]>) -> AxisScale {
         AxisScale {
-            knots: vec![Knot { units: 0.0, us: 0.0, px: 0.0 }, Knot { units: 1.0, us: 1.0, px: 1.0 }],
+            knots: vec![
+                Knot {
+                    units: 0.0,
+                    us: 0.0,
+                    px: 0.0,
+                },
+                Knot {
+                    units: 1.0,
+                    us: 1.0,
+                    px: 1.0,
+                },
+            ],
             positions: Vec::new(),
             silences: Vec::new(),
             records: 0..RecordId::MAX,
@@ -79,9 +98,14 @@ impl AxisScale {
         f64::from(self.knots[self.knots.len() - 1].px)
     }
 
-    /// The range that an axis of `axis_px` pixels shows at first: all of the scale, or as much as fits.
+    /// The range that an axis of `axis_px` pixels shows at first: all of the scale, or as much as
+    /// fits.
     pub fn first_window(&self, axis_px: f64) -> (f64, f64) {
-        if self.length() <= axis_px + 1.0 { self.range() } else { (self.range().0, self.units(axis_px)) }
+        if self.length() <= axis_px + 1.0 {
+            self.range()
+        } else {
+            (self.range().0, self.units(axis_px))
+        }
     }
 
     fn units_per_px(&self) -> f64 {
@@ -115,14 +139,22 @@ impl AxisScale {
 
     /// The position of a record that was given room.
     pub(crate) fn px_of_record(&self, id: RecordId) -> Option<f32> {
-        self.positions.binary_search_by_key(&id, |(record, _)| *record).ok().map(|i| self.positions[i].1)
+        self.positions
+            .binary_search_by_key(&id, |(record, _)| *record)
+            .ok()
+            .map(|i| self.positions[i].1)
     }
 
     /// The position of the cursor, which is after `event` at time `us`.
     pub fn px_of_cursor(&self, trace: &Trace, event: Option<RecordId>, us: u64) -> f64 {
         let instant = trace.first_at(us);
         let first = self.positions.partition_point(|(id, _)| *id < instant);
-        let passed = self.positions[first..].iter().take_while(|(id, _)| Some(*id) <= event);
-        passed.map(|(_, px)| f64::from(*px)).reduce(f64::max).unwrap_or_else(|| self.px_at_time(us as f64))
+        let passed = self.positions[first..]
+            .iter()
+            .take_while(|(id, _)| Some(*id) <= event);
+        passed
+            .map(|(_, px)| f64::from(*px))
+            .reduce(f64::max)
+            .unwrap_or_else(|| self.px_at_time(us as f64))
     }
 }

@@ -38,17 +38,32 @@ impl Rect {
     }
 
     pub fn around(centre: Point, w: f32, h: f32) -> Rect {
-        Rect { x: centre.0 - w / 2.0, y: centre.1 - h / 2.0, w, h }
+        Rect {
+            x: centre.0 - w / 2.0,
+            y: centre.1 - h / 2.0,
+            w,
+            h,
+        }
     }
 
     /// The rectangle with more room at its sides, and above and below.
     pub fn padded(self, dx: f32, dy: f32) -> Rect {
-        Rect { x: self.x - dx, y: self.y - dy, w: self.w + 2.0 * dx, h: self.h + 2.0 * dy }
+        Rect {
+            x: self.x - dx,
+            y: self.y - dy,
+            w: self.w + 2.0 * dx,
+            h: self.h + 2.0 * dy,
+        }
     }
 
     /// The rectangle with its axes swapped.
     pub(super) fn transposed(self) -> Rect {
-        Rect { x: self.y, y: self.x, w: self.h, h: self.w }
+        Rect {
+            x: self.y,
+            y: self.x,
+            w: self.h,
+            h: self.w,
+        }
     }
 }
 
@@ -114,7 +129,9 @@ impl Shape {
             Shape::Polygon(points) | Shape::Outline { points, .. } | Shape::Path { points, .. } => {
                 points.iter_mut().for_each(|p| *p = moved(*p));
             }
-            Shape::Disc { at, .. } | Shape::Ring { at, .. } | Shape::Text { at, .. } => *at = moved(*at),
+            Shape::Disc { at, .. } | Shape::Ring { at, .. } | Shape::Text { at, .. } => {
+                *at = moved(*at)
+            }
         }
     }
 
@@ -126,7 +143,9 @@ impl Shape {
             Shape::Polygon(points) | Shape::Outline { points, .. } | Shape::Path { points, .. } => {
                 points.iter_mut().for_each(|p| *p = transposed(*p));
             }
-            Shape::Disc { at, .. } | Shape::Ring { at, .. } | Shape::Text { at, .. } => *at = transposed(*at),
+            Shape::Disc { at, .. } | Shape::Ring { at, .. } | Shape::Text { at, .. } => {
+                *at = transposed(*at)
+            }
         }
     }
 }
@@ -157,7 +176,8 @@ pub struct SceneItem {
 pub struct EventHitbox {
     pub id: RecordId,
     pub at: Point,
-    /// Whether it shares the mark of another event, as an immediate answer shares that of its receive.
+    /// Whether it shares the mark of another event, as an immediate answer shares that of its
+    /// receive.
     pub folded: bool,
 }
 
@@ -197,7 +217,8 @@ pub struct Scene {
     /// Shapes, from the back to the front.
     pub items: Vec<SceneItem>,
     pub events: Vec<EventHitbox>,
-    /// The chips with their deliveries, and the bars with their deciding events. A chip is drawn to the right of its event's position.
+    /// The chips with their deliveries, and the bars with their deciding events. A chip is drawn to
+    /// the right of its event's position.
     pub ballots: Vec<(Rect, RecordId)>,
     /// Whether each chip also has a plain mark at that position, as it does on the time axis.
     pub has_pinned_chips: bool,
@@ -254,7 +275,8 @@ pub struct LabelHitbox {
 /// Where a gap in the axis was drawn.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct GapHitbox {
-    /// Start time of the gap. For an imported log, its first step. In an overview, the position of a step in the story.
+    /// Start time of the gap. For an imported log, its first step. In an overview, the position of
+    /// a step in the story.
     pub from_us: u64,
     /// The clickable area.
     pub rect: Rect,
@@ -268,28 +290,49 @@ const ARROW_HIT_DISTANCE: f32 = 7.0;
 impl Scene {
     /// The start time of the gap at a point.
     pub fn gap_at(&self, at: Point) -> Option<u64> {
-        self.folds.iter().find(|fold| fold.rect.contains(at)).map(|fold| fold.from_us)
+        self.folds
+            .iter()
+            .find(|fold| fold.rect.contains(at))
+            .map(|fold| fold.from_us)
     }
 
     /// Swaps x and y everywhere, so that time runs downwards.
     pub(super) fn transpose(&mut self) {
-        self.items.iter_mut().for_each(|item| item.shape.transpose());
-        self.events.iter_mut().for_each(|event| event.at = transposed(event.at));
+        self.items
+            .iter_mut()
+            .for_each(|item| item.shape.transpose());
+        self.events
+            .iter_mut()
+            .for_each(|event| event.at = transposed(event.at));
         for arrow in &mut self.arrows {
             (arrow.from, arrow.to) = (transposed(arrow.from), transposed(arrow.to));
         }
-        self.names.iter_mut().for_each(|name| name.rect = name.rect.transposed());
-        self.folds.iter_mut().for_each(|fold| fold.rect = fold.rect.transposed());
-        self.labels.iter_mut().for_each(|label| label.line = (transposed(label.line.0), transposed(label.line.1)));
-        self.ballots.iter_mut().for_each(|(rect, _)| *rect = rect.transposed());
-        self.handles.iter_mut().for_each(|handle| *handle = transposed(*handle));
+        self.names
+            .iter_mut()
+            .for_each(|name| name.rect = name.rect.transposed());
+        self.folds
+            .iter_mut()
+            .for_each(|fold| fold.rect = fold.rect.transposed());
+        self.labels
+            .iter_mut()
+            .for_each(|label| label.line = (transposed(label.line.0), transposed(label.line.1)));
+        self.ballots
+            .iter_mut()
+            .for_each(|(rect, _)| *rect = rect.transposed());
+        self.handles
+            .iter_mut()
+            .for_each(|handle| *handle = transposed(*handle));
         self.plot = self.plot.map(Rect::transposed);
         self.clip = self.clip.map(Rect::transposed);
     }
 
     /// A point's coordinates along and across the time axis.
     pub fn along(&self, p: Point) -> Point {
-        if self.orientation == Orientation::Down { transposed(p) } else { p }
+        if self.orientation == Orientation::Down {
+            transposed(p)
+        } else {
+            p
+        }
     }
 
     /// Start and length of the plot along the time axis, in pixels.
@@ -307,39 +350,73 @@ impl Scene {
             return Some(*id);
         }
         let distance = |e: &&EventHitbox| (e.at.0 - p.0).powi(2) + (e.at.1 - p.1).powi(2);
-        let nearest = self.events.iter().filter(|e| !e.folded).min_by(|a, b| distance(a).total_cmp(&distance(b)))?;
+        let nearest = self
+            .events
+            .iter()
+            .filter(|e| !e.folded)
+            .min_by(|a, b| distance(a).total_cmp(&distance(b)))?;
         (distance(&nearest) <= HIT_RADIUS * HIT_RADIUS).then_some(nearest.id)
     }
 
     /// Where an event is drawn, even if it is a chip or shares a mark.
     pub fn position_of(&self, id: RecordId) -> Option<Point> {
-        let chip = self.ballots.iter().find(|(_, delivery)| *delivery == id && !self.has_pinned_chips);
+        let chip = self
+            .ballots
+            .iter()
+            .find(|(_, delivery)| *delivery == id && !self.has_pinned_chips);
         let centre = chip.map(|(rect, _)| (rect.x + rect.w / 2.0, rect.y + rect.h / 2.0));
-        centre.or_else(|| self.events.iter().find(|event| event.id == id).map(|event| event.at))
+        centre.or_else(|| {
+            self.events
+                .iter()
+                .find(|event| event.id == id)
+                .map(|event| event.at)
+        })
     }
 
     /// The arrow whose label is at a point, or else the nearest arrow within reach.
     pub fn arrow_at(&self, p: Point) -> Option<ArrowHitbox> {
-        let label = self.labels.iter().find(|label| distance_to_segment(p, label.line.0, label.line.1) <= label.half);
-        let named = label.and_then(|label| self.arrows.iter().find(|arrow| (arrow.message, arrow.copy) == label.of));
+        let label = self
+            .labels
+            .iter()
+            .find(|label| distance_to_segment(p, label.line.0, label.line.1) <= label.half);
+        let named = label.and_then(|label| {
+            self.arrows
+                .iter()
+                .find(|arrow| (arrow.message, arrow.copy) == label.of)
+        });
         if let Some(arrow) = named {
             return Some(*arrow);
         }
         // A message in transit lies on its own finished arrow, and only it can be dragged.
-        let distance = |a: &&ArrowHitbox| distance_to_segment(p, a.from, a.to) - if a.in_flight { 0.5 } else { 0.0 };
-        let nearest = self.arrows.iter().min_by(|a, b| distance(a).total_cmp(&distance(b)))?;
+        let distance = |a: &&ArrowHitbox| {
+            distance_to_segment(p, a.from, a.to) - if a.in_flight { 0.5 } else { 0.0 }
+        };
+        let nearest = self
+            .arrows
+            .iter()
+            .min_by(|a, b| distance(a).total_cmp(&distance(b)))?;
         (distance(&nearest) <= ARROW_HIT_DISTANCE).then_some(*nearest)
     }
 
     /// The lane nearest to a point.
     pub fn nearest_lane(&self, p: Point) -> Option<NodeId> {
         // The outer tracks of a lane may be nearer to the middle of the next one.
-        let beside = |name: &NameHitbox| self.along((self.along((name.rect.x, name.rect.y)).0, self.along(p).1));
-        if let Some(name) = self.names.iter().find(|name| name.rect.contains(beside(name))) {
+        let beside = |name: &NameHitbox| {
+            self.along((self.along((name.rect.x, name.rect.y)).0, self.along(p).1))
+        };
+        if let Some(name) = self
+            .names
+            .iter()
+            .find(|name| name.rect.contains(beside(name)))
+        {
             return Some(name.node);
         }
         let distance = |at: &f32| (at - self.along(p).1).abs();
-        let (lane, _) = self.lanes.iter().enumerate().min_by(|a, b| distance(a.1).total_cmp(&distance(b.1)))?;
+        let (lane, _) = self
+            .lanes
+            .iter()
+            .enumerate()
+            .min_by(|a, b| distance(a.1).total_cmp(&distance(b.1)))?;
         Some(lane as NodeId)
     }
 
@@ -351,13 +428,20 @@ impl Scene {
 
     /// The lane whose name is at a point.
     pub fn name_at(&self, p: Point) -> Option<NameHitbox> {
-        self.names.iter().find(|name| name.rect.contains(p)).copied()
+        self.names
+            .iter()
+            .find(|name| name.rect.contains(p))
+            .copied()
     }
 
     /// The lane of the nearest cut handle within reach.
     pub fn handle_at(&self, p: Point) -> Option<NodeId> {
         let distance = |h: &Point| (h.0 - p.0).powi(2) + (h.1 - p.1).powi(2);
-        let (lane, at) = self.handles.iter().enumerate().min_by(|a, b| distance(a.1).total_cmp(&distance(b.1)))?;
+        let (lane, at) = self
+            .handles
+            .iter()
+            .enumerate()
+            .min_by(|a, b| distance(a.1).total_cmp(&distance(b.1)))?;
         (distance(at) <= HIT_RADIUS * HIT_RADIUS).then_some(lane as NodeId)
     }
 }
@@ -365,6 +449,10 @@ impl Scene {
 fn distance_to_segment(p: Point, a: Point, b: Point) -> f32 {
     let (dx, dy) = (b.0 - a.0, b.1 - a.1);
     let length = dx * dx + dy * dy;
-    let t = if length == 0.0 { 0.0 } else { (((p.0 - a.0) * dx + (p.1 - a.1) * dy) / length).clamp(0.0, 1.0) };
+    let t = if length == 0.0 {
+        0.0
+    } else {
+        (((p.0 - a.0) * dx + (p.1 - a.1) * dy) / length).clamp(0.0, 1.0)
+    };
     ((p.0 - a.0 - t * dx).powi(2) + (p.1 - a.1 - t * dy).powi(2)).sqrt()
 }

@@ -51,20 +51,33 @@ impl Query {
     }
 
     /// Whether a record matches all terms. Bands count only if `index` is given.
-    pub(crate) fn matches_with_bands(&self, run: &Run, index: Option<&DiagramIndex>, id: RecordId) -> bool {
+    pub(crate) fn matches_with_bands(
+        &self,
+        run: &Run,
+        index: Option<&DiagramIndex>,
+        id: RecordId,
+    ) -> bool {
         let record = run.trace().record(id);
-        let (plain, words): (Vec<&Term>, Vec<&Term>) = self.terms.iter().partition(|t| !matches!(t, Term::Word(_)));
+        let (plain, words): (Vec<&Term>, Vec<&Term>) =
+            self.terms.iter().partition(|t| !matches!(t, Term::Word(_)));
         // Check the cheap terms first, to avoid formatting labels.
-        if !plain.into_iter().all(|term| matches_without_label(run, record, term)) {
+        if !plain
+            .into_iter()
+            .all(|term| matches_without_label(run, record, term))
+        {
             return false;
         }
         if words.is_empty() {
             return true;
         }
-        let wordings = index.into_iter().flat_map(|index| started_band_wordings(run, index, id));
+        let wordings = index
+            .into_iter()
+            .flat_map(|index| started_band_wordings(run, index, id));
         let label = wordings.fold(run.display_label(id), |text, wording| text + "\n" + wording);
         let label = (label + "\n" + run.event_name(id).unwrap_or_default()).to_lowercase();
-        words.into_iter().all(|term| matches!(term, Term::Word(word) if label.contains(word.as_str())))
+        words
+            .into_iter()
+            .all(|term| matches!(term, Term::Word(word) if label.contains(word.as_str())))
     }
 }
 
@@ -75,9 +88,12 @@ fn started_band_wordings<'a>(
     id: RecordId,
 ) -> impl Iterator<Item = &'a String> + use<'a> {
     let lanes = 0..run.names().len() + index.hints.run.groups.len();
-    let starts =
-        lanes.flat_map(move |lane| index.hints.bands(lane, &(id..id + 1))).filter(move |start| start.record == id);
-    starts.filter_map(|start| start.band.as_deref()).flat_map(|band| &band.wordings)
+    let starts = lanes
+        .flat_map(move |lane| index.hints.bands(lane, &(id..id + 1)))
+        .filter(move |start| start.record == id);
+    starts
+        .filter_map(|start| start.band.as_deref())
+        .flat_map(|band| &band.wordings)
 }
 
 /// Splits at whitespace, except inside quotes.
@@ -98,9 +114,17 @@ fn tokenize(text: &str) -> Vec<String> {
 /// The exact matches or, failing that, the prefix matches, so that a half-typed name works.
 fn match_by_name<T: Copy>(all: &[(T, &str)], value: &str) -> Vec<T> {
     let value = value.to_lowercase();
-    let exact = all.iter().filter(|(_, name)| name.to_lowercase() == value).map(|(item, _)| *item).collect();
+    let exact = all
+        .iter()
+        .filter(|(_, name)| name.to_lowercase() == value)
+        .map(|(item, _)| *item)
+        .collect();
     let begins = |exact: Vec<T>| match exact.is_empty() {
-        true => all.iter().filter(|(_, name)| name.to_lowercase().starts_with(&value)).map(|(i, _)| *i).collect(),
+        true => all
+            .iter()
+            .filter(|(_, name)| name.to_lowercase().starts_with(&value))
+            .map(|(i, _)| *i)
+            .collect(),
         false => exact,
     };
     begins(exact)
@@ -108,42 +132,70 @@ fn match_by_name<T: Copy>(all: &[(T, &str)], value: &str) -> Vec<T> {
 
 fn parse_kind_term(value: &str, index: &DiagramIndex) -> Result<Term, String> {
     let kinds = RecordKind::ALL.map(|kind| (kind, kind.name()));
-    let message_kinds: Vec<(&'static str, &str)> =
-        index.kinds().iter().map(|&message_kind| (message_kind, message_kind)).collect();
-    let (found, of_messages) = (match_by_name(&kinds, value), match_by_name(&message_kinds, value));
+    let message_kinds: Vec<(&'static str, &str)> = index
+        .kinds()
+        .iter()
+        .map(|&message_kind| (message_kind, message_kind))
+        .collect();
+    let (found, of_messages) = (
+        match_by_name(&kinds, value),
+        match_by_name(&message_kinds, value),
+    );
     if !found.is_empty() || !of_messages.is_empty() {
         return Ok(Term::Kind(found, of_messages));
     }
-    let names: Vec<&str> = kinds.iter().map(|k| k.1).chain(message_kinds.iter().map(|s| s.1)).collect();
-    Err(format!("kind: “{value}” is not one of {}.", names.join(", ")))
+    let names: Vec<&str> = kinds
+        .iter()
+        .map(|k| k.1)
+        .chain(message_kinds.iter().map(|s| s.1))
+        .collect();
+    Err(format!(
+        "kind: “{value}” is not one of {}.",
+        names.join(", ")
+    ))
 }
 
 fn parse_node_term(value: &str, run: &Run) -> Result<Term, String> {
-    let names: Vec<(NodeId, &str)> =
-        run.display_names().iter().enumerate().map(|(i, n)| (i as NodeId, n.as_str())).collect();
+    let names: Vec<(NodeId, &str)> = run
+        .display_names()
+        .iter()
+        .enumerate()
+        .map(|(i, n)| (i as NodeId, n.as_str()))
+        .collect();
     let found = match_by_name(&names, value);
     if found.is_empty() {
-        return Err(format!("node: “{value}” is not one of {}.", run.display_names().join(", ")));
+        return Err(format!(
+            "node: “{value}” is not one of {}.",
+            run.display_names().join(", ")
+        ));
     }
     Ok(Term::Node(found))
 }
 
 /// Checks a term that needs no label. Words always pass.
 fn matches_without_label(run: &Run, record: &Record, term: &Term) -> bool {
-    let has_message =
-        record.message != NONE && matches!(record.kind, RecordKind::Send | RecordKind::Receive | RecordKind::Drop);
+    let has_message = record.message != NONE
+        && matches!(
+            record.kind,
+            RecordKind::Send | RecordKind::Receive | RecordKind::Drop
+        );
     match term {
         Term::Word(_) => true,
         Term::Kind(kinds, message_kinds) => {
-            kinds.contains(&record.kind) || has_message && message_kinds.contains(&run.message_kind(record.message))
+            kinds.contains(&record.kind)
+                || has_message && message_kinds.contains(&run.message_kind(record.message))
         }
         Term::Node(nodes) => {
             let lost = has_message && record.kind == RecordKind::Drop;
             let lost = lost.then(|| run.trace().message(record.message));
-            nodes.contains(&record.node) || lost.is_some_and(|m| nodes.contains(&m.from) || nodes.contains(&m.to))
+            nodes.contains(&record.node)
+                || lost.is_some_and(|m| nodes.contains(&m.from) || nodes.contains(&m.to))
         }
         Term::Message(id) => match record.kind {
-            RecordKind::Send => has_message && (record.message..record.message + u32::from(record.count)).contains(id),
+            RecordKind::Send => {
+                has_message
+                    && (record.message..record.message + u32::from(record.count)).contains(id)
+            }
             _ => record.message == *id,
         },
     }
@@ -161,14 +213,21 @@ pub struct Search {
 
 impl Search {
     pub fn new(query: Query) -> Search {
-        Search { query, ..Search::default() }
+        Search {
+            query,
+            ..Search::default()
+        }
     }
 
     /// Examines up to `count` more records. Returns true once all have been examined.
     pub fn advance(&mut self, run: &Run, index: &DiagramIndex, count: u32) -> bool {
         let trace = run.trace();
         if self.revision != trace.revision() || self.next > trace.len() {
-            *self = Search { query: std::mem::take(&mut self.query), revision: trace.revision(), ..Search::default() };
+            *self = Search {
+                query: std::mem::take(&mut self.query),
+                revision: trace.revision(),
+                ..Search::default()
+            };
         }
         let end = self.next.saturating_add(count).min(trace.len());
         for id in self.next..end {
@@ -203,7 +262,11 @@ impl Search {
         if forward {
             self.hits.get(after).or(self.hits.first()).copied()
         } else {
-            before.checked_sub(1).and_then(|i| self.hits.get(i)).or(self.hits.last()).copied()
+            before
+                .checked_sub(1)
+                .and_then(|i| self.hits.get(i))
+                .or(self.hits.last())
+                .copied()
         }
     }
 }
@@ -228,21 +291,48 @@ mod tests {
         let mut search = Search::new(Query::parse(text, &run, &index).expect("a query"));
         while !search.advance(&run, &index, 3) {}
         let place = |node: NodeId| run.names().get(usize::from(node)).cloned();
-        search.hits().iter().map(|&id| (run.trace().record(id).kind, place(run.trace().record(id).node))).collect()
+        search
+            .hits()
+            .iter()
+            .map(|&id| {
+                (
+                    run.trace().record(id).kind,
+                    place(run.trace().record(id).node),
+                )
+            })
+            .collect()
     }
 
     #[test]
     fn kinds_nodes_messages_and_words_are_found_and_nothing_else() {
-        assert_eq!(search_hits("kind:crash"), [(RecordKind::Crash, Some("P2".into()))]);
-        assert_eq!(search_hits("kind:cra"), search_hits("kind:crash"), "a beginning will do");
-        assert_eq!(search_hits("kind:drop node:p2"), [(RecordKind::Drop, None)], "it was on its way to P2");
+        assert_eq!(
+            search_hits("kind:crash"),
+            [(RecordKind::Crash, Some("P2".into()))]
+        );
+        assert_eq!(
+            search_hits("kind:cra"),
+            search_hits("kind:crash"),
+            "a beginning will do"
+        );
+        assert_eq!(
+            search_hits("kind:drop node:p2"),
+            [(RecordKind::Drop, None)],
+            "it was on its way to P2"
+        );
         let hello = search_hits("HELLO kind:receive");
-        assert_eq!(hello, [(RecordKind::Receive, Some("P3".into()))], "P2 was down");
+        assert_eq!(
+            hello,
+            [(RecordKind::Receive, Some("P3".into()))],
+            "P2 was down"
+        );
         assert_eq!(search_hits("\"hello there\" kind:send").len(), 1);
         assert_eq!(search_hits("\"there hello\""), []);
         // The send and the loss of the multicast's first message.
         assert_eq!(
-            search_hits("message:0").iter().map(|f| f.0).collect::<Vec<_>>(),
+            search_hits("message:0")
+                .iter()
+                .map(|f| f.0)
+                .collect::<Vec<_>>(),
             [RecordKind::Send, RecordKind::Drop]
         );
     }
@@ -250,8 +340,11 @@ mod tests {
     #[test]
     fn errors_name_the_unknown_value() {
         let (run, index) = run_and_index();
-        for (text, expected) in [("kind:dorp", "kind: “dorp”"), ("node:P9", "node: “P9”"), ("message:x", "a number")]
-        {
+        for (text, expected) in [
+            ("kind:dorp", "kind: “dorp”"),
+            ("node:P9", "node: “P9”"),
+            ("message:x", "a number"),
+        ] {
             let error = Query::parse(text, &run, &index).expect_err("nothing of this kind");
             assert!(error.contains(expected), "{error}");
         }
@@ -264,10 +357,17 @@ mod tests {
         search.advance(&run, &index, u32::MAX);
         assert_eq!(search.hits(), [0, 1, 2]);
         assert_eq!(
-            (search.next(None, true), search.next(Some(1), true), search.next(Some(2), true)),
+            (
+                search.next(None, true),
+                search.next(Some(1), true),
+                search.next(Some(2), true)
+            ),
             (Some(0), Some(2), Some(0))
         );
-        assert_eq!((search.next(Some(0), false), search.next(Some(9), false)), (Some(2), Some(2)));
+        assert_eq!(
+            (search.next(Some(0), false), search.next(Some(9), false)),
+            (Some(2), Some(2))
+        );
         assert_eq!(search.hits_between(1, 2), [1]);
     }
 
@@ -278,12 +378,19 @@ mod tests {
         search.advance(&run, &index, u32::MAX);
         assert_eq!(search.hits().len(), 1);
         run.seek_time(2_000, u32::MAX);
-        let act = run.scenario().read_action(r#"{"crash":{"node":"P3"}}"#).expect("an act");
+        let act = run
+            .scenario()
+            .read_action(r#"{"crash":{"node":"P3"}}"#)
+            .expect("an act");
         run.apply_action(act, 2_000);
         run.seek_time(100_000, u32::MAX);
         index.update(&run);
         search.advance(&run, &index, u32::MAX);
-        let names: Vec<NodeId> = search.hits().iter().map(|&id| run.trace().record(id).node).collect();
+        let names: Vec<NodeId> = search
+            .hits()
+            .iter()
+            .map(|&id| run.trace().record(id).node)
+            .collect();
         assert_eq!(names, [2, 1]);
     }
 }

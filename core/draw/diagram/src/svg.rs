@@ -1,4 +1,5 @@
-//! Writes a scene as SVG with selectable text. The scenario is embedded, so the file can be reopened.
+//! Writes a scene as SVG with selectable text. The scenario is embedded, so the file can be
+//! reopened.
 
 mod animation;
 
@@ -25,10 +26,20 @@ pub const FONT_FAMILY: &str = "Lightcone Sans, IBM Plex Sans, Inter, Helvetica, 
 /// With whole clocks, the file of a log would grow with its events times its hosts.
 const TOOLTIP_ENTRIES_MAX: usize = 16;
 
-/// Writes the diagram of a run. Each event and arrow is a group whose title is its tooltip on the page.
-pub fn write(scene: &Scene, run: &Run, index: &DiagramIndex, theme: Theme, title: &str, scenario: &str) -> String {
+/// Writes the diagram of a run. Each event and arrow is a group whose title is its tooltip on the
+/// page.
+pub fn write(
+    scene: &Scene,
+    run: &Run,
+    index: &DiagramIndex,
+    theme: Theme,
+    title: &str,
+    scenario: &str,
+) -> String {
     let metadata = scenario_element(scenario);
-    write_scene(scene, theme, title, &metadata, None, &|part| describe_part(run, index, part, scene))
+    write_scene(scene, theme, title, &metadata, None, &|part| {
+        describe_part(run, index, part, scene)
+    })
 }
 
 /// Writes the diagram as a looping animation. Viewers without animation show the complete picture.
@@ -42,11 +53,16 @@ pub fn write_animated(
 ) -> String {
     let metadata = scenario_element(&run.scenario().to_json());
     let animation = Animation::new(scene, seconds);
-    write_scene(scene, theme, title, &metadata, Some(&animation), &|part| describe_part(run, index, part, scene))
+    write_scene(scene, theme, title, &metadata, Some(&animation), &|part| {
+        describe_part(run, index, part, scene)
+    })
 }
 
 fn scenario_element(scenario: &str) -> String {
-    format!("<metadata id=\"{SCENARIO_ID}\">{}</metadata>\n", escape(scenario))
+    format!(
+        "<metadata id=\"{SCENARIO_ID}\">{}</metadata>\n",
+        escape(scenario)
+    )
 }
 
 /// Writes a scene without tooltips or an embedded scenario.
@@ -64,14 +80,33 @@ fn write_scene(
     describe: &dyn Fn(ShapeOwner) -> (String, Vec<String>),
 ) -> String {
     let mut out = svg_header(scene, theme, title, metadata);
-    let positions: BTreeMap<RecordId, Point> = scene.events.iter().map(|event| (event.id, event.at)).collect();
-    let writer = ItemWriter { theme, animation, positions, describe };
-    let first_row = 0..scene.rows.first().map_or(scene.items.len(), |row| row.items.start);
+    let positions: BTreeMap<RecordId, Point> = scene
+        .events
+        .iter()
+        .map(|event| (event.id, event.at))
+        .collect();
+    let writer = ItemWriter {
+        theme,
+        animation,
+        positions,
+        describe,
+    };
+    let first_row = 0..scene
+        .rows
+        .first()
+        .map_or(scene.items.len(), |row| row.items.start);
     writer.write_row(&mut out, &scene.items[first_row], 0.0);
     for row in &scene.rows {
         writer.write_row(&mut out, &scene.items[row.items.clone()], row.offset);
     }
-    writer.write_row(&mut out, &scene.items[scene.rows.last().map_or(scene.items.len(), |row| row.items.end)..], 0.0);
+    writer.write_row(
+        &mut out,
+        &scene.items[scene
+            .rows
+            .last()
+            .map_or(scene.items.len(), |row| row.items.end)..],
+        0.0,
+    );
     out.extend(animation.map(|animation| animation.overlay(theme)));
     out.push_str("</svg>\n");
     out
@@ -85,14 +120,20 @@ struct ItemWriter<'a> {
 }
 
 impl ItemWriter<'_> {
-    /// Writes the items of one row of the axis. In the file, a further row continues `offset` pixels to the right and
-    /// is moved back as a whole, so that the X of an event never decreases as time goes on.
+    /// Writes the items of one row of the axis. In the file, a further row continues `offset`
+    /// pixels to the right and is moved back as a whole, so that the X of an event never decreases
+    /// as time goes on.
     fn write_row(&self, out: &mut String, items: &[SceneItem], offset: f32) {
         for stretch in items.chunk_by(|a, b| a.clipped == b.clipped) {
-            let clip = stretch[0].clipped.then(|| "clip-path=\"url(#plot)\"".to_string());
-            let undo_offset = (offset > 0.0).then(|| format!("transform=\"translate({} 0)\"", format_number(-offset)));
+            let clip = stretch[0]
+                .clipped
+                .then(|| "clip-path=\"url(#plot)\"".to_string());
+            let undo_offset = (offset > 0.0)
+                .then(|| format!("transform=\"translate({} 0)\"", format_number(-offset)));
             let groups: Vec<String> = clip.into_iter().chain(undo_offset).collect();
-            groups.iter().for_each(|attribute| _ = writeln!(out, "<g {attribute}>"));
+            groups
+                .iter()
+                .for_each(|attribute| _ = writeln!(out, "<g {attribute}>"));
             for part in stretch.chunk_by(|a, b| a.part == b.part) {
                 self.write_part(out, part, offset);
             }
@@ -107,8 +148,13 @@ impl ItemWriter<'_> {
             _ => None,
         };
         if let Some((attributes, lines)) = items[0].part.map(self.describe) {
-            let moved = position
-                .map(|(x, y)| format!(" transform=\"translate({} {})\"", format_number(x + offset), format_number(y)));
+            let moved = position.map(|(x, y)| {
+                format!(
+                    " transform=\"translate({} {})\"",
+                    format_number(x + offset),
+                    format_number(y)
+                )
+            });
             let _ = writeln!(
                 out,
                 "<g {attributes}{}><title>{}</title>",
@@ -136,21 +182,44 @@ impl ItemWriter<'_> {
 fn continues_text(before: &SceneItem, after: &SceneItem) -> bool {
     match (&before.shape, &after.shape) {
         (
-            Shape::Text { at, size, bold, anchor: TextAnchor::Start, text, along: None, .. },
-            Shape::Text { at: next, size: next_size, anchor: TextAnchor::Start, along: None, .. },
-        ) => size == next_size && at.1 == next.1 && (at.0 + text_width(text, *size, *bold) - next.0).abs() < 0.02,
+            Shape::Text {
+                at,
+                size,
+                bold,
+                anchor: TextAnchor::Start,
+                text,
+                along: None,
+                ..
+            },
+            Shape::Text {
+                at: next,
+                size: next_size,
+                anchor: TextAnchor::Start,
+                along: None,
+                ..
+            },
+        ) => {
+            size == next_size
+                && at.1 == next.1
+                && (at.0 + text_width(text, *size, *bold) - next.0).abs() < 0.02
+        }
         _ => false,
     }
 }
 
-/// Adds texts to the text element at the end of `out`, so that readers can select and search it as a whole.
+/// Adds texts to the text element at the end of `out`, so that readers can select and search it as
+/// a whole.
 fn append_spans(out: &mut String, spans: &[SceneItem], theme: Theme) {
     const END: &str = "</text>\n";
     for span in spans {
         if let Shape::Text { bold, text, .. } = &span.shape {
             out.truncate(out.len() - END.len());
             let (ink, weight) = (theme.hex(span.ink), if *bold { 600 } else { 400 });
-            let _ = write!(out, "<tspan fill=\"{ink}\" font-weight=\"{weight}\">{}</tspan>{END}", escape(text));
+            let _ = write!(
+                out,
+                "<tspan fill=\"{ink}\" font-weight=\"{weight}\">{}</tspan>{END}",
+                escape(text)
+            );
         }
     }
 }
@@ -161,39 +230,57 @@ fn svg_header(scene: &Scene, theme: Theme, title: &str, metadata: &str) -> Strin
     let mut out = String::new();
     // Use the printed size if one was requested.
     let (width, height) = match scene.millimetres {
-        Some(mm) => {
-            (format!("{}mm", format_number(mm)), format!("{}mm", format_number(mm * scene.height / scene.width)))
-        }
+        Some(mm) => (
+            format!("{}mm", format_number(mm)),
+            format!("{}mm", format_number(mm * scene.height / scene.width)),
+        ),
         None => (w.clone(), h.clone()),
     };
     let _ = writeln!(
         out,
-        "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{height}\" viewBox=\"0 0 {w} {h}\" role=\"img\" \
-         font-family=\"{FONT_FAMILY}\" text-rendering=\"geometricPrecision\">"
+        "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{height}\" \
+         viewBox=\"0 0 {w} {h}\" role=\"img\" font-family=\"{FONT_FAMILY}\" \
+         text-rendering=\"geometricPrecision\">"
     );
     let _ = writeln!(out, "<title>{}</title>", escape(title));
     out.push_str(metadata);
     let _ = writeln!(out, "<defs>");
     if let Some(clip) = &scene.clip {
-        let _ = writeln!(out, "<clipPath id=\"plot\"><rect {}/></clipPath>", rect_attributes(clip));
+        let _ = writeln!(
+            out,
+            "<clipPath id=\"plot\"><rect {}/></clipPath>",
+            rect_attributes(clip)
+        );
     }
     let _ = writeln!(
         out,
-        "<pattern id=\"hatch\" width=\"5\" height=\"5\" patternUnits=\"userSpaceOnUse\" patternTransform=\"rotate(45)\">\
-         <rect width=\"1.5\" height=\"5\" fill=\"{}\"/></pattern>",
+        "<pattern id=\"hatch\" width=\"5\" height=\"5\" patternUnits=\"userSpaceOnUse\" \
+         patternTransform=\"rotate(45)\"><rect width=\"1.5\" height=\"5\" fill=\"{}\"/></pattern>",
         theme.hex(ColourRole::Hatch)
     );
     let _ = writeln!(out, "</defs>");
-    let _ = writeln!(out, "<rect width=\"{w}\" height=\"{h}\" fill=\"{}\"/>", theme.hex(ColourRole::Paper));
+    let _ = writeln!(
+        out,
+        "<rect width=\"{w}\" height=\"{h}\" fill=\"{}\"/>",
+        theme.hex(ColourRole::Paper)
+    );
     out
 }
 
 /// The attributes and tooltip lines of an event or arrow.
-fn describe_part(run: &Run, index: &DiagramIndex, part: ShapeOwner, scene: &Scene) -> (String, Vec<String>) {
+fn describe_part(
+    run: &Run,
+    index: &DiagramIndex,
+    part: ShapeOwner,
+    scene: &Scene,
+) -> (String, Vec<String>) {
     match part {
         ShapeOwner::Event(id) => {
             let at_us = run.trace().record(id).at_us;
-            (format!("data-event=\"{id}\" data-at-us=\"{at_us}\""), tooltips::event_lines(run, index, id))
+            (
+                format!("data-event=\"{id}\" data-at-us=\"{at_us}\""),
+                tooltips::event_lines(run, index, id),
+            )
         }
         ShapeOwner::Arrow(place) => {
             let arrow = &scene.arrows[place];
@@ -208,7 +295,8 @@ fn describe_part(run: &Run, index: &DiagramIndex, part: ShapeOwner, scene: &Scen
     }
 }
 
-/// Writes a scene from [`lay_out_log`](super::lay_out_log). `data-line` is each event's line in the log.
+/// Writes a scene from [`lay_out_log`](super::lay_out_log). `data-line` is each event's line in the
+/// log.
 pub fn write_log(scene: &Scene, execution: &Execution, theme: Theme, title: &str) -> String {
     // Version vectors are among the fields.
     let has_clocks = execution.clocks != ClockKind::Inferred && !execution.has_version_vectors();
@@ -217,14 +305,24 @@ pub fn write_log(scene: &Scene, execution: &Execution, theme: Theme, title: &str
         ShapeOwner::Event(n) => {
             let event = &execution.events[n as usize];
             let entries = event.clock.iter().take(TOOLTIP_ENTRIES_MAX);
-            let mut clock =
-                Vec::from_iter(entries.map(|(host, entry)| format!("{}: {entry}", execution.hosts[host as usize])));
+            let mut clock = Vec::from_iter(
+                entries.map(|(host, entry)| format!("{}: {entry}", execution.hosts[host as usize])),
+            );
             clock.extend((event.clock.len() > TOOLTIP_ENTRIES_MAX).then(|| "…".into()));
-            let fields = event.fields.iter().map(|(name, value)| format!("{name}: {value}"));
-            let mut lines = vec![event.text.to_string(), format!("{}, line {}", host(n), event.line)];
+            let fields = event
+                .fields
+                .iter()
+                .map(|(name, value)| format!("{name}: {value}"));
+            let mut lines = vec![
+                event.text.to_string(),
+                format!("{}, line {}", host(n), event.line),
+            ];
             lines.extend(has_clocks.then(|| clock.join(", ")));
             lines.extend(fields);
-            (format!("data-event=\"{n}\" data-line=\"{}\"", event.line), lines)
+            (
+                format!("data-event=\"{n}\" data-line=\"{}\"", event.line),
+                lines,
+            )
         }
         ShapeOwner::Arrow(place) => {
             let arrow = &scene.arrows[place];
@@ -233,13 +331,18 @@ pub fn write_log(scene: &Scene, execution: &Execution, theme: Theme, title: &str
                 Some(end) => format!("{} to {}", host(arrow.origin), host(end)),
                 None => format!("from {}", host(arrow.origin)),
             };
-            title += if execution.clocks == ClockKind::Inferred { " (inferred)" } else { "" };
+            title += if execution.clocks == ClockKind::Inferred {
+                " (inferred)"
+            } else {
+                ""
+            };
             (format!("data-message=\"{}\"", arrow.message), vec![title])
         }
     })
 }
 
-/// Writes a scene from [`lay_out_history`](super::lay_out_history). `data-line` is the line of each call.
+/// Writes a scene from [`lay_out_history`](super::lay_out_history). `data-line` is the line of each
+/// call.
 pub fn write_history(scene: &Scene, history: &History, theme: Theme, title: &str) -> String {
     write_scene(scene, theme, title, "", None, &|part| {
         let n = match part {
@@ -248,7 +351,10 @@ pub fn write_history(scene: &Scene, history: &History, theme: Theme, title: &str
         };
         let operation = &history.operations[n];
         (
-            format!("data-operation=\"{n}\" data-line=\"{}\"", operation.invoked.line),
+            format!(
+                "data-operation=\"{n}\" data-line=\"{}\"",
+                operation.invoked.line
+            ),
             vec![describe_operation(operation)],
         )
     })
@@ -266,7 +372,10 @@ pub fn extract_scenario(svg: &str) -> Option<String> {
 pub fn format_number(value: f32) -> String {
     let hundredths = (value * 100.0).round() as i64;
     let sign = if hundredths < 0 { "-" } else { "" };
-    let (whole, fraction) = (hundredths.unsigned_abs() / 100, hundredths.unsigned_abs() % 100);
+    let (whole, fraction) = (
+        hundredths.unsigned_abs() / 100,
+        hundredths.unsigned_abs() % 100,
+    );
     match fraction {
         0 => format!("{sign}{whole}"),
         _ if fraction % 10 == 0 => format!("{sign}{whole}.{}", fraction / 10),
@@ -275,7 +384,11 @@ pub fn format_number(value: f32) -> String {
 }
 
 fn format_points(points: &[Point]) -> String {
-    points.iter().map(|(x, y)| format!("{},{}", format_number(*x), format_number(*y))).collect::<Vec<_>>().join(" ")
+    points
+        .iter()
+        .map(|(x, y)| format!("{},{}", format_number(*x), format_number(*y)))
+        .collect::<Vec<_>>()
+        .join(" ")
 }
 
 fn rect_attributes(r: &Rect) -> String {
@@ -288,13 +401,16 @@ fn rect_attributes(r: &Rect) -> String {
     )
 }
 
-/// Writes shapes for an `<svg>` element of a page. They follow its colour scheme, and its background is `var(--paper)`.
+/// Writes shapes for an `<svg>` element of a page. They follow its colour scheme, and its
+/// background is `var(--paper)`.
 pub fn write_inline(items: &[SceneItem]) -> String {
     let mut out = String::new();
     for group in items.chunk_by(|a, b| a.ink == b.ink) {
         let [light, dark] = [Theme::Light, Theme::Dark].map(|theme| theme.hex(group[0].ink));
         let _ = write!(out, "<g style=\"color:light-dark({light},{dark})\">");
-        group.iter().for_each(|item| write_shape(&mut out, item, "currentColor", "var(--paper)"));
+        group
+            .iter()
+            .for_each(|item| write_shape(&mut out, item, "currentColor", "var(--paper)"));
         out.push_str("</g>");
     }
     out
@@ -305,26 +421,53 @@ fn write_item(out: &mut String, item: &SceneItem, theme: Theme) {
 }
 
 fn write_shape(out: &mut String, item: &SceneItem, ink: &str, paper: &str) {
-    let alpha = if item.alpha < 0.995 { format!(" opacity=\"{}\"", format_number(item.alpha)) } else { String::new() };
+    let alpha = if item.alpha < 0.995 {
+        format!(" opacity=\"{}\"", format_number(item.alpha))
+    } else {
+        String::new()
+    };
     let _ = match &item.shape {
-        Shape::Line { from, to, width, dash } => {
+        Shape::Line {
+            from,
+            to,
+            width,
+            dash,
+        } => {
             let dash = dash.map_or(String::new(), |(on, off)| {
-                format!(" stroke-dasharray=\"{} {}\"", format_number(on), format_number(off))
+                format!(
+                    " stroke-dasharray=\"{} {}\"",
+                    format_number(on),
+                    format_number(off)
+                )
             });
-            let (x1, y1, x2, y2) =
-                (format_number(from.0), format_number(from.1), format_number(to.0), format_number(to.1));
+            let (x1, y1, x2, y2) = (
+                format_number(from.0),
+                format_number(from.1),
+                format_number(to.0),
+                format_number(to.1),
+            );
             writeln!(
                 out,
-                "<line x1=\"{x1}\" y1=\"{y1}\" x2=\"{x2}\" y2=\"{y2}\" stroke=\"{ink}\" stroke-width=\"{}\"{dash}{alpha}/>",
+                "<line x1=\"{x1}\" y1=\"{y1}\" x2=\"{x2}\" y2=\"{y2}\" stroke=\"{ink}\" \
+                 stroke-width=\"{}\"{dash}{alpha}/>",
                 format_number(*width)
             )
         }
         Shape::Fill(r) => writeln!(out, "<rect {} fill=\"{ink}\"{alpha}/>", rect_attributes(r)),
-        Shape::Hatched(r) => writeln!(out, "<rect {} fill=\"url(#hatch)\"{alpha}/>", rect_attributes(r)),
-        Shape::Polygon(p) => writeln!(out, "<polygon points=\"{}\" fill=\"{ink}\"{alpha}/>", format_points(p)),
+        Shape::Hatched(r) => writeln!(
+            out,
+            "<rect {} fill=\"url(#hatch)\"{alpha}/>",
+            rect_attributes(r)
+        ),
+        Shape::Polygon(p) => writeln!(
+            out,
+            "<polygon points=\"{}\" fill=\"{ink}\"{alpha}/>",
+            format_points(p)
+        ),
         Shape::Outline { points: p, width } => writeln!(
             out,
-            "<polygon points=\"{}\" fill=\"{paper}\" stroke=\"{ink}\" stroke-width=\"{}\" stroke-linejoin=\"round\"{alpha}/>",
+            "<polygon points=\"{}\" fill=\"{paper}\" stroke=\"{ink}\" stroke-width=\"{}\" \
+             stroke-linejoin=\"round\"{alpha}/>",
             format_points(p),
             format_number(*width)
         ),
@@ -337,9 +480,15 @@ fn write_shape(out: &mut String, item: &SceneItem, ink: &str, paper: &str) {
                 format_number(*r)
             )
         }
-        Shape::Ring { at, r, width, filled } => writeln!(
+        Shape::Ring {
+            at,
+            r,
+            width,
+            filled,
+        } => writeln!(
             out,
-            "<circle cx=\"{}\" cy=\"{}\" r=\"{}\" fill=\"{}\" stroke=\"{ink}\" stroke-width=\"{}\"{alpha}/>",
+            "<circle cx=\"{}\" cy=\"{}\" r=\"{}\" fill=\"{}\" stroke=\"{ink}\" \
+             stroke-width=\"{}\"{alpha}/>",
             format_number(at.0),
             format_number(at.1),
             format_number(*r),
@@ -348,7 +497,8 @@ fn write_shape(out: &mut String, item: &SceneItem, ink: &str, paper: &str) {
         ),
         Shape::Path { points: p, width } => writeln!(
             out,
-            "<polyline points=\"{}\" fill=\"none\" stroke=\"{ink}\" stroke-width=\"{}\" stroke-linejoin=\"round\"{alpha}/>",
+            "<polyline points=\"{}\" fill=\"none\" stroke=\"{ink}\" stroke-width=\"{}\" \
+             stroke-linejoin=\"round\"{alpha}/>",
             format_points(p),
             format_number(*width)
         ),
@@ -356,25 +506,51 @@ fn write_shape(out: &mut String, item: &SceneItem, ink: &str, paper: &str) {
     };
 }
 
-fn write_text(out: &mut String, item: &SceneItem, ink: &str, paper: &str, alpha: &str) -> std::fmt::Result {
-    let Shape::Text { at, size, bold, anchor, text, halo, along } = &item.shape else {
+fn write_text(
+    out: &mut String,
+    item: &SceneItem,
+    ink: &str,
+    paper: &str,
+    alpha: &str,
+) -> std::fmt::Result {
+    let Shape::Text {
+        at,
+        size,
+        bold,
+        anchor,
+        text,
+        halo,
+        along,
+    } = &item.shape
+    else {
         unreachable!("the caller passes only text shapes")
     };
     let anchor = anchor_attribute(*anchor);
     let bold = if *bold { " font-weight=\"600\"" } else { "" };
     let halo = if *halo {
-        format!(" stroke=\"{paper}\" stroke-width=\"3\" stroke-linejoin=\"round\" paint-order=\"stroke\"")
+        format!(
+            " stroke=\"{paper}\" stroke-width=\"3\" stroke-linejoin=\"round\" \
+             paint-order=\"stroke\""
+        )
     } else {
         String::new()
     };
-    let (x, y, size) = (format_number(at.0), format_number(at.1), format_number(*size));
+    let (x, y, size) = (
+        format_number(at.0),
+        format_number(at.1),
+        format_number(*size),
+    );
     let rotation = along.map_or(String::new(), |(dx, dy)| {
-        format!(" transform=\"rotate({} {x} {y})\"", format_number(dy.atan2(dx).to_degrees()))
+        format!(
+            " transform=\"rotate({} {x} {y})\"",
+            format_number(dy.atan2(dx).to_degrees())
+        )
     });
     let text = escape(text);
     writeln!(
         out,
-        "<text x=\"{x}\" y=\"{y}\" font-size=\"{size}\" fill=\"{ink}\"{anchor}{bold}{halo}{alpha}{rotation}>{text}</text>"
+        "<text x=\"{x}\" y=\"{y}\" font-size=\"{size}\" \
+         fill=\"{ink}\"{anchor}{bold}{halo}{alpha}{rotation}>{text}</text>"
     )
 }
 
@@ -405,7 +581,10 @@ pub fn escape(text: &str) -> String {
 }
 
 fn unescape(text: &str) -> String {
-    text.replace("&quot;", "\"").replace("&gt;", ">").replace("&lt;", "<").replace("&amp;", "&")
+    text.replace("&quot;", "\"")
+        .replace("&gt;", ">")
+        .replace("&lt;", "<")
+        .replace("&amp;", "&")
 }
 
 #[cfg(test)]
@@ -422,7 +601,14 @@ mod tests {
         let view = DiagramView::whole(900.0, 3, 0.0, 180_000.0);
         let scene = lay_out(&run, &index, &view, &run.frame());
         let text = run.scenario().to_json();
-        let svg = write(&scene, &run, &index, Theme::Light, "A <title> & \"more\"", &text);
+        let svg = write(
+            &scene,
+            &run,
+            &index,
+            Theme::Light,
+            "A <title> & \"more\"",
+            &text,
+        );
         assert_eq!(extract_scenario(&svg), Some(text));
         assert!(svg.contains("A &lt;title&gt; &amp; &quot;more&quot;"));
         assert_eq!(svg.matches("<g ").count(), svg.matches("</g>").count());

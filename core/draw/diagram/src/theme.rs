@@ -1,6 +1,6 @@
-//! Colours. Process colours are the Okabe–Ito palette (Okabe & Ito 2008, "Color universal design"), adjusted to have a
-//! contrast of 3:1 against the background and to stay distinct for colour-blind readers. `core/tests/all/colours.rs` checks
-//! both; `docs/performance.md` has the figures.
+//! Colours. Process colours are the Okabe–Ito palette (Okabe & Ito 2008, "Color universal design"),
+//! adjusted to have a contrast of 3:1 against the background and to stay distinct for colour-blind
+//! readers. `core/tests/all/colours.rs` checks both; `docs/performance.md` has the figures.
 
 use lightcone_trace::hints::Hue;
 
@@ -71,7 +71,8 @@ const DARK_HUES: Palette = [
     ["#ff8a7e", "#321a1a"],
 ];
 
-/// In print, words and shapes carry the meaning. Leading is the darkest band, and idle the lightest.
+/// In print, words and shapes carry the meaning. Leading is the darkest band, and idle the
+/// lightest.
 const PRINT_HUES: Palette = [
     ["#000000", "#e6e6e6"],
     ["#555555", "#f2f2f2"],

@@ -15,7 +15,8 @@ struct MessageKey {
 /// Number of equal time intervals per chart.
 pub const BUCKETS: usize = 60;
 
-/// A report is overdue after this multiple of the longest delay so far, which allows for a few lost heartbeats.
+/// A report is overdue after this multiple of the longest delay so far, which allows for a few lost
+/// heartbeats.
 const OVERDUE_DELAYS: u64 = 2;
 
 /// A line of a chart.
@@ -42,7 +43,11 @@ pub struct Chart {
 
 impl ChartLine {
     fn new(name: &'static str, values: Vec<Option<u64>>) -> ChartLine {
-        ChartLine { name, values, now: None }
+        ChartLine {
+            name,
+            values,
+            now: None,
+        }
     }
 }
 
@@ -86,19 +91,23 @@ impl BucketSamples {
         let mut start_times: BTreeMap<MessageKey, u64> = BTreeMap::new();
         let mut delivered: BTreeSet<(NodeId, MessageKey)> = BTreeSet::new();
         // Each process's hold-back queue, with the arrival times. Its own multicast has none.
-        let mut queues: Vec<BTreeMap<MessageKey, Option<u64>>> = vec![BTreeMap::new(); run.names().len()];
+        let mut queues: Vec<BTreeMap<MessageKey, Option<u64>>> =
+            vec![BTreeMap::new(); run.names().len()];
         let (mut longest_queue, end) = (0, position.min(run.trace().len()));
         for id in 0..end {
             let record = run.trace().record(id);
             let (node, at_us, b) = (record.node, record.at_us, bucket_at(record.at_us, end_us));
-            let message = run.application_message(id).map(|(origin, sequence)| MessageKey { origin, sequence });
+            let message = run
+                .application_message(id)
+                .map(|(origin, sequence)| MessageKey { origin, sequence });
             match (record.kind, message) {
                 (RecordKind::Drop, _) => s.lost[b] += 1,
                 (RecordKind::Send, item) => {
                     s.sent[b] += u64::from(record.count);
                     if let Some(item) = item {
                         start_times.entry(item).or_insert(at_us);
-                        let is_multicast = node == item.origin && usize::from(record.count) + 1 == queues.len();
+                        let is_multicast =
+                            node == item.origin && usize::from(record.count) + 1 == queues.len();
                         if is_multicast && !delivered.contains(&(node, item)) {
                             queues[usize::from(node)].entry(item).or_insert(None);
                         }
@@ -108,7 +117,10 @@ impl BucketSamples {
                 (RecordKind::Receive, Some(item))
                     if !delivered.contains(&(node, item)) && !run.discards_item(record) =>
                 {
-                    queues[usize::from(node)].entry(item).or_default().get_or_insert(at_us);
+                    queues[usize::from(node)]
+                        .entry(item)
+                        .or_default()
+                        .get_or_insert(at_us);
                 }
                 (RecordKind::Deliver, Some(item)) => {
                     s.delivered[b] += 1;
@@ -126,18 +138,29 @@ impl BucketSamples {
                 _ => {}
             }
             // A message that is delivered in the instant of its arrival has not waited.
-            if !start_times.is_empty() && (id + 1 == end || run.trace().record(id + 1).at_us > at_us) {
+            if !start_times.is_empty()
+                && (id + 1 == end || run.trace().record(id + 1).at_us > at_us)
+            {
                 let longest = queues.iter().map(BTreeMap::len).max().unwrap_or(0);
                 longest_queue = s.record_queue_length(b, longest_queue, longest as u64);
             }
         }
-        s.record_queue_length(bucket_at(run.now_us(), end_us), longest_queue, longest_queue);
+        s.record_queue_length(
+            bucket_at(run.now_us(), end_us),
+            longest_queue,
+            longest_queue,
+        );
         s
     }
 
-    /// Fills the empty buckets up to `b` with the previous queue length, then records and returns the new one.
+    /// Fills the empty buckets up to `b` with the previous queue length, then records and returns
+    /// the new one.
     fn record_queue_length(&mut self, b: usize, before: u64, now: u64) -> u64 {
-        let first = self.longest_queue.iter().position(Option::is_none).unwrap_or(BUCKETS);
+        let first = self
+            .longest_queue
+            .iter()
+            .position(Option::is_none)
+            .unwrap_or(BUCKETS);
         for place in self.longest_queue.iter_mut().take(b + 1).skip(first) {
             *place = Some(before);
         }
@@ -145,7 +168,8 @@ impl BucketSamples {
         now
     }
 
-    /// Counts per second. A bucket that has not ended has no rate, because it would look like a drop.
+    /// Counts per second. A bucket that has not ended has no rate, because it would look like a
+    /// drop.
     fn per_second(&self, counts: &[u64]) -> Vec<Option<u64>> {
         let width_us = (self.end_us / BUCKETS as u64).max(1);
         let rate = |(b, n): (usize, &u64)| {
@@ -166,9 +190,21 @@ fn percentile(values: &[u64], percent: usize) -> Option<u64> {
 /// The charts of a run up to the cursor, on a time axis from 0 to `end_us`.
 pub fn charts(run: &Run, end_us: u64) -> Vec<Chart> {
     let s = BucketSamples::collect(run, run.position(), end_us);
-    let lines = vec![ChartLine::new("sent", s.per_second(&s.sent)), ChartLine::new("lost", s.per_second(&s.lost))];
-    let mut charts = vec![Chart { title: "Messages", unit: "/s", lines, bars: false }];
-    if s.delivered.iter().chain(s.longest_queue.iter().flatten()).any(|&n| n > 0) {
+    let lines = vec![
+        ChartLine::new("sent", s.per_second(&s.sent)),
+        ChartLine::new("lost", s.per_second(&s.lost)),
+    ];
+    let mut charts = vec![Chart {
+        title: "Messages",
+        unit: "/s",
+        lines,
+        bars: false,
+    }];
+    if s.delivered
+        .iter()
+        .chain(s.longest_queue.iter().flatten())
+        .any(|&n| n > 0)
+    {
         charts.extend(s.delivery_charts());
     }
     charts.extend(lab_charts(run, end_us));
@@ -179,7 +215,11 @@ pub fn charts(run: &Run, end_us: u64) -> Vec<Chart> {
 fn lab_charts(run: &Run, end_us: u64) -> Vec<Chart> {
     let all = run.scenario().lab.spec().series;
     let mut samples: Vec<Vec<(usize, Sample)>> = vec![Vec::new(); all.len()];
-    let timed_samples = if all.is_empty() { Vec::new() } else { run.timed_samples() };
+    let timed_samples = if all.is_empty() {
+        Vec::new()
+    } else {
+        run.timed_samples()
+    };
     let mut delay_us = 0;
     for (at_us, sample) in timed_samples {
         if all[sample.series].fold == Aggregation::Cover {
@@ -187,7 +227,11 @@ fn lab_charts(run: &Run, end_us: u64) -> Vec<Chart> {
         }
         samples[sample.series].push((bucket_at(at_us, end_us), sample));
     }
-    let horizon = SampleHorizon { end_us, now_us: run.now_us(), delay_us };
+    let horizon = SampleHorizon {
+        end_us,
+        now_us: run.now_us(),
+        delay_us,
+    };
     // Buckets after the cursor stay empty.
     let cursor_bucket = bucket_at(run.now_us(), end_us);
     let mut charts: Vec<Chart> = Vec::new();
@@ -197,13 +241,23 @@ fn lab_charts(run: &Run, end_us: u64) -> Vec<Chart> {
         if own.iter().all(Vec::is_empty) {
             continue;
         }
-        let mut lines: Vec<ChartLine> =
-            group.iter().zip(own).flat_map(|(series, s)| series_lines(series, &s, horizon)).collect();
+        let mut lines: Vec<ChartLine> = group
+            .iter()
+            .zip(own)
+            .flat_map(|(series, s)| series_lines(series, &s, horizon))
+            .collect();
         for line in &mut lines {
             line.values[cursor_bucket + 1..].fill(None);
         }
-        let Series { title, unit, fold, .. } = group[0];
-        charts.push(Chart { title, unit, lines, bars: fold == Aggregation::Bar });
+        let Series {
+            title, unit, fold, ..
+        } = group[0];
+        charts.push(Chart {
+            title,
+            unit,
+            lines,
+            bars: fold == Aggregation::Bar,
+        });
     }
     charts
 }
@@ -217,26 +271,59 @@ struct SampleHorizon {
     delay_us: u64,
 }
 
-fn series_lines(series: &Series, samples: &[(usize, Sample)], horizon: SampleHorizon) -> Vec<ChartLine> {
-    let named = |default_name| if series.line.is_empty() { default_name } else { series.line };
-    let (default_name, values) = match series.fold {
-        Aggregation::Spread => return percentile_lines(&by_bucket(samples)),
-        Aggregation::Sum => return vec![ChartLine::new(named("each"), bucket_sums(&by_bucket(samples)))],
-        Aggregation::Once => {
-            return vec![ChartLine::new(named("each"), bucket_sums(&by_bucket(&first_per_key(samples))))];
-        }
-        Aggregation::Cover => return vec![ChartLine::new(named("share"), coverage_percentages(samples, horizon))],
-        Aggregation::Ratio => ("mean", cumulative_ratios(samples, 1)),
-        Aggregation::Percent => ("share", cumulative_ratios(samples, 100)),
-        Aggregation::Total | Aggregation::Bar => ("in all", running_totals(samples, |sum, sample| sum + sample.value)),
-        // A level is unknown until it first changes.
-        Aggregation::Level if samples.is_empty() => ("level", vec![None; BUCKETS]),
-        Aggregation::Level => {
-            ("level", running_totals(samples, |level, sample| (level + sample.value).saturating_sub(sample.of)))
+fn series_lines(
+    series: &Series,
+    samples: &[(usize, Sample)],
+    horizon: SampleHorizon,
+) -> Vec<ChartLine> {
+    let named = |default_name| {
+        if series.line.is_empty() {
+            default_name
+        } else {
+            series.line
         }
     };
+    let (default_name, values) = match series.fold {
+        Aggregation::Spread => return percentile_lines(&by_bucket(samples)),
+        Aggregation::Sum => {
+            return vec![ChartLine::new(
+                named("each"),
+                bucket_sums(&by_bucket(samples)),
+            )];
+        }
+        Aggregation::Once => {
+            return vec![ChartLine::new(
+                named("each"),
+                bucket_sums(&by_bucket(&first_per_key(samples))),
+            )];
+        }
+        Aggregation::Cover => {
+            return vec![ChartLine::new(
+                named("share"),
+                coverage_percentages(samples, horizon),
+            )];
+        }
+        Aggregation::Ratio => ("mean", cumulative_ratios(samples, 1)),
+        Aggregation::Percent => ("share", cumulative_ratios(samples, 100)),
+        Aggregation::Total | Aggregation::Bar => (
+            "in all",
+            running_totals(samples, |sum, sample| sum + sample.value),
+        ),
+        // A level is unknown until it first changes.
+        Aggregation::Level if samples.is_empty() => ("level", vec![None; BUCKETS]),
+        Aggregation::Level => (
+            "level",
+            running_totals(samples, |level, sample| {
+                (level + sample.value).saturating_sub(sample.of)
+            }),
+        ),
+    };
     let now = values.last().copied().flatten();
-    vec![ChartLine { name: named(default_name), values, now }]
+    vec![ChartLine {
+        name: named(default_name),
+        values,
+        now,
+    }]
 }
 
 /// Groups the values by bucket.
@@ -251,16 +338,26 @@ fn by_bucket(samples: &[(usize, Sample)]) -> Vec<Vec<u64>> {
 /// The first sample for each distinct `of`.
 fn first_per_key(samples: &[(usize, Sample)]) -> Vec<(usize, Sample)> {
     let mut known = BTreeSet::new();
-    samples.iter().copied().filter(|(_, sample)| known.insert(sample.of)).collect()
+    samples
+        .iter()
+        .copied()
+        .filter(|(_, sample)| known.insert(sample.of))
+        .collect()
 }
 
 fn percentile_lines(samples: &[Vec<u64>]) -> Vec<ChartLine> {
     let percentiles = |percent| samples.iter().map(|v| percentile(v, percent)).collect();
-    vec![ChartLine::new("median", percentiles(50)), ChartLine::new("95 %", percentiles(95))]
+    vec![
+        ChartLine::new("median", percentiles(50)),
+        ChartLine::new("95 %", percentiles(95)),
+    ]
 }
 
 fn bucket_sums(samples: &[Vec<u64>]) -> Vec<Option<u64>> {
-    samples.iter().map(|values| Some(values.iter().sum())).collect()
+    samples
+        .iter()
+        .map(|values| Some(values.iter().sum()))
+        .collect()
 }
 
 /// The cumulative ratio `times * value / of` per bucket, rounded.
@@ -278,7 +375,10 @@ fn cumulative_ratios(samples: &[(usize, Sample)], factor: u64) -> Vec<Option<u64
 }
 
 /// The running total at the end of each bucket, starting from the first sample's `of`.
-fn running_totals(samples: &[(usize, Sample)], add: impl Fn(u64, &Sample) -> u64) -> Vec<Option<u64>> {
+fn running_totals(
+    samples: &[(usize, Sample)],
+    add: impl Fn(u64, &Sample) -> u64,
+) -> Vec<Option<u64>> {
     let mut level = samples.first().map_or(0, |(_, sample)| sample.of);
     let mut rest = samples.iter().peekable();
     let until = |b| {
@@ -292,16 +392,31 @@ fn running_totals(samples: &[(usize, Sample)], add: impl Fn(u64, &Sample) -> u64
 
 /// The percentage of each bucket that the intervals `of..value` cover.
 ///
-/// An interval is reported only after it has ended, so the time since the last one is unknown. It counts as uncovered
-/// once the next report is overdue.
+/// An interval is reported only after it has ended, so the time since the last one is unknown. It
+/// counts as uncovered once the next report is overdue.
 fn coverage_percentages(
     samples: &[(usize, Sample)],
-    SampleHorizon { end_us, now_us, delay_us }: SampleHorizon,
+    SampleHorizon {
+        end_us,
+        now_us,
+        delay_us,
+    }: SampleHorizon,
 ) -> Vec<Option<u64>> {
-    let reported_us = samples.iter().map(|(_, sample)| sample.value).max().unwrap_or(0);
-    let known_us = if now_us > reported_us + OVERDUE_DELAYS * delay_us { now_us } else { reported_us };
+    let reported_us = samples
+        .iter()
+        .map(|(_, sample)| sample.value)
+        .max()
+        .unwrap_or(0);
+    let known_us = if now_us > reported_us + OVERDUE_DELAYS * delay_us {
+        now_us
+    } else {
+        reported_us
+    };
     let cover = |b: usize| {
-        let (from, to) = (bucket_start_us(b, end_us), bucket_start_us(b + 1, end_us).min(known_us));
+        let (from, to) = (
+            bucket_start_us(b, end_us),
+            bucket_start_us(b + 1, end_us).min(known_us),
+        );
         let part = |s: &Sample| s.value.min(to).saturating_sub(s.of.max(from));
         let covered: u64 = samples.iter().map(|(_, s)| part(s)).sum();
         (from < to).then(|| (100 * covered / (to - from)).min(100))
@@ -312,25 +427,53 @@ fn coverage_percentages(
 impl BucketSamples {
     fn delivery_charts(self) -> Vec<Chart> {
         let s = self;
-        let chart = |title, unit, lines| Chart { title, unit, lines, bars: false };
+        let chart = |title, unit, lines| Chart {
+            title,
+            unit,
+            lines,
+            bars: false,
+        };
         vec![
-            chart("Deliveries", "/s", vec![ChartLine::new("delivered", s.per_second(&s.delivered))]),
-            chart("From sending to delivery", "µs", percentile_lines(&s.latency_us)),
+            chart(
+                "Deliveries",
+                "/s",
+                vec![ChartLine::new("delivered", s.per_second(&s.delivered))],
+            ),
+            chart(
+                "From sending to delivery",
+                "µs",
+                percentile_lines(&s.latency_us),
+            ),
             chart("Held back", "µs", percentile_lines(&s.held_us)),
-            chart("Waiting at one process", "", vec![ChartLine::new("most", s.longest_queue)]),
+            chart(
+                "Waiting at one process",
+                "",
+                vec![ChartLine::new("most", s.longest_queue)],
+            ),
         ]
     }
 }
 
 /// Charts as CSV: one row per bucket, with its start time first.
 pub fn csv(charts: &[Chart], end_us: u64) -> String {
-    let lines = || charts.iter().flat_map(|chart| chart.lines.iter().map(move |line| (chart, line)));
+    let lines = || {
+        charts
+            .iter()
+            .flat_map(|chart| chart.lines.iter().map(move |line| (chart, line)))
+    };
     let mut headers = vec!["from_us".to_string()];
-    headers
-        .extend(lines().map(|(chart, line)| format!("{} {} {}", chart.title, line.name, chart.unit).trim_end().into()));
+    headers.extend(lines().map(|(chart, line)| {
+        format!("{} {} {}", chart.title, line.name, chart.unit)
+            .trim_end()
+            .into()
+    }));
     let row = |bucket: usize| {
         let mut cells = vec![(end_us * bucket as u64 / BUCKETS as u64).to_string()];
-        cells.extend(lines().map(|(_, line)| line.values[bucket].map(|v| v.to_string()).unwrap_or_default()));
+        cells.extend(lines().map(|(_, line)| {
+            line.values[bucket]
+                .map(|v| v.to_string())
+                .unwrap_or_default()
+        }));
         cells
     };
     lightcone_base::table::csv(std::iter::once(headers).chain((0..BUCKETS).map(row)))
@@ -341,7 +484,11 @@ mod tests {
     use super::*;
     use lightcone_engine::run;
 
-    const FINISHED: SampleHorizon = SampleHorizon { end_us: 1_000, now_us: 1_000, delay_us: 0 };
+    const FINISHED: SampleHorizon = SampleHorizon {
+        end_us: 1_000,
+        now_us: 1_000,
+        delay_us: 0,
+    };
 
     #[test]
     fn every_message_is_counted_once_and_csv_has_a_row_for_each_bucket() {
@@ -349,58 +496,135 @@ mod tests {
         let run = run(lightcone_labs::parse(&json).expect("a scenario"));
         let end_us = run.scenario().until_us;
         let s = BucketSamples::collect(&run, run.position(), end_us);
-        assert_eq!(s.sent.iter().sum::<u64>(), run.trace().messages.len() as u64);
+        assert_eq!(
+            s.sent.iter().sum::<u64>(),
+            run.trace().messages.len() as u64
+        );
         let text = csv(&charts(&run, end_us), end_us);
         assert_eq!(text.lines().count(), BUCKETS + 1);
         let columns = |line: &str| line.split(',').count();
-        assert!(text.lines().all(|l| columns(l) == columns(text.lines().next().expect("a head"))));
+        assert!(
+            text.lines()
+                .all(|l| columns(l) == columns(text.lines().next().expect("a head")))
+        );
     }
 
     #[test]
     fn ratios_are_cumulative_and_coverage_is_per_bucket() {
-        let sample = |b, value, of| (b, Sample { series: 0, value, of });
+        let sample = |b, value, of| {
+            (
+                b,
+                Sample {
+                    series: 0,
+                    value,
+                    of,
+                },
+            )
+        };
         let samples = [sample(1, 6, 1), sample(3, 0, 2), sample(3, 3, 0)];
-        assert_eq!(cumulative_ratios(&samples, 1)[..5], [None, Some(6), Some(6), Some(3), Some(3)]);
-        assert_eq!(cumulative_ratios(&[sample(1, 1, 1), sample(2, 1, 2)], 100)[..3], [None, Some(100), Some(67)]);
+        assert_eq!(
+            cumulative_ratios(&samples, 1)[..5],
+            [None, Some(6), Some(6), Some(3), Some(3)]
+        );
+        assert_eq!(
+            cumulative_ratios(&[sample(1, 1, 1), sample(2, 1, 2)], 100)[..3],
+            [None, Some(100), Some(67)]
+        );
         let at = |now_us| {
-            let horizon = SampleHorizon { end_us: BUCKETS as u64 * 100, now_us, delay_us: 100 };
+            let horizon = SampleHorizon {
+                end_us: BUCKETS as u64 * 100,
+                now_us,
+                delay_us: 100,
+            };
             coverage_percentages(&[sample(1, 150, 50), sample(2, 230, 200)], horizon)
         };
         assert_eq!(at(350)[..4], [Some(50), Some(50), Some(100), None]);
-        assert_eq!(at(500)[..6], [Some(50), Some(50), Some(30), Some(0), Some(0), None]);
+        assert_eq!(
+            at(500)[..6],
+            [Some(50), Some(50), Some(30), Some(0), Some(0), None]
+        );
     }
 
     #[test]
     fn a_total_grows_and_a_level_stays_until_it_is_moved() {
-        let sample = |b, value, of| (b, Sample { series: 0, value, of });
+        let sample = |b, value, of| {
+            (
+                b,
+                Sample {
+                    series: 0,
+                    value,
+                    of,
+                },
+            )
+        };
         let aggregated = |fold, samples: &[(usize, Sample)]| {
-            let series = Series { title: "", line: "", unit: "", fold };
+            let series = Series {
+                title: "",
+                line: "",
+                unit: "",
+                fold,
+            };
             let line = series_lines(&series, samples, FINISHED).remove(0);
             assert_eq!(line.now, line.values[BUCKETS - 1]);
             line.values[..4].to_vec()
         };
         let numbers = |values: [u64; 4]| values.map(Some).to_vec();
         assert_eq!(
-            aggregated(Aggregation::Total, &[sample(1, 2, 0), sample(1, 1, 0), sample(3, 4, 0)]),
+            aggregated(
+                Aggregation::Total,
+                &[sample(1, 2, 0), sample(1, 1, 0), sample(3, 4, 0)]
+            ),
             numbers([0, 3, 3, 7])
         );
         // Seven from the start; two are added, one is taken away.
-        assert_eq!(aggregated(Aggregation::Level, &[sample(1, 9, 7), sample(3, 8, 9)]), numbers([7, 9, 9, 8]));
+        assert_eq!(
+            aggregated(Aggregation::Level, &[sample(1, 9, 7), sample(3, 8, 9)]),
+            numbers([7, 9, 9, 8])
+        );
         // Two overlapping holds, each going from 0 to 1.
         assert_eq!(
-            aggregated(Aggregation::Level, &[sample(1, 1, 0), sample(2, 1, 0), sample(2, 0, 1)]),
+            aggregated(
+                Aggregation::Level,
+                &[sample(1, 1, 0), sample(2, 1, 0), sample(2, 0, 1)]
+            ),
             numbers([0, 1, 1, 1])
         );
     }
 
     #[test]
     fn duplicate_samples_count_once_in_their_first_bucket() {
-        let sample = |b, of| (b, Sample { series: 0, value: 1, of });
-        let series = Series { title: "", line: "", unit: "", fold: Aggregation::Once };
-        let line =
-            series_lines(&series, &[sample(1, 7), sample(1, 8), sample(1, 7), sample(3, 7), sample(3, 9)], FINISHED)
-                .remove(0);
-        assert_eq!(line.values[..5], [Some(0), Some(2), Some(0), Some(1), Some(0)]);
+        let sample = |b, of| {
+            (
+                b,
+                Sample {
+                    series: 0,
+                    value: 1,
+                    of,
+                },
+            )
+        };
+        let series = Series {
+            title: "",
+            line: "",
+            unit: "",
+            fold: Aggregation::Once,
+        };
+        let line = series_lines(
+            &series,
+            &[
+                sample(1, 7),
+                sample(1, 8),
+                sample(1, 7),
+                sample(3, 7),
+                sample(3, 9),
+            ],
+            FINISHED,
+        )
+        .remove(0);
+        assert_eq!(
+            line.values[..5],
+            [Some(0), Some(2), Some(0), Some(1), Some(0)]
+        );
     }
 
     #[test]

@@ -22,7 +22,9 @@ pub fn describe_event(run: &Run, id: RecordId) -> String {
         RecordKind::Receive => {
             let from = &run.display_names()[usize::from(run.trace().message(record.message).from)];
             match label.strip_suffix(" held") {
-                Some(description) => format!("{name} receives {description} from {from} and holds it back"),
+                Some(description) => {
+                    format!("{name} receives {description} from {from} and holds it back")
+                }
                 None => format!("{name} receives {label} from {from}"),
             }
         }
@@ -31,10 +33,15 @@ pub fn describe_event(run: &Run, id: RecordId) -> String {
         }
         RecordKind::Request => format!("{name} gets a request: {label}"),
         RecordKind::Timeout if run.is_plain_timer(record) => {
-            format!("{name}'s {} timer fires", run.timer_of(record).unwrap_or_default())
+            format!(
+                "{name}'s {} timer fires",
+                run.timer_of(record).unwrap_or_default()
+            )
         }
         RecordKind::Boot => format!("{name} starts"),
-        RecordKind::Crash if run.source_line(id).is_some() => format!("{name} fails with an exception"),
+        RecordKind::Crash if run.source_line(id).is_some() => {
+            format!("{name} fails with an exception")
+        }
         RecordKind::Crash => format!("{name} crashes"),
         RecordKind::Restart => format!("{name} restarts from disk"),
         RecordKind::Pause => format!("{name} is paused"),
@@ -45,14 +52,26 @@ pub fn describe_event(run: &Run, id: RecordId) -> String {
 
 /// An event's time and id.
 pub fn format_event_time(run: &Run, id: RecordId) -> String {
-    format!("{} ms · event {id}", millis_text(run.trace().record(id).at_us))
+    format!(
+        "{} ms · event {id}",
+        millis_text(run.trace().record(id).at_us)
+    )
 }
 
 /// The protocol's own clock as "before → after", if it keeps one.
 pub fn format_own_clock(run: &Run, id: RecordId) -> Option<String> {
     let (before, after) = run.protocol_clock(id)?;
-    let name = run.scenario().lab.spec().own_clock.map_or_else(String::new, |name| format!("{name} "));
-    Some(format!("{name}{} → {}", clock::format_compact(&before), clock::format_compact(&after)))
+    let name = run
+        .scenario()
+        .lab
+        .spec()
+        .own_clock
+        .map_or_else(String::new, |name| format!("{name} "));
+    Some(format!(
+        "{name}{} → {}",
+        clock::format_compact(&before),
+        clock::format_compact(&after)
+    ))
 }
 
 /// What two compared records are called: a and b, unless the user has named events.
@@ -69,24 +88,38 @@ pub fn explain_comparison(run: &Run, a: RecordId, b: RecordId) -> Option<String>
     let (ra, rb) = (trace.record(a), trace.record(b));
     let by_clocks = clock::compare(&trace.vector(ra)?, &trace.vector(rb)?);
     let [name_a, name_b] = &comparison_names(run, a, b);
-    let (first, second) = if a < b { (name_a, name_b) } else { (name_b, name_a) };
+    let (first, second) = if a < b {
+        (name_a, name_b)
+    } else {
+        (name_b, name_a)
+    };
     let misleading = |which: &str| {
-        format!("No causal path connects the two events. The clocks cannot show this, because {which} the clock.")
+        format!(
+            "No causal path connects the two events. The clocks cannot show this, because {which} \
+             the clock."
+        )
     };
     Some(match (relation(trace, a, b)?, by_clocks) {
         (Relation::Equal, _) => format!("{name_a} and {name_b} are the same event."),
-        (Relation::Concurrent, Relation::Concurrent) => {
-            "Neither event happened before the other: each clock is larger in at least one component.".into()
-        }
+        (Relation::Concurrent, Relation::Concurrent) => "Neither event happened before the other: \
+                                                         each clock is larger in at least one \
+                                                         component."
+            .into(),
         (Relation::Concurrent, Relation::Equal) => misleading("neither event increments"),
-        (Relation::Concurrent, Relation::Before) => misleading(&format!("{name_a} does not increment")),
-        (Relation::Concurrent, Relation::After) => misleading(&format!("{name_b} does not increment")),
+        (Relation::Concurrent, Relation::Before) => {
+            misleading(&format!("{name_a} does not increment"))
+        }
+        (Relation::Concurrent, Relation::After) => {
+            misleading(&format!("{name_b} does not increment"))
+        }
         (_, Relation::Equal) => format!(
-            "The clocks are equal, because {second} does not increment the clock. Both happen at {}, where {first} comes first.",
+            "The clocks are equal, because {second} does not increment the clock. Both happen at \
+             {}, where {first} comes first.",
             run.display_names()[usize::from(ra.node)]
         ),
         _ => format!(
-            "{first} happened before {second}: no component of {first} is larger than {second}'s, and at least one is smaller."
+            "{first} happened before {second}: no component of {first} is larger than {second}'s, \
+             and at least one is smaller."
         ),
     })
 }
@@ -94,19 +127,36 @@ pub fn explain_comparison(run: &Run, a: RecordId, b: RecordId) -> Option<String>
 /// A message's label, sender and receiver.
 pub fn describe_message(run: &Run, id: MessageId) -> String {
     let (names, m) = (run.display_names(), run.trace().message(id));
-    format!("{} ({} → {})", run.display_message_label(id), names[usize::from(m.from)], names[usize::from(m.to)])
+    format!(
+        "{} ({} → {})",
+        run.display_message_label(id),
+        names[usize::from(m.from)],
+        names[usize::from(m.to)]
+    )
 }
 
 /// A band's text, naming the phase if its number is one: "follower (term 0)".
 pub fn band_label(run: &Run, band: Band) -> String {
-    let phases = run.scenario().lab.spec().phases.filter(|phases| phases.is_phase_band(band.word));
-    phases.map_or_else(|| band.text(), |phases| band.text_with_counter_name(phases.word))
+    let phases = run
+        .scenario()
+        .lab
+        .spec()
+        .phases
+        .filter(|phases| phases.is_phase_band(band.word));
+    phases.map_or_else(
+        || band.text(),
+        |phases| band.text_with_counter_name(phases.word),
+    )
 }
 
 /// The lines of an event's tooltip.
 pub fn event_lines(run: &Run, index: &DiagramIndex, id: RecordId) -> Vec<String> {
     let mut lines = vec![describe_event(run, id), format_event_time(run, id)];
-    lines.extend(index.band(run.trace().record(id).node, id).map(|band| band_label(run, band)));
+    lines.extend(
+        index
+            .band(run.trace().record(id).node, id)
+            .map(|band| band_label(run, band)),
+    );
     lines.extend(format_own_clock(run, id));
     lines
 }
@@ -119,11 +169,17 @@ pub fn arrow_lines(run: &Run, arrow: &ArrowHitbox) -> Vec<String> {
         id if arrow.link => format!("link-layer frame: {}", describe_message(run, id)),
         id => describe_message(run, id),
     };
-    let copy = if arrow.copy > 1 { format!(", copy {}", arrow.copy) } else { String::new() };
+    let copy = if arrow.copy > 1 {
+        format!(", copy {}", arrow.copy)
+    } else {
+        String::new()
+    };
     let sent = format!("sent at {} ms", at(arrow.origin));
     let end = match arrow.end {
         None => "in transit".into(),
-        Some(id) if run.trace().record(id).kind == RecordKind::Drop => format!("lost at {} ms", at(id)),
+        Some(id) if run.trace().record(id).kind == RecordKind::Drop => {
+            format!("lost at {} ms", at(id))
+        }
         Some(id) => format!("received at {} ms", at(id)),
     };
     vec![format!("{description}{copy}"), format!("{sent}, {end}")]
@@ -141,8 +197,14 @@ mod tests {
         for id in 0..trace.len() {
             let record = trace.record(id);
             let previous = (0..id).rfind(|&other| trace.record(other).node == record.node);
-            let causes = previous.into_iter().chain((record.kind == RecordKind::Receive).then_some(record.cause));
-            pasts.push(causes.flat_map(|cause| pasts[cause as usize].iter().copied().chain([cause])).collect());
+            let causes = previous
+                .into_iter()
+                .chain((record.kind == RecordKind::Receive).then_some(record.cause));
+            pasts.push(
+                causes
+                    .flat_map(|cause| pasts[cause as usize].iter().copied().chain([cause]))
+                    .collect(),
+            );
         }
         pasts
     }
@@ -151,21 +213,37 @@ mod tests {
     fn records_that_do_not_tick_are_compared_correctly() {
         let mut equal_clocks = 0;
         for lab in LABS {
-            let mut run = Run::new(lightcone_labs::parse(&lab.spec().scenarios[0].json()).expect("a scenario"));
+            let mut run = Run::new(
+                lightcone_labs::parse(&lab.spec().scenarios[0].json()).expect("a scenario"),
+            );
             run.seek(90);
             let (trace, pasts) = (run.trace(), causal_pasts(&run));
             for (a, b) in (0..trace.len()).flat_map(|b| (0..b).map(move |a| (a, b))) {
-                let Some(sentence) = explain_comparison(&run, a, b) else { continue };
+                let Some(sentence) = explain_comparison(&run, a, b) else {
+                    continue;
+                };
                 let before = pasts[b as usize].contains(&a);
                 let equal = trace.vector(trace.record(a)) == trace.vector(trace.record(b));
                 let description = format!("{} {a} {b}: {sentence}", lab.spec().id);
                 assert_eq!(
                     relation(trace, a, b),
-                    Some(if before { Relation::Before } else { Relation::Concurrent }),
+                    Some(if before {
+                        Relation::Before
+                    } else {
+                        Relation::Concurrent
+                    }),
                     "{description}"
                 );
-                assert_eq!(sentence.contains("one is smaller"), before && !equal, "{description}");
-                assert_eq!(sentence.contains("clocks are equal"), before && equal, "{description}");
+                assert_eq!(
+                    sentence.contains("one is smaller"),
+                    before && !equal,
+                    "{description}"
+                );
+                assert_eq!(
+                    sentence.contains("clocks are equal"),
+                    before && equal,
+                    "{description}"
+                );
                 equal_clocks += usize::from(equal);
             }
         }

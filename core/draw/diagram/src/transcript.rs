@@ -8,7 +8,8 @@ use lightcone_engine::Run;
 use lightcone_trace::hints::{BandShape, Hue};
 use lightcone_trace::{MessageId, NO_NODE, NodeId, RecordId, RecordKind};
 
-/// The lanes and the contents of a view. A lane is identified by its process, or by the first one of its group.
+/// The lanes and the contents of a view. A lane is identified by its process, or by the first one
+/// of its group.
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 pub struct Transcript {
@@ -47,14 +48,33 @@ impl Transcript {
     pub fn of(run: &Run, index: &DiagramIndex, view: &DiagramView) -> Transcript {
         let (first, end) = visible_records(run.trace(), index, view);
         let content = Content::select(run, index, view, first..end, usize::MAX);
-        let lanes = content.lanes.all.iter().filter(|lane| !lane.is_continuation);
+        let lanes = content
+            .lanes
+            .all
+            .iter()
+            .filter(|lane| !lane.is_continuation);
         let lanes = lanes.map(|lane| (lane.node, lane.name.clone())).collect();
-        let reader = Reader { run, index, view, content };
+        let reader = Reader {
+            run,
+            index,
+            view,
+            content,
+        };
         let mut notes = reader.global_notes();
-        notes.extend(reader.content.marks.iter().flat_map(|mark| reader.mark_notes(mark)));
+        notes.extend(
+            reader
+                .content
+                .marks
+                .iter()
+                .flat_map(|mark| reader.mark_notes(mark)),
+        );
         notes.extend((0..reader.content.lanes.all.len()).flat_map(|lane| reader.band_notes(lane)));
         notes.sort_by_key(|note| note.id);
-        Transcript { lanes, arrows: reader.arrows(), notes }
+        Transcript {
+            lanes,
+            arrows: reader.arrows(),
+            notes,
+        }
     }
 }
 
@@ -62,9 +82,11 @@ impl Transcript {
 pub fn record_note(run: &Run, id: RecordId) -> String {
     let (kind, label) = (run.trace().record(id).kind, run.display_label(id));
     match kind {
-        RecordKind::Crash | RecordKind::Restart | RecordKind::Pause | RecordKind::Resume | RecordKind::Heal => {
-            kind.name().into()
-        }
+        RecordKind::Crash
+        | RecordKind::Restart
+        | RecordKind::Pause
+        | RecordKind::Resume
+        | RecordKind::Heal => kind.name().into(),
         RecordKind::Local | RecordKind::State | RecordKind::Act => label,
         _ if label.is_empty() => kind.name().into(),
         _ if label.starts_with(kind.name()) => label,
@@ -81,14 +103,31 @@ struct Reader<'a> {
 
 impl Reader<'_> {
     fn arrows(&self) -> Vec<TranscriptArrow> {
-        let ended = self.content.arrows.iter().map(|drawn| drawn.arrow).filter(|arrow| !arrow.link);
-        let mut arrows =
-            Vec::from_iter(ended.filter_map(|arrow| self.arrow(arrow.message, arrow.copy, Some(arrow.end))));
-        for flight in self.run.frame().in_flight.iter().filter(|flight| !flight.link) {
+        let ended = self
+            .content
+            .arrows
+            .iter()
+            .map(|drawn| drawn.arrow)
+            .filter(|arrow| !arrow.link);
+        let mut arrows = Vec::from_iter(
+            ended.filter_map(|arrow| self.arrow(arrow.message, arrow.copy, Some(arrow.end))),
+        );
+        for flight in self
+            .run
+            .frame()
+            .in_flight
+            .iter()
+            .filter(|flight| !flight.link)
+        {
             if let Some(message) = flight.message
-                && self.content.hides(self.run, self.index, self.view, message).is_none()
+                && self
+                    .content
+                    .hides(self.run, self.index, self.view, message)
+                    .is_none()
                 && !self.index.excludes(flight.origin)
-                && !arrows.iter().any(|arrow| (arrow.message, arrow.copy) == (message, flight.copy))
+                && !arrows
+                    .iter()
+                    .any(|arrow| (arrow.message, arrow.copy) == (message, flight.copy))
             {
                 arrows.extend(self.arrow(message, flight.copy, None));
             }
@@ -99,24 +138,52 @@ impl Reader<'_> {
     /// `None` if neither end is in the view.
     fn arrow(&self, id: MessageId, copy: u16, end: Option<RecordId>) -> Option<TranscriptArrow> {
         let (message, lanes) = (self.run.trace().message(id), &self.content.lanes);
-        let [send, end] = [Some(message.send), end].map(|id| id.filter(|id| self.content.records.contains(id)));
+        let [send, end] =
+            [Some(message.send), end].map(|id| id.filter(|id| self.content.records.contains(id)));
         send.or(end)?;
         // Without its colour, even an arrow that the picture leaves unlabelled needs a label.
-        let wording = self.index.hints.message(id).and_then(|hint| hint.wordings.as_ref()?.first().cloned());
-        let label = wording.filter(|text| !text.is_empty()).unwrap_or_else(|| self.run.display_message_label(id));
-        let lanes = [lanes.of_node(message.from)?, lanes.of_node(message.to)?].map(|lane| lanes.all[lane].node);
-        Some(TranscriptArrow { message: id, copy, lanes, label, send, end })
+        let wording = self
+            .index
+            .hints
+            .message(id)
+            .and_then(|hint| hint.wordings.as_ref()?.first().cloned());
+        let label = wording
+            .filter(|text| !text.is_empty())
+            .unwrap_or_else(|| self.run.display_message_label(id));
+        let lanes = [lanes.of_node(message.from)?, lanes.of_node(message.to)?]
+            .map(|lane| lanes.all[lane].node);
+        Some(TranscriptArrow {
+            message: id,
+            copy,
+            lanes,
+            label,
+            send,
+            end,
+        })
     }
 
     fn global_notes(&self) -> Vec<TranscriptNote> {
-        let changes = self.index.changes().iter().filter(|&&id| self.run.trace().record(id).node == NO_NODE);
+        let changes = self
+            .index
+            .changes()
+            .iter()
+            .filter(|&&id| self.run.trace().record(id).node == NO_NODE);
         let spec = self.run.scenario().lab.spec();
         let violations = self.run.violations().into_iter();
         changes
             .map(|&id| (id, record_note(self.run, id)))
-            .chain(violations.map(|found| (found.id, format!("rule “{}” violated", spec.plain_name(found.rule)))))
+            .chain(violations.map(|found| {
+                (
+                    found.id,
+                    format!("rule “{}” violated", spec.plain_name(found.rule)),
+                )
+            }))
             .filter(|(id, _)| self.content.records.contains(id))
-            .map(|(id, text)| TranscriptNote { id, lanes: Vec::new(), text })
+            .map(|(id, text)| TranscriptNote {
+                id,
+                lanes: Vec::new(),
+                text,
+            })
             .collect()
     }
 
@@ -125,48 +192,97 @@ impl Reader<'_> {
             let timestamp: String = clock.runs.iter().map(|(text, _)| text.as_str()).collect();
             format!("{} {timestamp}", clock.name).trim().to_string()
         });
-        let chip = mark.chip.as_ref().map(|chip| format!("{}: {chip}", self.index.hints.run.chip_meaning));
-        let mut texts = Vec::from_iter([&mark.column, &chip, &mark.note, &mark.callout].into_iter().flatten().cloned());
-        let is_named = mark.clock.as_ref().is_some_and(|clock| !clock.name.is_empty());
-        if texts.is_empty() && !is_named && !matches!(mark.kind, RecordKind::Send | RecordKind::Receive) {
+        let chip = mark
+            .chip
+            .as_ref()
+            .map(|chip| format!("{}: {chip}", self.index.hints.run.chip_meaning));
+        let mut texts = Vec::from_iter(
+            [&mark.column, &chip, &mark.note, &mark.callout]
+                .into_iter()
+                .flatten()
+                .cloned(),
+        );
+        let is_named = mark
+            .clock
+            .as_ref()
+            .is_some_and(|clock| !clock.name.is_empty());
+        if texts.is_empty()
+            && !is_named
+            && !matches!(mark.kind, RecordKind::Send | RecordKind::Receive)
+        {
             texts.push(record_note(self.run, mark.id));
         }
         let lane = self.content.lanes.all[mark.lane].node;
-        let notes = texts.into_iter().chain(clock).map(|text| TranscriptNote { id: mark.id, lanes: vec![lane], text });
+        let notes = texts.into_iter().chain(clock).map(|text| TranscriptNote {
+            id: mark.id,
+            lanes: vec![lane],
+            text,
+        });
         self.bar_note(mark).into_iter().chain(notes).collect()
     }
 
     /// A note also covers the lanes between those that took part, so it names them.
     fn bar_note(&self, mark: &Mark) -> Option<TranscriptNote> {
-        let members = mark.bar.as_ref()?.0.iter().map(|&lane| &self.content.lanes.all[lane]);
+        let members = mark
+            .bar
+            .as_ref()?
+            .0
+            .iter()
+            .map(|&lane| &self.content.lanes.all[lane]);
         let names = Vec::from_iter(members.clone().map(|lane| lane.name.as_str()));
         let log = &self.view.overview()?.story.log;
-        let kind = log.owner(mark.id).map_or("round of messages", |episode| log.episode(episode).kind.singular);
+        let kind = log.owner(mark.id).map_or("round of messages", |episode| {
+            log.episode(episode).kind.singular
+        });
         let text = format!("{kind}: {}", names.join(", "));
         // The round comes before the change of state that its last message causes.
         let follows_message = self.run.trace().record(mark.step.start).kind == RecordKind::Receive;
-        let id = if follows_message { mark.step.start } else { mark.id };
-        Some(TranscriptNote { id, lanes: members.map(|lane| lane.node).collect(), text })
+        let id = if follows_message {
+            mark.step.start
+        } else {
+            mark.id
+        };
+        Some(TranscriptNote {
+            id,
+            lanes: members.map(|lane| lane.node).collect(),
+            text,
+        })
     }
 
     fn band_notes(&self, lane: usize) -> Vec<TranscriptNote> {
-        let (lane, records, trace) = (&self.content.lanes.all[lane], &self.content.records, self.run.trace());
+        let (lane, records, trace) = (
+            &self.content.lanes.all[lane],
+            &self.content.records,
+            self.run.trace(),
+        );
         let starts = drawn_bands(trace, self.index, self.view, lane, records);
         let time = |start: &BandStart| trace.record(start.record).at_us;
         let fold = |start: &BandStart| Some(self.view.overview()?.fold_at(start.record)?.first);
         // Of the bands in one instant or one folded column, only the last has room for a word.
-        let crowds = starts.chunk_by(|a, b| time(a) == time(b) || fold(a).is_some() && fold(a) == fold(b));
+        let crowds =
+            starts.chunk_by(|a, b| time(a) == time(b) || fold(a).is_some() && fold(a) == fold(b));
         let note = |start: &BandStart| {
             // A crash or a pause has a mark too.
-            let band = start.band.as_ref().filter(|band| band.shape != BandShape::Dashed)?;
-            let starts_idle = band.hue == Hue::Grey && (time(start) == 0 || start.record < records.start);
+            let band = start
+                .band
+                .as_ref()
+                .filter(|band| band.shape != BandShape::Dashed)?;
+            let starts_idle =
+                band.hue == Hue::Grey && (time(start) == 0 || start.record < records.start);
             if starts_idle || lane.is_thin || start.record >= records.end {
                 return None;
             }
             let state = band.wordings.first()?;
             let track = lane.track.as_ref().filter(|track| !track.label.is_empty());
-            let text = track.map_or_else(|| state.clone(), |track| format!("{}: {state}", track.label));
-            Some(TranscriptNote { id: start.record, lanes: vec![lane.node], text })
+            let text = track.map_or_else(
+                || state.clone(),
+                |track| format!("{}: {state}", track.label),
+            );
+            Some(TranscriptNote {
+                id: start.record,
+                lanes: vec![lane.node],
+                text,
+            })
         };
         crowds.filter_map(|crowd| note(crowd.last()?)).collect()
     }

@@ -1,7 +1,8 @@
 //! Summarises a violation in three steps: how it begins, what goes wrong, and the contradiction.
 //!
-//! The first two steps share up to three facts, in order of time: the event that the check cites, the decisive fault,
-//! and the step that the lab calls broken on purpose. Where these are missing, the violation's direct causes fill in.
+//! The first two steps share up to three facts, in order of time: the event that the check cites,
+//! the decisive fault, and the step that the lab calls broken on purpose. Where these are missing,
+//! the violation's direct causes fill in.
 
 mod program;
 
@@ -9,7 +10,9 @@ use crate::tooltips::describe_event;
 use lightcone_base::json::{JsonValue, millis_text};
 use lightcone_engine::{Run, ViolationReport};
 use lightcone_spec::RuleKind;
-use lightcone_trace::causality::{happened_before, receive_or_drop_record, related_message, step_input};
+use lightcone_trace::causality::{
+    happened_before, receive_or_drop_record, related_message, step_input,
+};
 use lightcone_trace::explanation::{Explanation, first_sentence};
 use lightcone_trace::{Action, MessageId, NO_NODE, NONE, NodeId, RecordId, RecordKind};
 
@@ -23,28 +26,56 @@ const RECENT_MESSAGES: usize = 64;
 /// The three steps of a violation, one sentence each.
 pub fn summary_steps(run: &Run, violation: &ViolationReport) -> [Explanation; 3] {
     let trace = run.trace();
-    let liveness = run.scenario().lab.spec().rule(violation.rule).is_some_and(|rule| rule.sort == RuleKind::Liveness);
-    let last = violation.events.iter().copied().max().filter(|_| !liveness).unwrap_or(violation.id);
-    let search = CauseSearch { run, offending: last };
+    let liveness = run
+        .scenario()
+        .lab
+        .spec()
+        .rule(violation.rule)
+        .is_some_and(|rule| rule.sort == RuleKind::Liveness);
+    let last = violation
+        .events
+        .iter()
+        .copied()
+        .max()
+        .filter(|_| !liveness)
+        .unwrap_or(violation.id);
+    let search = CauseSearch {
+        run,
+        offending: last,
+    };
     let cited = violation.events.iter().copied().find(|&id| id < last);
     if run.scenario().lab.spec().program.is_some() {
         return program::summary_steps(search, violation);
     }
     let mut facts: Vec<Explanation> = Vec::new();
     let found = [
-        search.find_broken_step().or_else(|| search.find_switch(violation)),
-        search.find_fault().or_else(|| search.find_late_message(cited)),
+        search
+            .find_broken_step()
+            .or_else(|| search.find_switch(violation)),
+        search
+            .find_fault()
+            .or_else(|| search.find_late_message(cited)),
         cited.map(|id| explain_record(run, id)),
     ];
-    let fillers = search.direct_causes().map(|id| (explain_record(run, id), 2));
-    for (fact, wanted) in found.into_iter().flatten().map(|fact| (fact, 3)).chain(fillers) {
+    let fillers = search
+        .direct_causes()
+        .map(|id| (explain_record(run, id), 2));
+    for (fact, wanted) in found
+        .into_iter()
+        .flatten()
+        .map(|fact| (fact, 3))
+        .chain(fillers)
+    {
         if facts.len() < wanted
             && facts.iter().all(|other| {
                 (other.event != fact.event || trace.record(fact.event).kind == RecordKind::Crash)
                     && other.sentence != fact.sentence
             })
         {
-            facts.insert(facts.partition_point(|other| other.event < fact.event), fact);
+            facts.insert(
+                facts.partition_point(|other| other.event < fact.event),
+                fact,
+            );
         }
     }
     if facts.len() == 3 {
@@ -52,16 +83,36 @@ pub fn summary_steps(run: &Run, violation: &ViolationReport) -> [Explanation; 3]
         let second = facts.remove(first + 1);
         facts[first] = join_explanations(run, &facts[first], &second);
     }
-    let arrows: Vec<_> = violation.events.iter().rev().map(|&id| related_message(trace, id)).collect();
+    let arrows: Vec<_> = violation
+        .events
+        .iter()
+        .rev()
+        .map(|&id| related_message(trace, id))
+        .collect();
     let mut facts = facts.into_iter();
     let mut next = || facts.next().unwrap_or_else(|| explain_record(run, last));
-    [next(), next(), Explanation::new(last, merge_into_one_sentence(run, &violation.explain), &arrows)]
+    [
+        next(),
+        next(),
+        Explanation::new(
+            last,
+            merge_into_one_sentence(run, &violation.explain),
+            &arrows,
+        ),
+    ]
 }
 
-/// An order of lanes in which those of the contradicting events are adjacent. The others keep their order.
+/// An order of lanes in which those of the contradicting events are adjacent. The others keep their
+/// order.
 pub fn violation_lane_order(run: &Run, violation: &ViolationReport) -> Vec<NodeId> {
-    let cited = |node: &NodeId| violation.events.iter().any(|&id| run.trace().record(id).node == *node);
-    let (together, mut order): (Vec<NodeId>, Vec<NodeId>) = (0..run.names().len() as NodeId).partition(cited);
+    let cited = |node: &NodeId| {
+        violation
+            .events
+            .iter()
+            .any(|&id| run.trace().record(id).node == *node)
+    };
+    let (together, mut order): (Vec<NodeId>, Vec<NodeId>) =
+        (0..run.names().len() as NodeId).partition(cited);
     let rest = order.split_off(together.first().map_or(0, |&first| usize::from(first)));
     [order, together, rest].concat()
 }
@@ -71,10 +122,11 @@ fn as_clause(run: &Run, sentence: &str) -> String {
     let mut clause = sentence.replacen(&format!("{BROKEN_PREFIX}:"), "(broken on purpose)", 1);
     let word = sentence.split(' ').next().unwrap_or_default();
     let is_name = word.chars().skip(1).any(char::is_uppercase)
-        || run
-            .display_names()
-            .iter()
-            .any(|name| sentence.strip_prefix(name).is_some_and(|rest| !rest.starts_with(char::is_alphabetic)));
+        || run.display_names().iter().any(|name| {
+            sentence
+                .strip_prefix(name)
+                .is_some_and(|rest| !rest.starts_with(char::is_alphabetic))
+        });
     if let Some(initial) = clause.get_mut(..1).filter(|_| !is_name) {
         initial.make_ascii_lowercase();
     }
@@ -84,14 +136,21 @@ fn as_clause(run: &Run, sentence: &str) -> String {
 fn merge_into_one_sentence(run: &Run, text: &str) -> String {
     match text.split_at(first_sentence(text).len()) {
         (first, "") => first.into(),
-        (first, rest) => format!("{}; {}", first.trim_end_matches('.'), as_clause(run, rest.trim_start())),
+        (first, rest) => format!(
+            "{}; {}",
+            first.trim_end_matches('.'),
+            as_clause(run, rest.trim_start())
+        ),
     }
 }
 
-/// Whether `start` is a crash or a pause that still lasts at `event`. Its sentence may name the later recovery.
+/// Whether `start` is a crash or a pause that still lasts at `event`. Its sentence may name the
+/// later recovery.
 fn is_during_outage(run: &Run, start: RecordId, event: RecordId) -> bool {
     let (trace, outage) = (run.trace(), run.trace().record(start));
-    let mut later = (start..event).map(|id| trace.record(id)).filter(|record| record.node == outage.node);
+    let mut later = (start..event)
+        .map(|id| trace.record(id))
+        .filter(|record| record.node == outage.node);
     matches!(outage.kind, RecordKind::Crash | RecordKind::Pause)
         && !later.any(|record| matches!(record.kind, RecordKind::Restart | RecordKind::Resume))
 }
@@ -105,8 +164,18 @@ fn join_explanations(run: &Run, first: &Explanation, second: &Explanation) -> Ex
     } else {
         "; then"
     };
-    let sentence = format!("{}{link} {}", first.sentence.trim_end_matches('.'), as_clause(run, &second.sentence));
-    let arrows: Vec<_> = second.arrows.iter().chain(&first.arrows).copied().map(Some).collect();
+    let sentence = format!(
+        "{}{link} {}",
+        first.sentence.trim_end_matches('.'),
+        as_clause(run, &second.sentence)
+    );
+    let arrows: Vec<_> = second
+        .arrows
+        .iter()
+        .chain(&first.arrows)
+        .copied()
+        .map(Some)
+        .collect();
     Explanation::new(second.event, sentence, &arrows)
 }
 
@@ -115,39 +184,61 @@ fn describe_request(run: &Run, label: &str) -> String {
     let (operation, args) = label.split_once(' ').unwrap_or((label, ""));
     let subject = JsonValue::parse(args).ok().and_then(|doc| {
         let mut args = doc.object().ok()?;
-        args.keys()
-            .iter()
-            .find_map(|key| args.take(key)?.string().ok().filter(|text| !run.display_names().contains(text)))
+        args.keys().iter().find_map(|key| {
+            args.take(key)?
+                .string()
+                .ok()
+                .filter(|text| !run.display_names().contains(text))
+        })
     });
-    operation.replace('_', " ") + &subject.map(|text| format!(" \"{text}\"")).unwrap_or_default()
+    operation.replace('_', " ")
+        + &subject
+            .map(|text| format!(" \"{text}\""))
+            .unwrap_or_default()
 }
 
 /// A record as a sentence.
 fn explain_record(run: &Run, id: RecordId) -> Explanation {
     let (record, label) = (run.trace().record(id), run.quoted_label(id));
-    let name = run.display_names().get(usize::from(record.node)).map_or("", String::as_str);
+    let name = run
+        .display_names()
+        .get(usize::from(record.node))
+        .map_or("", String::as_str);
     if matches!(record.kind, RecordKind::State | RecordKind::Drop)
         && let Some(found) = run.explain(id)
     {
         return found;
     }
     let sentence = match record.kind {
-        RecordKind::Deliver if label.starts_with("deliver ") => format!("{}.", describe_event(run, id)),
+        RecordKind::Deliver if label.starts_with("deliver ") => {
+            format!("{}.", describe_event(run, id))
+        }
         RecordKind::State | RecordKind::Deliver => {
-            let reason = run.rule_for_event(id).map(|(reason, _)| first_sentence(&reason).to_string());
+            let reason = run
+                .rule_for_event(id)
+                .map(|(reason, _)| first_sentence(&reason).to_string());
             // An explanation without an actor makes sense only next to its event.
             let has_actor = |reason: &String| {
-                run.display_names()
-                    .iter()
-                    .any(|name| reason.starts_with(name) || reason.contains(&format!(", so {name} ")))
+                run.display_names().iter().any(|name| {
+                    reason.starts_with(name) || reason.contains(&format!(", so {name} "))
+                })
             };
-            let verb = if record.kind == RecordKind::Deliver { "applies" } else { "records" };
-            reason.filter(has_actor).unwrap_or_else(|| format!("{name} {verb} “{label}”."))
+            let verb = if record.kind == RecordKind::Deliver {
+                "applies"
+            } else {
+                "records"
+            };
+            reason
+                .filter(has_actor)
+                .unwrap_or_else(|| format!("{name} {verb} “{label}”."))
         }
         RecordKind::Request => format!("{name} is asked to {}.", describe_request(run, &label)),
         RecordKind::Persist => format!("{name} writes to its disk: {label}."),
         RecordKind::Reply => format!("{name} reports the result: {label}."),
-        RecordKind::Timeout => format!("{name}'s {} timer expires.", run.timer_of(record).unwrap_or_default()),
+        RecordKind::Timeout => format!(
+            "{name}'s {} timer expires.",
+            run.timer_of(record).unwrap_or_default()
+        ),
         _ => format!("{}.", describe_event(run, id)),
     };
     Explanation::new(id, sentence, &[related_message(run.trace(), id)])
@@ -163,18 +254,24 @@ struct CauseSearch<'a> {
 impl CauseSearch<'_> {
     /// Newest first.
     fn records(self) -> impl Iterator<Item = RecordId> {
-        (self.offending.saturating_sub(LOOK_BACK_RECORDS).max(self.run.trace().first())..=self.offending).rev()
+        (self
+            .offending
+            .saturating_sub(LOOK_BACK_RECORDS)
+            .max(self.run.trace().first())..=self.offending)
+            .rev()
     }
 
     fn of_kind(self, kind: RecordKind) -> impl Iterator<Item = RecordId> {
-        self.records().filter(move |&id| self.run.trace().record(id).kind == kind)
+        self.records()
+            .filter(move |&id| self.run.trace().record(id).kind == kind)
     }
 
     fn name(&self, node: NodeId) -> &str {
         &self.run.display_names()[usize::from(node)]
     }
 
-    /// Whether a record can have influenced the offending one. Anything can influence a liveness verdict.
+    /// Whether a record can have influenced the offending one. Anything can influence a liveness
+    /// verdict.
     fn can_influence(self, id: RecordId) -> bool {
         let trace = self.run.trace();
         id == self.offending
@@ -183,29 +280,53 @@ impl CauseSearch<'_> {
     }
 
     fn find_broken_step(self) -> Option<Explanation> {
-        self.records().filter(|&id| self.can_influence(id)).find_map(|id| {
-            let (reason, _) = self.run.rule_for_event(id)?;
-            let (before, broken) = reason.split_at(reason.find(BROKEN_PREFIX)?);
-            // Later in a text, the sentence may refer to the process by a pronoun.
-            let (name, mut sentence) =
-                (self.name(self.run.trace().record(id).node), first_sentence(broken).to_string());
-            if !before.is_empty() {
-                sentence =
-                    sentence.replacen(": it ", &format!(": {name} "), 1).replacen(": its ", &format!(": {name}'s "), 1);
-            }
-            Some(Explanation::new(id, sentence, &[related_message(self.run.trace(), id)]))
-        })
+        self.records()
+            .filter(|&id| self.can_influence(id))
+            .find_map(|id| {
+                let (reason, _) = self.run.rule_for_event(id)?;
+                let (before, broken) = reason.split_at(reason.find(BROKEN_PREFIX)?);
+                // Later in a text, the sentence may refer to the process by a pronoun.
+                let (name, mut sentence) = (
+                    self.name(self.run.trace().record(id).node),
+                    first_sentence(broken).to_string(),
+                );
+                if !before.is_empty() {
+                    sentence = sentence
+                        .replacen(": it ", &format!(": {name} "), 1)
+                        .replacen(": its ", &format!(": {name}'s "), 1);
+                }
+                Some(Explanation::new(
+                    id,
+                    sentence,
+                    &[related_message(self.run.trace(), id)],
+                ))
+            })
     }
 
     /// The switch behind a violation, for labs that do not point out the step that it changes.
     fn find_switch(self, violation: &ViolationReport) -> Option<Explanation> {
         let scenario = self.run.scenario();
-        let on = || scenario.lab.spec().switches.iter().filter(|switch| scenario.setup.broken.contains(&switch.name));
-        let switch =
-            on().find(|switch| switch.rule == violation.rule).or_else(|| on().next().filter(|_| on().count() == 1))?;
+        let on = || {
+            scenario
+                .lab
+                .spec()
+                .switches
+                .iter()
+                .filter(|switch| scenario.setup.broken.contains(&switch.name))
+        };
+        let switch = on()
+            .find(|switch| switch.rule == violation.rule)
+            .or_else(|| on().next().filter(|_| on().count() == 1))?;
         let description = as_clause(self.run, first_sentence(switch.says));
-        let arrow = violation.events.last().and_then(|&id| related_message(self.run.trace(), id));
-        Some(Explanation::new(self.offending, format!("{BROKEN_PREFIX}: {description}"), &[arrow]))
+        let arrow = violation
+            .events
+            .last()
+            .and_then(|&id| related_message(self.run.trace(), id));
+        Some(Explanation::new(
+            self.offending,
+            format!("{BROKEN_PREFIX}: {description}"),
+            &[arrow],
+        ))
     }
 
     /// The last fault of the most drastic kind.
@@ -213,68 +334,131 @@ impl CauseSearch<'_> {
         let trace = self.run.trace();
         let outage = |from: RecordKind, to: RecordKind, (stops, starts): (&str, &str)| {
             // A crash with a line is an exception in the program, not a fault.
-            let injected = || self.of_kind(from).filter(|&id| self.run.source_line(id).is_none());
-            let id = injected().find(|&id| self.can_influence(id)).or_else(|| injected().next())?;
+            let injected = || {
+                self.of_kind(from)
+                    .filter(|&id| self.run.source_line(id).is_none())
+            };
+            let id = injected()
+                .find(|&id| self.can_influence(id))
+                .or_else(|| injected().next())?;
             let record = trace.record(id);
-            let end = self.of_kind(to).filter(|&end| end > id && trace.record(end).node == record.node).last();
+            let end = self
+                .of_kind(to)
+                .filter(|&end| end > id && trace.record(end).node == record.node)
+                .last();
             let recovery = end.map_or_else(String::new, |end| {
-                format!(" and {starts} at {} ms", millis_text(trace.record(end).at_us))
+                format!(
+                    " and {starts} at {} ms",
+                    millis_text(trace.record(end).at_us)
+                )
             });
             Some(Explanation::new(
                 id,
-                format!("{} {stops} at {} ms{recovery}.", self.name(record.node), millis_text(record.at_us)),
+                format!(
+                    "{} {stops} at {} ms{recovery}.",
+                    self.name(record.node),
+                    millis_text(record.at_us)
+                ),
                 &[],
             ))
         };
-        let losses = || self.of_kind(RecordKind::Drop).filter(|&id| trace.record(id).message != NONE);
+        let losses = || {
+            self.of_kind(RecordKind::Drop)
+                .filter(|&id| trace.record(id).message != NONE)
+        };
         let partition = || {
             let id = self.of_kind(RecordKind::Partition).next()?;
-            let Action::Partition(groups) = self.run.action_of(id)? else { return None };
-            let side: Vec<&str> =
-                groups.iter().min_by_key(|group| group.len())?.iter().map(|&node| self.name(node)).collect();
-            let lost = losses().take_while(|&lost| lost > id).last().map(|lost| trace.record(lost).message);
-            Some(Explanation::new(id, format!("A partition isolates {}.", side.join(" and ")), &[lost]))
+            let Action::Partition(groups) = self.run.action_of(id)? else {
+                return None;
+            };
+            let side: Vec<&str> = groups
+                .iter()
+                .min_by_key(|group| group.len())?
+                .iter()
+                .map(|&node| self.name(node))
+                .collect();
+            let lost = losses()
+                .take_while(|&lost| lost > id)
+                .last()
+                .map(|lost| trace.record(lost).message);
+            Some(Explanation::new(
+                id,
+                format!("A partition isolates {}.", side.join(" and ")),
+                &[lost],
+            ))
         };
         let explain = |id, outcome| self.explain_message(id, trace.record(id).message, outcome);
-        outage(RecordKind::Crash, RecordKind::Restart, ("crashes", "restarts"))
-            .or_else(|| outage(RecordKind::Pause, RecordKind::Resume, ("is paused", "resumes")))
-            .or_else(partition)
-            .or_else(|| Some(explain(losses().next()?, "is lost")))
-            .or_else(|| {
-                Some(explain(
-                    self.of_kind(RecordKind::Receive).find(|&id| trace.record(id).count > 1)?,
-                    "arrives twice",
-                ))
-            })
+        outage(
+            RecordKind::Crash,
+            RecordKind::Restart,
+            ("crashes", "restarts"),
+        )
+        .or_else(|| {
+            outage(
+                RecordKind::Pause,
+                RecordKind::Resume,
+                ("is paused", "resumes"),
+            )
+        })
+        .or_else(partition)
+        .or_else(|| Some(explain(losses().next()?, "is lost")))
+        .or_else(|| {
+            Some(explain(
+                self.of_kind(RecordKind::Receive)
+                    .find(|&id| trace.record(id).count > 1)?,
+                "arrives twice",
+            ))
+        })
     }
 
     fn explain_message(self, id: RecordId, message: MessageId, outcome: &str) -> Explanation {
-        let (m, label) = (self.run.trace().message(message), self.run.quoted_message_label(message));
+        let (m, label) = (
+            self.run.trace().message(message),
+            self.run.quoted_message_label(message),
+        );
         Explanation::new(
             id,
-            format!("{}'s message to {} ({label}) {outcome}.", self.name(m.from), self.name(m.to)),
+            format!(
+                "{}'s message to {} ({label}) {outcome}.",
+                self.name(m.from),
+                self.name(m.to)
+            ),
             &[Some(message)],
         )
     }
 
-    /// The slowest recent message, if it takes far longer than most or has yet to bring the cited event's news.
+    /// The slowest recent message, if it takes far longer than most or has yet to bring the cited
+    /// event's news.
     fn find_late_message(self, cited: Option<RecordId>) -> Option<Explanation> {
         let (trace, last) = (self.run.trace(), self.run.trace().record(self.offending));
-        let sent = trace.messages.first_position()..trace.messages.partition_point(|m| m.send < self.offending);
+        let sent = trace.messages.first_position()
+            ..trace.messages.partition_point(|m| m.send < self.offending);
         let timed = |message: usize| {
             let message = message as MessageId;
             let end = receive_or_drop_record(trace, message, self.offending + 1);
-            (end.map_or(last.at_us, |end| trace.record(end).at_us) - trace.message(message).sent_us, message, end)
+            (
+                end.map_or(last.at_us, |end| trace.record(end).at_us)
+                    - trace.message(message).sent_us,
+                message,
+                end,
+            )
         };
         let all: Vec<_> = sent.rev().take(RECENT_MESSAGES).map(timed).collect();
         let arrived = all.iter().filter(|(.., end)| end.is_some());
-        let mean_us = arrived.clone().map(|(us, ..)| us).sum::<u64>().checked_div(arrived.count() as u64);
+        let mean_us = arrived
+            .clone()
+            .map(|(us, ..)| us)
+            .sum::<u64>()
+            .checked_div(arrived.count() as u64);
         let is_late = |&&(us, message, end): &&(u64, MessageId, Option<RecordId>)| {
             let m = trace.message(message);
             let is_news = cited.is_some_and(|id| {
-                self.run.application_message(id).is_some_and(|item| self.run.application_message(m.send) == Some(item))
+                self.run
+                    .application_message(id)
+                    .is_some_and(|item| self.run.application_message(m.send) == Some(item))
             });
-            mean_us.is_some_and(|mean_us| us > 2 * mean_us) || end.is_none() && m.to == last.node && is_news
+            mean_us.is_some_and(|mean_us| us > 2 * mean_us)
+                || end.is_none() && m.to == last.node && is_news
         };
         let &(us, message, end) = all.iter().filter(is_late).max_by_key(|(us, ..)| *us)?;
         let outcome = match end {
@@ -288,8 +472,13 @@ impl CauseSearch<'_> {
     fn direct_causes(self) -> impl Iterator<Item = RecordId> {
         let trace = self.run.trace();
         let input = step_input(trace, self.offending);
-        let send = input.and_then(|id| related_message(trace, id)).map(|message| trace.message(message).send);
-        let requests = self.of_kind(RecordKind::Request).filter(move |&id| self.can_influence(id)).take(2);
+        let send = input
+            .and_then(|id| related_message(trace, id))
+            .map(|message| trace.message(message).send);
+        let requests = self
+            .of_kind(RecordKind::Request)
+            .filter(move |&id| self.can_influence(id))
+            .take(2);
         let rest = [RecordKind::Reply, RecordKind::Receive, RecordKind::Boot]
             .into_iter()
             .filter_map(move |kind| self.of_kind(kind).next());

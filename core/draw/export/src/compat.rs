@@ -1,4 +1,5 @@
-//! Former names of methods, and released functions that nothing here calls, for code outside this repository.
+//! Former names of methods, and released functions that nothing here calls, for code outside this
+//! repository.
 
 use crate::ExportFormat;
 use lightcone_diagram::scene::Scene;

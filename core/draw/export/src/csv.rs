@@ -5,17 +5,30 @@ use lightcone_engine::Run;
 use lightcone_trace::{NO_NODE, NONE, RecordId, RecordKind};
 
 /// The columns before the vector clock, named as in the trace format.
-pub const FIRST_COLUMNS: [&str; 9] = ["id", "at_us", "node", "kind", "label", "message", "peer", "cause", "lamport"];
+pub const FIRST_COLUMNS: [&str; 9] = [
+    "id", "at_us", "node", "kind", "label", "message", "peer", "cause", "lamport",
+];
 /// The last column: the record's remaining data as JSON.
 pub const LAST_COLUMN: &str = "data";
 
-/// Writes records with a header row. A multicast is one row, with space-separated messages and receivers. Missing
-/// values are empty cells.
+/// Writes records with a header row. A multicast is one row, with space-separated messages and
+/// receivers. Missing values are empty cells.
 pub fn write(run: &Run, ids: &[RecordId]) -> String {
-    let vector = run.display_names().iter().map(|name| format!("vector {name}"));
-    let headers: Vec<String> = FIRST_COLUMNS.map(String::from).into_iter().chain(vector).collect();
-    let headers =
-        [headers, Vec::from_iter(run.has_event_names().then(|| "name".into())), vec![LAST_COLUMN.into()]].concat();
+    let vector = run
+        .display_names()
+        .iter()
+        .map(|name| format!("vector {name}"));
+    let headers: Vec<String> = FIRST_COLUMNS
+        .map(String::from)
+        .into_iter()
+        .chain(vector)
+        .collect();
+    let headers = [
+        headers,
+        Vec::from_iter(run.has_event_names().then(|| "name".into())),
+        vec![LAST_COLUMN.into()],
+    ]
+    .concat();
     csv(std::iter::once(headers).chain(ids.iter().map(|&id| record_row(run, id))))
 }
 
@@ -24,20 +37,36 @@ fn record_row(run: &Run, id: RecordId) -> Vec<String> {
     let name = |node: u16| run.display_names()[usize::from(node)].clone();
     let messages = match record.kind {
         RecordKind::Send => record.message..record.message + u32::from(record.count),
-        RecordKind::Receive | RecordKind::Drop if record.message != NONE => record.message..record.message + 1,
+        RecordKind::Receive | RecordKind::Drop if record.message != NONE => {
+            record.message..record.message + 1
+        }
         _ => 0..0,
     };
     let peer = |message: u32| {
         let message = trace.message(message);
-        name(if record.kind == RecordKind::Receive { message.from } else { message.to })
+        name(if record.kind == RecordKind::Receive {
+            message.from
+        } else {
+            message.to
+        })
     };
     let join_with_spaces = |cells: Vec<String>| cells.join(" ");
     let vector = trace.vector(record);
-    let or_empty = |number: u32, is_present: bool| if is_present { number.to_string() } else { String::new() };
+    let or_empty = |number: u32, is_present: bool| {
+        if is_present {
+            number.to_string()
+        } else {
+            String::new()
+        }
+    };
     let mut cells = vec![
         id.to_string(),
         record.at_us.to_string(),
-        if record.node == NO_NODE { String::new() } else { name(record.node) },
+        if record.node == NO_NODE {
+            String::new()
+        } else {
+            name(record.node)
+        },
         record.kind.name().into(),
         run.display_label(id),
         join_with_spaces(messages.clone().map(|m| m.to_string()).collect()),
@@ -49,7 +78,10 @@ fn record_row(run: &Run, id: RecordId) -> Vec<String> {
         Some(vector) => cells.extend(vector.iter().map(u32::to_string)),
         None => cells.extend(run.display_names().iter().map(|_| String::new())),
     }
-    cells.extend(run.has_event_names().then(|| run.event_name(id).unwrap_or_default().into()));
+    cells.extend(
+        run.has_event_names()
+            .then(|| run.event_name(id).unwrap_or_default().into()),
+    );
     cells.push(run.data(id));
     cells
 }

@@ -1,12 +1,13 @@
 //! The clients' operations as a chronological history in JSON lines.
 //!
 //! - `start`: the initial value of a key. These lines come first.
-//! - `invoke` and `return`: a request and its reply. Without a return, the operation may or may not have taken effect.
+//! - `invoke` and `return`: a request and its reply. Without a return, the operation may or may not
+//!   have taken effect.
 //! - `expire`: the end of a lock, at the time its commit is first applied.
 //!
-//! Locks expire when a lease or session ends, a transaction aborts, or a client releases them inside a `work`
-//! operation. This is read from the trace's data, without depending on a lab. A crashed client forgets what it has
-//! seen, so it continues in a new `session`, counted from 1.
+//! Locks expire when a lease or session ends, a transaction aborts, or a client releases them
+//! inside a `work` operation. This is read from the trace's data, without depending on a lab. A
+//! crashed client forgets what it has seen, so it continues in a new `session`, counted from 1.
 
 use lightcone_base::json::JsonObject;
 use lightcone_consistency::Fault;
@@ -31,7 +32,8 @@ pub struct ClientHistory {
     pub text: String,
     /// The record of each line.
     pub records: Vec<RecordId>,
-    /// Crashes, pauses and partitions. Line `n` has position `2n`; faults take the odd positions in between.
+    /// Crashes, pauses and partitions. Line `n` has position `2n`; faults take the odd positions in
+    /// between.
     pub faults: Vec<Fault>,
 }
 
@@ -47,12 +49,17 @@ impl ClientHistory {
     /// The history of the records before `end`.
     pub fn of(run: &Run, end: RecordId) -> ClientHistory {
         let trace = run.trace();
-        let mut locks = LockTracker { lock_znodes: find_lock_znodes(run, end), ..LockTracker::default() };
+        let mut locks = LockTracker {
+            lock_znodes: find_lock_znodes(run, end),
+            ..LockTracker::default()
+        };
         let mut history = ClientHistory::default();
         let mut open: Vec<OpenFault> = Vec::new();
         let mut crashes: BTreeMap<NodeId, u32> = BTreeMap::new();
         if end > 0 {
-            run.initial_contents().iter().for_each(|(key, value)| history.push_line(0, &start_line(key, value)));
+            run.initial_contents()
+                .iter()
+                .for_each(|(key, value)| history.push_line(0, &start_line(key, value)));
         }
         for id in 0..end {
             let record = trace.record(id);
@@ -85,7 +92,10 @@ impl ClientHistory {
                 o.int("session", crashes + 1);
             }
             o.int("at_us", record.at_us);
-            history.push_line(id, &(o.raw("data", &data_with_defaults(run, id)).end() + "\n"));
+            history.push_line(
+                id,
+                &(o.raw("data", &data_with_defaults(run, id)).end() + "\n"),
+            );
         }
         history
     }
@@ -96,7 +106,13 @@ impl ClientHistory {
     }
 
     /// Starts or ends faults.
-    fn track_fault(&mut self, run: &Run, id: RecordId, kind: RecordKind, open: &mut Vec<OpenFault>) {
+    fn track_fault(
+        &mut self,
+        run: &Run,
+        id: RecordId,
+        kind: RecordKind,
+        open: &mut Vec<OpenFault>,
+    ) {
         let node = run.trace().record(id).node;
         let position = (2 * self.records.len()).saturating_sub(1);
         let ended = match kind {
@@ -113,20 +129,40 @@ impl ClientHistory {
         };
         if matches!(
             kind,
-            RecordKind::Restart | RecordKind::Resume | RecordKind::Heal | RecordKind::Partition | RecordKind::Crash
+            RecordKind::Restart
+                | RecordKind::Resume
+                | RecordKind::Heal
+                | RecordKind::Partition
+                | RecordKind::Crash
         ) {
-            open.iter().filter(|fault| is_ended(fault)).for_each(|fault| self.faults[fault.index].to = Some(position));
+            open.iter()
+                .filter(|fault| is_ended(fault))
+                .for_each(|fault| self.faults[fault.index].to = Some(position));
             open.retain(|fault| !is_ended(fault));
         }
-        if matches!(kind, RecordKind::Crash | RecordKind::Pause | RecordKind::Partition) {
-            open.push(OpenFault { kind, node, index: self.faults.len() });
-            let name = run.names().get(usize::from(node)).map_or("", String::as_str);
+        if matches!(
+            kind,
+            RecordKind::Crash | RecordKind::Pause | RecordKind::Partition
+        ) {
+            open.push(OpenFault {
+                kind,
+                node,
+                index: self.faults.len(),
+            });
+            let name = run
+                .names()
+                .get(usize::from(node))
+                .map_or("", String::as_str);
             let label = match kind {
                 RecordKind::Crash => format!("{name} down"),
                 RecordKind::Pause => format!("{name} paused"),
                 _ => "partition".into(),
             };
-            self.faults.push(Fault { words: label, from: position, to: None });
+            self.faults.push(Fault {
+                words: label,
+                from: position,
+                to: None,
+            });
         }
     }
 }
@@ -136,20 +172,31 @@ fn start_line(key: &str, value: &str) -> String {
     let mut data = JsonObject::new();
     data.text("key", key).raw("value", value);
     let mut o = JsonObject::new();
-    o.text("type", "start").int("at_us", 0).raw("data", &data.end());
+    o.text("type", "start")
+        .int("at_us", 0)
+        .raw("data", &data.end());
     o.end() + "\n"
 }
 
 /// A record's data. For a request, omitted arguments are filled in with their defaults.
 fn data_with_defaults(run: &Run, id: RecordId) -> String {
     let data = run.data(id);
-    let Some(Action::Request(given)) = run.action_of(id) else { return data };
+    let Some(Action::Request(given)) = run.action_of(id) else {
+        return data;
+    };
     let written = |args: Fields| {
         let mut o = JsonObject::new();
-        RequestAction { args, ..given.clone() }.write_data(run.names(), &mut o);
+        RequestAction {
+            args,
+            ..given.clone()
+        }
+        .write_data(run.names(), &mut o);
         o.end()
     };
-    let (before, after) = (written(given.args.clone()), written(given.args.with_defaults(given.operation.args)));
+    let (before, after) = (
+        written(given.args.clone()),
+        written(given.args.with_defaults(given.operation.args)),
+    );
     let open = |object: &str| object[..object.len() - 1].to_string();
     data.replacen(&open(&before), &open(&after), 1)
 }
@@ -170,7 +217,10 @@ impl LockExpiry {
             data.int("token", token);
         }
         let mut o = JsonObject::new();
-        o.text("type", "expire").text("process", &self.process).int("at_us", at_us).raw("data", &data.end());
+        o.text("type", "expire")
+            .text("process", &self.process)
+            .int("at_us", at_us)
+            .raw("data", &data.end());
         o.end() + "\n"
     }
 }
@@ -195,7 +245,11 @@ struct LockTracker {
 /// The znodes that clients report as their locks.
 fn find_lock_znodes(run: &Run, end: RecordId) -> BTreeSet<String> {
     let states = (0..end).filter(|&id| run.trace().record(id).kind == RecordKind::State);
-    states.filter_map(|id| string_field(&record_json(run, id)?, "node").filter(|node| node.starts_with('/'))).collect()
+    states
+        .filter_map(|id| {
+            string_field(&record_json(run, id)?, "node").filter(|node| node.starts_with('/'))
+        })
+        .collect()
 }
 
 fn record_json(run: &Run, id: RecordId) -> Option<Value> {
@@ -209,16 +263,23 @@ fn string_field(value: &Value, key: &str) -> Option<String> {
 impl LockTracker {
     /// The locks that end with a record.
     fn apply_record(&mut self, run: &Run, id: RecordId) -> Vec<LockExpiry> {
-        let Some(data) = record_json(run, id) else { return Vec::new() };
+        let Some(data) = record_json(run, id) else {
+            return Vec::new();
+        };
         if run.trace().record(id).kind == RecordKind::State {
             if string_field(&data, "lock").as_deref() == Some("released") {
                 self.released_znodes.extend(string_field(&data, "node"));
             }
             return Vec::new();
         }
-        let number = ["index", "zxid"].iter().find_map(|key| data.get(key)).and_then(Value::as_u64);
+        let number = ["index", "zxid"]
+            .iter()
+            .find_map(|key| data.get(key))
+            .and_then(Value::as_u64);
         let number = data.get("zxid").and_then(Value::as_u64).or(number);
-        let Some(number) = number.filter(|number| *number > self.last_applied) else { return Vec::new() };
+        let Some(number) = number.filter(|number| *number > self.last_applied) else {
+            return Vec::new();
+        };
         self.last_applied = number;
         match data.get("txn") {
             Some(txn) => self.apply_transaction(number, txn),
@@ -239,11 +300,13 @@ impl LockTracker {
         let session = |key: &str| txn.get(key).and_then(Value::as_u64);
         match (string_field(txn, "type").as_deref(), path) {
             (Some("createSession"), _) => {
-                self.sessions.extend(session("session").zip(string_field(txn, "client")));
+                self.sessions
+                    .extend(session("session").zip(string_field(txn, "client")));
                 Vec::new()
             }
             (Some("create"), Some(path)) if self.lock_znodes.contains(&path) => {
-                let owner = session("ephemeral_owner").and_then(|session| self.sessions.get(&session));
+                let owner =
+                    session("ephemeral_owner").and_then(|session| self.sessions.get(&session));
                 let client_name = || string_field(txn.get("by")?, "client");
                 if let Some(owner) = owner.cloned().or_else(client_name) {
                     self.owners.insert(path, (owner, zxid));
@@ -254,8 +317,15 @@ impl LockTracker {
                 self.remove_znode(&path).into_iter().collect()
             }
             (Some("closeSession"), _) => {
-                let deleted = txn.get("deleted").and_then(Value::as_array).into_iter().flatten();
-                deleted.filter_map(Value::as_str).filter_map(|path| self.remove_znode(path)).collect()
+                let deleted = txn
+                    .get("deleted")
+                    .and_then(Value::as_array)
+                    .into_iter()
+                    .flatten();
+                deleted
+                    .filter_map(Value::as_str)
+                    .filter_map(|path| self.remove_znode(path))
+                    .collect()
             }
             _ => Vec::new(),
         }
@@ -265,12 +335,19 @@ impl LockTracker {
         let (process, token) = self.owners.remove(path)?;
         let (resource, _) = path.rsplit_once('/')?;
         let resource = if resource.is_empty() { "/" } else { resource };
-        Some(LockExpiry { process, resource: resource.into(), token: Some(token) })
+        Some(LockExpiry {
+            process,
+            resource: resource.into(),
+            token: Some(token),
+        })
     }
 
     /// The locks that an effect of a log entry ends. A client that is only waiting has no token.
     fn expiries_of_effect(&self, effect: &Value) -> Option<Vec<LockExpiry>> {
-        let (process, resource) = (string_field(effect, "client_id")?, string_field(effect, "resource_id")?);
+        let (process, resource) = (
+            string_field(effect, "client_id")?,
+            string_field(effect, "resource_id")?,
+        );
         let token = effect.get("token")?.as_u64().filter(|token| *token > 0)?;
         let has_run_work = self.work_clients.contains(&process);
         let ends = match effect.get("result")?.as_str()? {
@@ -278,9 +355,13 @@ impl LockTracker {
             "released" => has_run_work && effect.get("left").is_none(),
             _ => false,
         };
-        let end = |token| LockExpiry { process: process.clone(), resource: resource.clone(), token };
-        // During `work`, the lock's token may differ from the one an operation returned. End both this token and
-        // whatever else the client holds there.
+        let end = |token| LockExpiry {
+            process: process.clone(),
+            resource: resource.clone(),
+            token,
+        };
+        // During `work`, the lock's token may differ from the one an operation returned. End both
+        // this token and whatever else the client holds there.
         let tokens = [has_run_work.then_some(None), Some(Some(token))];
         ends.then(|| tokens.into_iter().flatten().map(end).collect())
     }

@@ -1,8 +1,10 @@
-//! Exports a run, or part of one. Each format is a module with a pure function that returns text or bytes.
+//! Exports a run, or part of one. Each format is a module with a pure function that returns text or
+//! bytes.
 //!
-//! Pictures ([`picture`]: TikZ, Typst, PDF; SVG is in [`lightcone_diagram`]) are written from a finished scene,
-//! so they look the same in every format. The rest is written from records, which [`selected_records`] selects: JSON lines, CSV,
-//! ShiViz logs, Mermaid and PlantUML sequence diagrams, and client histories. A sequence diagram can also follow a view.
+//! Pictures ([`picture`]: TikZ, Typst, PDF; SVG is in [`lightcone_diagram`]) are written from a
+//! finished scene, so they look the same in every format. The rest is written from records, which
+//! [`selected_records`] selects: JSON lines, CSV, ShiViz logs, Mermaid and PlantUML sequence
+//! diagrams, and client histories. A sequence diagram can also follow a view.
 //!
 //! This crate does no I/O or layout and depends on no particular lab.
 
@@ -81,7 +83,9 @@ impl ExportFormat {
 
     /// Looks up a file extension, ignoring case.
     pub fn from_extension(extension: &str) -> Option<ExportFormat> {
-        ExportFormat::ALL.into_iter().find(|format| format.extension().eq_ignore_ascii_case(extension))
+        ExportFormat::ALL
+            .into_iter()
+            .find(|format| format.extension().eq_ignore_ascii_case(extension))
     }
 
     /// The media type of such a file.
@@ -93,7 +97,10 @@ impl ExportFormat {
             ExportFormat::Pdf => "application/pdf",
             ExportFormat::Csv => "text/csv",
             ExportFormat::JsonLines => "application/jsonl",
-            ExportFormat::Typst | ExportFormat::Mermaid | ExportFormat::PlantUml | ExportFormat::Shiviz => "text/plain",
+            ExportFormat::Typst
+            | ExportFormat::Mermaid
+            | ExportFormat::PlantUml
+            | ExportFormat::Shiviz => "text/plain",
         }
     }
 
@@ -115,9 +122,11 @@ impl ExportFormat {
     /// Whether the format is written from a scene or from records.
     pub const fn source(self) -> ExportSource {
         match self {
-            ExportFormat::Svg | ExportFormat::Png | ExportFormat::Tex | ExportFormat::Typst | ExportFormat::Pdf => {
-                ExportSource::Scene
-            }
+            ExportFormat::Svg
+            | ExportFormat::Png
+            | ExportFormat::Tex
+            | ExportFormat::Typst
+            | ExportFormat::Pdf => ExportSource::Scene,
             ExportFormat::Mermaid
             | ExportFormat::PlantUml
             | ExportFormat::Shiviz
@@ -134,7 +143,11 @@ impl ExportFormat {
             ExportFormat::Shiviz => Some(shiviz::write(run, ids)),
             ExportFormat::Csv => Some(csv::write(run, ids)),
             ExportFormat::JsonLines => Some(jsonl::write(run, ids)),
-            ExportFormat::Svg | ExportFormat::Png | ExportFormat::Tex | ExportFormat::Typst | ExportFormat::Pdf => None,
+            ExportFormat::Svg
+            | ExportFormat::Png
+            | ExportFormat::Tex
+            | ExportFormat::Typst
+            | ExportFormat::Pdf => None,
         }
     }
 
@@ -142,7 +155,8 @@ impl ExportFormat {
         matches!(self, ExportFormat::Mermaid | ExportFormat::PlantUml)
     }
 
-    /// Like [`Self::write_records`], but a sequence diagram has the steps among `ids` as notes. `ids` must be sorted.
+    /// Like [`Self::write_records`], but a sequence diagram has the steps among `ids` as notes.
+    /// `ids` must be sorted.
     pub fn write_records_with_steps(self, run: &Run, ids: &[RecordId]) -> Option<String> {
         if !self.is_sequence_diagram() {
             return self.write_records(run, ids);
@@ -152,7 +166,8 @@ impl ExportFormat {
         self.write_sequence(run, &SequenceDiagram::from_records(run, ids, &steps))
     }
 
-    /// Exports what a summary or an overview shows, with its steps as notes; `None` unless this is a sequence diagram.
+    /// Exports what a summary or an overview shows, with its steps as notes; `None` unless this is
+    /// a sequence diagram.
     pub fn write_view(self, run: &Run, index: &DiagramIndex, view: &DiagramView) -> Option<String> {
         self.write_sequence(run, &SequenceDiagram::from_view(run, index, view))
     }
@@ -178,7 +193,12 @@ pub mod jsonl {
 }
 
 /// The records in `from_us..=to_us` that pass the index's filter.
-pub fn selected_records(run: &Run, index: &DiagramIndex, from_us: u64, to_us: u64) -> Vec<RecordId> {
+pub fn selected_records(
+    run: &Run,
+    index: &DiagramIndex,
+    from_us: u64,
+    to_us: u64,
+) -> Vec<RecordId> {
     let ids = run.trace().first_at(from_us)..run.trace().count_until(to_us);
     ids.filter(|&id| !index.excludes(id)).collect()
 }
@@ -190,7 +210,9 @@ fn is_control_or_line_break(c: char) -> bool {
 
 /// Replaces line breaks and control characters with spaces.
 fn to_single_line(text: &str) -> String {
-    text.chars().map(|c| if is_control_or_line_break(c) { ' ' } else { c }).collect()
+    text.chars()
+        .map(|c| if is_control_or_line_break(c) { ' ' } else { c })
+        .collect()
 }
 
 /// Compares texts, ignoring line breaks and surrounding whitespace.
@@ -207,7 +229,10 @@ mod tests {
     #[test]
     fn a_format_is_found_by_its_extension() {
         for format in ExportFormat::ALL {
-            assert_eq!(ExportFormat::from_extension(format.extension()), Some(format));
+            assert_eq!(
+                ExportFormat::from_extension(format.extension()),
+                Some(format)
+            );
             assert!(!format.title().is_empty() && format.mime().contains('/'));
         }
         assert_eq!(ExportFormat::from_extension("PDF"), Some(ExportFormat::Pdf));

@@ -1,7 +1,8 @@
-//! Mermaid sequence diagrams. Mermaid has only horizontal arrows, so each is drawn where its message ends.
+//! Mermaid sequence diagrams. Mermaid has only horizontal arrows, so each is drawn where its
+//! message ends.
 //!
-//! Labels give the times, and a lost message ends in a cross. If the sender acted in the meantime, a note marks the
-//! send, which preserves the order of each process's events.
+//! Labels give the times, and a lost message ends in a cross. If the sender acted in the meantime,
+//! a note marks the send, which preserves the order of each process's events.
 
 use super::is_control_or_line_break;
 use super::sequence::{FlightOutcome, SequenceDiagram, SequenceRow, participant_id};
@@ -20,19 +21,35 @@ pub(super) fn write_sequence(run: &Run, sequence: &SequenceDiagram) -> String {
     let scenario = run.scenario();
     let mut body = String::from("sequenceDiagram\n");
     for (node, name) in &sequence.lanes {
-        body += &format!("    participant {} as {}\n", participant_id(*node), escape_name(name));
+        body += &format!(
+            "    participant {} as {}\n",
+            participant_id(*node),
+            escape_name(name)
+        );
     }
     for row in &sequence.rows {
         match row {
             SequenceRow::Note(node, lines) => {
-                body += &format!("    Note over {}: {}\n", note_participants(sequence, *node), escape_lines(lines));
+                body += &format!(
+                    "    Note over {}: {}\n",
+                    note_participants(sequence, *node),
+                    escape_lines(lines)
+                );
             }
             SequenceRow::Step(text) => {
                 let lines = &sequence.step_lines(text);
-                body += &format!("    Note over {}: {}\n", note_participants(sequence, None), escape_lines(lines));
+                body += &format!(
+                    "    Note over {}: {}\n",
+                    note_participants(sequence, None),
+                    escape_lines(lines)
+                );
             }
             SequenceRow::Bar(ends, text) => {
-                body += &format!("    Note over {}: {}\n", ends.map(participant_id).join(","), escape(text));
+                body += &format!(
+                    "    Note over {}: {}\n",
+                    ends.map(participant_id).join(","),
+                    escape(text)
+                );
             }
             SequenceRow::Sent(flight) => {
                 let f = &sequence.flights[*flight];
@@ -45,7 +62,11 @@ pub(super) fn write_sequence(run: &Run, sequence: &SequenceDiagram) -> String {
                         f.format_times()
                     );
                 } else if sequence.sender_acts_in_flight(*flight) {
-                    let note = format!("    Note over {}: sends {}\n", participant_id(f.from), escape(&f.label));
+                    let note = format!(
+                        "    Note over {}: sends {}\n",
+                        participant_id(f.from),
+                        escape(&f.label)
+                    );
                     // In a summary, a multicast has one mark.
                     if !(sequence.is_summary && body.ends_with(&note)) {
                         body += &note;
@@ -58,20 +79,36 @@ pub(super) fn write_sequence(run: &Run, sequence: &SequenceDiagram) -> String {
                     FlightOutcome::Lost(reason) => ("-x", format!(", lost: {reason}")),
                     _ => ("->>", String::new()),
                 };
-                let earlier = if sequence.includes_send(*flight) { "" } else { ", sent earlier" };
-                let (from, to, label) = (participant_id(f.from), participant_id(f.to), escape(&f.label));
-                body += &format!("    {from}{arrow}{to}: {label} ({}{lost}{earlier})\n", f.format_times());
+                let earlier = if sequence.includes_send(*flight) {
+                    ""
+                } else {
+                    ", sent earlier"
+                };
+                let (from, to, label) = (
+                    participant_id(f.from),
+                    participant_id(f.to),
+                    escape(&f.label),
+                );
+                body += &format!(
+                    "    {from}{arrow}{to}: {label} ({}{lost}{earlier})\n",
+                    f.format_times()
+                );
             }
         }
     }
-    let mut header = format!("%% Lightcone, {}, seed {}\n", scenario.lab.spec().id, scenario.seed);
+    let mut header = format!(
+        "%% Lightcone, {}, seed {}\n",
+        scenario.lab.spec().id,
+        scenario.seed
+    );
     header += "%% Mermaid cannot slant arrows, so each is drawn where its message ends, with its start and end times.\n\
              %% If the sender did something else in between, a note marks the send. Arrows of reordered messages\n\
              %% do not cross, distances do not represent time, and ";
     header += &format!("{} are omitted.\n", sequence.omitted().to_lowercase());
     if body.len() > TEXT_MAX {
         header += &format!(
-            "%% This exceeds Mermaid's default limit of {TEXT_MAX} characters: raise maxTextSize or export less.\n"
+            "%% This exceeds Mermaid's default limit of {TEXT_MAX} characters: raise maxTextSize \
+             or export less.\n"
         );
     }
     header + &body
@@ -101,14 +138,21 @@ pub fn escape(text: &str) -> String {
     for c in text.chars() {
         match c {
             c if is_control_or_line_break(c) => out.push(' '),
-            // Statement separators, codes and their internal placeholders, markup, directives, formulas, escapes.
-            '#' | ';' | '<' | '>' | '&' | '%' | '$' | '\\' | 'ﬂ' | '¶' => push_entity_code(&mut out, c),
+            // Statement separators, codes and their internal placeholders, markup, directives,
+            // formulas, escapes.
+            '#' | ';' | '<' | '>' | '&' | '%' | '$' | '\\' | 'ﬂ' | '¶' => {
+                push_entity_code(&mut out, c)
+            }
             ':' if wraps => push_entity_code(&mut out, c),
             c => out.push(c),
         }
     }
     // Mermaid treats a blank text as missing.
-    if out.trim().is_empty() { "#160;".into() } else { out }
+    if out.trim().is_empty() {
+        "#160;".into()
+    } else {
+        out
+    }
 }
 
 fn push_entity_code(out: &mut String, c: char) {
@@ -129,8 +173,14 @@ mod tests {
     #[test]
     fn special_characters_are_escaped() {
         assert_eq!(escape("a;b #1 <i> 50%"), "a#59;b #35;1 #60;i#62; 50#37;");
-        assert_eq!((escape("wrap: x"), escape("p1: x")), ("wrap#58; x".into(), "p1: x".into()));
-        assert_eq!((escape(""), escape_name("P1: @x")), ("#160;".into(), "P1#58; #64;x".into()));
+        assert_eq!(
+            (escape("wrap: x"), escape("p1: x")),
+            ("wrap#58; x".into(), "p1: x".into())
+        );
+        assert_eq!(
+            (escape(""), escape_name("P1: @x")),
+            ("#160;".into(), "P1#58; #64;x".into())
+        );
     }
 
     /// Reads codes as Mermaid does.
@@ -139,7 +189,12 @@ mod tests {
         while let Some((before, after)) = rest.split_once('#') {
             let (code, after) = after.split_once(';').expect("a code ends");
             out += before;
-            out.push(code.parse().ok().and_then(char::from_u32).expect("a code is a number"));
+            out.push(
+                code.parse()
+                    .ok()
+                    .and_then(char::from_u32)
+                    .expect("a code is a number"),
+            );
             rest = after;
         }
         out + rest

@@ -1,7 +1,8 @@
-//! Writes a [`Scene`] in print formats, measured in points (1/72 inch), with the same content as its SVG.
+//! Writes a [`Scene`] in print formats, measured in points (1/72 inch), with the same content as
+//! its SVG.
 //!
-//! This module has what the three writers share: scale, hatching and captions. As in the layout, floats are safe
-//! because nothing here affects a run.
+//! This module has what the three writers share: scale, hatching and captions. As in the layout,
+//! floats are safe because nothing here affects a run.
 
 mod caption;
 mod legibility;
@@ -37,13 +38,18 @@ pub struct Page {
 
 impl From<Scene> for Page {
     fn from(scene: Scene) -> Page {
-        Page { scene, links: Vec::new() }
+        Page {
+            scene,
+            links: Vec::new(),
+        }
     }
 }
 
 /// Points per scene unit.
 fn points_per_unit(scene: &Scene) -> f32 {
-    scene.millimetres.map_or(POINTS_PER_PIXEL, |mm| mm / 25.4 * 72.0 / scene.width)
+    scene
+        .millimetres
+        .map_or(POINTS_PER_PIXEL, |mm| mm / 25.4 * 72.0 / scene.width)
 }
 
 /// The lines that hatch a rectangle. They overshoot its edges, so the caller must clip them.
@@ -55,10 +61,16 @@ fn hatch_lines(r: &Rect) -> Vec<(Point, Point)> {
     let begin = (first / step).floor() as i64;
     let sums = (begin..).map(|k| root * (HATCH_STEP * k as f32 + HATCH_WIDTH / 2.0));
     let ends = |sum: f32| {
-        let (left, right) = ((sum - r.y - r.h).max(r.x) - 1.0, (sum - r.y).min(r.x + r.w) + 1.0);
+        let (left, right) = (
+            (sum - r.y - r.h).max(r.x) - 1.0,
+            (sum - r.y).min(r.x + r.w) + 1.0,
+        );
         ((left, sum - left), (right, sum - right))
     };
-    sums.take_while(|sum| *sum < last + HATCH_WIDTH).map(ends).filter(|(a, b)| a.0 < b.0).collect()
+    sums.take_while(|sum| *sum < last + HATCH_WIDTH)
+        .map(ends)
+        .filter(|(a, b)| a.0 < b.0)
+        .collect()
 }
 
 /// The fraction of a text's width that lies before its anchor.
@@ -81,12 +93,20 @@ mod tests {
 
     #[test]
     fn a_hatching_covers_its_rectangle_and_no_more() {
-        let r = Rect { x: 7.0, y: 11.0, w: 40.0, h: 9.0 };
+        let r = Rect {
+            x: 7.0,
+            y: 11.0,
+            w: 40.0,
+            h: 9.0,
+        };
         let lines = hatch_lines(&r);
         assert!(lines.len() >= 6, "{lines:?}");
         for (a, b) in lines {
             let inside = |p: Point| (6.0..=48.0).contains(&p.0) && (9.0..=22.5).contains(&p.1);
-            assert!(inside(a) && inside(b) && ((a.0 + a.1) - (b.0 + b.1)).abs() < 0.01, "{a:?} {b:?}");
+            assert!(
+                inside(a) && inside(b) && ((a.0 + a.1) - (b.0 + b.1)).abs() < 0.01,
+                "{a:?} {b:?}"
+            );
         }
     }
 }

@@ -1,7 +1,9 @@
-//! PlantUML sequence diagrams. A message is a slanted arrow from its send; a lost one ends in a cross.
+//! PlantUML sequence diagrams. A message is a slanted arrow from its send; a lost one ends in a
+//! cross.
 //!
-//! PlantUML puts the next row below the end of a slanted arrow, so the slant only hints at how much happens in the
-//! meantime. If the receiver acts before the message arrives, a note marks the arrival.
+//! PlantUML puts the next row below the end of a slanted arrow, so the slant only hints at how much
+//! happens in the meantime. If the receiver acts before the message arrives, a note marks the
+//! arrival.
 
 use super::is_control_or_line_break;
 use super::sequence::{FlightOutcome, SequenceDiagram, SequenceRow, participant_id};
@@ -13,7 +15,8 @@ const SLANT_PX: usize = 10;
 const SLANT_ROW_PX: usize = 4;
 const SLANT_PX_MAX: usize = 60;
 
-/// Slants arrows in versions that support it. A non-numeric version is assumed to be a recent build.
+/// Slants arrows in versions that support it. A non-numeric version is assumed to be a recent
+/// build.
 const SLANT_FUNCTION: &str = "\
 !function $falls($px)
 !if (%version() > \"1.\" && %version() < \"1.2022.06\")
@@ -31,7 +34,11 @@ pub fn write(run: &Run, ids: &[RecordId]) -> String {
 pub(super) fn write_sequence(run: &Run, sequence: &SequenceDiagram) -> String {
     let scenario = run.scenario();
     let mut out = String::from("@startuml\n");
-    out += &format!("' Lightcone, {}, seed {}\n", scenario.lab.spec().id, scenario.seed);
+    out += &format!(
+        "' Lightcone, {}, seed {}\n",
+        scenario.lab.spec().id,
+        scenario.seed
+    );
     out += "' Slanted arrows, ->(n), need PlantUML 1.2022.6; older versions draw them flat. A slant shows that a\n\
             ' message takes time, but not how long. The next event is drawn below the arrowhead, so arrows of\n\
             ' reordered messages do not cross. If the receiver did something else first, a note marks the arrival.\n\
@@ -43,7 +50,11 @@ pub(super) fn write_sequence(run: &Run, sequence: &SequenceDiagram) -> String {
         out += &format!("title {}\n", escape(&scenario.title));
     }
     for (node, name) in &sequence.lanes {
-        out += &format!("participant \"{}\" as {}\n", escape(name).replace('"', "<U+0022>"), participant_id(*node));
+        out += &format!(
+            "participant \"{}\" as {}\n",
+            escape(name).replace('"', "<U+0022>"),
+            participant_id(*node)
+        );
     }
     for row in &sequence.rows {
         match row {
@@ -55,10 +66,17 @@ pub(super) fn write_sequence(run: &Run, sequence: &SequenceDiagram) -> String {
                 };
             }
             SequenceRow::Step(text) => {
-                out += &format!("note across #E3EDFB : {}\n", escape_lines(&sequence.step_lines(text)))
+                out += &format!(
+                    "note across #E3EDFB : {}\n",
+                    escape_lines(&sequence.step_lines(text))
+                )
             }
             SequenceRow::Bar(ends, text) => {
-                out += &format!("hnote over {} : {}\n", ends.map(participant_id).join(", "), escape(text));
+                out += &format!(
+                    "hnote over {} : {}\n",
+                    ends.map(participant_id).join(", "),
+                    escape(text)
+                );
             }
             SequenceRow::Sent(flight) => {
                 out += &format_arrow(sequence, *flight);
@@ -67,8 +85,14 @@ pub(super) fn write_sequence(run: &Run, sequence: &SequenceDiagram) -> String {
                 let f = &sequence.flights[*flight];
                 if !sequence.includes_send(*flight) {
                     out += &format_arrow(sequence, *flight);
-                } else if f.outcome == FlightOutcome::Received && sequence.receiver_acts_in_flight(*flight) {
-                    out += &format!("note over {} : {} arrives\n", participant_id(f.to), escape(&f.label));
+                } else if f.outcome == FlightOutcome::Received
+                    && sequence.receiver_acts_in_flight(*flight)
+                {
+                    out += &format!(
+                        "note over {} : {} arrives\n",
+                        participant_id(f.to),
+                        escape(&f.label)
+                    );
                 }
             }
         }
@@ -80,12 +104,19 @@ fn format_arrow(sequence: &SequenceDiagram, flight: usize) -> String {
     let f = &sequence.flights[flight];
     let slant = (SLANT_PX + SLANT_ROW_PX * sequence.rows_between(flight)).min(SLANT_PX_MAX);
     let (line, suffix) = match f.outcome {
-        FlightOutcome::Received if sequence.includes_send(flight) => (format!("->$falls({slant})"), String::new()),
+        FlightOutcome::Received if sequence.includes_send(flight) => {
+            (format!("->$falls({slant})"), String::new())
+        }
         FlightOutcome::Received => ("->".into(), " (sent earlier)".into()),
         FlightOutcome::Lost(reason) => ("->x".into(), format!(" (lost: {reason})")),
         FlightOutcome::InTransit => (format!("-->>$falls({slant})"), " (in transit)".into()),
     };
-    format!("{} {line} {} : {}{suffix}\n", participant_id(f.from), participant_id(f.to), escape(&f.label))
+    format!(
+        "{} {line} {} : {}{suffix}\n",
+        participant_id(f.from),
+        participant_id(f.to),
+        escape(&f.label)
+    )
 }
 
 fn escape_lines(lines: &[String]) -> String {
@@ -113,7 +144,11 @@ pub fn escape(text: &str) -> String {
         }
     }
     // PlantUML treats a blank text as missing.
-    if out.trim().is_empty() { "<U+00A0>".into() } else { out }
+    if out.trim().is_empty() {
+        "<U+00A0>".into()
+    } else {
+        out
+    }
 }
 
 #[cfg(test)]
@@ -124,9 +159,15 @@ mod tests {
 
     #[test]
     fn special_characters_are_escaped() {
-        assert_eq!(escape(r"a\n **b** c_d"), "a<U+005C>n <U+002A><U+002A>b<U+002A><U+002A> c_d");
+        assert_eq!(
+            escape(r"a\n **b** c_d"),
+            "a<U+005C>n <U+002A><U+002A>b<U+002A><U+002A> c_d"
+        );
         assert_eq!(escape(r#"put {"k":1}"#), r#"put {"k":1}"#);
-        assert_eq!((escape("# x"), escape(" ")), ("<U+0023> x".into(), "<U+00A0>".into()));
+        assert_eq!(
+            (escape("# x"), escape(" ")),
+            ("<U+0023> x".into(), "<U+00A0>".into())
+        );
     }
 
     /// Reads codes as PlantUML does.
@@ -135,7 +176,12 @@ mod tests {
         while let Some((before, after)) = rest.split_once("<U+") {
             let (code, after) = after.split_once('>').expect("a code ends");
             out += before;
-            out.push(u32::from_str_radix(code, 16).ok().and_then(char::from_u32).expect("a code is a number"));
+            out.push(
+                u32::from_str_radix(code, 16)
+                    .ok()
+                    .and_then(char::from_u32)
+                    .expect("a code is a number"),
+            );
             rest = after;
         }
         out + rest

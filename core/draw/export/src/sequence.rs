@@ -1,7 +1,7 @@
 //! The model shared by the Mermaid and PlantUML exports: a list of notes, sends and message ends.
 //!
-//! Neither language can draw an arrow that spans other rows. A flight records its first and last row, so that each
-//! writer can preserve as much of the order as possible.
+//! Neither language can draw an arrow that spans other rows. A flight records its first and last
+//! row, so that each writer can preserve as much of the order as possible.
 
 mod summary;
 
@@ -9,7 +9,9 @@ use lightcone_base::json::millis_text;
 use lightcone_diagram::legend::wrap_text;
 use lightcone_diagram::{KeyEvent, record_note};
 use lightcone_engine::Run;
-use lightcone_trace::{LAYER_LINK, MessageId, NO_NODE, NONE, NodeId, Record, RecordId, RecordKind, drop_reason};
+use lightcone_trace::{
+    LAYER_LINK, MessageId, NO_NODE, NONE, NodeId, Record, RecordId, RecordKind, drop_reason,
+};
 use std::collections::BTreeMap;
 
 /// The room for text between two lanes in Mermaid, in ems. Neither language wraps notes by default.
@@ -91,8 +93,9 @@ impl SequenceDiagram {
                 RecordKind::Drop if record.code & LAYER_LINK != 0 => {}
                 RecordKind::Receive | RecordKind::Drop if record.message != NONE => {
                     let key = (record.message, record.count);
-                    let flight =
-                        open.remove(&key).unwrap_or_else(|| sequence.begin_flight(run, record.message, record.count));
+                    let flight = open.remove(&key).unwrap_or_else(|| {
+                        sequence.begin_flight(run, record.message, record.count)
+                    });
                     sequence.end_flight(flight, record);
                     sequence.add_event_name(run, id);
                 }
@@ -100,23 +103,49 @@ impl SequenceDiagram {
             }
         }
         let in_rows = |node: &NodeId| {
-            sequence.rows.iter().any(|row| matches!(row, SequenceRow::Note(Some(at), _) if at == node))
-                || sequence.flights.iter().any(|flight| flight.from == *node || flight.to == *node)
+            sequence
+                .rows
+                .iter()
+                .any(|row| matches!(row, SequenceRow::Note(Some(at), _) if at == node))
+                || sequence
+                    .flights
+                    .iter()
+                    .any(|flight| flight.from == *node || flight.to == *node)
         };
         let lanes: Vec<NodeId> = (0..run.names().len() as NodeId).collect();
         let involved: Vec<NodeId> = lanes.iter().copied().filter(in_rows).collect();
         let shown = if involved.is_empty() { lanes } else { involved };
-        sequence.lanes = shown.into_iter().map(|node| (node, run.display_names()[usize::from(node)].clone())).collect();
+        sequence.lanes = shown
+            .into_iter()
+            .map(|node| (node, run.display_names()[usize::from(node)].clone()))
+            .collect();
         sequence
     }
 
     fn begin_flight(&mut self, run: &Run, id: MessageId, copy: u16) -> usize {
         let message = run.trace().message(id);
-        self.add_flight(run, id, copy, [message.from, message.to], run.display_message_label(id))
+        self.add_flight(
+            run,
+            id,
+            copy,
+            [message.from, message.to],
+            run.display_message_label(id),
+        )
     }
 
-    fn add_flight(&mut self, run: &Run, id: MessageId, copy: u16, [from, to]: [NodeId; 2], label: String) -> usize {
-        let label = if copy > 1 { format!("{label}, copy {copy}") } else { label };
+    fn add_flight(
+        &mut self,
+        run: &Run,
+        id: MessageId,
+        copy: u16,
+        [from, to]: [NodeId; 2],
+        label: String,
+    ) -> usize {
+        let label = if copy > 1 {
+            format!("{label}, copy {copy}")
+        } else {
+            label
+        };
         let end = FlightOutcome::InTransit;
         self.flights.push(MessageFlight {
             from,
@@ -149,7 +178,10 @@ impl SequenceDiagram {
 
     fn add_event_name(&mut self, run: &Run, id: RecordId) {
         let node = run.trace().record(id).node;
-        self.rows.extend(run.event_name(id).map(|name| SequenceRow::Note(Some(node), vec![name.into()])));
+        self.rows.extend(
+            run.event_name(id)
+                .map(|name| SequenceRow::Note(Some(node), vec![name.into()])),
+        );
     }
 
     fn add_step(&mut self, position: usize, event: &KeyEvent) {
@@ -175,20 +207,40 @@ impl SequenceDiagram {
         }
     }
 
-    /// Whether the sender acted during the flight, so that an arrow at its end would misplace the send.
+    /// Whether the sender acted during the flight, so that an arrow at its end would misplace the
+    /// send.
     pub(super) fn sender_acts_in_flight(&self, flight: usize) -> bool {
-        let MessageFlight { from, send_row: sent, end_row: ended, .. } = self.flights[flight];
-        let (Some(sent), Some(ended)) = (sent, ended) else { return false };
+        let MessageFlight {
+            from,
+            send_row: sent,
+            end_row: ended,
+            ..
+        } = self.flights[flight];
+        let (Some(sent), Some(ended)) = (sent, ended) else {
+            return false;
+        };
         // Consecutive sends count as one action.
-        let mut between = self.rows[sent + 1..ended].iter().skip_while(|row| self.is_sent_by(row, from));
+        let mut between = self.rows[sent + 1..ended]
+            .iter()
+            .skip_while(|row| self.is_sent_by(row, from));
         between.any(|row| self.concerns(row, from))
     }
 
-    /// Whether the receiver acted during the flight, so that an arrow at its start would misplace the receipt.
+    /// Whether the receiver acted during the flight, so that an arrow at its start would misplace
+    /// the receipt.
     pub(super) fn receiver_acts_in_flight(&self, flight: usize) -> bool {
-        let MessageFlight { to, send_row: sent, end_row: ended, .. } = self.flights[flight];
-        let (Some(sent), Some(ended)) = (sent, ended) else { return false };
-        self.rows[sent + 1..ended].iter().any(|row| self.concerns(row, to))
+        let MessageFlight {
+            to,
+            send_row: sent,
+            end_row: ended,
+            ..
+        } = self.flights[flight];
+        let (Some(sent), Some(ended)) = (sent, ended) else {
+            return false;
+        };
+        self.rows[sent + 1..ended]
+            .iter()
+            .any(|row| self.concerns(row, to))
     }
 
     /// Wraps a step's sentence, so that it stays inside its note.
@@ -199,12 +251,20 @@ impl SequenceDiagram {
 
     /// What the file leaves out, as a plural.
     pub(super) fn omitted(&self) -> &'static str {
-        if self.is_summary { "Minor events" } else { "Clocks" }
+        if self.is_summary {
+            "Minor events"
+        } else {
+            "Clocks"
+        }
     }
 
     /// Number of rows between the two ends of a flight.
     pub(super) fn rows_between(&self, flight: usize) -> usize {
-        let MessageFlight { send_row: sent, end_row: ended, .. } = self.flights[flight];
+        let MessageFlight {
+            send_row: sent,
+            end_row: ended,
+            ..
+        } = self.flights[flight];
         sent.zip(ended).map_or(0, |(sent, ended)| ended - sent - 1)
     }
 
@@ -227,7 +287,8 @@ impl SequenceDiagram {
             SequenceRow::Note(at, _) => *at == Some(node),
             SequenceRow::Sent(flight) => self.flights[*flight].from == node,
             SequenceRow::Ended(flight) => {
-                self.flights[*flight].to == node && self.flights[*flight].outcome == FlightOutcome::Received
+                self.flights[*flight].to == node
+                    && self.flights[*flight].outcome == FlightOutcome::Received
             }
         }
     }
@@ -237,7 +298,9 @@ impl MessageFlight {
     /// The time in transit: `12–17.5 ms`.
     pub(super) fn format_times(&self) -> String {
         let sent = millis_text(self.sent_us);
-        self.ended_us.map_or(format!("sent at {sent} ms"), |ended| format!("{sent}–{} ms", millis_text(ended)))
+        self.ended_us.map_or(format!("sent at {sent} ms"), |ended| {
+            format!("{sent}–{} ms", millis_text(ended))
+        })
     }
 }
 

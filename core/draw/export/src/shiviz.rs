@@ -1,9 +1,10 @@
-//! ShiViz logs: the parser expression, an empty execution delimiter, then two lines per event (`host {clock}` and a
-//! description).
+//! ShiViz logs: the parser expression, an empty execution delimiter, then two lines per event
+//! (`host {clock}` and a description).
 //!
-//! Only records that advance the clock are events; the others are merged into an event's description. ShiViz requires
-//! each host to number its events from 1 without gaps, which part of a run does not. So clocks are renumbered to count
-//! only the selected events. This preserves their order.
+//! Only records that advance the clock are events; the others are merged into an event's
+//! description. ShiViz requires each host to number its events from 1 without gaps, which part of a
+//! run does not. So clocks are renumbered to count only the selected events. This preserves their
+//! order.
 
 use super::to_single_line;
 use lightcone_base::json::JsonObject;
@@ -28,7 +29,8 @@ pub fn write(run: &Run, ids: &[RecordId]) -> String {
     let mut own_components: Vec<Vec<u32>> = vec![Vec::new(); hosts.len()];
     for event in &events {
         let record = trace.record(event.id);
-        own_components[usize::from(record.node)].push(trace.component(record, usize::from(record.node)));
+        own_components[usize::from(record.node)]
+            .push(trace.component(record, usize::from(record.node)));
     }
     let mut out = format!("{PARSER}\n\n");
     for ShivizEvent { id, text } in &events {
@@ -41,13 +43,18 @@ pub fn write(run: &Run, ids: &[RecordId]) -> String {
                 clock.int(name, count as u32);
             }
         }
-        out += &format!("{} {}\n{}\n", hosts[usize::from(record.node)], clock.end(), to_single_line(text));
+        out += &format!(
+            "{} {}\n{}\n",
+            hosts[usize::from(record.node)],
+            clock.end(),
+            to_single_line(text)
+        );
     }
     out
 }
 
-/// Groups records into events. A record joins its process's previous event; requests, and records before the first
-/// event, join the next one.
+/// Groups records into events. A record joins its process's previous event; requests, and records
+/// before the first event, join the next one.
 fn group_into_events(run: &Run, ids: &[RecordId]) -> Vec<ShivizEvent> {
     let trace = run.trace();
     let mut events: Vec<ShivizEvent> = Vec::new();
@@ -56,14 +63,25 @@ fn group_into_events(run: &Run, ids: &[RecordId]) -> Vec<ShivizEvent> {
     for &id in ids {
         let record = trace.record(id);
         // Network and link-layer records are not process events.
-        if record.node == NO_NODE || matches!(record.kind, RecordKind::Boot | RecordKind::Link | RecordKind::Drop) {
+        if record.node == NO_NODE
+            || matches!(
+                record.kind,
+                RecordKind::Boot | RecordKind::Link | RecordKind::Drop
+            )
+        {
             continue;
         }
         let (node, text) = (usize::from(record.node), record_description(run, id));
         if is_event(record) {
-            let name = run.event_name(id).map(|name| format!("{name}: ")).unwrap_or_default();
+            let name = run
+                .event_name(id)
+                .map(|name| format!("{name}: "))
+                .unwrap_or_default();
             last[node] = Some(events.len());
-            events.push(ShivizEvent { id, text: name + &std::mem::take(&mut pending_text[node]) + &text });
+            events.push(ShivizEvent {
+                id,
+                text: name + &std::mem::take(&mut pending_text[node]) + &text,
+            });
             continue;
         }
         match last[node].filter(|_| record.kind != RecordKind::Request) {
@@ -72,7 +90,11 @@ fn group_into_events(run: &Run, ids: &[RecordId]) -> Vec<ShivizEvent> {
         }
     }
     // Requests with no following event join the last one.
-    for (node, text) in pending_text.iter().enumerate().filter(|(_, text)| !text.is_empty()) {
+    for (node, text) in pending_text
+        .iter()
+        .enumerate()
+        .filter(|(_, text)| !text.is_empty())
+    {
         if let Some(position) = last[node] {
             events[position].text += &format!("; {}", text.trim_end_matches("; "));
         }
@@ -87,7 +109,9 @@ fn record_description(run: &Run, id: RecordId) -> String {
             let from = &run.display_names()[usize::from(run.trace().message(record.message).from)];
             format!("receive {label} from {from}")
         }
-        RecordKind::Crash | RecordKind::Restart | RecordKind::Pause | RecordKind::Resume => record.kind.name().into(),
+        RecordKind::Crash | RecordKind::Restart | RecordKind::Pause | RecordKind::Resume => {
+            record.kind.name().into()
+        }
         kind if label.starts_with(kind.name()) => label,
         kind => format!("{} {label}", kind.name()),
     }
@@ -107,5 +131,13 @@ fn distinct_host_names(names: &[String]) -> Vec<String> {
 
 /// A process name without whitespace, which ShiViz does not allow in a host.
 fn host_name(name: &str) -> String {
-    name.chars().map(|c| if c.is_whitespace() || c.is_control() { '_' } else { c }).collect()
+    name.chars()
+        .map(|c| {
+            if c.is_whitespace() || c.is_control() {
+                '_'
+            } else {
+                c
+            }
+        })
+        .collect()
 }

@@ -38,40 +38,89 @@ pub struct TextTable {
 impl TextTable {
     /// `None` for a picture.
     pub fn from_panel(panel: &Panel) -> Option<TextTable> {
-        let after_row_headers = |columns: &[String]| once(String::new()).chain(columns.iter().cloned()).collect();
-        let row =
-            |header: &String, cells: &[Cell]| once(header).chain(cells.iter().map(|c| &c.text)).cloned().collect();
+        let after_row_headers =
+            |columns: &[String]| once(String::new()).chain(columns.iter().cloned()).collect();
+        let row = |header: &String, cells: &[Cell]| {
+            once(header)
+                .chain(cells.iter().map(|c| &c.text))
+                .cloned()
+                .collect()
+        };
         let (columns, mut rows): (Vec<String>, Vec<Vec<String>>) = match panel {
             Panel::Graph { .. } | Panel::Ring { .. } => return None,
-            Panel::Table { columns, rows, .. } => {
-                (after_row_headers(columns), rows.iter().map(|(header, cells)| row(header, cells)).collect())
-            }
-            Panel::Things { columns, rows, .. } => {
-                (after_row_headers(columns), rows.iter().map(|thing| row(&thing.name, &thing.cells)).collect())
-            }
+            Panel::Table { columns, rows, .. } => (
+                after_row_headers(columns),
+                rows.iter()
+                    .map(|(header, cells)| row(header, cells))
+                    .collect(),
+            ),
+            Panel::Things { columns, rows, .. } => (
+                after_row_headers(columns),
+                rows.iter()
+                    .map(|thing| row(&thing.name, &thing.cells))
+                    .collect(),
+            ),
             Panel::Lists { lists, .. } => {
-                let length = lists.iter().map(|(_, cells)| cells.len()).max().unwrap_or(0);
-                let item = |cells: &[Cell], i: usize| cells.get(i).map(|cell| cell.text.clone()).unwrap_or_default();
-                let rows = (0..length).map(|i| lists.iter().map(|(_, cells)| item(cells, i)).collect());
-                (lists.iter().map(|(heading, _)| heading.clone()).collect(), rows.collect())
+                let length = lists
+                    .iter()
+                    .map(|(_, cells)| cells.len())
+                    .max()
+                    .unwrap_or(0);
+                let item = |cells: &[Cell], i: usize| {
+                    cells
+                        .get(i)
+                        .map(|cell| cell.text.clone())
+                        .unwrap_or_default()
+                };
+                let rows =
+                    (0..length).map(|i| lists.iter().map(|(_, cells)| item(cells, i)).collect());
+                (
+                    lists.iter().map(|(heading, _)| heading.clone()).collect(),
+                    rows.collect(),
+                )
             }
-            Panel::Matrix { columns, rows, .. } => (after_row_headers(columns), rows.iter().map(matrix_row).collect()),
-            Panel::Caches { caches, bus, memory, .. } => {
+            Panel::Matrix { columns, rows, .. } => (
+                after_row_headers(columns),
+                rows.iter().map(matrix_row).collect(),
+            ),
+            Panel::Caches {
+                caches,
+                bus,
+                memory,
+                ..
+            } => {
                 let (columns, rows) = caches_as_table(caches, memory, bus);
-                let rows = rows.into_iter().map(|(header, cells)| once(header).chain(cells).collect());
-                (once("").chain(columns).map(capitalised).collect(), rows.collect())
+                let rows = rows
+                    .into_iter()
+                    .map(|(header, cells)| once(header).chain(cells).collect());
+                (
+                    once("").chain(columns).map(capitalised).collect(),
+                    rows.collect(),
+                )
             }
             Panel::Chips { columns, rows, .. } => {
-                let rows = rows.iter().map(|row| row.cells.iter().map(|cell| join_chips(cell)).collect());
+                let rows = rows
+                    .iter()
+                    .map(|row| row.cells.iter().map(|cell| join_chips(cell)).collect());
                 (columns.clone(), rows.collect())
             }
         };
-        rows.iter_mut().for_each(|row| row.resize(columns.len(), String::new()));
-        let conclusion = if let Panel::Chips { conclusion, .. } = panel { conclusion.clone() } else { String::new() };
-        Some(TextTable { columns, rows, conclusion })
+        rows.iter_mut()
+            .for_each(|row| row.resize(columns.len(), String::new()));
+        let conclusion = if let Panel::Chips { conclusion, .. } = panel {
+            conclusion.clone()
+        } else {
+            String::new()
+        };
+        Some(TextTable {
+            columns,
+            rows,
+            conclusion,
+        })
     }
 
-    /// CSV leaves out the conclusion, which is not a row. It has no byte order mark, since it goes to the clipboard.
+    /// CSV leaves out the conclusion, which is not a row. It has no byte order mark, since it goes
+    /// to the clipboard.
     pub fn write(&self, format: TableFormat) -> String {
         let (table, conclusion) = match format {
             TableFormat::Csv => return self.lines().map(|cells| csv_line(cells)).collect(),
@@ -79,7 +128,11 @@ impl TextTable {
             TableFormat::Markdown => (self.markdown(), escape_markdown(&self.conclusion)),
             TableFormat::Latex => (self.latex(), tex_escape(&self.conclusion)),
         };
-        let mut text = if conclusion.is_empty() { table } else { format!("{table}\n{conclusion}\n") };
+        let mut text = if conclusion.is_empty() {
+            table
+        } else {
+            format!("{table}\n{conclusion}\n")
+        };
         if format == TableFormat::Latex {
             text.insert_str(0, alphabet_macros(&text));
         }
@@ -96,7 +149,12 @@ impl TextTable {
     }
 
     fn aligned_text(&self) -> String {
-        let width = |i: usize| self.lines().filter_map(|cells| Some(cells.get(i)?.chars().count())).max().unwrap_or(0);
+        let width = |i: usize| {
+            self.lines()
+                .filter_map(|cells| Some(cells.get(i)?.chars().count()))
+                .max()
+                .unwrap_or(0)
+        };
         let widths: Vec<usize> = (0..self.columns.len()).map(width).collect();
         let line = |cells: &Vec<String>| {
             let mut line = String::new();
@@ -111,22 +169,38 @@ impl TextTable {
 
     fn markdown(&self) -> String {
         let line = |cells: &Vec<String>| {
-            cells.iter().fold("|".to_string(), |line, cell| format!("{line} {} |", escape_markdown(cell))) + "\n"
+            cells.iter().fold("|".to_string(), |line, cell| {
+                format!("{line} {} |", escape_markdown(cell))
+            }) + "\n"
         };
         let rule = "|---".repeat(self.columns.len()) + "|\n";
-        [line(&self.columns), rule].into_iter().chain(self.rows.iter().map(line)).collect()
+        [line(&self.columns), rule]
+            .into_iter()
+            .chain(self.rows.iter().map(line))
+            .collect()
     }
 
     fn latex(&self) -> String {
         let line = |cells: &Vec<String>| {
-            let line = cells.iter().map(|cell| tex_escape(cell)).collect::<Vec<_>>().join(" & ");
+            let line = cells
+                .iter()
+                .map(|cell| tex_escape(cell))
+                .collect::<Vec<_>>()
+                .join(" & ");
             // The `\\` that ends the previous row would take these as its arguments.
-            let guard = if line.starts_with(['[', '*']) { "{}" } else { "" };
+            let guard = if line.starts_with(['[', '*']) {
+                "{}"
+            } else {
+                ""
+            };
             format!("{guard}{line} \\\\\n")
         };
         let (alignment, header) = ("l".repeat(self.columns.len().max(1)), line(&self.columns));
         let rows: String = self.rows.iter().map(line).collect();
-        format!("\\begin{{tabular}}{{{alignment}}}\n\\hline\n{header}\\hline\n{rows}\\hline\n\\end{{tabular}}\n")
+        format!(
+            "\\begin{{tabular}}{{{alignment}}}\n\\hline\n{header}\\hline\n{rows}\\hline\n\\\
+             end{{tabular}}\n"
+        )
     }
 }
 
@@ -135,7 +209,11 @@ fn join_chips(chips: &[Chip]) -> String {
     let mut text = String::new();
     for (i, chip) in chips.iter().enumerate() {
         if i > 0 {
-            text += if matches!(chips[i - 1].style, ChipStyle::Text | ChipStyle::Bold) { " " } else { ", " };
+            text += if matches!(chips[i - 1].style, ChipStyle::Text | ChipStyle::Bold) {
+                " "
+            } else {
+                ", "
+            };
         }
         text += &chip.text;
     }
@@ -149,9 +227,12 @@ fn matrix_row(row: &MatrixRow) -> Vec<String> {
         _ => format!("{text} ({remark})"),
     };
     let cells = row.cells.iter().flat_map(|cell| {
-        once(with_remark(&cell.text, &cell.word)).chain(repeat_n(String::new(), usize::from(cell.span.max(1)) - 1))
+        once(with_remark(&cell.text, &cell.word))
+            .chain(repeat_n(String::new(), usize::from(cell.span.max(1)) - 1))
     });
-    once(with_remark(&row.head, &row.says)).chain(cells).collect()
+    once(with_remark(&row.head, &row.says))
+        .chain(cells)
+        .collect()
 }
 
 /// One line of text in which nothing counts as Markdown or HTML.
@@ -159,8 +240,9 @@ pub fn escape_markdown(text: &str) -> String {
     let (text, mut out) = (text.trim(), String::new());
     let digits = text.bytes().take_while(u8::is_ascii_digit).count();
     for (i, c) in text.char_indices() {
-        let ends_number =
-            i == digits && ".)".contains(c) && text[i + 1..].chars().next().is_none_or(char::is_whitespace);
+        let ends_number = i == digits
+            && ".)".contains(c)
+            && text[i + 1..].chars().next().is_none_or(char::is_whitespace);
         if "\\`*_[]<>|#&~$".contains(c) || i == 0 && "+-=".contains(c) || ends_number {
             out.push('\\');
         }
@@ -177,8 +259,14 @@ mod tests {
 
     fn table_of_typed_text() -> TextTable {
         let boxed = |text| Chip::new(text, ChipStyle::Filled, Hue::Blue);
-        let row = |header, chips| ChipRow { cells: vec![vec![Chip::text(header)], chips], ..ChipRow::default() };
-        let rows = vec![row("[é]", vec![boxed("=1|2"), boxed("50%")]), row("P2", vec![boxed("中\n\"a\"")])];
+        let row = |header, chips| ChipRow {
+            cells: vec![vec![Chip::text(header)], chips],
+            ..ChipRow::default()
+        };
+        let rows = vec![
+            row("[é]", vec![boxed("=1|2"), boxed("50%")]),
+            row("P2", vec![boxed("中\n\"a\"")]),
+        ];
         let panel = Panel::chips("Title", "Caption.", &["Process", "Got"], rows, "A & B.");
         TextTable::from_panel(&panel).expect("chips form a table")
     }
@@ -186,11 +274,18 @@ mod tests {
     #[test]
     fn typed_text_stays_text_in_every_format() {
         let write = |format| table_of_typed_text().write(format);
-        assert_eq!(write(TableFormat::Text), "Process  Got\n[é]      =1|2, 50%\nP2       中 \"a\"\n\nA & B.\n");
-        assert_eq!(write(TableFormat::Csv), "Process,Got\n[é],\"'=1|2, 50%\"\nP2,\"中\n\"\"a\"\"\"\n");
+        assert_eq!(
+            write(TableFormat::Text),
+            "Process  Got\n[é]      =1|2, 50%\nP2       中 \"a\"\n\nA & B.\n"
+        );
+        assert_eq!(
+            write(TableFormat::Csv),
+            "Process,Got\n[é],\"'=1|2, 50%\"\nP2,\"中\n\"\"a\"\"\"\n"
+        );
         assert_eq!(
             write(TableFormat::Markdown),
-            "| Process | Got |\n|---|---|\n| \\[é\\] | \\=1\\|2, 50% |\n| P2 | 中 \"a\" |\n\nA \\& B.\n"
+            "| Process | Got |\n|---|---|\n| \\[é\\] | \\=1\\|2, 50% |\n| P2 | 中 \"a\" |\n\nA \
+             \\& B.\n"
         );
         let latex = r"\providecommand\lcunknown[1]{{\tiny U+#1}}
 \begin{tabular}{ll}
@@ -211,15 +306,49 @@ A \& B.
     fn short_lists_and_wide_cells_keep_the_columns_aligned() {
         let csv = |panel| TextTable::from_panel(&panel).map(|table| table.write(TableFormat::Csv));
         let (title, caption) = (String::new, String::new);
-        let lists = vec![("a".into(), vec![Cell::plain("1")]), ("b".into(), vec![Cell::plain("2"), Cell::plain("3")])];
-        assert_eq!(csv(Panel::Lists { title: title(), says: caption(), lists }).as_deref(), Some("a,b\n1,2\n,3\n"));
-        let cell =
-            |text: &str, span| MatrixCell { text: text.into(), span, word: "ok".into(), ..MatrixCell::default() };
-        let rows =
-            vec![MatrixRow { head: "S1".into(), cells: vec![cell("x", 2), cell("y", 1)], ..MatrixRow::default() }];
+        let lists = vec![
+            ("a".into(), vec![Cell::plain("1")]),
+            ("b".into(), vec![Cell::plain("2"), Cell::plain("3")]),
+        ];
+        assert_eq!(
+            csv(Panel::Lists {
+                title: title(),
+                says: caption(),
+                lists
+            })
+            .as_deref(),
+            Some("a,b\n1,2\n,3\n")
+        );
+        let cell = |text: &str, span| MatrixCell {
+            text: text.into(),
+            span,
+            word: "ok".into(),
+            ..MatrixCell::default()
+        };
+        let rows = vec![MatrixRow {
+            head: "S1".into(),
+            cells: vec![cell("x", 2), cell("y", 1)],
+            ..MatrixRow::default()
+        }];
         let columns = ["1", "2", "3", "4"].map(String::from).to_vec();
-        let matrix = Panel::Matrix { title: title(), says: caption(), columns, rows };
-        assert_eq!(csv(matrix).as_deref(), Some(",1,2,3,4\nS1,x (ok),,y (ok),\n"));
-        assert_eq!(csv(Panel::Graph { title: title(), says: caption(), nodes: Vec::new(), edges: Vec::new() }), None);
+        let matrix = Panel::Matrix {
+            title: title(),
+            says: caption(),
+            columns,
+            rows,
+        };
+        assert_eq!(
+            csv(matrix).as_deref(),
+            Some(",1,2,3,4\nS1,x (ok),,y (ok),\n")
+        );
+        assert_eq!(
+            csv(Panel::Graph {
+                title: title(),
+                says: caption(),
+                nodes: Vec::new(),
+                edges: Vec::new()
+            }),
+            None
+        );
     }
 }

@@ -7,7 +7,8 @@ use lightcone_base::json::millis_text;
 use lightcone_diagram::scene::{Point, Rect};
 use lightcone_diagram::theme::ColourRole;
 use lightcone_trace::frame::{
-    BusPanelData, CachePanelData, CacheWay, Chip, ChipRow, ChipStyle, FinishedTransaction, MemoryLine,
+    BusPanelData, CachePanelData, CacheWay, Chip, ChipRow, ChipStyle, FinishedTransaction,
+    MemoryLine,
 };
 use lightcone_trace::hints::Hue;
 
@@ -25,7 +26,9 @@ struct Card {
 }
 
 fn words<'a>(chips: impl IntoIterator<Item = &'a Chip>) -> String {
-    join_parts(&Vec::from_iter(chips.into_iter().map(|chip| chip.text.as_str())))
+    join_parts(&Vec::from_iter(
+        chips.into_iter().map(|chip| chip.text.as_str()),
+    ))
 }
 
 fn warning(text: impl Into<String>) -> Chip {
@@ -39,30 +42,50 @@ impl Card {
     }
 
     fn add_line(&mut self, cells: Vec<Vec<Chip>>, name: &str, key: &str, is_selected: bool) {
-        self.table.rows.push(ChipRow { is_current: is_selected, ..ChipRow::new(cells) });
+        self.table.rows.push(ChipRow {
+            is_current: is_selected,
+            ..ChipRow::new(cells)
+        });
         let label = format!("{name} in {}", self.heading[0].text);
-        self.selections.push(Some((label, HotspotAction::Select { key: key.into(), is_selected })));
+        self.selections.push(Some((
+            label,
+            HotspotAction::Select {
+                key: key.into(),
+                is_selected,
+            },
+        )));
     }
 
     fn draw(self, width: f32) -> Drawing {
         let mut card = Drawing::new(width - PADDING, 0.0);
         card.place(draw_chips(&self.heading, width - 2.0 * GAP), (GAP, PADDING));
         card.alternative.push(words(&self.heading));
-        card.alternative.extend(
-            self.table
-                .rows
-                .iter()
-                .map(|row| format!("{}: {}", self.heading[0].text, words(row.cells.iter().flatten()))),
-        );
+        card.alternative.extend(self.table.rows.iter().map(|row| {
+            format!(
+                "{}: {}",
+                self.heading[0].text,
+                words(row.cells.iter().flatten())
+            )
+        }));
         let (mut table, areas) = self.table.draw((width - 2.0 * PADDING, f32::MAX));
         // A table of hundreds of rows is cut, and its areas are then those of other rows.
         if areas.len() == self.selections.len() {
             for (rect, selection) in areas.into_iter().zip(self.selections) {
-                table.hotspots.extend(selection.map(|(label, action)| Hotspot { rect, label, action: Some(action) }));
+                table
+                    .hotspots
+                    .extend(selection.map(|(label, action)| Hotspot {
+                        rect,
+                        label,
+                        action: Some(action),
+                    }));
             }
         }
         card.place(table, (PADDING, card.height));
-        Drawing { width: card.width + PADDING, height: card.height + PADDING, ..card }
+        Drawing {
+            width: card.width + PADDING,
+            height: card.height + PADDING,
+            ..card
+        }
     }
 }
 
@@ -77,21 +100,48 @@ fn way_cells(way: &CacheWay) -> Vec<Vec<Chip>> {
         ChipStyle::Soft
     };
     let text_hue = if is_invalid { Hue::Grey } else { Hue::Black };
-    let mut value = vec![Chip::new(shorten(&way.value, VALUE_CHARS_MAX), ChipStyle::Text, text_hue)];
+    let mut value = vec![Chip::new(
+        shorten(&way.value, VALUE_CHARS_MAX),
+        ChipStyle::Text,
+        text_hue,
+    )];
     value.extend(way.dirty.then(|| warning("dirty")));
-    value.extend([&way.waits, &way.shared_falsely].into_iter().flatten().map(warning));
-    vec![vec![Chip::new(&way.state, style, hue)], vec![Chip::new(&way.line, ChipStyle::Bold, text_hue)], value]
+    value.extend(
+        [&way.waits, &way.shared_falsely]
+            .into_iter()
+            .flatten()
+            .map(warning),
+    );
+    vec![
+        vec![Chip::new(&way.state, style, hue)],
+        vec![Chip::new(&way.line, ChipStyle::Bold, text_hue)],
+        value,
+    ]
 }
 
 fn cache_card(cache: &CachePanelData) -> Card {
-    let mut card = Card { heading: vec![Chip::bold(&cache.name)], ..Card::default() };
+    let mut card = Card {
+        heading: vec![Chip::bold(&cache.name)],
+        ..Card::default()
+    };
     if !cache.up {
-        card.heading.push(Chip::new("down: its lines are lost", ChipStyle::Text, Hue::Red));
+        card.heading.push(Chip::new(
+            "down: its lines are lost",
+            ChipStyle::Text,
+            Hue::Red,
+        ));
         return card;
     }
-    card.heading
-        .extend(cache.waits.as_ref().map(|waits| warning(format!("waiting for {waits}")).with_question(cache.why)));
-    card.heading.extend((!cache.queue.is_empty()).then(|| Chip::muted(format!("queued: {}", cache.queue.join(", ")))));
+    card.heading.extend(
+        cache
+            .waits
+            .as_ref()
+            .map(|waits| warning(format!("waiting for {waits}")).with_question(cache.why)),
+    );
+    card.heading.extend(
+        (!cache.queue.is_empty())
+            .then(|| Chip::muted(format!("queued: {}", cache.queue.join(", ")))),
+    );
     let remark = |text: String| vec![Vec::new(), vec![Chip::muted(text)]];
     for set in &cache.sets {
         if cache.sets_in_all > 1 {
@@ -115,38 +165,77 @@ fn cache_card(cache: &CachePanelData) -> Card {
 fn bus_card(bus: &BusPanelData) -> Card {
     let mut heading = vec![Chip::bold("Bus")];
     if let Some(active) = &bus.now {
-        heading.push(Chip::new(format!("{} {}", active.what, active.line), ChipStyle::Filled, Hue::Blue));
+        heading.push(Chip::new(
+            format!("{} {}", active.what, active.line),
+            ChipStyle::Filled,
+            Hue::Blue,
+        ));
         heading.push(Chip::text(format!("by {}: {}", active.by, active.phase)));
         heading.extend(active.answers.iter().map(|(cache, answer)| match answer {
             Some(answer) => Chip::new(format!("{cache} {answer}"), ChipStyle::Soft, Hue::Green),
-            None => Chip::new(format!("{cache} no reply yet"), ChipStyle::Dashed, Hue::Amber),
+            None => Chip::new(
+                format!("{cache} no reply yet"),
+                ChipStyle::Dashed,
+                Hue::Amber,
+            ),
         }));
     } else {
         heading.push(Chip::muted("idle"));
     }
-    heading.extend(
-        bus.queue
-            .iter()
-            .map(|next| warning(format!("next: {} {} by {}", next.what, next.line, next.by)).with_question(next.why)),
-    );
-    Card { heading, ..Card::default() }
+    heading.extend(bus.queue.iter().map(|next| {
+        warning(format!("next: {} {} by {}", next.what, next.line, next.by)).with_question(next.why)
+    }));
+    Card {
+        heading,
+        ..Card::default()
+    }
 }
 
 fn memory_card(memory: &[MemoryLine]) -> Card {
-    let mut card = Card { heading: vec![Chip::bold("Memory")], ..Card::default() };
-    card.heading.extend(memory.is_empty().then(|| Chip::muted("empty: nothing has been written back yet")));
+    let mut card = Card {
+        heading: vec![Chip::bold("Memory")],
+        ..Card::default()
+    };
+    card.heading.extend(
+        memory
+            .is_empty()
+            .then(|| Chip::muted("empty: nothing has been written back yet")),
+    );
     for line in memory {
-        let mut value =
-            vec![Chip::text(if line.value.is_empty() { "–".into() } else { shorten(&line.value, VALUE_CHARS_MAX) })];
-        value.extend(line.newer.as_ref().map(|cache| warning(format!("stale: {cache} has a newer value"))));
-        card.add_line(vec![vec![Chip::bold(&line.line)], value], &line.line, &line.key, line.chosen);
+        let mut value = vec![Chip::text(if line.value.is_empty() {
+            "–".into()
+        } else {
+            shorten(&line.value, VALUE_CHARS_MAX)
+        })];
+        value.extend(
+            line.newer
+                .as_ref()
+                .map(|cache| warning(format!("stale: {cache} has a newer value"))),
+        );
+        card.add_line(
+            vec![vec![Chip::bold(&line.line)], value],
+            &line.line,
+            &line.key,
+            line.chosen,
+        );
     }
     card
 }
 
 fn log_card(log: &[FinishedTransaction]) -> Card {
-    let mut card = Card { heading: vec![Chip::bold("Bus log")], ..Card::default() };
-    for FinishedTransaction { what, line, by, data, at_us, .. } in log {
+    let mut card = Card {
+        heading: vec![Chip::bold("Bus log")],
+        ..Card::default()
+    };
+    for FinishedTransaction {
+        what,
+        line,
+        by,
+        data,
+        at_us,
+        ..
+    } in log
+    {
         let cells = [
             Chip::muted(format!("{} ms", millis_text(*at_us))),
             Chip::bold(format!("{what} {line}")),
@@ -160,15 +249,24 @@ fn log_card(log: &[FinishedTransaction]) -> Card {
 
 /// Returns the box of each cache too.
 fn lay_out_caches(caches: &[CachePanelData], width: f32) -> (Drawing, Vec<Rect>) {
-    let per_row = (((width + GAP) / (CARD_WIDTH.start() + GAP)) as usize).min(caches.len()).max(1);
-    let card_width = ((width - 2.0 + GAP) / per_row as f32 - GAP).floor().min(*CARD_WIDTH.end());
+    let per_row = (((width + GAP) / (CARD_WIDTH.start() + GAP)) as usize)
+        .min(caches.len())
+        .max(1);
+    let card_width = ((width - 2.0 + GAP) / per_row as f32 - GAP)
+        .floor()
+        .min(*CARD_WIDTH.end());
     let (mut drawing, mut boxes) = (Drawing::default(), Vec::new());
     for row in caches.chunks(per_row) {
         let cards = Vec::from_iter(row.iter().map(|cache| cache_card(cache).draw(card_width)));
         let (mut x, y) = (1.0, drawing.height + 1.0);
         let h = largest(cards.iter().map(|card| card.height));
         for card in cards {
-            let rect = Rect { x, y, w: card.width, h };
+            let rect = Rect {
+                x,
+                y,
+                w: card.width,
+                h,
+            };
             drawing.outline(rect, 7.0, 1.2, ColourRole::Lane);
             drawing.place(card, (x, y));
             boxes.push(rect);
@@ -182,7 +280,10 @@ fn lay_out_caches(caches: &[CachePanelData], width: f32) -> (Drawing, Vec<Rect>)
 
 /// Caches alone, side by side.
 pub fn draw_cache_cards(caches: &[CachePanelData], width: f32) -> Drawing {
-    Drawing { hotspots: Vec::new(), ..lay_out_caches(caches, width).0 }
+    Drawing {
+        hotspots: Vec::new(),
+        ..lay_out_caches(caches, width).0
+    }
 }
 
 pub(crate) fn draw_caches(
@@ -195,8 +296,15 @@ pub(crate) fn draw_caches(
     let bus_y = drawing.height;
     drawing.width += GAP / 2.0;
     for (cache, rect) in caches.iter().zip(boxes) {
-        let is_asking = bus.now.as_ref().is_some_and(|active| active.by == cache.name);
-        let (stroke, ink) = if is_asking { (3.0, ColourRole::Accent) } else { (1.2, ColourRole::Lane) };
+        let is_asking = bus
+            .now
+            .as_ref()
+            .is_some_and(|active| active.by == cache.name);
+        let (stroke, ink) = if is_asking {
+            (3.0, ColourRole::Accent)
+        } else {
+            (1.2, ColourRole::Lane)
+        };
         let (x, y) = (rect.x + rect.w / 2.0, rect.y + rect.h);
         // The wires of upper rows run down beside the lower ones.
         let (turn_y, trunk_x) = (y + GAP / 2.0, drawing.width - 2.0);
@@ -205,21 +313,54 @@ pub(crate) fn draw_caches(
         } else {
             vec![(x, y), (x, turn_y), (trunk_x, turn_y), (trunk_x, bus_y)]
         };
-        drawing.add(lightcone_diagram::scene::Shape::Path { points, width: stroke }, ink);
+        drawing.add(
+            lightcone_diagram::scene::Shape::Path {
+                points,
+                width: stroke,
+            },
+            ink,
+        );
     }
     let width = drawing.width;
     let bar = bus_card(bus).draw(width);
-    drawing.fill(Rect { x: 0.0, y: bus_y, w: width, h: bar.height }, 3.0, ColourRole::tint(Hue::Grey));
+    drawing.fill(
+        Rect {
+            x: 0.0,
+            y: bus_y,
+            w: width,
+            h: bar.height,
+        },
+        3.0,
+        ColourRole::tint(Hue::Grey),
+    );
     drawing.append(bar, 0.0);
     let is_log_beside = width > 3.0 * CARD_WIDTH.start() && !bus.log.is_empty();
-    let card = memory_card(memory).draw(if is_log_beside { width * 0.38 } else { width - 2.0 });
-    let rect = Rect { x: 1.0, y: drawing.height + GAP, w: card.width, h: card.height };
-    drawing.line((rect.w / 2.0, drawing.height), (rect.w / 2.0, rect.y), 1.2, ColourRole::Lane);
+    let card = memory_card(memory).draw(if is_log_beside {
+        width * 0.38
+    } else {
+        width - 2.0
+    });
+    let rect = Rect {
+        x: 1.0,
+        y: drawing.height + GAP,
+        w: card.width,
+        h: card.height,
+    };
+    drawing.line(
+        (rect.w / 2.0, drawing.height),
+        (rect.w / 2.0, rect.y),
+        1.2,
+        ColourRole::Lane,
+    );
     drawing.outline(rect, 7.0, 1.2, ColourRole::Lane);
     drawing.place(card, (rect.x, rect.y));
     drawing.height += 1.0;
     if !bus.log.is_empty() {
-        let (x, y) = if is_log_beside { (rect.w + PADDING, rect.y) } else { (0.0, drawing.height) };
+        let (x, y) = if is_log_beside {
+            (rect.w + PADDING, rect.y)
+        } else {
+            (0.0, drawing.height)
+        };
         drawing.place(log_card(&bus.log).draw(width - x), (x, y));
     }
     drawing

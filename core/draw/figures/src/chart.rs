@@ -24,28 +24,56 @@ const CELL_GAP: f32 = 22.0;
 const AXIS_PX: f32 = 36.0;
 const BAR_ROW_PX: f32 = 20.0;
 
-/// Labels for charts, lines and metrics whose names cannot be reworded, because they are CSV headers or JSON keys.
+/// Labels for charts, lines and metrics whose names cannot be reworded, because they are CSV
+/// headers or JSON keys.
 const LABELS: &[(&str, &str)] = &[
     ("From sending to delivery", "Time from send to delivery"),
     ("Held back", "Time held back"),
     ("Waiting at one process", "Hold-back queue length"),
     ("Without a leader until elected", "Time without a leader"),
     ("From append to commit", "Time from append to commit"),
-    ("From asking for a lock to the grant", "Time to acquire a lock"),
-    ("Requests of the leader for each command so far", "Leader requests per command so far"),
-    ("Followed by a majority", "Time with a majority following the leader"),
+    (
+        "From asking for a lock to the grant",
+        "Time to acquire a lock",
+    ),
+    (
+        "Requests of the leader for each command so far",
+        "Leader requests per command so far",
+    ),
+    (
+        "Followed by a majority",
+        "Time with a majority following the leader",
+    ),
     ("Waiting for a lock", "Lock wait time"),
     ("Holding a lock", "Lock hold time"),
     ("From making way to the next grant", "Lock handover time"),
-    ("From a message's birth to its delivery", "Time from production to delivery"),
-    ("Depth: ready messages when one was delivered", "Depth: ready messages at each delivery"),
-    ("Lag: messages not acknowledged when one was delivered", "Lag: ready and in-flight messages at each delivery"),
+    (
+        "From a message's birth to its delivery",
+        "Time from production to delivery",
+    ),
+    (
+        "Depth: ready messages when one was delivered",
+        "Depth: ready messages at each delivery",
+    ),
+    (
+        "Lag: messages not acknowledged when one was delivered",
+        "Lag: ready and in-flight messages at each delivery",
+    ),
     ("Once more", "Duplicates"),
-    ("Balance of the ring: largest share of the mean share", "Ring balance: largest share relative to the mean"),
+    (
+        "Balance of the ring: largest share of the mean share",
+        "Ring balance: largest share relative to the mean",
+    ),
     ("Misses so far by their cause", "Misses so far, by cause"),
-    ("Given up or written back so far", "Lines given up or written back so far"),
+    (
+        "Given up or written back so far",
+        "Lines given up or written back so far",
+    ),
     ("Changes of state so far", "State transitions so far"),
-    ("Changes of O, F and V so far", "Transitions involving O, F and V so far"),
+    (
+        "Changes of O, F and V so far",
+        "Transitions involving O, F and V so far",
+    ),
     ("95 %", "95th percentile"),
     ("answered", "confirmed"),
     ("each", "count"),
@@ -62,7 +90,10 @@ const LABELS: &[(&str, &str)] = &[
 ];
 
 pub fn display_label(name: &str) -> &str {
-    LABELS.iter().find(|(legend_entry, _)| *legend_entry == name).map_or(name, |(_, label)| label)
+    LABELS
+        .iter()
+        .find(|(legend_entry, _)| *legend_entry == name)
+        .map_or(name, |(_, label)| label)
 }
 
 /// Charts over the same time.
@@ -77,38 +108,58 @@ impl Charts {
     /// The charts up to the cursor, on an axis that ends at `end_us`.
     pub fn of(run: &Run, end_us: u64) -> Charts {
         let with_unit = |chart: Chart| {
-            let series = run.scenario().lab.spec().series.iter().find(|series| series.title == chart.title);
-            let is_per_bucket =
-                series.is_some_and(|series| matches!(series.fold, Aggregation::Sum | Aggregation::Once));
+            let series = run
+                .scenario()
+                .lab
+                .spec()
+                .series
+                .iter()
+                .find(|series| series.title == chart.title);
+            let is_per_bucket = series
+                .is_some_and(|series| matches!(series.fold, Aggregation::Sum | Aggregation::Once));
             let unit = match chart.unit {
                 "µs" => "Duration (ms)".into(),
                 "/s" => "Per second".into(),
                 "%" => "Per cent".into(),
-                "" if is_per_bucket => format!("Count per {} ms", millis_text(end_us / BUCKETS as u64)),
+                "" if is_per_bucket => {
+                    format!("Count per {} ms", millis_text(end_us / BUCKETS as u64))
+                }
                 "" => "Count".into(),
                 unit => capitalised(unit),
             };
             (chart, unit)
         };
-        Charts { charts: charts(run, end_us).into_iter().map(with_unit).collect(), end_us }
+        Charts {
+            charts: charts(run, end_us).into_iter().map(with_unit).collect(),
+            end_us,
+        }
     }
 
     pub(crate) fn titles(&self) -> impl Iterator<Item = &'static str> {
-        self.charts.iter().map(|(chart, _)| display_label(chart.title))
+        self.charts
+            .iter()
+            .map(|(chart, _)| display_label(chart.title))
     }
 
     pub(crate) fn only(mut self, title: &str) -> Charts {
-        self.charts.retain(|(chart, _)| display_label(chart.title) == title);
+        self.charts
+            .retain(|(chart, _)| display_label(chart.title) == title);
         self
     }
 
     /// A single chart fills the room. Several stand in a grid, which is as tall as they need.
     pub fn draw(&self, (width, height): Point) -> Drawing {
-        let columns = (((width + CELL_GAP) / (CELL_SIZE.0 + CELL_GAP)) as usize).min(self.charts.len()).max(1);
+        let columns = (((width + CELL_GAP) / (CELL_SIZE.0 + CELL_GAP)) as usize)
+            .min(self.charts.len())
+            .max(1);
         let pitch = ((width + CELL_GAP) / columns as f32).floor();
         let size = (
             pitch - CELL_GAP,
-            if self.charts.len() == 1 { height.min((width * 0.5).clamp(CELL_SIZE.1, 340.0)) } else { CELL_SIZE.1 },
+            if self.charts.len() == 1 {
+                height.min((width * 0.5).clamp(CELL_SIZE.1, 340.0))
+            } else {
+                CELL_SIZE.1
+            },
         );
         let (mut grid, mut top) = (Drawing::default(), 0.0);
         for row in self.charts.chunks(columns) {
@@ -134,38 +185,89 @@ impl Charts {
             draw_line(&mut symbol, vec![(0.0, 0.0), (26.0, 0.0)], index);
             (symbol, describe_line(line, chart.unit))
         };
-        drawing.append(Drawing::legend(chart.lines.iter().enumerate().map(entry).collect(), drawing.width), 0.0);
-        let (y, h) = (drawing.height + 10.0, (height - drawing.height - 10.0 - AXIS_PX).max(80.0));
+        drawing.append(
+            Drawing::legend(
+                chart.lines.iter().enumerate().map(entry).collect(),
+                drawing.width,
+            ),
+            0.0,
+        );
+        let (y, h) = (
+            drawing.height + 10.0,
+            (height - drawing.height - 10.0 - AXIS_PX).max(80.0),
+        );
         let least_top = match chart.unit {
             "%" => 100,
             "µs" => 1_000,
             _ => 1,
         };
         let (step, top) = value_scale(maximum(chart).max(least_top), h / 26.0);
-        let x = 26.0 + largest(ticks(step, top).map(|value| Font::MUTED.width(&format_number(value, chart.unit))));
-        let plot = Rect { x, y, w: drawing.width - x - 20.0, h };
+        let x = 26.0
+            + largest(
+                ticks(step, top).map(|value| Font::MUTED.width(&format_number(value, chart.unit))),
+            );
+        let plot = Rect {
+            x,
+            y,
+            w: drawing.width - x - 20.0,
+            h,
+        };
         let y_of = |value: u64| y + h - h * value as f32 / top as f32;
         for value in ticks(step, top) {
-            drawing.line((x, y_of(value)), (x + plot.w, y_of(value)), 1.0, ColourRole::Grid);
-            drawing.text((x - 6.0, y_of(value)), &format_number(value, chart.unit), Font::MUTED.right_aligned());
+            drawing.line(
+                (x, y_of(value)),
+                (x + plot.w, y_of(value)),
+                1.0,
+                ColourRole::Grid,
+            );
+            drawing.text(
+                (x - 6.0, y_of(value)),
+                &format_number(value, chart.unit),
+                Font::MUTED.right_aligned(),
+            );
         }
-        drawing.text_along((8.0, y + h / 2.0), Some((0.0, -1.0)), unit, Font::MUTED.centred());
+        drawing.text_along(
+            (8.0, y + h / 2.0),
+            Some((0.0, -1.0)),
+            unit,
+            Font::MUTED.centred(),
+        );
         let (time_step, _) = value_scale(self.end_us, plot.w / 48.0);
-        draw_axes(drawing, plot, (time_step, self.end_us.max(1)), "µs", "Simulated time (ms)");
+        draw_axes(
+            drawing,
+            plot,
+            (time_step, self.end_us.max(1)),
+            "µs",
+            "Simulated time (ms)",
+        );
         for (index, line) in chart.lines.iter().enumerate() {
             let point = |(bucket, value): (usize, &Option<u64>)| {
-                Some((x + plot.w * (bucket as f32 + 0.5) / BUCKETS as f32, y_of((*value)?)))
+                Some((
+                    x + plot.w * (bucket as f32 + 0.5) / BUCKETS as f32,
+                    y_of((*value)?),
+                ))
             };
             let points = Vec::from_iter(line.values.iter().enumerate().filter_map(point));
             // Between a few samples the line is only a guide, so they are marked.
             let has_gaps = points.len() == 1 || line.values[..points.len()].contains(&None);
-            for &at in points.iter().filter(|_| has_gaps && points.len() < BUCKETS / 3) {
+            for &at in points
+                .iter()
+                .filter(|_| has_gaps && points.len() < BUCKETS / 3)
+            {
                 let mark = if index == 0 {
                     Shape::Disc { at, r: 2.5 }
                 } else {
-                    Shape::Ring { at, r: 4.0, width: 1.2, filled: false }
+                    Shape::Ring {
+                        at,
+                        r: 4.0,
+                        width: 1.2,
+                        filled: false,
+                    }
                 };
-                drawing.add(mark, ColourRole::ink(LINE_STYLES[index % LINE_STYLES.len()].0));
+                drawing.add(
+                    mark,
+                    ColourRole::ink(LINE_STYLES[index % LINE_STYLES.len()].0),
+                );
             }
             draw_line(drawing, points, index);
         }
@@ -173,13 +275,22 @@ impl Charts {
 }
 
 fn maximum(chart: &Chart) -> u64 {
-    chart.lines.iter().flat_map(|line| line.values.iter().flatten().chain(&line.now)).copied().max().unwrap_or(0)
+    chart
+        .lines
+        .iter()
+        .flat_map(|line| line.values.iter().flatten().chain(&line.now))
+        .copied()
+        .max()
+        .unwrap_or(0)
 }
 
-/// A step of 1, 2 or 5 times a power of ten that gives at most `intervals`, and its first multiple from `max` on.
+/// A step of 1, 2 or 5 times a power of ten that gives at most `intervals`, and its first multiple
+/// from `max` on.
 fn value_scale(max: u64, intervals: f32) -> (u64, u64) {
     let mut steps = (0..19).flat_map(|power| [1, 2, 5].map(|digit| digit * 10_u64.pow(power)));
-    let step = steps.find(|step| max.div_ceil(*step) as f32 <= intervals.clamp(2.0, 8.0)).unwrap_or(max);
+    let step = steps
+        .find(|step| max.div_ceil(*step) as f32 <= intervals.clamp(2.0, 8.0))
+        .unwrap_or(max);
     (step, max.max(1).next_multiple_of(step))
 }
 
@@ -188,22 +299,47 @@ fn ticks(step: u64, end: u64) -> impl Iterator<Item = u64> {
 }
 
 fn format_number(value: u64, unit: &str) -> String {
-    if unit == "µs" { millis_text(value) } else { with_thousands(value) }
+    if unit == "µs" {
+        millis_text(value)
+    } else {
+        with_thousands(value)
+    }
 }
 
 /// A value with its unit. Microseconds become milliseconds.
 pub fn format_value(value: u64, unit: &str) -> String {
-    format!("{} {}", format_number(value, unit), if unit == "µs" { "ms" } else { unit }).trim_end().into()
+    format!(
+        "{} {}",
+        format_number(value, unit),
+        if unit == "µs" { "ms" } else { unit }
+    )
+    .trim_end()
+    .into()
 }
 
 fn describe_line(line: &ChartLine, unit: &str) -> String {
     let name = display_label(line.name);
-    line.now.map_or_else(|| name.into(), |now| format!("{name}: {}", format_value(now, unit)))
+    line.now.map_or_else(
+        || name.into(),
+        |now| format!("{name}: {}", format_value(now, unit)),
+    )
 }
 
 fn describe(chart: &Chart) -> String {
-    let lines = Vec::from_iter(chart.lines.iter().map(|line| describe_line(line, chart.unit))).join("; ");
-    join_parts(&[display_label(chart.title), &format!("maximum {}; {lines}", format_value(maximum(chart), chart.unit))])
+    let lines = Vec::from_iter(
+        chart
+            .lines
+            .iter()
+            .map(|line| describe_line(line, chart.unit)),
+    )
+    .join("; ");
+    join_parts(&[
+        display_label(chart.title),
+        &format!(
+            "maximum {}; {lines}",
+            format_value(maximum(chart), chart.unit)
+        ),
+    ])
 }
 
 fn draw_line(drawing: &mut Drawing, points: Vec<Point>, index: usize) {
@@ -218,32 +354,76 @@ fn draw_line(drawing: &mut Drawing, points: Vec<Point>, index: usize) {
 fn draw_axes(drawing: &mut Drawing, plot: Rect, (step, end): (u64, u64), unit: &str, title: &str) {
     let bottom = plot.y + plot.h;
     drawing.add(
-        Shape::Path { points: vec![(plot.x, plot.y), (plot.x, bottom), (plot.x + plot.w, bottom)], width: 1.0 },
+        Shape::Path {
+            points: vec![
+                (plot.x, plot.y),
+                (plot.x, bottom),
+                (plot.x + plot.w, bottom),
+            ],
+            width: 1.0,
+        },
         ColourRole::Lane,
     );
     for value in ticks(step, end) {
         let x = plot.x + plot.w * value as f32 / end as f32;
         drawing.line((x, bottom), (x, bottom + 4.0), 1.0, ColourRole::Lane);
-        drawing.text((x, bottom + 12.0), &format_number(value, unit), Font::MUTED.centred());
+        drawing.text(
+            (x, bottom + 12.0),
+            &format_number(value, unit),
+            Font::MUTED.centred(),
+        );
     }
-    drawing.text((plot.x + plot.w / 2.0, bottom + 28.0), title, Font::MUTED.centred());
+    drawing.text(
+        (plot.x + plot.w / 2.0, bottom + 28.0),
+        title,
+        Font::MUTED.centred(),
+    );
     drawing.height = bottom + AXIS_PX;
 }
 
 fn draw_bars(drawing: &mut Drawing, chart: &Chart, unit: &str) {
-    let x = 8.0 + largest(chart.lines.iter().map(|line| Font::PLAIN.width(display_label(line.name))));
+    let x = 8.0
+        + largest(
+            chart
+                .lines
+                .iter()
+                .map(|line| Font::PLAIN.width(display_label(line.name))),
+        );
     let right = 10.0 + Font::PLAIN.width(&format_number(maximum(chart), chart.unit));
-    let plot =
-        Rect { x, y: drawing.height + 4.0, w: drawing.width - x - right, h: chart.lines.len() as f32 * BAR_ROW_PX };
+    let plot = Rect {
+        x,
+        y: drawing.height + 4.0,
+        w: drawing.width - x - right,
+        h: chart.lines.len() as f32 * BAR_ROW_PX,
+    };
     let (step, end) = value_scale(maximum(chart), plot.w / 48.0);
     for (row, line) in chart.lines.iter().enumerate() {
-        let (value, y) = (line.now.unwrap_or(0), plot.y + (row as f32 + 0.5) * BAR_ROW_PX);
+        let (value, y) = (
+            line.now.unwrap_or(0),
+            plot.y + (row as f32 + 0.5) * BAR_ROW_PX,
+        );
         let w = plot.w * value as f32 / end as f32;
-        drawing.text((x - 7.0, y), display_label(line.name), Font::PLAIN.right_aligned());
+        drawing.text(
+            (x - 7.0, y),
+            display_label(line.name),
+            Font::PLAIN.right_aligned(),
+        );
         if value > 0 {
-            drawing.add(Shape::Fill(Rect { x, y: y - 6.0, w, h: 12.0 }), ColourRole::ink(Hue::Blue));
+            drawing.add(
+                Shape::Fill(Rect {
+                    x,
+                    y: y - 6.0,
+                    w,
+                    h: 12.0,
+                }),
+                ColourRole::ink(Hue::Blue),
+            );
         }
-        drawing.text((x + w + 5.0, y), &format_number(value, chart.unit), Font::PLAIN);
+        drawing.text(
+            (x + w + 5.0, y),
+            &format_number(value, chart.unit),
+            Font::PLAIN,
+        );
     }
     draw_axes(drawing, plot, (step, end), chart.unit, unit);
 }

@@ -29,14 +29,25 @@ pub struct ClockComparison {
 pub fn format_clock(clock: &[u32]) -> String {
     match clock {
         [number] => number.to_string(),
-        _ => format!("({})", clock.iter().map(u32::to_string).collect::<Vec<_>>().join(", ")),
+        _ => format!(
+            "({})",
+            clock
+                .iter()
+                .map(u32::to_string)
+                .collect::<Vec<_>>()
+                .join(", ")
+        ),
     }
 }
 
 impl ViewSource<'_> {
-    /// The name that the diagram gives an event, such as `a3`, or else its process and number, such as `P1.3`.
+    /// The name that the diagram gives an event, such as `a3`, or else its process and number, such
+    /// as `P1.3`.
     pub fn short_name(&self, id: RecordId) -> Option<String> {
-        self.index.drawn_name(id).map(String::from).or_else(|| display_event_name(self.run, id))
+        self.index
+            .drawn_name(id)
+            .map(String::from)
+            .or_else(|| display_event_name(self.run, id))
     }
 
     fn has_distinct_clock(&self) -> bool {
@@ -69,88 +80,150 @@ impl ViewSource<'_> {
                 events.map(|id| vec![id.map_or(0, |id| trace.record(id).lamport)])
             }
             Some(clocks) => clocks.into(),
-            None => {
-                events.map(|id| id.and_then(|id| run.observer_clock(id)).unwrap_or_else(|| vec![0; run.names().len()]))
-            }
+            None => events.map(|id| {
+                id.and_then(|id| run.observer_clock(id))
+                    .unwrap_or_else(|| vec![0; run.names().len()])
+            }),
         }
     }
 
-    /// The last event up to a record, after an earlier one at another process that is concurrent if possible.
+    /// The last event up to a record, after an earlier one at another process that is concurrent if
+    /// possible.
     pub fn with_partner(&self, record: RecordId) -> Option<(RecordId, RecordId, Relation)> {
         let trace = self.run.trace();
         let ticks = |id: &RecordId| trace.record(*id).kind.ticks();
         let event = (0..=record).rev().take(PARTNER_DISTANCE_MAX).find(ticks)?;
         let earlier = (0..event).rev().take(PARTNER_DISTANCE_MAX).filter(ticks);
-        let pairs: Vec<_> = earlier.filter_map(|other| Some((other, event, relation(trace, other, event)?))).collect();
-        let elsewhere = pairs.iter().find(|(other, ..)| trace.record(*other).node != trace.record(event).node);
-        pairs.iter().find(|(.., relation)| *relation == Relation::Concurrent).or(elsewhere).or(pairs.first()).copied()
+        let pairs: Vec<_> = earlier
+            .filter_map(|other| Some((other, event, relation(trace, other, event)?)))
+            .collect();
+        let elsewhere = pairs
+            .iter()
+            .find(|(other, ..)| trace.record(*other).node != trace.record(event).node);
+        pairs
+            .iter()
+            .find(|(.., relation)| *relation == Relation::Concurrent)
+            .or(elsewhere)
+            .or(pairs.first())
+            .copied()
     }
 
     pub fn compare_clocks(&self, a: RecordId, b: RecordId, relation: Relation) -> ClockComparison {
         let run = self.run;
         let correct = [a, b].map(|id| run.observer_clock(id).unwrap_or_default());
-        let own = |id| run.own_clock(id).filter(|_| !self.has_distinct_clock()).map(|(_, after)| after);
+        let own = |id| {
+            run.own_clock(id)
+                .filter(|_| !self.has_distinct_clock())
+                .map(|(_, after)| after)
+        };
         let own_clocks = own(a).zip(own(b)).map(<[Vec<u32>; 2]>::from);
-        let owner = if own_clocks.is_some() { "" } else { " These are the simulator's clocks." };
+        let owner = if own_clocks.is_some() {
+            ""
+        } else {
+            " These are the simulator's clocks."
+        };
         let clocks = own_clocks.unwrap_or_else(|| correct.clone());
         let apparent = clock::compare(&clocks[0], &clocks[1]);
         let reason = match (apparent == relation, apparent) {
-            (true, Relation::Before | Relation::After) => "No entry of the earlier clock is larger.".into(),
+            (true, Relation::Before | Relation::After) => {
+                "No entry of the earlier clock is larger.".into()
+            }
             (true, Relation::Concurrent) => "Each clock is ahead in some entry.".into(),
             (true, Relation::Equal) => String::new(),
             // The clocks of events that do not tick may not show their relation.
             (false, _) if clocks == correct => explain_comparison(run, a, b).unwrap_or_default(),
-            (false, Relation::Concurrent) => "But these wrong clocks make them look concurrent.".into(),
+            (false, Relation::Concurrent) => {
+                "But these wrong clocks make them look concurrent.".into()
+            }
             (false, _) => "But these clocks are wrong, and do not show it.".into(),
         };
         let [first, second] = comparison_names(run, a, b);
-        let (first, second) = (self.short_name(a).unwrap_or(first), self.short_name(b).unwrap_or(second));
+        let (first, second) = (
+            self.short_name(a).unwrap_or(first),
+            self.short_name(b).unwrap_or(second),
+        );
         let verdict = match relation {
             Relation::Before => format!("{first} happened before {second}."),
             Relation::After => format!("{second} happened before {first}."),
             Relation::Concurrent => format!("{first} and {second} are concurrent."),
             Relation::Equal => format!("{first} and {second} are the same event."),
         };
-        ClockComparison { names: [first, second], clocks, verdict, reason: reason + owner }
+        ClockComparison {
+            names: [first, second],
+            clocks,
+            verdict,
+            reason: reason + owner,
+        }
     }
 
     pub(crate) fn clock_panel(&self) -> Panel {
         let columns = &["Event", "What happens", "Before", "After", "Lamport"]
             [..4 + usize::from(self.clocks == ClockLabels::Both)];
         let row = |&id: &RecordId| {
-            let [before, after] = self.clocks_before_and_after(id).map(|clock| format_clock(&clock));
+            let [before, after] = self
+                .clocks_before_and_after(id)
+                .map(|clock| format_clock(&clock));
             let lamport = self.run.trace().record(id).lamport.to_string();
             let chips = [
-                self.short_name(id).map_or_else(|| Chip::muted("–"), Chip::bold),
+                self.short_name(id)
+                    .map_or_else(|| Chip::muted("–"), Chip::bold),
                 Chip::text(describe_event(self.run, id)),
                 Chip::muted(before),
                 Chip::bold(after),
                 Chip::text(lamport),
             ];
-            ChipRow::new(chips.into_iter().take(columns.len()).map(|chip| vec![chip]).collect())
+            ChipRow::new(
+                chips
+                    .into_iter()
+                    .take(columns.len())
+                    .map(|chip| vec![chip])
+                    .collect(),
+            )
         };
         let events = Vec::from_iter((0..self.run.position()).filter(|id| self.has_clock_row(*id)));
         let omitted = events.len().saturating_sub(EVENTS_MAX);
-        let conclusion =
-            if omitted > 0 { format!("The table starts after the first {omitted} events.") } else { String::new() };
+        let conclusion = if omitted > 0 {
+            format!("The table starts after the first {omitted} events.")
+        } else {
+            String::new()
+        };
         let description = format!(
             "{} before and after each event.",
-            self.index.clock_title(self.listed_clocks()).unwrap_or_default()
+            self.index
+                .clock_title(self.listed_clocks())
+                .unwrap_or_default()
         );
-        Panel::chips(CLOCK_TABLE_VIEW, &description, columns, events[omitted..].iter().map(row).collect(), conclusion)
+        Panel::chips(
+            CLOCK_TABLE_VIEW,
+            &description,
+            columns,
+            events[omitted..].iter().map(row).collect(),
+            conclusion,
+        )
     }
 
     pub(crate) fn relation_panel(&self) -> Panel {
         let pair = match self.selected {
             [Some(a), Some(b)] => relation(self.run.trace(), a, b).map(|relation| (a, b, relation)),
-            [selected, _] => {
-                selected.or(self.run.position().checked_sub(1)).and_then(|record| self.with_partner(record))
-            }
+            [selected, _] => selected
+                .or(self.run.position().checked_sub(1))
+                .and_then(|record| self.with_partner(record)),
         };
         let Some((a, b, relation)) = pair else {
-            return Panel::chips(RELATION_VIEW, "", &[], Vec::new(), "Fewer than two events have happened.");
+            return Panel::chips(
+                RELATION_VIEW,
+                "",
+                &[],
+                Vec::new(),
+                "Fewer than two events have happened.",
+            );
         };
-        let ClockComparison { names, clocks: [first, second], verdict, reason } = self.compare_clocks(a, b, relation);
+        let ClockComparison {
+            names,
+            clocks: [first, second],
+            verdict,
+            reason,
+        } = self.compare_clocks(a, b, relation);
         let row = |(process, (left, right)): (&String, (u32, u32))| {
             let entry = |value: u32, other| {
                 if value > other {
@@ -161,14 +234,36 @@ impl ViewSource<'_> {
             };
             let symbol = ["<", "=", ">"][(left.cmp(&right) as i8 + 1) as usize];
             ChipRow::new(
-                [Chip::bold(process), entry(left, right), Chip::text(symbol), entry(right, left)]
-                    .map(|chip| vec![chip])
-                    .into(),
+                [
+                    Chip::bold(process),
+                    entry(left, right),
+                    Chip::text(symbol),
+                    entry(right, left),
+                ]
+                .map(|chip| vec![chip])
+                .into(),
             )
         };
-        let rows = self.run.display_names().iter().zip(first.into_iter().zip(second)).map(row).collect();
-        let events =
-            format!("{}: {}. {}: {}.", names[0], describe_event(self.run, a), names[1], describe_event(self.run, b));
-        Panel::chips(RELATION_VIEW, &events, &["Entry", &names[0], "", &names[1]], rows, format!("{verdict} {reason}"))
+        let rows = self
+            .run
+            .display_names()
+            .iter()
+            .zip(first.into_iter().zip(second))
+            .map(row)
+            .collect();
+        let events = format!(
+            "{}: {}. {}: {}.",
+            names[0],
+            describe_event(self.run, a),
+            names[1],
+            describe_event(self.run, b)
+        );
+        Panel::chips(
+            RELATION_VIEW,
+            &events,
+            &["Entry", &names[0], "", &names[1]],
+            rows,
+            format!("{verdict} {reason}"),
+        )
     }
 }

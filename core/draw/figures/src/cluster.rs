@@ -1,6 +1,7 @@
 //! The processes with their links, partitions, timers and messages in flight.
 //!
-//! It is drawn in parts, so that the page can move messages in every frame and give each process the focus.
+//! It is drawn in parts, so that the page can move messages in every frame and give each process
+//! the focus.
 
 mod layout;
 mod network;
@@ -49,24 +50,39 @@ pub struct Cluster {
 
 /// A band's words for the Cluster view, which has no room for a term or an epoch.
 pub fn cluster_label<'a>(run: &Run, words: &'a str) -> &'a str {
-    let Some(phases) = run.scenario().lab.spec().phases else { return words };
+    let Some(phases) = run.scenario().lab.spec().phases else {
+        return words;
+    };
     let split = words.rsplit_once(&format!(", {} ", phases.word));
-    split.filter(|(_, number)| number.parse::<u32>().is_ok()).map_or(words, |(role, _)| role)
+    split
+        .filter(|(_, number)| number.parse::<u32>().is_ok())
+        .map_or(words, |(role, _)| role)
 }
 
 impl Cluster {
     /// Clients among the `idle` processes are left out, as in the diagram.
     pub fn new(run: &Run, index: &DiagramIndex, frame: &Frame, idle: &[NodeId]) -> Cluster {
         let process = |(node, process): (NodeId, &ProcessFrame)| {
-            let band = index.band_hint(node, run.position()).filter(|band| !matches!(band.hue, Hue::Grey | Hue::Black));
+            let band = index
+                .band_hint(node, run.position())
+                .filter(|band| !matches!(band.hue, Hue::Grey | Hue::Black));
             let (hue, wordings) = match (process.status, band) {
-                (Status::Up, Some(band)) => {
-                    (band.hue, band.wordings.iter().map(|words| cluster_label(run, words).into()).collect())
-                }
+                (Status::Up, Some(band)) => (
+                    band.hue,
+                    band.wordings
+                        .iter()
+                        .map(|words| cluster_label(run, words).into())
+                        .collect(),
+                ),
                 (Status::Up, None) => (Hue::Black, Vec::new()),
-                (status, _) => {
-                    (if status == Status::Crashed { Hue::Red } else { Hue::Amber }, vec![capitalised(status.name())])
-                }
+                (status, _) => (
+                    if status == Status::Crashed {
+                        Hue::Red
+                    } else {
+                        Hue::Amber
+                    },
+                    vec![capitalised(status.name())],
+                ),
             };
             let is_idle_client = process.role != frame.processes[0].role && idle.contains(&node);
             Process {
@@ -86,12 +102,24 @@ impl Cluster {
     }
 
     pub(crate) fn with_messages(self, run: &Run, index: &DiagramIndex, frame: &Frame) -> Cluster {
-        let flights = frame.in_flight.iter().filter(|flight| !flight.link).take(MESSAGES_SHOWN_MAX);
-        Cluster { messages: flights.map(|flight| MessageMarker::new(run, index, flight)).collect(), ..self }
+        let flights = frame
+            .in_flight
+            .iter()
+            .filter(|flight| !flight.link)
+            .take(MESSAGES_SHOWN_MAX);
+        Cluster {
+            messages: flights
+                .map(|flight| MessageMarker::new(run, index, flight))
+                .collect(),
+            ..self
+        }
     }
 
     fn roles(&self) -> Vec<String> {
-        self.processes.iter().map(|process| process.frame.role.clone()).collect()
+        self.processes
+            .iter()
+            .map(|process| process.frame.role.clone())
+            .collect()
     }
 
     /// The room, or more height if processes would overlap.
@@ -108,7 +136,8 @@ impl Cluster {
     /// An idle client is drawn only if a fault may concern it.
     pub fn is_drawn(&self, process: usize) -> bool {
         let (network, process) = (&self.network, &self.processes[process]);
-        let has_faults = network.groups.is_some() || !network.links.is_empty() || !network.blocked.is_empty();
+        let has_faults =
+            network.groups.is_some() || !network.links.is_empty() || !network.blocked.is_empty();
         has_faults || !process.is_idle_client || process.frame.status != Status::Up
     }
 
@@ -116,25 +145,46 @@ impl Cluster {
     pub fn draw_parts(&self, boxes: &[NodeBox], size: Point) -> (Drawing, Vec<(usize, Drawing)>) {
         let mut placer = LabelPlacer::new(boxes, size);
         for link in &self.network.links {
-            let (from, to) = message_path(&boxes[usize::from(link.from)], &boxes[usize::from(link.to)]);
+            let (from, to) =
+                message_path(&boxes[usize::from(link.from)], &boxes[usize::from(link.to)]);
             placer.avoid_line(from, to);
         }
-        let middle = (size.0 / 2.0, boxes.iter().map(|node| node.centre.1).sum::<f32>() / boxes.len() as f32);
+        let middle = (
+            size.0 / 2.0,
+            boxes.iter().map(|node| node.centre.1).sum::<f32>() / boxes.len() as f32,
+        );
         let sizes = NodeSizes::for_process_count(boxes.len());
         let drawn = (0..boxes.len()).filter(|i| self.is_drawn(*i));
-        let processes = drawn.map(|i| (i, self.processes[i].draw(&boxes[i], sizes, middle, &mut placer))).collect();
+        let processes = drawn
+            .map(|i| {
+                (
+                    i,
+                    self.processes[i].draw(&boxes[i], sizes, middle, &mut placer),
+                )
+            })
+            .collect();
         (self.draw_network(boxes, size, &mut placer), processes)
     }
 
     /// All parts in one picture, with a legend.
     pub(crate) fn draw_still(&self, room: Point) -> Drawing {
         let timers = TimerArc::all(self.processes.iter().map(|process| &process.frame));
-        let legend = symbols::legend(&self.messages, !timers.is_empty(), room.0.min(STILL_SIZE_MAX.0));
-        let size = self.size_in((room.0.min(STILL_SIZE_MAX.0), (room.1 - legend.height).min(STILL_SIZE_MAX.1)));
+        let legend = symbols::legend(
+            &self.messages,
+            !timers.is_empty(),
+            room.0.min(STILL_SIZE_MAX.0),
+        );
+        let size = self.size_in((
+            room.0.min(STILL_SIZE_MAX.0),
+            (room.1 - legend.height).min(STILL_SIZE_MAX.1),
+        ));
         let boxes = self.node_boxes(size, &[]);
         let (mut drawing, processes) = self.draw_parts(&boxes, size);
         for timer in timers {
-            drawing.place(timer.draw(&boxes[timer.process], self.now_us as f64), (0.0, 0.0));
+            drawing.place(
+                timer.draw(&boxes[timer.process], self.now_us as f64),
+                (0.0, 0.0),
+            );
         }
         for (_, process) in processes {
             drawing.place(process, (0.0, 0.0));
@@ -143,7 +193,10 @@ impl Cluster {
             let (from, to) = message.path(&boxes);
             // A still picture cannot show the direction by moving.
             drawing.arrow(from, to, 0.8, ColourRole::ink(message.hue));
-            drawing.place(message.symbol(), lerp(from, to, 0.1 + 0.7 * message.progress(self.now_us as f64)));
+            drawing.place(
+                message.symbol(),
+                lerp(from, to, 0.1 + 0.7 * message.progress(self.now_us as f64)),
+            );
         }
         drawing.append(legend, 0.0);
         drawing
@@ -152,23 +205,47 @@ impl Cluster {
 
 impl Process {
     /// Outline, fill and label all show its status.
-    fn draw(&self, node: &NodeBox, sizes: NodeSizes, middle: Point, placer: &mut LabelPlacer) -> Drawing {
+    fn draw(
+        &self,
+        node: &NodeBox,
+        sizes: NodeSizes,
+        middle: Point,
+        placer: &mut LabelPlacer,
+    ) -> Drawing {
         let mut drawing = self.draw_badges(node, middle, placer);
         let (rect, ink) = (node.rect(), ColourRole::ink(self.hue));
         let is_solid = self.hue == Hue::Green;
-        drawing.fill(rect, sizes.radius, if is_solid { ink } else { ColourRole::tint(self.hue) });
+        drawing.fill(
+            rect,
+            sizes.radius,
+            if is_solid {
+                ink
+            } else {
+                ColourRole::tint(self.hue)
+            },
+        );
         if self.frame.status != Status::Up {
             drawing.dashed_outline(rect, sizes.radius, ink);
         }
         drawing.text(
             node.centre,
             &self.name,
-            Font::NAME.sized(sizes.name_font_px).centred().in_ink(if is_solid { ColourRole::Paper } else { ink }),
+            Font::NAME
+                .sized(sizes.name_font_px)
+                .centred()
+                .in_ink(if is_solid { ColourRole::Paper } else { ink }),
         );
-        let font = Font::NAME.sized(sizes.label_font_px).centred().with_halo().in_ink(ink);
+        let font = Font::NAME
+            .sized(sizes.label_font_px)
+            .centred()
+            .with_halo()
+            .in_ink(ink);
         let place = |words: &String| {
             let size = (font.width(words), font.size);
-            Some((placer.place_box(size, label_candidates(node, size, middle))?, words.clone()))
+            Some((
+                placer.place_box(size, label_candidates(node, size, middle))?,
+                words.clone(),
+            ))
         };
         if let Some((at, words)) = self.wordings.iter().find_map(place) {
             drawing.text(at, &words, font);
@@ -176,7 +253,11 @@ impl Process {
         if self.frame.waiting > 0 {
             let at = (rect.x + rect.w - 2.0, rect.y + 1.0);
             drawing.add(Shape::Disc { at, r: 8.0 }, ColourRole::ink(Hue::Amber));
-            drawing.text(at, &self.frame.waiting.to_string(), BADGE_FONT.bold().in_ink(ColourRole::Paper));
+            drawing.text(
+                at,
+                &self.frame.waiting.to_string(),
+                BADGE_FONT.bold().in_ink(ColourRole::Paper),
+            );
         }
         drawing.alternative.push(self.describe());
         drawing
@@ -185,9 +266,16 @@ impl Process {
     /// Draws nothing if they have no room.
     fn draw_badges(&self, node: &NodeBox, middle: Point, placer: &mut LabelPlacer) -> Drawing {
         let (mut drawing, badges) = (Drawing::default(), &self.frame.badges);
-        let step = largest(badges.iter().map(|badge| BADGE_FONT.width(&badge.name) + 4.0)).max(13.0);
+        let step = largest(
+            badges
+                .iter()
+                .map(|badge| BADGE_FONT.width(&badge.name) + 4.0),
+        )
+        .max(13.0);
         let size = (badges.len() as f32 * step + 4.0, 27.0);
-        let Some(centre) = badges.first().and_then(|_| placer.place_box(size, badge_candidates(node, size.0, middle)))
+        let Some(centre) = badges
+            .first()
+            .and_then(|_| placer.place_box(size, badge_candidates(node, size.0, middle)))
         else {
             return drawing;
         };
@@ -211,11 +299,19 @@ impl Process {
             &frame.band.map(|band| band.text()).unwrap_or_default(),
         ])];
         parts.extend((frame.waiting > 0).then(|| format!("{} waiting", frame.waiting)));
+        parts.extend(symbols::next_timer(frame).map(|timer| {
+            format!(
+                "{} timer expires at {} ms",
+                timer.name,
+                millis_text(timer.due_us)
+            )
+        }));
         parts.extend(
-            symbols::next_timer(frame)
-                .map(|timer| format!("{} timer expires at {} ms", timer.name, millis_text(timer.due_us))),
+            frame
+                .badges
+                .iter()
+                .map(|badge| format!("{}: {}", badge.says, badge.sign.name())),
         );
-        parts.extend(frame.badges.iter().map(|badge| format!("{}: {}", badge.says, badge.sign.name())));
         parts.join(", ")
     }
 }

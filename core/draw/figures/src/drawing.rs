@@ -55,8 +55,13 @@ pub(crate) struct Font {
 }
 
 impl Font {
-    pub(crate) const PLAIN: Font =
-        Font { size: 13.0, is_bold: false, ink: ColourRole::Text, anchor: TextAnchor::Start, has_halo: false };
+    pub(crate) const PLAIN: Font = Font {
+        size: 13.0,
+        is_bold: false,
+        ink: ColourRole::Text,
+        anchor: TextAnchor::Start,
+        has_halo: false,
+    };
     pub(crate) const NAME: Font = Font::PLAIN.sized(14.0).bold();
     pub(crate) const MUTED: Font = Font::PLAIN.sized(12.0).in_ink(ColourRole::Muted);
 
@@ -65,7 +70,10 @@ impl Font {
     }
 
     pub(crate) const fn bold(self) -> Font {
-        Font { is_bold: true, ..self }
+        Font {
+            is_bold: true,
+            ..self
+        }
     }
 
     pub(crate) const fn in_ink(self, ink: ColourRole) -> Font {
@@ -77,15 +85,24 @@ impl Font {
     }
 
     pub(crate) const fn centred(self) -> Font {
-        Font { anchor: TextAnchor::Middle, ..self }
+        Font {
+            anchor: TextAnchor::Middle,
+            ..self
+        }
     }
 
     pub(crate) const fn right_aligned(self) -> Font {
-        Font { anchor: TextAnchor::End, ..self }
+        Font {
+            anchor: TextAnchor::End,
+            ..self
+        }
     }
 
     pub(crate) const fn with_halo(self) -> Font {
-        Font { has_halo: true, ..self }
+        Font {
+            has_halo: true,
+            ..self
+        }
     }
 
     pub(crate) fn width(self, text: &str) -> f32 {
@@ -103,7 +120,15 @@ impl Font {
 
 /// The colour of a state that a panel gives as a palette index.
 pub(crate) fn state_hue(tone: u8) -> Hue {
-    [Hue::Blue, Hue::Amber, Hue::Green, Hue::Purple, Hue::Teal, Hue::Magenta, Hue::Grey][usize::from(tone) % 7]
+    [
+        Hue::Blue,
+        Hue::Amber,
+        Hue::Green,
+        Hue::Purple,
+        Hue::Teal,
+        Hue::Magenta,
+        Hue::Grey,
+    ][usize::from(tone) % 7]
 }
 
 pub(crate) fn largest(lengths: impl IntoIterator<Item = f32>) -> f32 {
@@ -125,12 +150,20 @@ fn outline_points(rect: Rect, radius: f32) -> Vec<Point> {
 
 impl Drawing {
     pub(crate) fn new(width: f32, height: f32) -> Drawing {
-        Drawing { width, height, ..Drawing::default() }
+        Drawing {
+            width,
+            height,
+            ..Drawing::default()
+        }
     }
 
     /// A drawing that only says why there is nothing to draw.
     pub(crate) fn placeholder(text: &str, width: f32) -> Drawing {
-        let text = if text.is_empty() { "Nothing yet." } else { text };
+        let text = if text.is_empty() {
+            "Nothing yet."
+        } else {
+            text
+        };
         let mut drawing = Drawing::new(width.min(Font::PLAIN.width(text)), 2.0);
         drawing.append_paragraph(text, Font::PLAIN.in_ink(ColourRole::Muted));
         drawing.alternative.push(text.into());
@@ -142,7 +175,13 @@ impl Drawing {
     }
 
     pub(crate) fn add_translucent(&mut self, shape: Shape, ink: ColourRole, alpha: f32) {
-        self.items.push(SceneItem { shape, ink, alpha, clipped: false, part: None });
+        self.items.push(SceneItem {
+            shape,
+            ink,
+            alpha,
+            clipped: false,
+            part: None,
+        });
     }
 
     /// Writes a line that is centred vertically on `at`.
@@ -152,19 +191,41 @@ impl Drawing {
 
     /// `along` is the direction of writing, as a unit vector.
     pub(crate) fn text_along(&mut self, at: Point, along: Option<Point>, text: &str, font: Font) {
-        let Font { size, is_bold: bold, ink, anchor, has_halo: halo } = font;
+        let Font {
+            size,
+            is_bold: bold,
+            ink,
+            anchor,
+            has_halo: halo,
+        } = font;
         let (dx, dy) = along.unwrap_or((1.0, 0.0));
         let at = (at.0 - dy * size * 0.35, at.1 + dx * size * 0.35);
         if !text.is_empty() {
             self.add(
-                Shape::Text { at, size, bold, anchor, text: text.replace(char::is_control, " "), halo, along },
+                Shape::Text {
+                    at,
+                    size,
+                    bold,
+                    anchor,
+                    text: text.replace(char::is_control, " "),
+                    halo,
+                    along,
+                },
                 ink,
             );
         }
     }
 
     pub(crate) fn line(&mut self, from: Point, to: Point, width: f32, ink: ColourRole) {
-        self.add(Shape::Line { from, to, width, dash: None }, ink);
+        self.add(
+            Shape::Line {
+                from,
+                to,
+                width,
+                dash: None,
+            },
+            ink,
+        );
     }
 
     pub(crate) fn arrow(&mut self, from: Point, to: Point, width: f32, ink: ColourRole) {
@@ -173,12 +234,20 @@ impl Drawing {
     }
 
     /// Draws each dash on its own, because a path has no dash pattern.
-    pub(crate) fn dashed_path(&mut self, points: &[Point], width: f32, (dash, gap): (f32, f32), ink: ColourRole) {
+    pub(crate) fn dashed_path(
+        &mut self,
+        points: &[Point],
+        width: f32,
+        (dash, gap): (f32, f32),
+        ink: ColourRole,
+    ) {
         let mut phase = 0.0;
         for pair in points.windows(2) {
             let length = distance(pair[0], pair[1]).max(0.001);
             let point = |along: f32| lerp(pair[0], pair[1], (along / length).clamp(0.0, 1.0));
-            let starts = (0..).map(|n| n as f32 * (dash + gap) - phase).take_while(|start| *start < length);
+            let starts = (0..)
+                .map(|n| n as f32 * (dash + gap) - phase)
+                .take_while(|start| *start < length);
             for start in starts.filter(|start| start + dash > 0.0) {
                 self.line(point(start), point(start + dash), width, ink);
             }
@@ -190,7 +259,10 @@ impl Drawing {
         let is_circle = rect.w.max(rect.h) <= 2.0 * radius;
         self.add(
             if is_circle {
-                Shape::Disc { at: (rect.x + radius, rect.y + radius), r: radius }
+                Shape::Disc {
+                    at: (rect.x + radius, rect.y + radius),
+                    r: radius,
+                }
             } else {
                 rounded_rect(rect, radius)
             },
@@ -200,8 +272,16 @@ impl Drawing {
 
     pub(crate) fn outline(&mut self, rect: Rect, radius: f32, width: f32, ink: ColourRole) {
         let shape = match rect.w.max(rect.h) <= 2.0 * radius {
-            true => Shape::Ring { at: (rect.x + radius, rect.y + radius), r: radius, width, filled: false },
-            false => Shape::Path { points: outline_points(rect, radius), width },
+            true => Shape::Ring {
+                at: (rect.x + radius, rect.y + radius),
+                r: radius,
+                width,
+                filled: false,
+            },
+            false => Shape::Path {
+                points: outline_points(rect, radius),
+                width,
+            },
         };
         self.add(shape, ink);
     }
@@ -211,7 +291,11 @@ impl Drawing {
     }
 
     pub(crate) fn hotspot(&mut self, rect: Rect, label: &str, why: Option<Question>) {
-        self.hotspots.push(Hotspot { rect, label: label.into(), action: why.map(HotspotAction::Explain) });
+        self.hotspots.push(Hotspot {
+            rect,
+            label: label.into(),
+            action: why.map(HotspotAction::Explain),
+        });
     }
 
     /// Adds another drawing with its origin at a point, and grows to contain it.
@@ -236,14 +320,23 @@ impl Drawing {
     }
 
     pub(crate) fn append_paragraph(&mut self, text: &str, font: Font) {
-        let x = if font.anchor == TextAnchor::Middle { self.width / 2.0 } else { 0.0 };
+        let x = if font.anchor == TextAnchor::Middle {
+            self.width / 2.0
+        } else {
+            0.0
+        };
         for line in font.wrap(text, self.width) {
-            self.text((x, self.height + font.size * LINE_HEIGHT / 2.0), &line, font);
+            self.text(
+                (x, self.height + font.size * LINE_HEIGHT / 2.0),
+                &line,
+                font,
+            );
             self.height += font.size * LINE_HEIGHT;
         }
     }
 
-    /// Symbols with their meanings, in rows of at most `width`. A symbol starts at x = 0 and is centred on y = 0.
+    /// Symbols with their meanings, in rows of at most `width`. A symbol starts at x = 0 and is
+    /// centred on y = 0.
     pub(crate) fn legend(entries: Vec<(Drawing, String)>, width: f32) -> Drawing {
         let mut legend = Drawing::default();
         let (mut x, mut y) = (0.0, LEGEND_ROW_PX / 2.0);
@@ -262,18 +355,37 @@ impl Drawing {
     }
 
     pub(crate) fn scaled(mut self, factor: f32) -> Drawing {
-        self.items.iter_mut().for_each(|item| scale_shape(&mut item.shape, factor));
-        self.hotspots.iter_mut().for_each(|hotspot| scale_rect(&mut hotspot.rect, factor));
-        Drawing { width: self.width * factor, height: self.height * factor, ..self }
+        self.items
+            .iter_mut()
+            .for_each(|item| scale_shape(&mut item.shape, factor));
+        self.hotspots
+            .iter_mut()
+            .for_each(|hotspot| scale_rect(&mut hotspot.rect, factor));
+        Drawing {
+            width: self.width * factor,
+            height: self.height * factor,
+            ..self
+        }
     }
 
     pub(crate) fn into_scene(self, millimetres: Option<f32>) -> Scene {
-        Scene { width: self.width, height: self.height, items: self.items, millimetres, ..Scene::default() }
+        Scene {
+            width: self.width,
+            height: self.height,
+            items: self.items,
+            millimetres,
+            ..Scene::default()
+        }
     }
 }
 
 fn scale_rect(rect: &mut Rect, factor: f32) {
-    *rect = Rect { x: rect.x * factor, y: rect.y * factor, w: rect.w * factor, h: rect.h * factor };
+    *rect = Rect {
+        x: rect.x * factor,
+        y: rect.y * factor,
+        w: rect.w * factor,
+        h: rect.h * factor,
+    };
 }
 
 /// Strokes keep their width.
@@ -285,7 +397,9 @@ fn scale_shape(shape: &mut Shape, factor: f32) {
         Shape::Polygon(points) | Shape::Outline { points, .. } | Shape::Path { points, .. } => {
             points.iter_mut().for_each(scale)
         }
-        Shape::Disc { at, r: size } | Shape::Ring { at, r: size, .. } | Shape::Text { at, size, .. } => {
+        Shape::Disc { at, r: size }
+        | Shape::Ring { at, r: size, .. }
+        | Shape::Text { at, size, .. } => {
             scale(at);
             *size *= factor;
         }

@@ -48,7 +48,12 @@ impl ViewFigure {
     fn fixed_width(&self) -> Option<f32> {
         let slide = (self.preset == Some(FigurePreset::Slide) && self.moment == Moment::EveryStep)
             .then_some(SERIES_WIDTH_DEFAULT);
-        Some(slide.or(self.preset.map(FigurePreset::width)).or(self.width)? - 2.0 * MARGIN)
+        Some(
+            slide
+                .or(self.preset.map(FigurePreset::width))
+                .or(self.width)?
+                - 2.0 * MARGIN,
+        )
     }
 
     /// Fails with a clause for the user if the run lacks the step, or has too many.
@@ -61,8 +66,15 @@ impl ViewFigure {
         };
         let mut content = Drawing::new(body.width, 0.0);
         if self.has_title {
-            let when = if self.moment == Moment::EveryStep { " at each step" } else { "" };
-            content.append_paragraph(&format!("{} – {}{when}", story.title, self.view), TITLE_FONT);
+            let when = if self.moment == Moment::EveryStep {
+                " at each step"
+            } else {
+                ""
+            };
+            content.append_paragraph(
+                &format!("{} – {}{when}", story.title, self.view),
+                TITLE_FONT,
+            );
             content.height += 8.0;
         }
         content.append(body, 0.0);
@@ -73,15 +85,30 @@ impl ViewFigure {
             figure.width = figure.width.max(figure.height * 16.0 / 9.0);
             figure.height = figure.width * 9.0 / 16.0;
         }
-        let origin = ((figure.width - content.width) / 2.0, (figure.height - content.height) / 2.0);
+        let origin = (
+            (figure.width - content.width) / 2.0,
+            (figure.height - content.height) / 2.0,
+        );
         figure.place(content, origin);
         Ok(figure.into_scene(self.preset.map(FigurePreset::width_mm)))
     }
 
     fn draw_single(&self, view: View) -> (Drawing, String) {
         let room = self.fixed_width().unwrap_or(WIDTH_DEFAULT);
-        let drawing = view.draw((room, if self.preset == Some(FigurePreset::Slide) { room * 0.5 } else { HEIGHT_MAX }));
-        let mut body = Drawing::new(self.fixed_width().unwrap_or(TEXT_WIDTH_MIN).max(drawing.width), 0.0);
+        let drawing = view.draw((
+            room,
+            if self.preset == Some(FigurePreset::Slide) {
+                room * 0.5
+            } else {
+                HEIGHT_MAX
+            },
+        ));
+        let mut body = Drawing::new(
+            self.fixed_width()
+                .unwrap_or(TEXT_WIDTH_MIN)
+                .max(drawing.width),
+            0.0,
+        );
         let x = (body.width - drawing.width) / 2.0;
         body.place(drawing, (x, 0.0));
         body.height += 6.0;
@@ -89,33 +116,62 @@ impl ViewFigure {
         (body, view.description)
     }
 
-    fn draw_step(&self, source: ViewSource<'_>, story: &Story, number: usize) -> Result<(Drawing, String), String> {
+    fn draw_step(
+        &self,
+        source: ViewSource<'_>,
+        story: &Story,
+        number: usize,
+    ) -> Result<(Drawing, String), String> {
         let steps = steps_of(source.run, story);
-        let missing =
-            || format!("there is no step {number}; the run has {}", pluralize(steps.len() as u64, "step", "steps"));
+        let missing = || {
+            format!(
+                "there is no step {number}; the run has {}",
+                pluralize(steps.len() as u64, "step", "steps")
+            )
+        };
         let step = steps.get(number.wrapping_sub(1)).ok_or_else(missing)?;
         let mut run = source.run.fork();
         run.seek(step.end);
-        let (mut body, description) = self.draw_single(ViewSource { run: &run, ..source }.view(&self.view));
-        body.append(draw_sentence(number, &step.event.step.says, Font::PLAIN, body.width), 6.0);
+        let (mut body, description) = self.draw_single(
+            ViewSource {
+                run: &run,
+                ..source
+            }
+            .view(&self.view),
+        );
+        body.append(
+            draw_sentence(number, &step.event.step.says, Font::PLAIN, body.width),
+            6.0,
+        );
         Ok((body, description))
     }
 
-    fn draw_series(&self, source: ViewSource<'_>, story: &Story) -> Result<(Drawing, String), String> {
+    fn draw_series(
+        &self,
+        source: ViewSource<'_>,
+        story: &Story,
+    ) -> Result<(Drawing, String), String> {
         let steps = steps_of(source.run, story);
         let (views, note) = views_at(source, &self.view, &steps)?;
         let room = self.fixed_width().unwrap_or(SERIES_WIDTH_DEFAULT);
         let draw = |view: &View| {
             let (width, height) = view.compact_size();
             let half = (room - CELL_GAP) / 2.0;
-            view.draw((width.min(if half > 0.8 * width { half } else { room }), height))
+            view.draw((
+                width.min(if half > 0.8 * width { half } else { room }),
+                height,
+            ))
         };
         let drawings = Vec::from_iter(views.iter().map(draw));
         let widest = largest(drawings.iter().map(|drawing| drawing.width)).max(CELL_WIDTH_MIN);
         let columns_max = (((room + CELL_GAP + 0.5) / (widest + CELL_GAP)) as usize).max(1);
         let columns = steps.len().div_ceil(steps.len().div_ceil(columns_max));
         let share = (room + CELL_GAP) / columns as f32 - CELL_GAP;
-        let cell_width = widest.max(if self.fixed_width().is_some() { share } else { share.min(TEXT_WIDTH_MIN) });
+        let cell_width = widest.max(if self.fixed_width().is_some() {
+            share
+        } else {
+            share.min(TEXT_WIDTH_MIN)
+        });
         let (mut grid, mut top) = (Drawing::default(), 0.0);
         for (row, cells) in drawings.chunks(columns).enumerate() {
             let x_of = |column: usize| column as f32 * (cell_width + CELL_GAP);
@@ -124,7 +180,12 @@ impl ViewFigure {
                 let index = row * columns + column;
                 grid.place(cell.clone(), (x_of(column), top));
                 grid.place(
-                    draw_sentence(index + 1, &steps[index].event.step.says, Font::PLAIN, cell_width),
+                    draw_sentence(
+                        index + 1,
+                        &steps[index].event.step.says,
+                        Font::PLAIN,
+                        cell_width,
+                    ),
                     (x_of(column), sentence_y),
                 );
             }
@@ -134,8 +195,8 @@ impl ViewFigure {
             top = grid.height + CELL_GAP;
         }
         // A description that changes is about one of the steps.
-        let description =
-            Some(views[0].description.as_str()).filter(|first| views.iter().all(|view| view.description == *first));
+        let description = Some(views[0].description.as_str())
+            .filter(|first| views.iter().all(|view| view.description == *first));
         grid.height += 6.0;
         Ok((grid, format!("{} {note}", description.unwrap_or_default())))
     }

@@ -31,7 +31,8 @@ impl NodeBox {
     }
 
     pub fn contains(&self, p: Point) -> bool {
-        (p.0 - self.centre.0).abs() <= self.half_size.0 && (p.1 - self.centre.1).abs() <= self.half_size.1
+        (p.0 - self.centre.0).abs() <= self.half_size.0
+            && (p.1 - self.centre.1).abs() <= self.half_size.1
     }
 }
 
@@ -76,7 +77,11 @@ pub(crate) fn points_on_ellipse(count: usize, centre: Point, radii: Point) -> Ve
             _ => (-c, -s),
         }
     };
-    let first = if count == 2 { 3 * SAMPLES_PER_QUARTER } else { 0 };
+    let first = if count == 2 {
+        3 * SAMPLES_PER_QUARTER
+    } else {
+        0
+    };
     let point = |i: usize| {
         let (x, y) = unit(first + i);
         (centre.0 + x * radii.0, centre.1 + y * radii.1)
@@ -89,7 +94,8 @@ pub(crate) fn points_on_ellipse(count: usize, centre: Point, radii: Point) -> Ve
     let place = |k: usize| {
         let goal = total * k as f32 / count as f32;
         let after = lengths.partition_point(|&length| length < goal).max(1);
-        let fraction = (goal - lengths[after - 1]) / (lengths[after] - lengths[after - 1]).max(0.001);
+        let fraction =
+            (goal - lengths[after - 1]) / (lengths[after] - lengths[after - 1]).max(0.001);
         lerp(point(after - 1), point(after), fraction)
     };
     (0..count).map(place).collect()
@@ -121,7 +127,11 @@ pub(crate) struct LabelPlacer {
 
 impl LabelPlacer {
     pub(crate) fn new(boxes: &[NodeBox], size: Point) -> LabelPlacer {
-        LabelPlacer { occupied: boxes.iter().map(NodeBox::rect).collect(), lines: Vec::new(), size }
+        LabelPlacer {
+            occupied: boxes.iter().map(NodeBox::rect).collect(),
+            lines: Vec::new(),
+            size,
+        }
     }
 
     /// Keeps labels off a line where possible.
@@ -140,7 +150,11 @@ impl LabelPlacer {
     }
 
     /// Takes the first candidate centre where a box fits.
-    pub(crate) fn place_box(&mut self, (w, h): Point, candidates: impl IntoIterator<Item = Point>) -> Option<Point> {
+    pub(crate) fn place_box(
+        &mut self,
+        (w, h): Point,
+        candidates: impl IntoIterator<Item = Point>,
+    ) -> Option<Point> {
         let candidates: Vec<Point> = candidates.into_iter().collect();
         let rect = |(x, y): Point| Rect {
             x: x - w / 2.0 - LABEL_MARGIN_PX,
@@ -148,10 +162,19 @@ impl LabelPlacer {
             w: w + 2.0 * LABEL_MARGIN_PX,
             h: h + 2.0 * LABEL_MARGIN_PX,
         };
-        let inside = |r: &Rect| r.x >= 0.0 && r.y >= 0.0 && r.x + r.w <= self.size.0 && r.y + r.h <= self.size.1;
-        let free = |p: &&Point| inside(&rect(**p)) && !self.occupied.iter().any(|t| t.overlaps(&rect(**p)));
+        let inside = |r: &Rect| {
+            r.x >= 0.0 && r.y >= 0.0 && r.x + r.w <= self.size.0 && r.y + r.h <= self.size.1
+        };
+        let free = |p: &&Point| {
+            inside(&rect(**p)) && !self.occupied.iter().any(|t| t.overlaps(&rect(**p)))
+        };
         let clear = |p: &&Point| !self.lines.iter().any(|l| l.overlaps(&rect(**p)));
-        let found = candidates.iter().filter(free).find(clear).or_else(|| candidates.iter().find(free)).copied()?;
+        let found = candidates
+            .iter()
+            .filter(free)
+            .find(clear)
+            .or_else(|| candidates.iter().find(free))
+            .copied()?;
         self.occupied.push(rect(found));
         Some(found)
     }

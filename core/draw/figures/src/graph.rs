@@ -1,7 +1,9 @@
 //! Small directed graphs: a state diagram on a grid, or a wait-for graph on a circle.
 
 use crate::drawing::{Drawing, Font, join_parts, largest, state_hue};
-use crate::geometry::{LabelPlacer, NodeBox, beside_line, direction, lerp, message_path, points_on_ellipse};
+use crate::geometry::{
+    LabelPlacer, NodeBox, beside_line, direction, lerp, message_path, points_on_ellipse,
+};
 use lightcone_diagram::scene::{Point, Shape};
 use lightcone_diagram::theme::ColourRole;
 use lightcone_trace::frame::{GraphEdge, GraphNode, Highlight};
@@ -25,10 +27,14 @@ pub(crate) fn draw_graph(nodes: &[GraphNode], edges: &[GraphEdge], room: Point) 
         count => room.1.min(360.0).max(count as f32 * 34.0),
     };
     let size = (room.0.clamp(290.0, WIDTH_MAX), height);
-    let centres = grid.as_ref().map_or_else(|| circle_centres(nodes, size), |grid| grid_centres(grid, size));
-    let boxes = Vec::from_iter(
-        nodes.iter().zip(centres).map(|(node, centre)| NodeBox { centre, half_size: (half_width(node), NODE_RADIUS) }),
+    let centres = grid.as_ref().map_or_else(
+        || circle_centres(nodes, size),
+        |grid| grid_centres(grid, size),
     );
+    let boxes = Vec::from_iter(nodes.iter().zip(centres).map(|(node, centre)| NodeBox {
+        centre,
+        half_size: (half_width(node), NODE_RADIUS),
+    }));
     let mut graph = GraphLayout {
         drawing: Drawing::new(size.0, size.1),
         placer: LabelPlacer::new(&boxes, size),
@@ -37,11 +43,22 @@ pub(crate) fn draw_graph(nodes: &[GraphNode], edges: &[GraphEdge], room: Point) 
     };
     let merged = merge_parallel_edges(edges);
     merged.iter().for_each(|edge| graph.draw_edge(edge));
-    nodes.iter().enumerate().for_each(|(index, node)| graph.draw_node(index, node));
+    nodes
+        .iter()
+        .enumerate()
+        .for_each(|(index, node)| graph.draw_node(index, node));
     merged.iter().for_each(|edge| graph.label_edge(edge));
     for edge in edges {
-        let ends = format!("{} → {}", nodes[usize::from(edge.from)].label, nodes[usize::from(edge.to)].label);
-        graph.drawing.alternative.push(join_parts(&[&ends, &edge.label, highlight_word(edge.mark)]));
+        let ends = format!(
+            "{} → {}",
+            nodes[usize::from(edge.from)].label,
+            nodes[usize::from(edge.to)].label
+        );
+        graph.drawing.alternative.push(join_parts(&[
+            &ends,
+            &edge.label,
+            highlight_word(edge.mark),
+        ]));
     }
     graph.drawing
 }
@@ -68,12 +85,27 @@ fn half_width(node: &GraphNode) -> f32 {
 }
 
 fn circle_centres(nodes: &[GraphNode], (width, height): Point) -> Vec<Point> {
-    let widest = largest(nodes.iter().map(|node| half_width(node).max(Font::MUTED.bold().width(&node.says) / 2.0)));
-    let (middle, radius_x) = (width / 2.0, (width / 2.0 - widest - 2.0).min(40.0 * nodes.len().max(3) as f32));
+    let widest = largest(
+        nodes
+            .iter()
+            .map(|node| half_width(node).max(Font::MUTED.bold().width(&node.says) / 2.0)),
+    );
+    let (middle, radius_x) = (
+        width / 2.0,
+        (width / 2.0 - widest - 2.0).min(40.0 * nodes.len().max(3) as f32),
+    );
     match nodes.len() {
         // An ellipse would leave the room below a triangle unused.
-        3 => vec![(middle, MARGIN_Y), (middle + radius_x, height - MARGIN_Y), (middle - radius_x, height - MARGIN_Y)],
-        count => points_on_ellipse(count, (middle, height / 2.0), (radius_x, height / 2.0 - MARGIN_Y)),
+        3 => vec![
+            (middle, MARGIN_Y),
+            (middle + radius_x, height - MARGIN_Y),
+            (middle - radius_x, height - MARGIN_Y),
+        ],
+        count => points_on_ellipse(
+            count,
+            (middle, height / 2.0),
+            (radius_x, height / 2.0 - MARGIN_Y),
+        ),
     }
 }
 
@@ -82,11 +114,21 @@ fn grid_centres(grid: &[(u8, u8)], (width, height): Point) -> Vec<Point> {
         Some(last @ 1..) => margin + (length - 2.0 * margin) * f32::from(index) / f32::from(last),
         _ => length / 2.0,
     };
-    let (last_column, last_row) = (grid.iter().map(|at| at.0).max(), grid.iter().map(|at| at.1).max());
-    let margin_y = if height < 180.0 { NODE_RADIUS + 8.0 } else { MARGIN_Y };
+    let (last_column, last_row) = (
+        grid.iter().map(|at| at.0).max(),
+        grid.iter().map(|at| at.1).max(),
+    );
+    let margin_y = if height < 180.0 {
+        NODE_RADIUS + 8.0
+    } else {
+        MARGIN_Y
+    };
     grid.iter()
         .map(|&(column, row)| {
-            (spread(column, last_column, width, GRID_MARGIN_X), spread(row, last_row, height, margin_y))
+            (
+                spread(column, last_column, width, GRID_MARGIN_X),
+                spread(row, last_row, height, margin_y),
+            )
         })
         .collect()
 }
@@ -94,7 +136,10 @@ fn grid_centres(grid: &[(u8, u8)], (width, height): Point) -> Vec<Point> {
 fn merge_parallel_edges(edges: &[GraphEdge]) -> Vec<GraphEdge> {
     let mut merged: Vec<GraphEdge> = Vec::new();
     for edge in edges {
-        match merged.iter_mut().find(|other| (other.from, other.to) == (edge.from, edge.to)) {
+        match merged
+            .iter_mut()
+            .find(|other| (other.from, other.to) == (edge.from, edge.to))
+        {
             Some(other) => other.label = join_parts(&[&other.label, &edge.label]),
             None => merged.push(edge.clone()),
         }
@@ -112,79 +157,154 @@ struct GraphLayout {
 impl GraphLayout {
     /// The start and the tip of an arrow. A loop lies on the outer side of its node.
     fn ends(&self, edge: &GraphEdge) -> (Point, Point) {
-        let (from, to) = (&self.boxes[usize::from(edge.from)], &self.boxes[usize::from(edge.to)]);
+        let (from, to) = (
+            &self.boxes[usize::from(edge.from)],
+            &self.boxes[usize::from(edge.to)],
+        );
         if edge.from != edge.to {
             return message_path(from, to);
         }
         let (x, y) = from.centre;
         let side = (x - self.drawing.width / 2.0).signum();
-        ((x + side * (from.half_size.0 + 22.0), y + 11.0), (x + side * from.half_size.0, y + 6.0))
+        (
+            (x + side * (from.half_size.0 + 22.0), y + 11.0),
+            (x + side * from.half_size.0, y + 6.0),
+        )
     }
 
     fn draw_edge(&mut self, edge: &GraphEdge) {
         let (from, to) = self.ends(edge);
-        let (ink, width) = highlight_ink(edge.mark).map_or((ColourRole::Lane, 1.3), |ink| (ink, 2.6));
+        let (ink, width) =
+            highlight_ink(edge.mark).map_or((ColourRole::Lane, 1.3), |ink| (ink, 2.6));
         if edge.from == edge.to {
-            self.drawing
-                .add(Shape::Path { points: vec![(to.0, to.1 - 12.0), (from.0, from.1 - 22.0), from], width }, ink);
+            self.drawing.add(
+                Shape::Path {
+                    points: vec![(to.0, to.1 - 12.0), (from.0, from.1 - 22.0), from],
+                    width,
+                },
+                ink,
+            );
         }
         self.drawing.arrow(from, to, width, ink);
         self.placer.avoid_line(from, to);
     }
 
     fn draw_node(&mut self, index: usize, node: &GraphNode) {
-        let NodeBox { centre: (x, y), half_size: (half_width, _) } = self.boxes[index];
+        let NodeBox {
+            centre: (x, y),
+            half_size: (half_width, _),
+        } = self.boxes[index];
         let rect = self.boxes[index].rect();
         let hue = match node.mark {
             Highlight::Bad => Hue::Red,
             Highlight::Held => Hue::Amber,
-            _ => node.tone.filter(|_| self.is_grid).map_or(Hue::Black, state_hue),
+            _ => node
+                .tone
+                .filter(|_| self.is_grid)
+                .map_or(Hue::Black, state_hue),
         };
         self.drawing.fill(rect, NODE_RADIUS, ColourRole::tint(hue));
         if node.mark != Highlight::Plain {
-            self.drawing.outline(rect, NODE_RADIUS, 2.2, ColourRole::ink(hue));
+            self.drawing
+                .outline(rect, NODE_RADIUS, 2.2, ColourRole::ink(hue));
         }
-        self.drawing.text((x, y), &node.label, Font::NAME.centred().in_hue(hue));
-        let font =
-            if self.is_grid || node.mark == Highlight::Bad { Font::MUTED.bold().in_hue(hue) } else { Font::MUTED };
+        self.drawing
+            .text((x, y), &node.label, Font::NAME.centred().in_hue(hue));
+        let font = if self.is_grid || node.mark == Highlight::Bad {
+            Font::MUTED.bold().in_hue(hue)
+        } else {
+            Font::MUTED
+        };
         // Outwards, where no arrows end.
         let dy = (NODE_RADIUS + 10.0).copysign(y + 1.0 - self.drawing.height / 2.0);
-        let dx = (half_width + 5.0 + font.width(&node.says) / 2.0).copysign(x - self.drawing.width / 2.0);
-        self.write(&node.says, font, &[(x, y + dy), (x + dx, y), (x + dx * 0.5, y - dy), (x, y - dy)]);
+        let dx = (half_width + 5.0 + font.width(&node.says) / 2.0)
+            .copysign(x - self.drawing.width / 2.0);
+        self.write(
+            &node.says,
+            font,
+            &[
+                (x, y + dy),
+                (x + dx, y),
+                (x + dx * 0.5, y - dy),
+                (x, y - dy),
+            ],
+        );
         if node.why.is_some() {
-            self.drawing.hotspot(rect.padded(-8.0, -7.0), &format!("{} waits", node.label), node.why);
+            self.drawing.hotspot(
+                rect.padded(-8.0, -7.0),
+                &format!("{} waits", node.label),
+                node.why,
+            );
         }
-        self.drawing.alternative.push(join_parts(&[&node.label, &node.says, highlight_word(node.mark)]));
+        self.drawing.alternative.push(join_parts(&[
+            &node.label,
+            &node.says,
+            highlight_word(node.mark),
+        ]));
     }
 
     fn label_edge(&mut self, edge: &GraphEdge) {
         let (from, to) = self.ends(edge);
-        let plain = if self.is_grid { Font::MUTED } else { Font::PLAIN };
+        let plain = if self.is_grid {
+            Font::MUTED
+        } else {
+            Font::PLAIN
+        };
         let font = highlight_ink(edge.mark).map_or(plain, |ink| plain.bold().in_ink(ink));
         let (dx, dy) = direction(from, to);
         if edge.from == edge.to {
-            self.write(&edge.label, font, &[(from.0, from.1 + 15.0), (from.0, from.1 - 37.0)]);
+            self.write(
+                &edge.label,
+                font,
+                &[(from.0, from.1 + 15.0), (from.0, from.1 - 37.0)],
+            );
         } else if self.is_grid && dx.abs() > 0.1 && dy.abs() > 0.1 {
-            let (x, y) = lerp(from, to, if dy > 0.0 { DIAGONAL_LABEL_POSITION } else { 1.0 - DIAGONAL_LABEL_POSITION });
+            let (x, y) = lerp(
+                from,
+                to,
+                if dy > 0.0 {
+                    DIAGONAL_LABEL_POSITION
+                } else {
+                    1.0 - DIAGONAL_LABEL_POSITION
+                },
+            );
             let along = if dx < 0.0 { (-dx, -dy) } else { (dx, dy) };
-            self.drawing.text_along((x - 8.0 * dy, y + 8.0 * dx), Some(along), &edge.label, font.centred().with_halo());
+            self.drawing.text_along(
+                (x - 8.0 * dy, y + 8.0 * dx),
+                Some(along),
+                &edge.label,
+                font.centred().with_halo(),
+            );
         } else {
-            let lines =
-                font.wrap(&edge.label, if self.is_grid && dx.abs() < 0.1 { GRID_MARGIN_X - 6.0 } else { WIDTH_MAX });
+            let lines = font.wrap(
+                &edge.label,
+                if self.is_grid && dx.abs() < 0.1 {
+                    GRID_MARGIN_X - 6.0
+                } else {
+                    WIDTH_MAX
+                },
+            );
             for (n, line) in lines.iter().enumerate() {
                 let shift = (n as f32 - (lines.len() - 1) as f32 / 2.0) * (font.size + 2.5);
-                let places =
-                    LABEL_POSITIONS.map(|fraction| beside_line(from, to, fraction, (font.width(line), font.size)));
+                let places = LABEL_POSITIONS
+                    .map(|fraction| beside_line(from, to, fraction, (font.width(line), font.size)));
                 self.write(line, font, &places.map(|(x, y)| (x, y + shift)));
             }
         }
     }
 
-    /// Writes a text at the first free place, or else at the first of all, since no label may be missing.
+    /// Writes a text at the first free place, or else at the first of all, since no label may be
+    /// missing.
     fn write(&mut self, text: &str, font: Font, places: &[Point]) {
         let width = font.width(text);
-        let (x, y) = self.placer.place_box((width, font.size), places.iter().copied()).unwrap_or(places[0]);
-        let at = (x.min(self.drawing.width - width / 2.0).max(width / 2.0), y.clamp(7.0, self.drawing.height - 7.0));
+        let (x, y) = self
+            .placer
+            .place_box((width, font.size), places.iter().copied())
+            .unwrap_or(places[0]);
+        let at = (
+            x.min(self.drawing.width - width / 2.0).max(width / 2.0),
+            y.clamp(7.0, self.drawing.height - 7.0),
+        );
         self.drawing.text(at, text, font.centred().with_halo());
     }
 }

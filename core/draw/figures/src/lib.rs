@@ -1,7 +1,9 @@
-//! Lays out the views beside the diagram, such as logs, rings and charts, once for both the page and files.
+//! Lays out the views beside the diagram, such as logs, rings and charts, once for both the page
+//! and files.
 //!
-//! A [`View`] is the data at one moment, and a [`Drawing`] is its shapes in a given size. [`figure`] and [`slides`]
-//! arrange drawings into scenes, which every image format can write. Nothing here knows a particular lab.
+//! A [`View`] is the data at one moment, and a [`Drawing`] is its shapes in a given size.
+//! [`figure`] and [`slides`] arrange drawings into scenes, which every image format can write.
+//! Nothing here knows a particular lab.
 //!
 //! This crate serves the page and the command line. `lightcone-core` does not export it.
 

@@ -28,7 +28,9 @@ pub(crate) struct Matrix {
 
 /// Each cell with its first column.
 fn cells_of(row: &MatrixRow) -> impl Iterator<Item = (usize, &MatrixCell)> {
-    let all = row.cells.iter().scan(0, |next, cell| Some((std::mem::replace(next, *next + span(cell)), cell)));
+    let all = row.cells.iter().scan(0, |next, cell| {
+        Some((std::mem::replace(next, *next + span(cell)), cell))
+    });
     all.filter(|(_, cell)| cell.look != CellStyle::Empty || cell.was.is_some())
 }
 
@@ -37,13 +39,26 @@ fn span(cell: &MatrixCell) -> usize {
 }
 
 fn describe_cell(cell: &MatrixCell) -> String {
-    join_parts(&[&cell.text, &cell.word, &cell.was.as_ref().map(|was| format!("was {was}")).unwrap_or_default()])
+    join_parts(&[
+        &cell.text,
+        &cell.word,
+        &cell
+            .was
+            .as_ref()
+            .map(|was| format!("was {was}"))
+            .unwrap_or_default(),
+    ])
 }
 
 impl Matrix {
     pub(crate) fn new(columns: &[String], rows: &[MatrixRow], crashed: &[&str]) -> Matrix {
         let is_log = columns.iter().all(|column| column.parse::<u64>().is_ok());
-        let used = rows.iter().flat_map(cells_of).map(|(column, cell)| column + span(cell)).max().unwrap_or(1);
+        let used = rows
+            .iter()
+            .flat_map(cells_of)
+            .map(|(column, cell)| column + span(cell))
+            .max()
+            .unwrap_or(1);
         let mut columns = columns.to_vec();
         if is_log || used > columns.len() {
             columns.resize(used, String::new());
@@ -62,10 +77,12 @@ impl Matrix {
         }
     }
 
-    /// Outlines what has changed, and leaves out wedges and strikes, which would distract from that.
+    /// Outlines what has changed, and leaves out wedges and strikes, which would distract from
+    /// that.
     pub(crate) fn mark_changes(&mut self, previous: &Matrix) {
         for (index, row) in self.rows.iter_mut().enumerate() {
-            row.pins.retain(|pin| pin.look == PinStyle::Line && pin.before > 0);
+            row.pins
+                .retain(|pin| pin.look == PinStyle::Line && pin.before > 0);
             for cell in &mut row.cells {
                 cell.was = None;
                 if cell.look == CellStyle::Struck {
@@ -73,8 +90,14 @@ impl Matrix {
                 }
             }
             for (column, cell) in cells_of(row) {
-                let mut earlier = previous.rows.iter().filter(|other| other.head == row.head).flat_map(cells_of);
-                if !earlier.any(|(at, other)| previous.columns[at] == self.columns[column] && other.text == cell.text) {
+                let mut earlier = previous
+                    .rows
+                    .iter()
+                    .filter(|other| other.head == row.head)
+                    .flat_map(cells_of);
+                if !earlier.any(|(at, other)| {
+                    previous.columns[at] == self.columns[column] && other.text == cell.text
+                }) {
                     self.changes.push((index, column));
                 }
             }
@@ -91,26 +114,56 @@ impl Matrix {
         for ((status, _), row) in named.statuses.iter_mut().zip(&self.rows) {
             *status = join_parts(&[&row.head, status.split(',').next().unwrap_or_default()]);
         }
-        Drawing { alternative: drawing.alternative, ..named.draw_rows(room) }
+        Drawing {
+            alternative: drawing.alternative,
+            ..named.draw_rows(room)
+        }
     }
 
     fn draw_rows(&self, (width, height): Point) -> Drawing {
         let names = largest(self.rows.iter().map(|row| Font::NAME.width(&row.head)));
         let left = names.max(Font::MUTED.width(INDEX_HEADING)) + 10.0;
-        let right = STATUS_GAP + largest(self.statuses.iter().map(|(text, _)| STATUS_FONT.width(text)));
+        let right = STATUS_GAP
+            + largest(
+                self.statuses
+                    .iter()
+                    .map(|(text, _)| STATUS_FONT.width(text)),
+            );
         let count = self.columns.len() as f32;
-        let column_px = ((width - left - right) / count).floor().min(COLUMN_PX_PREFERRED).max(self.column_width_min());
+        let column_px = ((width - left - right) / count)
+            .floor()
+            .min(COLUMN_PX_PREFERRED)
+            .max(self.column_width_min());
         let legend = self.legend(width);
         let row_px = ((height - HEADER_PX - legend.height) / self.rows.len() as f32)
             .floor()
             .clamp(*ROW_PX.start(), *ROW_PX.end());
         let mut drawing = Drawing::new(left + count * column_px + right, HEADER_PX);
-        drawing.text((0.0, HEADER_PX / 2.0), if self.is_log { INDEX_HEADING } else { "" }, Font::MUTED);
+        drawing.text(
+            (0.0, HEADER_PX / 2.0),
+            if self.is_log { INDEX_HEADING } else { "" },
+            Font::MUTED,
+        );
         for (column, heading) in self.columns.iter().enumerate() {
-            drawing.text((left + (column as f32 + 0.5) * column_px, HEADER_PX / 2.0), heading, Font::MUTED.centred());
+            drawing.text(
+                (left + (column as f32 + 0.5) * column_px, HEADER_PX / 2.0),
+                heading,
+                Font::MUTED.centred(),
+            );
         }
         for row in 0..self.rows.len() {
-            drawing.append(self.draw_row(row, Rect { x: left, y: 0.0, w: column_px, h: row_px }), 0.0);
+            drawing.append(
+                self.draw_row(
+                    row,
+                    Rect {
+                        x: left,
+                        y: 0.0,
+                        w: column_px,
+                        h: row_px,
+                    },
+                ),
+                0.0,
+            );
         }
         drawing.append(legend, 0.0);
         drawing
@@ -122,7 +175,13 @@ impl Matrix {
             .iter()
             .flat_map(cells_of)
             .map(|(_, cell)| (Font::NAME.width(&cell.text) + 12.0) / span(cell) as f32);
-        largest(cells.chain(self.columns.iter().map(|heading| Font::MUTED.width(heading) + 4.0)))
+        largest(
+            cells.chain(
+                self.columns
+                    .iter()
+                    .map(|heading| Font::MUTED.width(heading) + 4.0),
+            ),
+        )
     }
 
     /// `first` is the area of the row's first column.
@@ -134,22 +193,56 @@ impl Matrix {
         let mut words = vec![join_parts(&[&row.head, status])];
         drawing.text((0.0, middle), &row.head, Font::NAME);
         for (column, cell) in cells_of(row) {
-            let rect =
-                Rect { x: x_of(column) + 3.0, y: gap / 3.0, w: span(cell) as f32 * first.w - 6.0, h: first.h - gap };
-            let hue = cell.tone.map_or(Hue::Grey, if self.is_log { Hue::of_entry } else { state_hue });
-            draw_cell(&mut drawing, cell, rect, hue, self.changes.contains(&(index, column)));
+            let rect = Rect {
+                x: x_of(column) + 3.0,
+                y: gap / 3.0,
+                w: span(cell) as f32 * first.w - 6.0,
+                h: first.h - gap,
+            };
+            let hue = cell.tone.map_or(
+                Hue::Grey,
+                if self.is_log {
+                    Hue::of_entry
+                } else {
+                    state_hue
+                },
+            );
+            draw_cell(
+                &mut drawing,
+                cell,
+                rect,
+                hue,
+                self.changes.contains(&(index, column)),
+            );
             drawing.hotspot(rect, &describe_cell(cell), cell.why);
             words.push(format!("{}: {}", self.columns[column], describe_cell(cell)));
         }
         for pin in &row.pins {
-            draw_pin(&mut drawing, pin.look, (x_of(pin.before.into()), first.h - 2.0), first.h - 2.0);
+            draw_pin(
+                &mut drawing,
+                pin.look,
+                (x_of(pin.before.into()), first.h - 2.0),
+                first.h - 2.0,
+            );
             words.push(pin.says.clone());
         }
         let x = x_of(self.columns.len()) + STATUS_GAP;
-        let font = Font { is_bold: *hue != Hue::Grey, ..STATUS_FONT.in_hue(*hue) };
+        let font = Font {
+            is_bold: *hue != Hue::Grey,
+            ..STATUS_FONT.in_hue(*hue)
+        };
         drawing.text((x, middle), status, font);
         if row.why.is_some() {
-            drawing.hotspot(Rect { x, y: middle - 9.0, w: font.width(status), h: 18.0 }, status, row.why);
+            drawing.hotspot(
+                Rect {
+                    x,
+                    y: middle - 9.0,
+                    w: font.width(status),
+                    h: 18.0,
+                },
+                status,
+                row.why,
+            );
         }
         drawing.alternative.push(words.join("; "));
         drawing
@@ -158,21 +251,48 @@ impl Matrix {
     /// Names each kind of pin, and a struck cell, by its label without the value.
     fn legend(&self, width: f32) -> Drawing {
         let entry = |(style, at): (PinStyle, Point)| {
-            let pin = self.rows.iter().flat_map(|row| &row.pins).find(|pin| pin.look == style)?;
+            let pin = self
+                .rows
+                .iter()
+                .flat_map(|row| &row.pins)
+                .find(|pin| pin.look == style)?;
             let mut symbol = Drawing::new(if style == PinStyle::Line { 4.0 } else { 10.0 }, 0.0);
             draw_pin(&mut symbol, style, at, 12.0);
-            Some((symbol, pin.says.rsplit_once(' ').map_or(pin.says.as_str(), |(name, _)| name).into()))
+            Some((
+                symbol,
+                pin.says
+                    .rsplit_once(' ')
+                    .map_or(pin.says.as_str(), |(name, _)| name)
+                    .into(),
+            ))
         };
-        let styles = [(PinStyle::Line, (2.0, 6.0)), (PinStyle::Filled, (11.0, 0.0)), (PinStyle::Open, (-1.0, 0.0))];
-        let struck =
-            self.rows.iter().flat_map(cells_of).find(|(_, cell)| cell.look == CellStyle::Struck).map(|(_, cell)| {
+        let styles = [
+            (PinStyle::Line, (2.0, 6.0)),
+            (PinStyle::Filled, (11.0, 0.0)),
+            (PinStyle::Open, (-1.0, 0.0)),
+        ];
+        let struck = self
+            .rows
+            .iter()
+            .flat_map(cells_of)
+            .find(|(_, cell)| cell.look == CellStyle::Struck)
+            .map(|(_, cell)| {
                 let mut symbol = Drawing::new(10.0, 0.0);
                 symbol.line((0.0, 5.0), (10.0, -5.0), 1.2, ColourRole::Bad);
-                (symbol, cell.word.split(':').next().unwrap_or_default().into())
+                (
+                    symbol,
+                    cell.word.split(':').next().unwrap_or_default().into(),
+                )
             });
-        let legend = Drawing::legend(styles.into_iter().filter_map(entry).chain(struck).collect(), width);
+        let legend = Drawing::legend(
+            styles.into_iter().filter_map(entry).chain(struck).collect(),
+            width,
+        );
         // The rows keep their height when the first entry appears.
-        Drawing { height: legend.height.max(HEADER_PX), ..legend }
+        Drawing {
+            height: legend.height.max(HEADER_PX),
+            ..legend
+        }
     }
 }
 
@@ -204,7 +324,12 @@ fn draw_cell(drawing: &mut Drawing, cell: &MatrixCell, rect: Rect, hue: Hue, is_
         }
     }
     if cell.look == CellStyle::Struck {
-        drawing.line((x + 2.0, y + h - 2.0), (x + w - 2.0, y + 2.0), 1.2, ColourRole::Bad);
+        drawing.line(
+            (x + 2.0, y + h - 2.0),
+            (x + w - 2.0, y + 2.0),
+            1.2,
+            ColourRole::Bad,
+        );
     }
     if is_changed && cell.look != CellStyle::Empty {
         drawing.outline(rect, 4.0, 3.0, ColourRole::ink(hue));
@@ -215,9 +340,18 @@ fn draw_cell(drawing: &mut Drawing, cell: &MatrixCell, rect: Rect, hue: Hue, is_
     }
     drawing.text((x + w / 2.0, y + h / 2.0), &cell.text, font);
     if let Some(was) = &cell.was {
-        let font = Font::MUTED.sized(10.5).in_ink(ColourRole::Bad).with_halo().right_aligned();
+        let font = Font::MUTED
+            .sized(10.5)
+            .in_ink(ColourRole::Bad)
+            .with_halo()
+            .right_aligned();
         drawing.text((x + w, y + 2.0), was, font);
-        drawing.line((x + w - font.width(was) - 1.0, y + 2.0), (x + w + 1.0, y + 2.0), 1.0, ColourRole::Bad);
+        drawing.line(
+            (x + w - font.width(was) - 1.0, y + 2.0),
+            (x + w + 1.0, y + 2.0),
+            1.0,
+            ColourRole::Bad,
+        );
     }
 }
 
@@ -227,6 +361,12 @@ fn draw_pin(drawing: &mut Drawing, style: PinStyle, (x, y): Point, height: f32) 
     match style {
         PinStyle::Line => drawing.line((x, y - height), (x, y), 2.5, ColourRole::Text),
         PinStyle::Filled => drawing.add(Shape::Polygon(wedge(x - 6.0)), ColourRole::Muted),
-        PinStyle::Open => drawing.add(Shape::Outline { points: wedge(x + 6.0), width: 1.1 }, ColourRole::Muted),
+        PinStyle::Open => drawing.add(
+            Shape::Outline {
+                points: wedge(x + 6.0),
+                width: 1.1,
+            },
+            ColourRole::Muted,
+        ),
     }
 }

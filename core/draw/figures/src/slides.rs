@@ -50,7 +50,8 @@ pub struct Slide {
     pub seconds: f32,
 }
 
-/// Fails with a clause for the user if the run has no steps, or too many. Without a `detail`, every event is drawn.
+/// Fails with a clause for the user if the run has no steps, or too many. Without a `detail`, every
+/// event is drawn.
 pub fn lay_out_slides(
     source: ViewSource<'_>,
     view_title: &str,
@@ -61,46 +62,104 @@ pub fn lay_out_slides(
     extend_to_arrivals(&mut steps, source.run);
     let (views, _) = views_at(source, view_title, &steps)?;
     let drawings = draw_views(&views, view_title);
-    let view_x = WIDTH - MARGIN - largest(drawings.iter().map(|drawing| drawing.width)).max(WIDTH / 3.0);
-    let lower_height = largest(drawings.iter().map(|drawing| drawing.height)).max(*LOWER_HEIGHT.start());
+    let view_x =
+        WIDTH - MARGIN - largest(drawings.iter().map(|drawing| drawing.width)).max(WIDTH / 3.0);
+    let lower_height =
+        largest(drawings.iter().map(|drawing| drawing.height)).max(*LOWER_HEIGHT.start());
     let lower_y = HEIGHT - MARGIN / 2.0 - lower_height;
     let sentences = draw_sentences(&steps, &story, (view_x - 2.5 * MARGIN, lower_height - 8.0));
-    let mut diagrams =
-        DiagramSeries::new(source, &story, &steps, detail, (WIDTH - 2.0 * MARGIN, lower_y - TITLE_HEIGHT - 8.0));
+    let mut diagrams = DiagramSeries::new(
+        source,
+        &story,
+        &steps,
+        detail,
+        (WIDTH - 2.0 * MARGIN, lower_y - TITLE_HEIGHT - 8.0),
+    );
     let slide = |(index, (drawing, sentence))| {
         let mut page = Drawing::new(WIDTH, HEIGHT);
-        draw_title(&mut page, &story.title, &format!("{} / {}", index + 1, steps.len()));
+        draw_title(
+            &mut page,
+            &story.title,
+            &format!("{} / {}", index + 1, steps.len()),
+        );
         let diagram = diagrams.advance_to(index);
-        page.place(Drawing { items: diagram.items, ..Drawing::default() }, (MARGIN, TITLE_HEIGHT));
-        page.line((MARGIN, lower_y - 6.0), (WIDTH - MARGIN, lower_y - 6.0), 1.0, ColourRole::Grid);
+        page.place(
+            Drawing {
+                items: diagram.items,
+                ..Drawing::default()
+            },
+            (MARGIN, TITLE_HEIGHT),
+        );
+        page.line(
+            (MARGIN, lower_y - 6.0),
+            (WIDTH - MARGIN, lower_y - 6.0),
+            1.0,
+            ColourRole::Grid,
+        );
         page.place(sentence, (MARGIN, lower_y + 8.0));
         page.place(drawing, (view_x, lower_y));
         page.items.iter_mut().for_each(|item| item.part = None);
-        let clip = diagram.clip.map(|clip| Rect { x: clip.x + MARGIN, y: clip.y + TITLE_HEIGHT, ..clip });
-        let scene = Scene { clip, height: HEIGHT, ..page.into_scene(Some(FigurePreset::Slide.width_mm())) };
-        Slide { scene, seconds: 2.0 + 0.25 * steps[index].event.step.says.split_whitespace().count() as f32 }
+        let clip = diagram.clip.map(|clip| Rect {
+            x: clip.x + MARGIN,
+            y: clip.y + TITLE_HEIGHT,
+            ..clip
+        });
+        let scene = Scene {
+            clip,
+            height: HEIGHT,
+            ..page.into_scene(Some(FigurePreset::Slide.width_mm()))
+        };
+        Slide {
+            scene,
+            seconds: 2.0 + 0.25 * steps[index].event.step.says.split_whitespace().count() as f32,
+        }
     };
-    Ok(drawings.into_iter().zip(sentences).enumerate().map(slide).collect())
+    Ok(drawings
+        .into_iter()
+        .zip(sentences)
+        .enumerate()
+        .map(slide)
+        .collect())
 }
 
 /// A name for one page's file, such as `talk-07.png`. Such names sort in the order of the pages.
 pub fn png_name(stem: &str, index: usize, count: usize) -> String {
-    format!("{stem}-{:0digits$}.png", index + 1, digits = count.to_string().len().max(2))
+    format!(
+        "{stem}-{:0digits$}.png",
+        index + 1,
+        digits = count.to_string().len().max(2)
+    )
 }
 
 fn draw_title(page: &mut Drawing, title: &str, number: &str) {
     let font = Font::NAME.sized(22.0);
     let shrink = ((WIDTH - 6.0 * MARGIN) / font.width(title).max(1.0)).min(1.0);
-    page.text((MARGIN + 4.0, TITLE_HEIGHT * 0.55), title, font.sized(font.size * shrink));
-    page.text((WIDTH - MARGIN, TITLE_HEIGHT * 0.55), number, Font::MUTED.right_aligned());
+    page.text(
+        (MARGIN + 4.0, TITLE_HEIGHT * 0.55),
+        title,
+        font.sized(font.size * shrink),
+    );
+    page.text(
+        (WIDTH - MARGIN, TITLE_HEIGHT * 0.55),
+        number,
+        Font::MUTED.right_aligned(),
+    );
 }
 
 /// All are scaled alike: they shrink if one is too large, and grow if all are small.
 fn draw_views(views: &[View], title: &str) -> Vec<Drawing> {
     let room = (VIEW_WIDTH_MAX, LOWER_HEIGHT.end() - VIEW_HEADING_PX);
     let drawings = Vec::from_iter(views.iter().map(|view| view.draw(room)));
-    let excess = largest(drawings.iter().map(|drawing| (drawing.width / room.0).max(drawing.height / room.1)));
-    let factor = if excess > 1.0 { 1.0 / excess } else { (ENLARGED_SHARE / excess).clamp(1.0, ENLARGEMENT_MAX) };
+    let excess = largest(
+        drawings
+            .iter()
+            .map(|drawing| (drawing.width / room.0).max(drawing.height / room.1)),
+    );
+    let factor = if excess > 1.0 {
+        1.0 / excess
+    } else {
+        (ENLARGED_SHARE / excess).clamp(1.0, ENLARGEMENT_MAX)
+    };
     let with_heading = |drawing: Drawing| {
         let mut headed = Drawing::default();
         headed.text((0.0, VIEW_HEADING_PX / 2.0), title, Font::MUTED.bold());

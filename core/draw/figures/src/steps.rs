@@ -22,33 +22,57 @@ pub(crate) struct Step {
 pub(crate) fn steps_of(run: &Run, story: &Story) -> Vec<Step> {
     let (resolved, trace) = (ResolvedSteps::with_story(run, story), run.trace());
     let step = |(index, stop): (usize, RecordId)| {
-        let next = resolved.events.get(index + 1).map_or(trace.len(), |next| next.id);
+        let next = resolved
+            .events
+            .get(index + 1)
+            .map_or(trace.len(), |next| next.id);
         // An author's sentence also tells what the event leads to, unless the next step does.
-        let enclosing = story.step_of(stop).map(|step| &story.steps[step]).filter(|step| !step.is_folded);
+        let enclosing = story
+            .step_of(stop)
+            .map(|step| &story.steps[step])
+            .filter(|step| !step.is_folded);
         let is_continued = next < trace.len() && story.step_of(next) == story.step_of(stop);
         let is_extended = !is_continued && !resolved.events[index].is_automatic();
-        let stop = enclosing.filter(|_| is_extended).map_or(stop, |step| step.end.max(stop));
+        let stop = enclosing
+            .filter(|_| is_extended)
+            .map_or(stop, |step| step.end.max(stop));
         // What happens in the same instant belongs to it, such as the copies of a broadcast.
         let end = trace.count_until(trace.record(stop).at_us).min(next);
-        Step { event: resolved.events[index].clone(), end, end_us: trace.record(end - 1).at_us }
+        Step {
+            event: resolved.events[index].clone(),
+            end,
+            end_us: trace.record(end - 1).at_us,
+        }
     };
-    resolved.stops(story).into_iter().enumerate().map(step).collect()
+    resolved
+        .stops(story)
+        .into_iter()
+        .enumerate()
+        .map(step)
+        .collect()
 }
 
-/// Lets the messages that each step has just sent travel, so that a diagram has their arrows. After an author's step
-/// they stop short of the first arrival, which the sentence may not tell.
+/// Lets the messages that each step has just sent travel, so that a diagram has their arrows. After
+/// an author's step they stop short of the first arrival, which the sentence may not tell.
 pub(crate) fn extend_to_arrivals(steps: &mut [Step], run: &Run) {
     let (mut cursor, trace) = (run.fork(), run.trace());
     for index in 0..steps.len().min(STEPS_MAX) {
-        let limit_us =
-            steps.get(index + 1).map_or(run.now_us(), |next| trace.record(next.event.id).at_us.saturating_sub(1));
+        let limit_us = steps.get(index + 1).map_or(run.now_us(), |next| {
+            trace.record(next.event.id).at_us.saturating_sub(1)
+        });
         let step = &mut steps[index];
         cursor.seek(step.end);
-        let just_sent =
-            cursor.frame().in_flight.into_iter().filter(|flight| flight.sent_us == step.end_us && !flight.link);
+        let just_sent = cursor
+            .frame()
+            .in_flight
+            .into_iter()
+            .filter(|flight| flight.sent_us == step.end_us && !flight.link);
         let arrivals = just_sent.map(|flight| flight.arrive_us);
-        let until_us =
-            if step.event.is_automatic() { arrivals.max() } else { arrivals.min().map(|us| us.saturating_sub(1)) };
+        let until_us = if step.event.is_automatic() {
+            arrivals.max()
+        } else {
+            arrivals.min().map(|us| us.saturating_sub(1))
+        };
         let until_us = until_us.unwrap_or(0).min(limit_us);
         if until_us > step.end_us {
             (step.end, step.end_us) = (trace.count_until(until_us), until_us);
@@ -68,12 +92,20 @@ pub(crate) fn views_at(
 ) -> Result<(Vec<View>, &'static str), String> {
     let first = steps.first().ok_or("this run has no steps")?;
     if steps.len() > STEPS_MAX {
-        return Err(format!("this run has {} steps, but at most {STEPS_MAX} can be drawn", steps.len()));
+        return Err(format!(
+            "this run has {} steps, but at most {STEPS_MAX} can be drawn",
+            steps.len()
+        ));
     }
     let mut run = source.run.fork();
     let mut view_at = |position| {
         run.seek(position);
-        ViewSource { run: &run, selected: [None; 2], ..source }.view(title)
+        ViewSource {
+            run: &run,
+            selected: [None; 2],
+            ..source
+        }
+        .view(title)
     };
     let start = view_at(source.run.trace().count_until(0).min(first.event.id));
     let (mut views, mut note) = (Vec::new(), "");
@@ -93,8 +125,21 @@ pub(crate) fn draw_sentence(number: usize, text: &str, font: Font, width: f32) -
     let mut sentence = Drawing::new(width - indent, 0.0);
     sentence.append_paragraph(text, font);
     let mut drawing = Drawing::default();
-    drawing.add(Shape::Disc { at: centre, r: radius }, ColourRole::Text);
-    drawing.text(centre, &number.to_string(), font.sized(font.size - 1.0).bold().centred().in_ink(ColourRole::Paper));
+    drawing.add(
+        Shape::Disc {
+            at: centre,
+            r: radius,
+        },
+        ColourRole::Text,
+    );
+    drawing.text(
+        centre,
+        &number.to_string(),
+        font.sized(font.size - 1.0)
+            .bold()
+            .centred()
+            .in_ink(ColourRole::Paper),
+    );
     drawing.place(sentence, (indent, 0.0));
     drawing
 }

@@ -39,26 +39,47 @@ fn chips_of(cell: &Cell) -> Vec<Chip> {
 impl Table {
     /// `None` if the panel is a drawing.
     pub(crate) fn from_panel(panel: &Panel) -> Option<Table> {
-        let headed = |columns: &[String]| once(String::new()).chain(columns.iter().cloned()).collect();
+        let headed =
+            |columns: &[String]| once(String::new()).chain(columns.iter().cloned()).collect();
         let row = |header: &str, cells: &[Cell]| {
-            ChipRow::new(once(vec![Chip::bold(header)]).chain(cells.iter().map(chips_of)).collect())
+            ChipRow::new(
+                once(vec![Chip::bold(header)])
+                    .chain(cells.iter().map(chips_of))
+                    .collect(),
+            )
         };
         let (columns, rows) = match panel {
             Panel::Chips { columns, rows, .. } => (columns.clone(), rows.clone()),
-            Panel::Table { columns, rows, .. } => {
-                (headed(columns), rows.iter().map(|(header, cells)| row(header, cells)).collect())
-            }
-            Panel::Things { columns, rows, .. } => {
-                (headed(columns), rows.iter().map(|thing| row(&thing.name, &thing.cells)).collect())
-            }
+            Panel::Table { columns, rows, .. } => (
+                headed(columns),
+                rows.iter()
+                    .map(|(header, cells)| row(header, cells))
+                    .collect(),
+            ),
+            Panel::Things { columns, rows, .. } => (
+                headed(columns),
+                rows.iter()
+                    .map(|thing| row(&thing.name, &thing.cells))
+                    .collect(),
+            ),
             Panel::Lists { lists, .. } => {
-                let length = lists.iter().map(|(_, cells)| cells.len()).max().unwrap_or(0);
+                let length = lists
+                    .iter()
+                    .map(|(_, cells)| cells.len())
+                    .max()
+                    .unwrap_or(0);
                 let row = |i| {
                     ChipRow::new(
-                        lists.iter().map(|(_, cells)| cells.get(i).map(chips_of).unwrap_or_default()).collect(),
+                        lists
+                            .iter()
+                            .map(|(_, cells)| cells.get(i).map(chips_of).unwrap_or_default())
+                            .collect(),
                     )
                 };
-                (lists.iter().map(|(heading, _)| heading.clone()).collect(), (0..length).map(row).collect())
+                (
+                    lists.iter().map(|(heading, _)| heading.clone()).collect(),
+                    (0..length).map(row).collect(),
+                )
             }
             _ => return None,
         };
@@ -67,35 +88,70 @@ impl Table {
 
     /// Highlights the rows that an earlier state lacks, instead of the current one.
     pub(crate) fn mark_changes(&mut self, previous: &Table) {
-        let texts = |row: &ChipRow| Vec::from_iter(row.cells.iter().flatten().map(|chip| chip.text.clone()));
+        let texts = |row: &ChipRow| {
+            Vec::from_iter(row.cells.iter().flatten().map(|chip| chip.text.clone()))
+        };
         let known = std::collections::BTreeSet::from_iter(previous.rows.iter().map(texts));
         for row in &mut self.rows {
             row.is_current = !known.contains(&texts(row));
         }
     }
 
-    /// Returns the area of each drawn row too. If not all rows fit, those up to the current one are drawn.
+    /// Returns the area of each drawn row too. If not all rows fit, those up to the current one are
+    /// drawn.
     pub(crate) fn draw(&self, (width, height): Point) -> (Drawing, Vec<Rect>) {
-        let focus = self.rows.iter().rposition(|row| row.is_current).unwrap_or(0);
+        let focus = self
+            .rows
+            .iter()
+            .rposition(|row| row.is_current)
+            .unwrap_or(0);
         let skipped = focus.saturating_sub(ROWS_MAX);
         let rows = &self.rows[skipped..self.rows.len().min(focus + ROWS_MAX)];
-        let header = ChipRow::new(self.columns.iter().map(|column| vec![Chip::muted(column)]).collect());
+        let header = ChipRow::new(
+            self.columns
+                .iter()
+                .map(|column| vec![Chip::muted(column)])
+                .collect(),
+        );
         let widths = column_widths(&Vec::from_iter(once(&header).chain(rows)), width);
-        let mut table = if self.columns.is_empty() { Drawing::default() } else { draw_row(&header, &widths) };
+        let mut table = if self.columns.is_empty() {
+            Drawing::default()
+        } else {
+            draw_row(&header, &widths)
+        };
         let mut drawn = Vec::from_iter(rows.iter().map(|row| draw_row(row, &widths)));
         let shown = rows_that_fit(&drawn, focus - skipped, height - table.height);
         let mut areas = Vec::new();
         for (row, drawing) in rows[shown.clone()].iter().zip(drawn.drain(shown.clone())) {
-            let area = Rect { x: 0.0, y: table.height, w: drawing.width, h: drawing.height };
+            let area = Rect {
+                x: 0.0,
+                y: table.height,
+                w: drawing.width,
+                h: drawing.height,
+            };
             if row.is_current {
-                table.add_translucent(lightcone_diagram::scene::Shape::Fill(area), ColourRole::tint(Hue::Blue), 0.45);
+                table.add_translucent(
+                    lightcone_diagram::scene::Shape::Fill(area),
+                    ColourRole::tint(Hue::Blue),
+                    0.45,
+                );
             }
-            table.line((0.0, area.y), (area.w, area.y), 1.0, ColourRole::tint(Hue::Black));
+            table.line(
+                (0.0, area.y),
+                (area.w, area.y),
+                1.0,
+                ColourRole::tint(Hue::Black),
+            );
             table.append(drawing, 0.0);
             areas.push(area);
         }
         if shown.len() < self.rows.len() {
-            let note = format!("Rows {} to {} of {}", skipped + shown.start + 1, skipped + shown.end, self.rows.len());
+            let note = format!(
+                "Rows {} to {} of {}",
+                skipped + shown.start + 1,
+                skipped + shown.end,
+                self.rows.len()
+            );
             table.append_paragraph(&note, Font::MUTED);
         }
         (table, areas)
@@ -108,20 +164,38 @@ fn rows_that_fit(rows: &[Drawing], focus: usize, room: f32) -> Range<usize> {
         return 0..rows.len();
     }
     let fits = |range| height(range) <= room - LINE_PX;
-    let start = (0..focus).find(|&start| fits(start..focus + 1)).unwrap_or(focus);
-    start..(focus + 1..=rows.len()).rfind(|&end| fits(start..end)).unwrap_or(focus + 1)
+    let start = (0..focus)
+        .find(|&start| fits(start..focus + 1))
+        .unwrap_or(focus);
+    start
+        ..(focus + 1..=rows.len())
+            .rfind(|&end| fits(start..end))
+            .unwrap_or(focus + 1)
 }
 
 /// Narrows the widest columns until all fit.
 fn column_widths(rows: &[&ChipRow], room: f32) -> Vec<f32> {
     let count = rows.iter().map(|row| row.cells.len()).max().unwrap_or(0);
-    let cell_width = |chips: &Vec<Chip>| chips.iter().map(|chip| chip_width(chip, &chip.text) + CHIP_GAP).sum();
-    let natural = Vec::from_iter(
-        (0..count).map(|column| largest(rows.iter().filter_map(|row| row.cells.get(column)).map(cell_width))),
-    );
+    let cell_width = |chips: &Vec<Chip>| {
+        chips
+            .iter()
+            .map(|chip| chip_width(chip, &chip.text) + CHIP_GAP)
+            .sum()
+    };
+    let natural = Vec::from_iter((0..count).map(|column| {
+        largest(
+            rows.iter()
+                .filter_map(|row| row.cells.get(column))
+                .map(cell_width),
+        )
+    }));
     let mut limit = room;
     while limit > WRAPPED_COLUMN_MIN
-        && natural.iter().map(|width| width.min(limit) + 2.0 * CELL_PADDING).sum::<f32>() > room
+        && natural
+            .iter()
+            .map(|width| width.min(limit) + 2.0 * CELL_PADDING)
+            .sum::<f32>()
+            > room
     {
         limit -= 4.0;
     }
@@ -138,7 +212,11 @@ fn draw_row(row: &ChipRow, widths: &[f32]) -> Drawing {
         );
         x += width + 2.0 * CELL_PADDING;
     }
-    Drawing { width: x, height: drawing.height + ROW_PADDING, ..drawing }
+    Drawing {
+        width: x,
+        height: drawing.height + ROW_PADDING,
+        ..drawing
+    }
 }
 
 fn chip_font(chip: &Chip) -> Font {
@@ -150,7 +228,11 @@ fn chip_font(chip: &Chip) -> Font {
 }
 
 fn chip_padding(chip: &Chip) -> f32 {
-    if matches!(chip.style, ChipStyle::Text | ChipStyle::Bold) { 0.0 } else { CHIP_PADDING }
+    if matches!(chip.style, ChipStyle::Text | ChipStyle::Bold) {
+        0.0
+    } else {
+        CHIP_PADDING
+    }
 }
 
 fn chip_width(chip: &Chip, text: &str) -> f32 {
@@ -168,14 +250,23 @@ pub(crate) fn draw_chips(chips: &[Chip], width: f32) -> Drawing {
                 x = 0.0;
                 drawing.height += LINE_PX;
             }
-            let rect = Rect { x, y: drawing.height - LINE_PX + 0.5, w, h: LINE_PX - 1.0 };
+            let rect = Rect {
+                x,
+                y: drawing.height - LINE_PX + 0.5,
+                w,
+                h: LINE_PX - 1.0,
+            };
             match chip.style {
                 ChipStyle::Soft => drawing.fill(rect, 4.0, ColourRole::tint(chip.hue)),
                 ChipStyle::Filled => drawing.fill(rect, 4.0, ColourRole::ink(chip.hue)),
                 ChipStyle::Dashed => drawing.dashed_outline(rect, 4.0, ColourRole::ink(chip.hue)),
                 ChipStyle::Text | ChipStyle::Bold => {}
             }
-            drawing.text((x + chip_padding(chip), rect.y + rect.h / 2.0), &line, chip_font(chip));
+            drawing.text(
+                (x + chip_padding(chip), rect.y + rect.h / 2.0),
+                &line,
+                chip_font(chip),
+            );
             if chip.why.is_some() {
                 drawing.hotspot(rect, &chip.text, chip.why);
             }

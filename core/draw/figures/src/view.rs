@@ -13,7 +13,9 @@ use lightcone_diagram::scene::Point;
 use lightcone_engine::Run;
 use lightcone_spec::ClockLabels;
 use lightcone_trace::RecordId;
-use lightcone_trace::frame::{BusPanelData, CachePanelData, Frame, GraphEdge, GraphNode, MemoryLine, Panel, Status};
+use lightcone_trace::frame::{
+    BusPanelData, CachePanelData, Frame, GraphEdge, GraphNode, MemoryLine, Panel, Status,
+};
 
 /// The views that every lab has.
 pub const RELATION_VIEW: &str = "Relation";
@@ -77,7 +79,12 @@ pub fn panel_description(panel: &Panel) -> &str {
 
 fn slug(title: &str) -> String {
     let lower = title.to_lowercase();
-    Vec::from_iter(lower.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty())).join("-")
+    Vec::from_iter(
+        lower
+            .split(|c: char| !c.is_alphanumeric())
+            .filter(|word| !word.is_empty()),
+    )
+    .join("-")
 }
 
 impl<'a> ViewSource<'a> {
@@ -87,7 +94,12 @@ impl<'a> ViewSource<'a> {
         clocks: ClockLabels,
         selected: [Option<RecordId>; 2],
     ) -> ViewSource<'a> {
-        ViewSource { run, index, clocks, selected }
+        ViewSource {
+            run,
+            index,
+            clocks,
+            selected,
+        }
     }
 
     /// With the clocks of a summary, and nothing selected.
@@ -96,19 +108,39 @@ impl<'a> ViewSource<'a> {
     }
 
     fn charts(&self) -> Charts {
-        Charts::of(self.run, self.run.scenario().until_us.max(self.run.now_us()))
+        Charts::of(
+            self.run,
+            self.run.scenario().until_us.max(self.run.now_us()),
+        )
     }
 
     /// The lab's own views, then those of every lab, then each chart that has data.
     pub fn view_names(&self) -> Vec<ViewName> {
-        let mut titles = Vec::from_iter(self.run.views().iter().map(|panel| panel.title().to_string()));
-        titles.extend([CLUSTER_VIEW, RELATION_VIEW, CLOCK_TABLE_VIEW, CHARTS_VIEW].map(String::from));
-        titles.extend(self.charts().titles().map(|title| format!("{CHART_PREFIX}{title}")));
+        let mut titles = Vec::from_iter(
+            self.run
+                .views()
+                .iter()
+                .map(|panel| panel.title().to_string()),
+        );
+        titles
+            .extend([CLUSTER_VIEW, RELATION_VIEW, CLOCK_TABLE_VIEW, CHARTS_VIEW].map(String::from));
+        titles.extend(
+            self.charts()
+                .titles()
+                .map(|title| format!("{CHART_PREFIX}{title}")),
+        );
         let mut names: Vec<ViewName> = Vec::new();
         for title in titles {
             let id = slug(&title);
             let is_taken = id.is_empty() || names.iter().any(|name| name.id == id);
-            names.push(ViewName { id: if is_taken { format!("view-{}", names.len() + 1) } else { id }, title });
+            names.push(ViewName {
+                id: if is_taken {
+                    format!("view-{}", names.len() + 1)
+                } else {
+                    id
+                },
+                title,
+            });
         }
         names
     }
@@ -118,22 +150,32 @@ impl<'a> ViewSource<'a> {
         let (scenario, panels) = (self.run.scenario(), self.run.views());
         let screen = scenario.lab.spec().screen;
         let panel = |title: &str| panels.iter().find(|panel| panel.title() == title);
-        let lesson =
-            scenario.builtin().filter(|builtin| !builtin.is_introduction()).map_or(&[][..], |builtin| builtin.lesson);
-        let first_pane =
-            panel(screen.panes[0]).or(panels.first().filter(|_| !screen.panes.contains(&CLOCK_TABLE_VIEW)));
+        let lesson = scenario
+            .builtin()
+            .filter(|builtin| !builtin.is_introduction())
+            .map_or(&[][..], |builtin| builtin.lesson);
+        let first_pane = panel(screen.panes[0]).or(panels
+            .first()
+            .filter(|_| !screen.panes.contains(&CLOCK_TABLE_VIEW)));
         // A ring with one key that never moves would be the same on every slide.
-        let is_still =
-            matches!(first_pane, Some(Panel::Ring { keys, moves, .. }) if keys.len() < 2 && moves.is_empty());
+        let is_still = matches!(first_pane, Some(Panel::Ring { keys, moves, .. }) if keys.len() < 2 && moves.is_empty());
         let main = panel(screen.table).filter(|_| is_still).or(first_pane);
-        lesson.iter().find_map(|title| panel(title)).or(main).map_or(CLOCK_TABLE_VIEW, Panel::title).into()
+        lesson
+            .iter()
+            .find_map(|title| panel(title))
+            .or(main)
+            .map_or(CLOCK_TABLE_VIEW, Panel::title)
+            .into()
     }
 
     /// The view with a title. It is empty if the run does not have it at this moment.
     pub fn view(&self, title: &str) -> View {
         let (run, frame) = (self.run, self.run.frame());
-        let whole_table = (title == run.scenario().lab.spec().screen.table).then(|| run.unabridged_table()).flatten();
-        let panel = whole_table.or_else(|| run.views().into_iter().find(|panel| panel.title() == title));
+        let whole_table = (title == run.scenario().lab.spec().screen.table)
+            .then(|| run.unabridged_table())
+            .flatten();
+        let panel =
+            whole_table.or_else(|| run.views().into_iter().find(|panel| panel.title() == title));
         let panel = panel.or_else(|| match title {
             RELATION_VIEW => Some(self.relation_panel()),
             CLOCK_TABLE_VIEW => Some(self.clock_panel()),
@@ -141,32 +183,46 @@ impl<'a> ViewSource<'a> {
         });
         let content = match (panel, title) {
             (Some(panel), _) => return View::of_panel(run, &frame, &panel),
-            (_, CLUSTER_VIEW) => {
-                Content::Cluster(Cluster::new(run, self.index, &frame, &[]).with_messages(run, self.index, &frame))
-            }
+            (_, CLUSTER_VIEW) => Content::Cluster(
+                Cluster::new(run, self.index, &frame, &[]).with_messages(run, self.index, &frame),
+            ),
             (_, CHARTS_VIEW) => Content::Charts(self.charts()),
             _ => {
-                let chart = title.strip_prefix(CHART_PREFIX).map(|title| self.charts().only(title));
+                let chart = title
+                    .strip_prefix(CHART_PREFIX)
+                    .map(|title| self.charts().only(title));
                 chart
                     .filter(|chart| chart.titles().count() > 0)
                     .map_or(Content::Empty("Nothing yet.".into()), Content::Charts)
             }
         };
-        View { description: String::new(), conclusion: String::new(), content }
+        View {
+            description: String::new(),
+            conclusion: String::new(),
+            content,
+        }
     }
 }
 
 impl View {
     /// Whether a panel is a picture rather than a table.
     pub fn is_drawing(panel: &Panel) -> bool {
-        matches!(panel, Panel::Graph { .. } | Panel::Ring { .. } | Panel::Matrix { .. } | Panel::Caches { .. })
+        matches!(
+            panel,
+            Panel::Graph { .. } | Panel::Ring { .. } | Panel::Matrix { .. } | Panel::Caches { .. }
+        )
     }
 
     pub fn of_panel(run: &Run, frame: &Frame, panel: &Panel) -> View {
-        let (mut description, mut conclusion) = (panel_description(panel).to_string(), String::new());
+        let (mut description, mut conclusion) =
+            (panel_description(panel).to_string(), String::new());
         let content = match panel.clone() {
-            Panel::Graph { nodes, .. } if nodes.is_empty() => Content::Empty(std::mem::take(&mut description)),
-            Panel::Matrix { rows, .. } if rows.is_empty() => Content::Empty(std::mem::take(&mut description)),
+            Panel::Graph { nodes, .. } if nodes.is_empty() => {
+                Content::Empty(std::mem::take(&mut description))
+            }
+            Panel::Matrix { rows, .. } if rows.is_empty() => {
+                Content::Empty(std::mem::take(&mut description))
+            }
             Panel::Graph { nodes, edges, .. } => {
                 // A graph's description is about the current moment.
                 conclusion = std::mem::take(&mut description);
@@ -174,18 +230,39 @@ impl View {
             }
             Panel::Matrix { columns, rows, .. } => {
                 let processes = run.display_names().iter().zip(&frame.processes);
-                let crashed =
-                    processes.filter(|(_, process)| process.status == Status::Crashed).map(|(name, _)| name.as_str());
+                let crashed = processes
+                    .filter(|(_, process)| process.status == Status::Crashed)
+                    .map(|(name, _)| name.as_str());
                 Content::Matrix(Matrix::new(&columns, &rows, &Vec::from_iter(crashed)))
             }
-            Panel::Ring { title, members, keys, moves, .. } => {
+            Panel::Ring {
+                title,
+                members,
+                keys,
+                moves,
+                ..
+            } => {
                 let details = run.ring_details(&title);
                 conclusion.clone_from(&details.conclusion);
-                Content::Ring(Ring { members, keys, moves, details })
+                Content::Ring(Ring {
+                    members,
+                    keys,
+                    moves,
+                    details,
+                })
             }
-            Panel::Caches { caches, bus, memory, .. } => Content::Caches(caches, bus, memory),
+            Panel::Caches {
+                caches,
+                bus,
+                memory,
+                ..
+            } => Content::Caches(caches, bus, memory),
             other => {
-                if let Panel::Chips { conclusion: sentence, .. } = other {
+                if let Panel::Chips {
+                    conclusion: sentence,
+                    ..
+                } = other
+                {
                     conclusion = sentence;
                 }
                 match Table::from_panel(panel).filter(|table| !table.rows.is_empty()) {
@@ -195,10 +272,15 @@ impl View {
                 }
             }
         };
-        View { description, conclusion, content }
+        View {
+            description,
+            conclusion,
+            content,
+        }
     }
 
-    /// Makes it one of a series: it marks what has changed, and leaves out the past. Returns how changes are marked.
+    /// Makes it one of a series: it marks what has changed, and leaves out the past. Returns how
+    /// changes are marked.
     pub(crate) fn follow(&mut self, previous: &View) -> Option<&'static str> {
         match (&mut self.content, &previous.content) {
             (Content::Matrix(matrix), Content::Matrix(previous)) => {
@@ -207,7 +289,11 @@ impl View {
             }
             (Content::Table(table), previous) => {
                 let empty = Table::default();
-                table.mark_changes(if let Content::Table(previous) = previous { previous } else { &empty });
+                table.mark_changes(if let Content::Table(previous) = previous {
+                    previous
+                } else {
+                    &empty
+                });
                 Some("Shaded rows have changed.")
             }
             (Content::Caches(_, bus, _), _) => {
@@ -226,7 +312,8 @@ impl View {
         }
     }
 
-    /// Lays it out for a width and a height. The drawing is smaller if that is enough, and larger if it must be.
+    /// Lays it out for a width and a height. The drawing is smaller if that is enough, and larger
+    /// if it must be.
     pub fn draw(&self, room: Point) -> Drawing {
         match &self.content {
             Content::Empty(text) => Drawing::placeholder(text, room.0),

@@ -36,15 +36,24 @@ impl Execution {
     pub fn band_words(&self) -> Vec<String> {
         let sample = &self.events[..self.events.len().min(SAMPLED_EVENTS)];
         let roles = RoleReader::new(self);
-        let role = sample.iter().any(|event| roles.stated_role(event).is_some()).then_some(ROLE);
-        let term = sample.iter().any(|event| stated_term(event).is_some()).then_some(TERM);
+        let role = sample
+            .iter()
+            .any(|event| roles.stated_role(event).is_some())
+            .then_some(ROLE);
+        let term = sample
+            .iter()
+            .any(|event| stated_term(event).is_some())
+            .then_some(TERM);
         // For each word: its last value at each host, and how often it occurs and changes.
         let mut words: BTreeMap<String, (BTreeMap<u32, &str>, usize, usize)> = BTreeMap::new();
         for event in sample {
             for (word, value) in named_values(event) {
                 let (last, count, changes) = words.entry(word.to_lowercase()).or_default();
                 *count += 1;
-                *changes += usize::from(last.insert(event.host, value).is_some_and(|last| last != value));
+                *changes += usize::from(
+                    last.insert(event.host, value)
+                        .is_some_and(|last| last != value),
+                );
             }
         }
         let is_state = |word: &str| {
@@ -56,35 +65,55 @@ impl Execution {
         };
         let mut others: Vec<(usize, String)> = words
             .into_iter()
-            .filter(|(word, (_, count, changes))| is_state(word) && *changes > 0 && 2 * changes <= *count)
+            .filter(|(word, (_, count, changes))| {
+                is_state(word) && *changes > 0 && 2 * changes <= *count
+            })
             .map(|(word, (_, count, _))| (count, word))
             .collect();
         others.sort_by_key(|(count, _)| std::cmp::Reverse(*count));
-        let others = others.into_iter().take(OTHER_WORDS_MAX).map(|(_, word)| word);
-        role.into_iter().chain(term).map(String::from).chain(others).collect()
+        let others = others
+            .into_iter()
+            .take(OTHER_WORDS_MAX)
+            .map(|(_, word)| word);
+        role.into_iter()
+            .chain(term)
+            .map(String::from)
+            .chain(others)
+            .collect()
     }
 
-    /// Shows the value that follows `word` in the bands. `role` shows role and term, and an empty word nothing.
+    /// Shows the value that follows `word` in the bands. `role` shows role and term, and an empty
+    /// word nothing.
     pub fn set_bands(&mut self, word: &str) {
         self.band_word = word.trim().to_lowercase();
         let mut states = vec![HostState::default(); self.hosts.len()];
         let mut value_numbers: BTreeMap<String, usize> = BTreeMap::new();
         self.bands.clear();
         let roles = RoleReader::new(self);
-        for (n, event) in (0..).zip(&self.events).filter(|_| !self.band_word.is_empty()) {
+        for (n, event) in (0..)
+            .zip(&self.events)
+            .filter(|_| !self.band_word.is_empty())
+        {
             let state = &mut states[event.host as usize];
             let before = state.clone();
             state.update(event, &self.band_word, &roles);
             if *state != before {
                 let (wordings, tone) = state.describe(&self.band_word, &mut value_numbers);
-                self.bands.push(Band { event: n, wordings, tone });
+                self.bands.push(Band {
+                    event: n,
+                    wordings,
+                    tone,
+                });
             }
         }
     }
 
     /// Shows the role, or else the term, if the log has one.
     pub fn set_default_bands(&mut self) {
-        let word = self.band_words().into_iter().find(|word| [ROLE, TERM].contains(&word.as_str()));
+        let word = self
+            .band_words()
+            .into_iter()
+            .find(|word| [ROLE, TERM].contains(&word.as_str()));
         self.set_bands(&word.unwrap_or_default());
     }
 }
@@ -100,29 +129,46 @@ struct HostState {
 impl HostState {
     fn update(&mut self, event: &LogEvent, word: &str, roles: &RoleReader) {
         if word != ROLE && word != TERM {
-            let value = named_values(event).into_iter().find(|(name, _)| name.eq_ignore_ascii_case(word));
+            let value = named_values(event)
+                .into_iter()
+                .find(|(name, _)| name.eq_ignore_ascii_case(word));
             self.value = value.map(|(_, value)| value.into()).or(self.value.take());
             return;
         }
         let role = roles.stated_role(event);
-        // A process adopts any higher term that it sees, so a lower one is somebody else's, unless it starts again.
-        let term = stated_term(event).filter(|term| Some(*term) > self.term || role.is_some() && *term <= 1);
+        // A process adopts any higher term that it sees, so a lower one is somebody else's, unless
+        // it starts again.
+        let term = stated_term(event)
+            .filter(|term| Some(*term) > self.term || role.is_some() && *term <= 1);
         // Few logs say that a leader steps down, and two leaders would be a false alarm.
         if term.is_some() && self.term.is_some() && self.role.as_deref() == Some("leader") {
             self.role = None;
         }
         self.term = term.or(self.term);
-        self.role = role.map(str::to_lowercase).or(self.role.take()).filter(|_| word == ROLE);
+        self.role = role
+            .map(str::to_lowercase)
+            .or(self.role.take())
+            .filter(|_| word == ROLE);
     }
 
-    fn describe(&self, word: &str, value_numbers: &mut BTreeMap<String, usize>) -> (Vec<String>, BandTone) {
+    fn describe(
+        &self,
+        word: &str,
+        value_numbers: &mut BTreeMap<String, usize>,
+    ) -> (Vec<String>, BandTone) {
         let term = self.term.map(|term| term.to_string());
         let Some(role) = &self.role else {
             let value = self.value.clone().or(term).unwrap_or_default();
             let count = value_numbers.len();
             let tone = BandTone::Value(*value_numbers.entry(value.clone()).or_insert(count));
-            let (name, tone) = if word == ROLE { (TERM, BandTone::Idle) } else { (word, tone) };
-            let long = value.starts_with(|c: char| c.is_ascii_digit()).then(|| format!("{name} {value}"));
+            let (name, tone) = if word == ROLE {
+                (TERM, BandTone::Idle)
+            } else {
+                (word, tone)
+            };
+            let long = value
+                .starts_with(|c: char| c.is_ascii_digit())
+                .then(|| format!("{name} {value}"));
             return (long.into_iter().chain([value]).collect(), tone);
         };
         let letter = role[..1].to_uppercase();
@@ -132,23 +178,43 @@ impl HostState {
             "candidate" | "precandidate" => BandTone::Waiting,
             _ => BandTone::Idle,
         };
-        (term.map(|term| format!("{name}, term {term}")).into_iter().chain([name, letter]).collect(), tone)
+        (
+            term.map(|term| format!("{name}, term {term}"))
+                .into_iter()
+                .chain([name, letter])
+                .collect(),
+            tone,
+        )
     }
 }
 
 pub(super) fn prefix(event: &LogEvent) -> &str {
-    event.fields.iter().find(|(name, _)| name == PREFIX_FIELD).map_or("", |(_, value)| value)
+    event
+        .fields
+        .iter()
+        .find(|(name, _)| name == PREFIX_FIELD)
+        .map_or("", |(_, value)| value)
 }
 
-/// The event's fields, and the words in its text that have a value: `state=waiting`, `view 3`, `view to 4`.
+/// The event's fields, and the words in its text that have a value: `state=waiting`, `view 3`,
+/// `view to 4`.
 fn named_values(event: &LogEvent) -> Vec<(&str, &str)> {
-    let fields =
-        event.fields.iter().filter(|(name, value)| name != PREFIX_FIELD && Some(value.as_str()) != event.time());
-    let mut values: Vec<(&str, &str)> = fields.map(|(name, value)| (name.as_str(), value.as_str())).collect();
+    let fields = event
+        .fields
+        .iter()
+        .filter(|(name, value)| name != PREFIX_FIELD && Some(value.as_str()) != event.time());
+    let mut values: Vec<(&str, &str)> = fields
+        .map(|(name, value)| (name.as_str(), value.as_str()))
+        .collect();
     for tokens in [tokenize(prefix(event), 0), tokenize(&event.text, 0)] {
-        for (at, word) in tokens.iter().enumerate().filter(|(_, token)| !token.is_number) {
-            let is_value =
-                |token: &Token<'_>| token.is_attached() && (token.is_number || token.gap.contains([':', '=']));
+        for (at, word) in tokens
+            .iter()
+            .enumerate()
+            .filter(|(_, token)| !token.is_number)
+        {
+            let is_value = |token: &Token<'_>| {
+                token.is_attached() && (token.is_number || token.gap.contains([':', '=']))
+            };
             match &tokens[at + 1..] {
                 [value, ..] if is_value(value) => values.push((word.text, value.text)),
                 [link, value, ..] if link.is("to") && value.is_number || link.is("is") => {
@@ -163,6 +229,8 @@ fn named_values(event: &LogEvent) -> Vec<(&str, &str)> {
 
 /// The highest term in an event.
 fn stated_term(event: &LogEvent) -> Option<u64> {
-    let terms = named_values(event).into_iter().filter(|(word, _)| TERM_KEYS.contains(word) || *word == "T");
+    let terms = named_values(event)
+        .into_iter()
+        .filter(|(word, _)| TERM_KEYS.contains(word) || *word == "T");
     terms.filter_map(|(_, value)| value.parse().ok()).max()
 }

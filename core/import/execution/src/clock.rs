@@ -18,7 +18,12 @@ impl VectorClock {
         if entries.iter().any(|(_, entry)| *entry > u32::MAX.into()) {
             return VectorClock(Entries::U64(Box::new(entries.into())));
         }
-        VectorClock(Entries::U32(entries.iter().map(|(host, entry)| (*host, *entry as u32)).collect()))
+        VectorClock(Entries::U32(
+            entries
+                .iter()
+                .map(|(host, entry)| (*host, *entry as u32))
+                .collect(),
+        ))
     }
 
     pub fn len(&self) -> usize {

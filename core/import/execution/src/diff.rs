@@ -4,24 +4,31 @@ use crate::{Execution, LogEvent};
 use std::collections::BTreeMap;
 
 impl Execution {
-    /// The indices of the first differing event in both executions, with `None` for a side that lacks it.
+    /// The indices of the first differing event in both executions, with `None` for a side that
+    /// lacks it.
     ///
-    /// Each host's events are compared in order, by text and clock. The difference with the lowest logical step wins.
+    /// Each host's events are compared in order, by text and clock. The difference with the lowest
+    /// logical step wins.
     pub fn first_difference(&self, other: &Execution) -> Option<[Option<u32>; 2]> {
         let both = [self, other];
         let host_events = both.map(Execution::by_host);
         let placements = both.map(Execution::placements);
         let names: BTreeMap<&str, [Option<usize>; 2]> =
-            both.iter().enumerate().fold(BTreeMap::new(), |mut names, (side, execution)| {
-                for (host_index, host) in execution.hosts.iter().enumerate() {
-                    names.entry(host.as_str()).or_default()[side] = Some(host_index);
-                }
-                names
-            });
+            both.iter()
+                .enumerate()
+                .fold(BTreeMap::new(), |mut names, (side, execution)| {
+                    for (host_index, host) in execution.hosts.iter().enumerate() {
+                        names.entry(host.as_str()).or_default()[side] = Some(host_index);
+                    }
+                    names
+                });
         let event = |side: usize, n: u32| &both[side].events[n as usize];
         let differences = names.values().filter_map(|host_indices| {
-            let list =
-                |side: usize| host_indices[side].map_or(&[][..], |host_index| host_events[side][host_index].as_slice());
+            let list = |side: usize| {
+                host_indices[side].map_or(&[][..], |host_index| {
+                    host_events[side][host_index].as_slice()
+                })
+            };
             let (one, two) = (list(0), list(1));
             let same = one.iter().zip(two).take_while(|(a, b)| {
                 let (a, b) = (event(0, **a), event(1, **b));
@@ -29,14 +36,22 @@ impl Execution {
             });
             let common_len = same.count();
             let found = [one.get(common_len).copied(), two.get(common_len).copied()];
-            let step = (0..2).filter_map(|side| Some(placements[side][found[side]? as usize].step)).min()?;
+            let step = (0..2)
+                .filter_map(|side| Some(placements[side][found[side]? as usize].step))
+                .min()?;
             Some((step, found))
         });
-        differences.min_by_key(|(step, _)| *step).map(|(_, found)| found)
+        differences
+            .min_by_key(|(step, _)| *step)
+            .map(|(_, found)| found)
     }
 }
 
 /// An event's clock, keyed by host name.
 fn clock_by_host_name<'a>(execution: &'a Execution, event: &LogEvent) -> BTreeMap<&'a str, u64> {
-    event.clock.iter().map(|(host, entry)| (execution.hosts[host as usize].as_str(), entry)).collect()
+    event
+        .clock
+        .iter()
+        .map(|(host, entry)| (execution.hosts[host as usize].as_str(), entry))
+        .collect()
 }

@@ -44,7 +44,13 @@ pub struct Warning {
 impl Warning {
     /// Replaces control characters, so that names quoted from the log cannot break the line.
     pub fn new(line: usize, message: &str) -> Warning {
-        Warning { line, what: message.chars().map(|c| if c.is_control() { ' ' } else { c }).collect() }
+        Warning {
+            line,
+            what: message
+                .chars()
+                .map(|c| if c.is_control() { ' ' } else { c })
+                .collect(),
+        }
     }
 }
 
@@ -58,7 +64,8 @@ pub enum ClockKind {
     Messages,
     /// Only Lamport clocks. Across hosts, they can rule out happened-before but never prove it.
     Lamport,
-    /// No clocks. Messages are guessed from the wording, and events that they do not link have no known relation.
+    /// No clocks. Messages are guessed from the wording, and events that they do not link have no
+    /// known relation.
     Inferred,
 }
 
@@ -100,8 +107,8 @@ pub struct InferredMessage {
 pub struct Execution {
     /// The delimiter's `trace` group, if it has one.
     pub label: String,
-    /// In the order of their first events or of the entries of list clocks, or by name for [`ClockKind::Inferred`]. Later
-    /// executions follow the log's first one.
+    /// In the order of their first events or of the entries of list clocks, or by name for
+    /// [`ClockKind::Inferred`]. Later executions follow the log's first one.
     pub hosts: Vec<String>,
     /// In log order, or in the order of drawing for [`ClockKind::Inferred`].
     pub events: Vec<LogEvent>,
@@ -135,18 +142,30 @@ impl Execution {
         host_events
     }
 
-    /// The kind of the message that an event sends, if the log has message ids and the event has a field `type`.
+    /// The kind of the message that an event sends, if the log has message ids and the event has a
+    /// field `type`.
     pub fn message_kind(&self, send: u32) -> &str {
-        let fields = self.events[send as usize].fields.iter().filter(|_| self.clocks == ClockKind::Messages);
-        fields.filter(|(name, _)| name == "type").map(|(_, value)| value.as_str()).next().unwrap_or_default()
+        let fields = self.events[send as usize]
+            .fields
+            .iter()
+            .filter(|_| self.clocks == ClockKind::Messages);
+        fields
+            .filter(|(name, _)| name == "type")
+            .map(|(_, value)| value.as_str())
+            .next()
+            .unwrap_or_default()
     }
 
-    /// Whether the logged clocks count only writes. Each event then has its clock in the field `clock`, and
-    /// [`LogEvent::clock`] is computed from the arrows.
+    /// Whether the logged clocks count only writes. Each event then has its clock in the field
+    /// `clock`, and [`LogEvent::clock`] is computed from the arrows.
     pub fn has_version_vectors(&self) -> bool {
-        let is_vector = |(name, value): &(String, String)| name == CLOCK_FIELD && value.starts_with('(');
+        let is_vector =
+            |(name, value): &(String, String)| name == CLOCK_FIELD && value.starts_with('(');
         self.clocks == ClockKind::Messages
-            && self.events.first().is_some_and(|event| event.fields.iter().any(is_vector))
+            && self
+                .events
+                .first()
+                .is_some_and(|event| event.fields.iter().any(is_vector))
     }
 
     /// Puts the lanes in another order.
@@ -162,11 +181,20 @@ impl Execution {
             return;
         }
         for event in &mut self.events {
-            let mut clock = Vec::from_iter(event.clock.iter().map(|(host, entry)| (new_ids[host as usize], entry)));
+            let mut clock = Vec::from_iter(
+                event
+                    .clock
+                    .iter()
+                    .map(|(host, entry)| (new_ids[host as usize], entry)),
+            );
             clock.sort_unstable();
             (event.host, event.clock) = (new_ids[event.host as usize], VectorClock::new(&clock));
         }
-        let ends = self.inferred.iter_mut().flat_map(|message| [&mut message.from, &mut message.to]);
-        ends.chain(self.lost.iter_mut().map(|(_, host)| host)).for_each(|host| *host = new_ids[*host as usize]);
+        let ends = self
+            .inferred
+            .iter_mut()
+            .flat_map(|message| [&mut message.from, &mut message.to]);
+        ends.chain(self.lost.iter_mut().map(|(_, host)| host))
+            .for_each(|host| *host = new_ids[*host as usize]);
     }
 }

@@ -2,7 +2,8 @@
 
 use crate::{ClockKind, Execution, LogEvent};
 
-/// Maximum number of events to compare pairwise if the clocks are inconsistent. Takes about a second.
+/// Maximum number of events to compare pairwise if the clocks are inconsistent. Takes about a
+/// second.
 pub const PAIRS_EVENTS_MAX: usize = 5_000;
 
 /// Counts of event pairs by causal relation.
@@ -39,9 +40,9 @@ struct LamportStamp {
 impl Execution {
     /// Counts ordered and concurrent pairs of events.
     ///
-    /// With consistent clocks, an event's entries give the number of its predecessors at each host. With inconsistent
-    /// clocks, all pairs are compared, unless there are more than [`PAIRS_EVENTS_MAX`] events: then the entries are
-    /// used anyway.
+    /// With consistent clocks, an event's entries give the number of its predecessors at each host.
+    /// With inconsistent clocks, all pairs are compared, unless there are more than
+    /// [`PAIRS_EVENTS_MAX`] events: then the entries are used anyway.
     pub fn pairs(&self) -> PairCounts {
         let pair_count = |n: u64| n * n.saturating_sub(1) / 2;
         let total = pair_count(self.events.len() as u64);
@@ -54,27 +55,52 @@ impl Execution {
             self.count_ordered_by_comparison()
         };
         if self.clocks == ClockKind::Inferred {
-            return PairCounts { happens_before, concurrent: 0, open: total - happens_before };
+            return PairCounts {
+                happens_before,
+                concurrent: 0,
+                open: total - happens_before,
+            };
         }
-        PairCounts { happens_before, concurrent: total - happens_before, open: 0 }
+        PairCounts {
+            happens_before,
+            concurrent: total - happens_before,
+            open: 0,
+        }
     }
 
     /// Events of one host are ordered. Events of different hosts with equal clocks are concurrent.
     fn count_lamport_pairs(&self, total: u64, pair_count: impl Fn(u64) -> u64) -> PairCounts {
-        let happens_before = self.by_host().iter().map(|list| pair_count(list.len() as u64)).sum::<u64>();
+        let happens_before = self
+            .by_host()
+            .iter()
+            .map(|list| pair_count(list.len() as u64))
+            .sum::<u64>();
         let mut stamps: Vec<LamportStamp> = self
             .lamport
             .iter()
             .zip(&self.events)
-            .map(|(value, event)| LamportStamp { clock: *value, host: event.host })
+            .map(|(value, event)| LamportStamp {
+                clock: *value,
+                host: event.host,
+            })
             .collect();
         stamps.sort_unstable();
         let concurrent_pairs = |stamps: &[LamportStamp]| {
-            let own = stamps.chunk_by(|a, b| a == b).map(|same| pair_count(same.len() as u64)).sum::<u64>();
+            let own = stamps
+                .chunk_by(|a, b| a == b)
+                .map(|same| pair_count(same.len() as u64))
+                .sum::<u64>();
             pair_count(stamps.len() as u64) - own
         };
-        let concurrent = stamps.chunk_by(|a, b| a.clock == b.clock).map(concurrent_pairs).sum::<u64>();
-        PairCounts { happens_before, concurrent, open: total - happens_before - concurrent }
+        let concurrent = stamps
+            .chunk_by(|a, b| a.clock == b.clock)
+            .map(concurrent_pairs)
+            .sum::<u64>();
+        PairCounts {
+            happens_before,
+            concurrent,
+            open: total - happens_before - concurrent,
+        }
     }
 
     /// The relation between two events, as far as the clocks determine it.
@@ -95,10 +121,15 @@ impl Execution {
         }
     }
 
-    /// Whether `one` happened before `other`: by log order on the same host, otherwise by the clock of `other`.
+    /// Whether `one` happened before `other`: by log order on the same host, otherwise by the clock
+    /// of `other`.
     pub fn is_before(&self, one: u32, other: u32) -> bool {
         let (a, b) = (&self.events[one as usize], &self.events[other as usize]);
-        if a.host == b.host { one < other } else { a.own_entry() > 0 && a.own_entry() <= b.entry(a.host) }
+        if a.host == b.host {
+            one < other
+        } else {
+            a.own_entry() > 0 && a.own_entry() <= b.entry(a.host)
+        }
     }
 
     fn count_ordered_by_entries(&self) -> u64 {
@@ -106,13 +137,19 @@ impl Execution {
             .by_host()
             .into_iter()
             .map(|list| {
-                let mut own: Vec<u64> = list.into_iter().map(|n| self.events[n as usize].own_entry()).collect();
+                let mut own: Vec<u64> = list
+                    .into_iter()
+                    .map(|n| self.events[n as usize].own_entry())
+                    .collect();
                 own.sort_unstable();
                 own
             })
             .collect();
         let predecessor_count = |event: &LogEvent| {
-            let known = event.clock.iter().map(|(host, entry)| own[host as usize].partition_point(|own| *own <= entry));
+            let known = event
+                .clock
+                .iter()
+                .map(|(host, entry)| own[host as usize].partition_point(|own| *own <= entry));
             // Exclude the event itself.
             known.sum::<usize>().saturating_sub(1) as u64
         };
@@ -124,7 +161,8 @@ impl Execution {
         for (n, a) in self.events.iter().enumerate() {
             for b in &self.events[n + 1..] {
                 // Events of one host are always ordered, whatever their clocks.
-                pairs += u64::from(a.host == b.host || is_clock_at_most(a, b) != is_clock_at_most(b, a));
+                pairs +=
+                    u64::from(a.host == b.host || is_clock_at_most(a, b) != is_clock_at_most(b, a));
             }
         }
         pairs
@@ -133,5 +171,7 @@ impl Execution {
 
 /// Whether each entry of one clock is at most that of another.
 fn is_clock_at_most(one: &LogEvent, other: &LogEvent) -> bool {
-    one.clock.iter().all(|(host, entry)| entry <= other.entry(host))
+    one.clock
+        .iter()
+        .all(|(host, entry)| entry <= other.entry(host))
 }

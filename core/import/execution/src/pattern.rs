@@ -32,29 +32,52 @@ struct MatchedLane {
 type PartialMatch = [Option<MatchedLane>; PATTERN_LANES_MAX];
 
 impl Execution {
-    /// Finds a pattern of messages, given as arrows (from lane, to lane) in the order they occur on each lane. Lanes
-    /// match any distinct hosts. Each later arrow must share a lane with an earlier one, or nothing matches.
+    /// Finds a pattern of messages, given as arrows (from lane, to lane) in the order they occur on
+    /// each lane. Lanes match any distinct hosts. Each later arrow must share a lane with an
+    /// earlier one, or nothing matches.
     ///
-    /// A match lists the send and receive of each arrow. There is at most one match per starting message.
+    /// A match lists the send and receive of each arrow. There is at most one match per starting
+    /// message.
     pub fn find_pattern(&self, arrows: &[(usize, usize)]) -> Vec<Vec<u32>> {
-        let is_valid_arrow = |(from, to): &(usize, usize)| from != to && *from.max(to) < PATTERN_LANES_MAX;
-        let Some((first, rest)) = arrows.split_first().filter(|_| arrows.iter().all(is_valid_arrow)) else {
+        let is_valid_arrow =
+            |(from, to): &(usize, usize)| from != to && *from.max(to) < PATTERN_LANES_MAX;
+        let Some((first, rest)) = arrows
+            .split_first()
+            .filter(|_| arrows.iter().all(is_valid_arrow))
+        else {
             return Vec::new();
         };
-        let (mut sent, mut received) = (vec![Vec::new(); self.hosts.len()], vec![Vec::new(); self.hosts.len()]);
+        let (mut sent, mut received) = (
+            vec![Vec::new(); self.hosts.len()],
+            vec![Vec::new(); self.hosts.len()],
+        );
         let mut messages: Vec<MessageEvents> = Vec::new();
         for (to, placement) in self.placements().into_iter().enumerate() {
-            messages.extend(placement.heard.iter().map(|(from, _)| MessageEvents { send: *from, receive: to as u32 }));
+            messages.extend(placement.heard.iter().map(|(from, _)| MessageEvents {
+                send: *from,
+                receive: to as u32,
+            }));
         }
         messages.sort_unstable();
-        messages.iter().for_each(|message| sent[self.host_index(message.send)].push(*message));
+        messages
+            .iter()
+            .for_each(|message| sent[self.host_index(message.send)].push(*message));
         messages.sort_unstable_by_key(|message| (message.receive, message.send));
-        messages.iter().for_each(|message| received[self.host_index(message.receive)].push(*message));
-        let search = PatternSearch { execution: self, arrows: rest, sent, received };
+        messages
+            .iter()
+            .for_each(|message| received[self.host_index(message.receive)].push(*message));
+        let search = PatternSearch {
+            execution: self,
+            arrows: rest,
+            sent,
+            received,
+        };
         let match_from = |message: &MessageEvents| {
             let lanes = search.try_extend([None; PATTERN_LANES_MAX], *first, *message)?;
             let mut events = vec![message.send, message.receive];
-            search.match_remaining(0, lanes, &mut events).then_some(events)
+            search
+                .match_remaining(0, lanes, &mut events)
+                .then_some(events)
         };
         messages.sort_unstable();
         messages.iter().filter_map(match_from).collect()
@@ -83,13 +106,23 @@ impl PatternSearch<'_> {
             if !fits {
                 return None;
             }
-            lanes[lane] = Some(MatchedLane { host, last_event: event });
+            lanes[lane] = Some(MatchedLane {
+                host,
+                last_event: event,
+            });
         }
         Some(lanes)
     }
 
-    fn match_remaining(&self, arrow_index: usize, lanes: PartialMatch, events: &mut Vec<u32>) -> bool {
-        let Some(&arrow) = self.arrows.get(arrow_index) else { return true };
+    fn match_remaining(
+        &self,
+        arrow_index: usize,
+        lanes: PartialMatch,
+        events: &mut Vec<u32>,
+    ) -> bool {
+        let Some(&arrow) = self.arrows.get(arrow_index) else {
+            return true;
+        };
         let (from, to) = arrow;
         let candidates = match (lanes[from], lanes[to]) {
             (Some(MatchedLane { host, last_event }), _) => {
@@ -103,8 +136,12 @@ impl PatternSearch<'_> {
             (None, None) => return false,
         };
         for message in candidates.iter().take(CANDIDATES_MAX) {
-            let used = events.chunks_exact(2).any(|pair| pair == [message.send, message.receive]);
-            let Some(next) = self.try_extend(lanes, arrow, *message).filter(|_| !used) else { continue };
+            let used = events
+                .chunks_exact(2)
+                .any(|pair| pair == [message.send, message.receive]);
+            let Some(next) = self.try_extend(lanes, arrow, *message).filter(|_| !used) else {
+                continue;
+            };
             events.extend([message.send, message.receive]);
             if self.match_remaining(arrow_index + 1, next, events) {
                 return true;

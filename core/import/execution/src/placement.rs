@@ -2,7 +2,8 @@
 
 use crate::{ClockKind, EventOrder, Execution, LogEvent};
 
-/// Up to this many events without clocks get a step each. In longer logs, consecutive events of different hosts share one.
+/// Up to this many events without clocks get a step each. In longer logs, consecutive events of
+/// different hosts share one.
 const SEQUENTIAL_EVENTS_MAX: usize = 20;
 
 /// An event's position in the diagram, and its incoming messages.
@@ -10,8 +11,9 @@ const SEQUENTIAL_EVENTS_MAX: usize = 20;
 pub struct EventPlacement {
     /// Position on the logical axis, counted from 1. Greater than that of every causal predecessor.
     pub step: u32,
-    /// Remote events that this host learns of here, without those implied by another. The flag is false if the real
-    /// source is missing from the log and the last event before it is used instead.
+    /// Remote events that this host learns of here, without those implied by another. The flag is
+    /// false if the real source is missing from the log and the last event before it is used
+    /// instead.
     pub heard: Vec<(u32, bool)>,
 }
 
@@ -19,14 +21,17 @@ impl Execution {
     /// Computes each event's position and incoming messages.
     pub fn placements(&self) -> Vec<EventPlacement> {
         let host_events = self.by_host();
-        let mut placements: Vec<EventPlacement> = vec![EventPlacement::default(); self.events.len()];
+        let mut placements: Vec<EventPlacement> =
+            vec![EventPlacement::default(); self.events.len()];
         match self.clocks {
             ClockKind::Vector => self.infer_messages(&host_events, &mut placements),
-            ClockKind::Messages | ClockKind::Inferred => {
-                self.messages.iter().for_each(|(from, to)| placements[*to as usize].heard.push((*from, true)))
-            }
+            ClockKind::Messages | ClockKind::Inferred => self
+                .messages
+                .iter()
+                .for_each(|(from, to)| placements[*to as usize].heard.push((*from, true))),
             ClockKind::Lamport => {
-                // Order by clock value, since an event may depend on any event with a smaller clock.
+                // Order by clock value, since an event may depend on any event with a smaller
+                // clock.
                 let mut values = self.lamport.clone();
                 values.sort_unstable();
                 values.dedup();
@@ -51,7 +56,8 @@ impl Execution {
     /// Assigns steps so that no event is to the left of an earlier one.
     fn assign_steps_in_order(&self, placements: &mut [EventPlacement]) {
         let (mut last, mut previous) = (vec![0; self.hosts.len()], 0_u32);
-        let shares_steps = self.clocks != ClockKind::Inferred || self.events.len() > SEQUENTIAL_EVENTS_MAX;
+        let shares_steps =
+            self.clocks != ClockKind::Inferred || self.events.len() > SEQUENTIAL_EVENTS_MAX;
         for (n, event) in (0..).zip(&self.events) {
             let last = &mut last[event.host as usize];
             *last = (*last).max(previous.saturating_sub(u32::from(shares_steps)));
@@ -80,7 +86,11 @@ impl Execution {
             let remaining_before = remaining;
             for (host, event_indices) in host_events.iter().enumerate() {
                 while let Some(&n) = event_indices.get(next[host]) {
-                    if placements[n as usize].heard.iter().any(|(source, _)| placements[*source as usize].step == 0) {
+                    if placements[n as usize]
+                        .heard
+                        .iter()
+                        .any(|(source, _)| placements[*source as usize].step == 0)
+                    {
                         break;
                     }
                     assign_step(placements, n, &mut last[host]);
@@ -89,15 +99,20 @@ impl Execution {
                 }
             }
             if remaining == remaining_before {
-                // The clocks form a cycle. Place the event that is first in the log, and drop its unplaced sources.
+                // The clocks form a cycle. Place the event that is first in the log, and drop its
+                // unplaced sources.
                 let heads = host_events
                     .iter()
                     .enumerate()
-                    .filter_map(|(host, event_indices)| Some((*event_indices.get(next[host])?, host)));
+                    .filter_map(|(host, event_indices)| {
+                        Some((*event_indices.get(next[host])?, host))
+                    });
                 let Some((n, host)) = heads.min() else { break };
                 let sources: Vec<(u32, bool)> = placements[n as usize].heard.clone();
-                placements[n as usize].heard =
-                    sources.into_iter().filter(|(source, _)| placements[*source as usize].step > 0).collect();
+                placements[n as usize].heard = sources
+                    .into_iter()
+                    .filter(|(source, _)| placements[*source as usize].step > 0)
+                    .collect();
                 assign_step(placements, n, &mut last[host]);
                 next[host] += 1;
                 remaining -= 1;
@@ -105,7 +120,12 @@ impl Execution {
         }
     }
 
-    fn message_sources(&self, host_events: &[Vec<u32>], previous: Option<&LogEvent>, n: u32) -> Vec<(u32, bool)> {
+    fn message_sources(
+        &self,
+        host_events: &[Vec<u32>],
+        previous: Option<&LogEvent>,
+        n: u32,
+    ) -> Vec<(u32, bool)> {
         let event = &self.events[n as usize];
         let advanced_entries = event.clock.iter().filter(|(host, entry)| {
             *host != event.host && previous.is_none_or(|previous| previous.entry(*host) < *entry)
@@ -113,13 +133,20 @@ impl Execution {
         let sources: Vec<CandidateSource> = advanced_entries
             .filter_map(|(host, entry)| {
                 let event_indices = &host_events[host as usize];
-                let known_count = event_indices.partition_point(|n| self.events[*n as usize].own_entry() <= entry);
-                Some(CandidateSource { host, entry, event: event_indices[known_count.checked_sub(1)?] })
+                let known_count = event_indices
+                    .partition_point(|n| self.events[*n as usize].own_entry() <= entry);
+                Some(CandidateSource {
+                    host,
+                    entry,
+                    event: event_indices[known_count.checked_sub(1)?],
+                })
             })
             .filter(|source| {
-                // Skip a source that was already known: the new events are all missing from the log.
-                previous
-                    .is_none_or(|previous| previous.entry(source.host) < self.events[source.event as usize].own_entry())
+                // Skip a source that was already known: the new events are all missing from the
+                // log.
+                previous.is_none_or(|previous| {
+                    previous.entry(source.host) < self.events[source.event as usize].own_entry()
+                })
             })
             .collect();
         let implies = |witness: &CandidateSource, source: &CandidateSource| {
@@ -133,11 +160,19 @@ impl Execution {
                     && (witness.event < source.event || !implies(source, witness))
             })
         });
-        direct.map(|source| (source.event, self.events[source.event as usize].own_entry() == source.entry)).collect()
+        direct
+            .map(|source| {
+                (
+                    source.event,
+                    self.events[source.event as usize].own_entry() == source.entry,
+                )
+            })
+            .collect()
     }
 }
 
-/// An event that may have sent a message, because the receiver's clock entry for its host has advanced.
+/// An event that may have sent a message, because the receiver's clock entry for its host has
+/// advanced.
 struct CandidateSource {
     host: u32,
     /// The receiver's new entry for `host`.
@@ -147,8 +182,12 @@ struct CandidateSource {
 }
 
 fn assign_step(placements: &mut [EventPlacement], n: u32, last_step: &mut u32) {
-    let latest_source_step =
-        placements[n as usize].heard.iter().map(|(source, _)| placements[*source as usize].step).max().unwrap_or(0);
+    let latest_source_step = placements[n as usize]
+        .heard
+        .iter()
+        .map(|(source, _)| placements[*source as usize].step)
+        .max()
+        .unwrap_or(0);
     *last_step = (*last_step).max(latest_source_step) + 1;
     placements[n as usize].step = *last_step;
 }

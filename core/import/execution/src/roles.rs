@@ -2,8 +2,8 @@
 
 use super::bands::prefix;
 use crate::text::{
-    BECOMING_STEMS, CAMPAIGN_STEMS, CHANGING_STEMS, FILLERS, HostNames, NEGATIONS, QUANTITIES, ROLES, Token,
-    WINNING_VERBS, Words, is_process_noun, tokenize,
+    BECOMING_STEMS, CAMPAIGN_STEMS, CHANGING_STEMS, FILLERS, HostNames, NEGATIONS, QUANTITIES,
+    ROLES, Token, WINNING_VERBS, Words, is_process_noun, tokenize,
 };
 use crate::{Execution, LogEvent};
 use std::collections::BTreeMap;
@@ -13,7 +13,8 @@ const ROLE_KEYS: Words = Words("role state status new_role new_state");
 const ARTICLES: Words = Words("a an the new now be been");
 const CHANGE_WORDS: Words = Words("role state status from back down up its my itself myself");
 const FINITE_VERBS: Words = Words("became becomes won wins has was");
-const OWN_SUBJECTS: Words = Words("i we it and then now just has have successfully state role info");
+const OWN_SUBJECTS: Words =
+    Words("i we it and then now just has have successfully state role info");
 const OTHER_SUBJECTS: Words = Words("another other someone who which that remote");
 /// Words that may follow a role. Any other makes it part of a name, as in "leader election".
 const ROLE_ENDINGS: Words = Words("state role mode term again because due since after as when");
@@ -28,8 +29,9 @@ pub(super) struct RoleReader {
 
 /// The tokens of the clause that leads up to a position.
 fn clause<'t, 'a>(tokens: &'t [Token<'a>], end: usize) -> &'t [Token<'a>] {
-    let start =
-        tokens[..=end].iter().rposition(|token| token.gap.contains([',', ';', '!']) || token.gap.contains(". "));
+    let start = tokens[..=end]
+        .iter()
+        .rposition(|token| token.gap.contains([',', ';', '!']) || token.gap.contains(". "));
     &tokens[start.unwrap_or(0)..end]
 }
 
@@ -47,18 +49,37 @@ impl RoleReader {
     pub(super) fn new(execution: &Execution) -> RoleReader {
         let usual_id = |events: Vec<u32>| {
             let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
-            let texts = events.iter().take(SAMPLED_EVENTS).map(|n| &*execution.events[*n as usize].text);
-            texts.filter_map(|text| leading_id(&tokenize(text, 0))).for_each(|id| *counts.entry(id).or_default() += 1);
+            let texts = events
+                .iter()
+                .take(SAMPLED_EVENTS)
+                .map(|n| &*execution.events[*n as usize].text);
+            texts
+                .filter_map(|text| leading_id(&tokenize(text, 0)))
+                .for_each(|id| *counts.entry(id).or_default() += 1);
             let total: usize = counts.values().sum();
-            counts.into_iter().find(|(_, count)| 2 * count > total).map(|(id, _)| id)
+            counts
+                .into_iter()
+                .find(|(_, count)| 2 * count > total)
+                .map(|(id, _)| id)
         };
         let ids = Vec::from_iter(execution.by_host().into_iter().map(usual_id));
         let mut users: BTreeMap<&str, usize> = BTreeMap::new();
-        ids.iter().flatten().for_each(|id| *users.entry(id).or_default() += 1);
-        // If only one process starts its sentences with an id, or two with the same, they talk about another.
-        let own_ids =
-            ids.iter().map(|id| id.filter(|id| users.len() > 1 && users[id] == 1).map(String::from)).collect();
-        RoleReader { names: HostNames::new(&execution.hosts), own_ids }
+        ids.iter()
+            .flatten()
+            .for_each(|id| *users.entry(id).or_default() += 1);
+        // If only one process starts its sentences with an id, or two with the same, they talk
+        // about another.
+        let own_ids = ids
+            .iter()
+            .map(|id| {
+                id.filter(|id| users.len() > 1 && users[id] == 1)
+                    .map(String::from)
+            })
+            .collect();
+        RoleReader {
+            names: HostNames::new(&execution.hosts),
+            own_ids,
+        }
     }
 
     /// The role that an event gives its own process. "AppendEntries from leader 1" gives none.
@@ -66,9 +87,10 @@ impl RoleReader {
         let tokens = tokenize(&event.text, 0);
         let stated = |at: usize| {
             let role = role_at(&tokens, at)?;
-            let is_followed_by_other =
-                tokens.get(at + 1).is_some_and(Token::is_attached) && self.names_other(&tokens[at + 1..], event.host);
-            (!is_followed_by_other && self.is_about_self(clause(&tokens, at), event.host)).then_some(role)
+            let is_followed_by_other = tokens.get(at + 1).is_some_and(Token::is_attached)
+                && self.names_other(&tokens[at + 1..], event.host);
+            (!is_followed_by_other && self.is_about_self(clause(&tokens, at), event.host))
+                .then_some(role)
         };
         let in_prefix = || {
             let tokens = tokenize(prefix(event), 0);
@@ -77,7 +99,10 @@ impl RoleReader {
                 tokens.get(at + 1).is_some_and(|next| {
                     next.is_attached()
                         && next.gap.contains(['=', ':', '@', '-'])
-                        && self.names.at_start(&tokens[at + 1..]).is_none_or(|(host, _)| host != event.host)
+                        && self
+                            .names
+                            .at_start(&tokens[at + 1..])
+                            .is_none_or(|(host, _)| host != event.host)
                 })
             };
             let is_topic = |at: usize| tokens.get(at + 1).is_some_and(|next| next.is("election"));
@@ -91,38 +116,53 @@ impl RoleReader {
                 .fields
                 .iter()
                 .find(|(name, value)| {
-                    (ROLE_KEYS.contains(name) || is_transition && name == "to") && ROLES.contains(value)
+                    (ROLE_KEYS.contains(name) || is_transition && name == "to")
+                        && ROLES.contains(value)
                 })
                 .map(|(_, value)| value.as_str())
         };
-        (0..tokens.len()).rev().find_map(stated).or_else(in_prefix).or_else(in_field)
+        (0..tokens.len())
+            .rev()
+            .find_map(stated)
+            .or_else(in_prefix)
+            .or_else(in_field)
     }
 
     /// Whether the tokens start with the name or id of a process other than `host`.
     fn names_other(&self, tokens: &[Token<'_>], host: u32) -> bool {
         match self.names.at_start(tokens) {
             Some((named, _)) => named != host,
-            None => leading_id(tokens).is_some_and(|id| Some(id) != self.own_ids[host as usize].as_deref()),
+            None => leading_id(tokens)
+                .is_some_and(|id| Some(id) != self.own_ids[host as usize].as_deref()),
         }
     }
 
     fn is_about_self(&self, clause: &[Token<'_>], host: u32) -> bool {
         (0..clause.len()).all(|at| {
             // In "got a vote from S2 in term 3 and becomes leader", neither number is the subject.
-            let governor = clause[..at].iter().rev().find(|token| !is_process_noun(token.text) && !token.is_number);
-            let is_object = governor
-                .is_some_and(|word| QUANTITIES.contains(word.text) && !Words("info debug of").contains(word.text));
+            let governor = clause[..at]
+                .iter()
+                .rev()
+                .find(|token| !is_process_noun(token.text) && !token.is_number);
+            let is_object = governor.is_some_and(|word| {
+                QUANTITIES.contains(word.text) && !Words("info debug of").contains(word.text)
+            });
             let is_count = clause.get(at + 1).is_some_and(|next| next.is("votes"));
             let word = clause[at].text;
-            let is_denied = NEGATIONS.contains(word) && word != "T" || OTHER_SUBJECTS.contains(word);
+            let is_denied =
+                NEGATIONS.contains(word) && word != "T" || OTHER_SUBJECTS.contains(word);
             // As in "anna became leader".
-            let is_subject = clause.get(at + 1).is_some_and(|verb| verb.gap == " " && FINITE_VERBS.contains(verb.text));
+            let is_subject = clause
+                .get(at + 1)
+                .is_some_and(|verb| verb.gap == " " && FINITE_VERBS.contains(verb.text));
             let is_stranger = is_subject
                 && !clause[at].is_number
                 && !OWN_SUBJECTS.contains(word)
                 && !is_process_noun(word)
                 && self.names.at_start(&clause[at..]).is_none();
-            !is_denied && !is_stranger && (is_object || is_count || !self.names_other(&clause[at..], host))
+            !is_denied
+                && !is_stranger
+                && (is_object || is_count || !self.names_other(&clause[at..], host))
         })
     }
 }
@@ -138,12 +178,22 @@ fn role_at<'a>(tokens: &[Token<'a>], at: usize) -> Option<&'a str> {
         " " => next.is_number || FILLERS.contains(next.text) || ROLE_ENDINGS.contains(next.text),
         gap => !["=", "'", "-"].contains(&gap),
     });
-    let mut before = tokens[..at].iter().rev().map(|token| token.text).skip_while(|word| ARTICLES.contains(word));
+    let mut before = tokens[..at]
+        .iter()
+        .rev()
+        .map(|token| token.text)
+        .skip_while(|word| ARTICLES.contains(word));
     let link = before.next().filter(|_| is_whole)?;
     if word.is("election") {
-        return WINNING_VERBS.contains(link).then_some("leader").or(CAMPAIGN_STEMS.starts(link).then_some("candidate"));
+        return WINNING_VERBS
+            .contains(link)
+            .then_some("leader")
+            .or(CAMPAIGN_STEMS.starts(link).then_some("candidate"));
     }
-    let is_taken = if ["->", "=>", "→"].iter().any(|arrow| word.gap.contains(arrow)) {
+    let is_taken = if ["->", "=>", "→"]
+        .iter()
+        .any(|arrow| word.gap.contains(arrow))
+    {
         ROLES.contains(link) || ROLE_KEYS.contains(link)
     } else if Words("is am m").contains(link) {
         before.next().is_none_or(|subject| {
@@ -161,7 +211,10 @@ fn role_at<'a>(tokens: &[Token<'a>], at: usize) -> Option<&'a str> {
     } else {
         // The voters say "elected a new leader" and "elected leader: anna".
         let is_vote = link.eq_ignore_ascii_case("elected")
-            && (!tokens[at - 1].is(link) || tokens.get(at + 1).is_some_and(|next| next.gap.contains(':')));
+            && (!tokens[at - 1].is(link)
+                || tokens
+                    .get(at + 1)
+                    .is_some_and(|next| next.gap.contains(':')));
         BECOMING_STEMS.starts(link) && !is_vote
     };
     is_taken.then_some(word.text)

@@ -12,8 +12,8 @@ enum QueryTerm {
 }
 
 impl Execution {
-    /// The indices of the events that match all terms of a query, ignoring case. A term is a word, a quoted phrase or
-    /// `field=value`, where `host` and `event` also count as fields.
+    /// The indices of the events that match all terms of a query, ignoring case. A term is a word,
+    /// a quoted phrase or `field=value`, where `host` and `event` also count as fields.
     pub fn find(&self, query: &str) -> Vec<u32> {
         let terms = parse_query(query);
         if terms.is_empty() {
@@ -27,7 +27,10 @@ impl Execution {
                 QueryTerm::Substring(words) => {
                     text.contains(words)
                         || host.contains(words)
-                        || event.fields.iter().any(|(_, value)| value.to_lowercase().contains(words))
+                        || event
+                            .fields
+                            .iter()
+                            .any(|(_, value)| value.to_lowercase().contains(words))
                 }
                 QueryTerm::Field(name, value) => {
                     (name == "host" && host == value)
@@ -48,7 +51,9 @@ fn parse_query(query: &str) -> Vec<QueryTerm> {
     for c in query.to_lowercase().chars().chain([' ']) {
         match c {
             '"' => quoted = !quoted,
-            '=' if !quoted && field.is_none() && !word.is_empty() => field = Some(std::mem::take(&mut word)),
+            '=' if !quoted && field.is_none() && !word.is_empty() => {
+                field = Some(std::mem::take(&mut word))
+            }
             c if c.is_whitespace() && !quoted => {
                 let word = std::mem::take(&mut word);
                 match field.take() {

@@ -1,4 +1,5 @@
-//! Reads the wording of a log's lines. The importers share this with the methods for times and bands.
+//! Reads the wording of a log's lines. The importers share this with the methods for times and
+//! bands.
 
 mod host_names;
 mod time;

@@ -1,4 +1,5 @@
-//! Says what a text seems to be, so that a file in the wrong place gets one sentence and not a parser's complaint.
+//! Says what a text seems to be, so that a file in the wrong place gets one sentence and not a
+//! parser's complaint.
 //!
 //! Binary files never get here: [`decode`](lightcone_base::decode) names them.
 
@@ -16,7 +17,8 @@ const SCENARIO_BYTES: usize = 4_000;
 /// Bytes at the start of a text that show any other kind.
 const HEAD_BYTES: usize = 20_000;
 
-const USE_A_LOG: &str = "use a log with one event on each line, or a trace from OpenTelemetry, Jaeger or Zipkin";
+const USE_A_LOG: &str =
+    "use a log with one event on each line, or a trace from OpenTelemetry, Jaeger or Zipkin";
 
 /// A kind of text other than a line-based log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -58,14 +60,16 @@ impl FileKind {
             .or_else(|| is_history(text).then_some(FileKind::History))
             .or_else(|| json::detect(text, head))
             .or_else(|| text::data(head))?;
-        // Clocks are stronger evidence than a few words or the shape of the lines, but JSON values can look like them.
+        // Clocks are stronger evidence than a few words or the shape of the lines, but JSON values
+        // can look like them.
         let has_clocks = match LogFormat::detect(head) {
-            Some(LogFormat::HostFirst | LogFormat::EventFirst | LogFormat::OneLine | LogFormat::Tlc) => {
-                !head.starts_with(['{', '`', '/'])
-            }
+            Some(
+                LogFormat::HostFirst | LogFormat::EventFirst | LogFormat::OneLine | LogFormat::Tlc,
+            ) => !head.starts_with(['{', '`', '/']),
             Some(LogFormat::Embedded(_)) => kind == FileKind::MemoryTrace,
             Some(LogFormat::JsonLines) => {
-                has_json_events(head) && (kind != FileKind::History || parse_with_best_model(text).is_err())
+                has_json_events(head)
+                    && (kind != FileKind::History || parse_with_best_model(text).is_err())
             }
             _ => false,
         };
@@ -76,11 +80,23 @@ impl FileKind {
     pub fn explain(self) -> String {
         let (name, advice) = match self {
             FileKind::Scenario => ("a scenario", "run it with lightcone run"),
-            FileKind::Svg => ("an SVG image", "if Lightcone drew it from a run, replay it with lightcone run"),
-            FileKind::Program => ("a Python program", "open it as a .py file in the page or with lightcone run"),
+            FileKind::Svg => (
+                "an SVG image",
+                "if Lightcone drew it from a run, replay it with lightcone run",
+            ),
+            FileKind::Program => (
+                "a Python program",
+                "open it as a .py file in the page or with lightcone run",
+            ),
             FileKind::History => ("a history of operations", "check it with lightcone history"),
-            FileKind::MemoryTrace => ("a memory trace", "open the file in the page or with lightcone memory-trace"),
-            FileKind::Spans => ("a trace from OpenTelemetry, Jaeger or Zipkin", "draw it with lightcone import"),
+            FileKind::MemoryTrace => (
+                "a memory trace",
+                "open the file in the page or with lightcone memory-trace",
+            ),
+            FileKind::Spans => (
+                "a trace from OpenTelemetry, Jaeger or Zipkin",
+                "draw it with lightcone import",
+            ),
             FileKind::Json => (
                 "JSON, but not a log, trace, history or scenario",
                 "convert it to OTLP JSON, or to objects with the keys host and event",
@@ -95,15 +111,24 @@ const fn unsupported(name: &'static str, advice: &'static str) -> FileKind {
     FileKind::Unsupported { name, advice }
 }
 
-/// Whether a text is meant as a scenario, even if it has a comment, curly quotes or a Markdown fence.
+/// Whether a text is meant as a scenario, even if it has a comment, curly quotes or a Markdown
+/// fence.
 pub fn is_scenario(text: &str) -> bool {
     let quoted = || truncate_to_bytes(text, SCENARIO_BYTES).split(['"', '“', '”', '„', '\'']);
-    quoted().any(|word| word == "lightcone/1") || ["format", "lab"].iter().all(|key| quoted().any(|word| word == *key))
+    quoted().any(|word| word == "lightcone/1")
+        || ["format", "lab"]
+            .iter()
+            .all(|key| quoted().any(|word| word == *key))
 }
 
-/// Whether a text that was given in the place of a scenario is to be compiled as a script, not parsed as JSON or SVG.
+/// Whether a text that was given in the place of a scenario is to be compiled as a script, not
+/// parsed as JSON or SVG.
 pub fn may_be_script(labs: Labs, text: &str) -> bool {
-    let first = text.trim_start_matches('\u{feff}').trim_start().chars().next();
+    let first = text
+        .trim_start_matches('\u{feff}')
+        .trim_start()
+        .chars()
+        .next();
     let is_plain = first.is_some_and(|first| !"{[</".contains(first)) && !is_scenario(text);
     is_plain || script::is_script(labs, text)
 }
@@ -112,5 +137,6 @@ pub fn may_be_script(labs: Labs, text: &str) -> bool {
 pub fn is_script_file(labs: Labs, name: &str, text: &str) -> bool {
     let extension = name.rsplit_once('.').unwrap_or_default().1.to_lowercase();
     script::is_script(labs, text)
-        || ([script::EXTENSION, "mmd", "puml"].contains(&extension.as_str()) && may_be_script(labs, text))
+        || ([script::EXTENSION, "mmd", "puml"].contains(&extension.as_str())
+            && may_be_script(labs, text))
 }

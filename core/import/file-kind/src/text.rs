@@ -15,19 +15,41 @@ const USE_OUTPUT: &str = "run it, and open the log that it prints";
 const LANGUAGES: [(FileKind, &[(&str, &str)]); 6] = [
     (
         unsupported("Go source code", USE_OUTPUT),
-        &[("func ", "{"), ("import (", ""), ("import \"", "\""), ("type ", "struct {"), ("package main", "")],
+        &[
+            ("func ", "{"),
+            ("import (", ""),
+            ("import \"", "\""),
+            ("type ", "struct {"),
+            ("package main", ""),
+        ],
     ),
     (
         unsupported("Rust source code", USE_OUTPUT),
-        &[("use ", ";"), ("fn ", "{"), ("pub fn ", "{"), ("impl", "{"), ("#[derive(", "]")],
+        &[
+            ("use ", ";"),
+            ("fn ", "{"),
+            ("pub fn ", "{"),
+            ("impl", "{"),
+            ("#[derive(", "]"),
+        ],
     ),
     (
         unsupported("Java source code", USE_OUTPUT),
-        &[("package ", ";"), ("import ", ";"), ("public ", "{"), ("private ", ";")],
+        &[
+            ("package ", ";"),
+            ("import ", ";"),
+            ("public ", "{"),
+            ("private ", ";"),
+        ],
     ),
     (
         unsupported("C or C++ source code", USE_OUTPUT),
-        &[("#include ", ">"), ("#include ", "\""), ("#define ", ""), ("int main(", "")],
+        &[
+            ("#include ", ">"),
+            ("#include ", "\""),
+            ("#define ", ""),
+            ("int main(", ""),
+        ],
     ),
     (
         unsupported("JavaScript or TypeScript source code", USE_OUTPUT),
@@ -40,20 +62,41 @@ const LANGUAGES: [(FileKind, &[(&str, &str)]); 6] = [
             ("import ", "\";"),
         ],
     ),
-    (FileKind::Program, &[("def ", ":"), ("async def ", ":"), ("class ", ":"), ("if __name__", ":"), ("for ", "):")]),
+    (
+        FileKind::Program,
+        &[
+            ("def ", ":"),
+            ("async def ", ":"),
+            ("class ", ":"),
+            ("if __name__", ":"),
+            ("for ", "):"),
+        ],
+    ),
 ];
 
 pub(super) fn markup(head: &str) -> Option<FileKind> {
     let tag = head.strip_prefix('<')?;
-    let name = tag.split(|c: char| c.is_whitespace() || matches!(c, '>' | '/')).next()?.to_ascii_lowercase();
+    let name = tag
+        .split(|c: char| c.is_whitespace() || matches!(c, '>' | '/'))
+        .next()?
+        .to_ascii_lowercase();
     let lower = head.to_ascii_lowercase();
-    // A log may begin with a name in angle brackets, such as Erlang's <0.84.0>, but never closes it.
-    if !["?xml", "!doctype", "!--", "svg", "html"].contains(&&*name) && !lower.contains(&format!("</{name}>")) {
+    // A log may begin with a name in angle brackets, such as Erlang's <0.84.0>, but never closes
+    // it.
+    if !["?xml", "!doctype", "!--", "svg", "html"].contains(&&*name)
+        && !lower.contains(&format!("</{name}>"))
+    {
         return None;
     }
     Some(
-        if lower.contains("<html") || lower.starts_with("<!doctype html") || ["head", "body", "div"].contains(&&*name) {
-            unsupported("a web page (HTML)", "if it shows a log or trace, download the raw file instead")
+        if lower.contains("<html")
+            || lower.starts_with("<!doctype html")
+            || ["head", "body", "div"].contains(&&*name)
+        {
+            unsupported(
+                "a web page (HTML)",
+                "if it shows a log or trace, download the raw file instead",
+            )
         } else if lower.contains("<svg") {
             FileKind::Svg
         } else {
@@ -63,10 +106,18 @@ pub(super) fn markup(head: &str) -> Option<FileKind> {
 }
 
 pub(super) fn source_code(head: &str) -> Option<FileKind> {
-    let lines: Vec<&str> = head.lines().map(str::trim).filter(|line| !line.is_empty()).collect();
+    let lines: Vec<&str> = head
+        .lines()
+        .map(str::trim)
+        .filter(|line| !line.is_empty())
+        .collect();
     let first = lines.first()?;
     if first.starts_with("#!/") {
-        return Some(if first.contains("python") { FileKind::Program } else { unsupported("a script", USE_OUTPUT) });
+        return Some(if first.contains("python") {
+            FileKind::Program
+        } else {
+            unsupported("a script", USE_OUTPUT)
+        });
     }
     // Code in a guide or around a scenario is an example.
     if lines.iter().any(|line| line.starts_with("```"))
@@ -76,50 +127,71 @@ pub(super) fn source_code(head: &str) -> Option<FileKind> {
     }
     let count = |kind: FileKind, patterns: &[(&str, &str)]| {
         let is_typical = |line: &&&str| {
-            patterns.iter().any(|(start, end)| line.starts_with(start) && line.ends_with(end))
+            patterns
+                .iter()
+                .any(|(start, end)| line.starts_with(start) && line.ends_with(end))
                 || kind == FileKind::Program && is_python_import(line)
         };
         // The start has the imports, and the rest may be a few long functions.
         lines.iter().take(SOURCE_LINES).filter(is_typical).count()
     };
-    let counts = LANGUAGES.iter().map(|(kind, patterns)| (*kind, count(*kind, patterns)));
+    let counts = LANGUAGES
+        .iter()
+        .map(|(kind, patterns)| (*kind, count(*kind, patterns)));
     let (kind, count) = counts.max_by_key(|(_, count)| *count)?;
     (count >= 2 && 30 * count >= lines.len().min(SOURCE_LINES)).then_some(kind)
 }
 
 fn is_python_import(line: &str) -> bool {
-    let is_module = |name: &str| name.chars().all(|c| c.is_alphanumeric() || matches!(c, '_' | '.'));
+    let is_module = |name: &str| {
+        name.chars()
+            .all(|c| c.is_alphanumeric() || matches!(c, '_' | '.'))
+    };
     matches!(line.split(' ').collect::<Vec<_>>()[..], ["import", name] | ["from", name, "import", ..] if is_module(name))
 }
 
 /// Memory traces, Jepsen's results, Markdown, YAML, and spans that are printed as text.
 pub(super) fn data(head: &str) -> Option<FileKind> {
-    let lines: Vec<&str> = head.lines().filter(|line| !line.trim().is_empty()).collect();
+    let lines: Vec<&str> = head
+        .lines()
+        .filter(|line| !line.trim().is_empty())
+        .collect();
     let first = *lines.first()?;
     let count = |start: &str| lines.iter().filter(|line| line.starts_with(start)).count();
     if is_memory_trace(head, &lines) {
         Some(FileKind::MemoryTrace)
     } else if first.starts_with("{:") && head.contains(":valid? ") {
-        Some(unsupported("the results of a Jepsen or Maelstrom test", "open the test's history.edn instead"))
+        Some(unsupported(
+            "the results of a Jepsen or Maelstrom test",
+            "open the test's history.edn instead",
+        ))
     } else if first.starts_with("resource_spans {") || head.contains("ResourceSpans #0") {
         Some(unsupported(
             "OpenTelemetry spans printed as text",
             "export them as OTLP JSON with the Collector's file exporter",
         ))
-    } else if (first == "---" || first.starts_with("# ")) && (count("## ") > 0 || count("```") > 1) && !is_yaml(&lines)
+    } else if (first == "---" || first.starts_with("# "))
+        && (count("## ") > 0 || count("```") > 1)
+        && !is_yaml(&lines)
     {
-        Some(unsupported("a Markdown document", "if it contains a log, save that part as a file of its own"))
+        Some(unsupported(
+            "a Markdown document",
+            "if it contains a log, save that part as a file of its own",
+        ))
     } else {
-        (is_yaml(&lines) && !has_vector_clocks(head)).then_some(unsupported("a YAML document", USE_A_LOG))
+        (is_yaml(&lines) && !has_vector_clocks(head))
+            .then_some(unsupported("a YAML document", USE_A_LOG))
     }
 }
 
 /// A name with `before:` and `after:` below it has the shape of YAML.
 fn has_vector_clocks(head: &str) -> bool {
-    let executions =
-        import_log(head, &[], &Corrections::default()).map(|imported| imported.log.executions).unwrap_or_default();
+    let executions = import_log(head, &[], &Corrections::default())
+        .map(|imported| imported.log.executions)
+        .unwrap_or_default();
     executions.iter().any(|execution| {
-        execution.hosts.len() > 1 && (execution.clocks == ClockKind::Vector || execution.has_version_vectors())
+        execution.hosts.len() > 1
+            && (execution.clocks == ClockKind::Vector || execution.has_version_vectors())
     })
 }
 
@@ -128,25 +200,44 @@ fn is_memory_trace(head: &str, lines: &[&str]) -> bool {
     let is_bare_access = |line: &&&str| {
         let words = || line.split([' ', '\t', ',']).filter(|word| !word.is_empty());
         let is_address = |word: &str| word.len() > 2 && parse_hex_address(word).is_some();
-        let is_label = |word: &str| word.len() <= 2 || ["read", "write"].contains(&&*word.to_ascii_lowercase());
+        let is_label = |word: &str| {
+            word.len() <= 2 || ["read", "write"].contains(&&*word.to_ascii_lowercase())
+        };
         words().any(is_address) && words().all(|word| is_address(word) || is_label(word))
     };
-    2 * lines.iter().filter(is_bare_access).count() > lines.len() && TraceReader::new(PROCESSORS_MAX).recognises(head)
+    2 * lines.iter().filter(is_bare_access).count() > lines.len()
+        && TraceReader::new(PROCESSORS_MAX).recognises(head)
 }
 
 /// A log's lines may all look like `S1: text`, so YAML must also have nested keys.
 fn is_yaml(lines: &[&str]) -> bool {
     let is_key = |line: &str| {
-        let key = line.split_once(": ").map(|(key, _)| key).or_else(|| line.trim_end().strip_suffix(':'));
-        key.is_some_and(|key| !key.is_empty() && key.chars().all(|c| c.is_alphanumeric() || "_-./\"".contains(c)))
+        let key = line
+            .split_once(": ")
+            .map(|(key, _)| key)
+            .or_else(|| line.trim_end().strip_suffix(':'));
+        key.is_some_and(|key| {
+            !key.is_empty()
+                && key
+                    .chars()
+                    .all(|c| c.is_alphanumeric() || "_-./\"".contains(c))
+        })
     };
-    let lines: Vec<&str> =
-        lines.iter().copied().filter(|line| !line.trim_start().starts_with('#') && *line != "---").collect();
-    let (nested, top): (Vec<&str>, Vec<&str>) =
-        lines.iter().partition(|line| line.starts_with(' ') || line.starts_with("- "));
+    let lines: Vec<&str> = lines
+        .iter()
+        .copied()
+        .filter(|line| !line.trim_start().starts_with('#') && *line != "---")
+        .collect();
+    let (nested, top): (Vec<&str>, Vec<&str>) = lines
+        .iter()
+        .partition(|line| line.starts_with(' ') || line.starts_with("- "));
     // The last line may be cut off.
     let keys = top.iter().take_while(|line| is_key(line)).count();
-    let opens_block = |pair: &[&str]| pair[0].trim_end().ends_with(':') && pair[1].starts_with([' ', '-']);
-    let nested_keys = nested.iter().filter(|line| is_key(line.trim_start_matches([' ', '-']))).count();
+    let opens_block =
+        |pair: &[&str]| pair[0].trim_end().ends_with(':') && pair[1].starts_with([' ', '-']);
+    let nested_keys = nested
+        .iter()
+        .filter(|line| is_key(line.trim_start_matches([' ', '-'])))
+        .count();
     keys + 1 >= top.len() && 4 * nested_keys >= lines.len() && lines.windows(2).any(opens_block)
 }

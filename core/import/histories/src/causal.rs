@@ -1,9 +1,10 @@
 //! Checks causal consistency (causal memory) by searching for a contradiction.
 //!
-//! Causal order is program order plus the reads-from relation. A history is causal if, for each process, all writes and
-//! its own reads have an order that respects causality and explains those reads. Such an order exists exactly when
-//! saturation finds no contradiction (Bouajjani, Enea, Guerraoui and Hamza 2017, section 5). The saturation rule is: if
-//! a read sees write w, every other write to that key that precedes the read must also precede w.
+//! Causal order is program order plus the reads-from relation. A history is causal if, for each
+//! process, all writes and its own reads have an order that respects causality and explains those
+//! reads. Such an order exists exactly when saturation finds no contradiction (Bouajjani, Enea,
+//! Guerraoui and Hamza 2017, section 5). The saturation rule is: if a read sees write w, every
+//! other write to that key that precedes the read must also precede w.
 //!
 //! If several writes have the value that a read returned, all choices are tried.
 
@@ -30,9 +31,13 @@ enum CausalResult {
     LimitExceeded,
 }
 
-/// Fails unless the history has only reads and writes, since causal memory defines no other operations.
+/// Fails unless the history has only reads and writes, since causal memory defines no other
+/// operations.
 pub(super) fn require_reads_and_writes(history: &History) -> Result<(), LineError> {
-    let other = history.operations.iter().find(|o| !matches!(o.call, Call::Read(_) | Call::Write(_)));
+    let other = history
+        .operations
+        .iter()
+        .find(|o| !matches!(o.call, Call::Read(_) | Call::Write(_)));
     if let Some(other) = other {
         let message = format!("causal consistency applies only to reads and writes, found {other}");
         return Err(LineError::new(other.invoked.line, message));
@@ -42,10 +47,16 @@ pub(super) fn require_reads_and_writes(history: &History) -> Result<(), LineErro
 
 /// Judges a history of reads and writes.
 pub(super) fn check_causal(history: &History, limits: SearchLimits) -> CheckResult {
-    // Completed operations in order of return. The others may take effect at any time after their call.
-    let mut returns: Vec<usize> =
-        (0..history.operations.len()).filter(|n| history.operations[*n].returned.is_some()).collect();
-    returns.sort_by_key(|n| history.operations[*n].returned.map(|position| position.place));
+    // Completed operations in order of return. The others may take effect at any time after their
+    // call.
+    let mut returns: Vec<usize> = (0..history.operations.len())
+        .filter(|n| history.operations[*n].returned.is_some())
+        .collect();
+    returns.sort_by_key(|n| {
+        history.operations[*n]
+            .returned
+            .map(|position| position.place)
+    });
     let mut result = CheckResult {
         verdict: Verdict::Yes,
         consistency: Consistency::Causal,
@@ -62,13 +73,21 @@ pub(super) fn check_causal(history: &History, limits: SearchLimits) -> CheckResu
         CausalResult::LimitExceeded => result.verdict = Verdict::Unknown,
         CausalResult::Violated(contradiction) => {
             result.verdict = Verdict::No;
-            let (length, contradiction) = shortest_failing_prefix(history, &returns, limits, contradiction);
+            let (length, contradiction) =
+                shortest_failing_prefix(history, &returns, limits, contradiction);
             result.order.truncate(length - 1);
             result.breaks = returns[length - 1..length].to_vec();
             result.process = Some(contradiction.process);
             result.instead = vec![contradiction.description];
-            let is_involved = |n: &usize| contradiction.call_positions.contains(&history.operations[*n].invoked.place);
-            let others = result.operations.iter().filter(|n| !result.breaks.contains(n));
+            let is_involved = |n: &usize| {
+                contradiction
+                    .call_positions
+                    .contains(&history.operations[*n].invoked.place)
+            };
+            let others = result
+                .operations
+                .iter()
+                .filter(|n| !result.breaks.contains(n));
             result.against = others.copied().filter(is_involved).collect();
         }
     }
@@ -85,9 +104,13 @@ fn shortest_failing_prefix(
     let (mut passing_len, mut failing_len, mut contradiction_found) = (0, returns.len(), initial);
     while passing_len + 1 < failing_len {
         let middle = passing_len.midpoint(failing_len);
-        let end_position = history.operations[returns[middle - 1]].returned.map_or(0, |position| position.place);
+        let end_position = history.operations[returns[middle - 1]]
+            .returned
+            .map_or(0, |position| position.place);
         match check_prefix(history, &returns[..middle], end_position, limits) {
-            CausalResult::Violated(contradiction) => (failing_len, contradiction_found) = (middle, contradiction),
+            CausalResult::Violated(contradiction) => {
+                (failing_len, contradiction_found) = (middle, contradiction)
+            }
             CausalResult::Consistent | CausalResult::LimitExceeded => passing_len = middle,
         }
     }
@@ -103,8 +126,14 @@ struct HistoryPrefix<'a> {
     candidate_writes: Vec<(usize, Vec<Option<usize>>)>,
 }
 
-/// Checks the operations called before position `end_position`. `returns` lists those that have completed.
-fn check_prefix(history: &History, returns: &[usize], end_position: usize, limits: SearchLimits) -> CausalResult {
+/// Checks the operations called before position `end_position`. `returns` lists those that have
+/// completed.
+fn check_prefix(
+    history: &History,
+    returns: &[usize],
+    end_position: usize,
+    limits: SearchLimits,
+) -> CausalResult {
     // The relation needs one bit per pair, and saturation clones it.
     if (history.operations.len() / 8).saturating_mul(history.operations.len()) > limits.bytes / 4 {
         return CausalResult::LimitExceeded;
@@ -126,8 +155,10 @@ fn check_prefix(history: &History, returns: &[usize], end_position: usize, limit
             return CausalResult::LimitExceeded;
         }
         // Advance to the next combination, like an odometer.
-        let digit =
-            selection.iter().zip(&prefix.candidate_writes).position(|(choice, (_, writes))| choice + 1 < writes.len());
+        let digit = selection
+            .iter()
+            .zip(&prefix.candidate_writes)
+            .position(|(choice, (_, writes))| choice + 1 < writes.len());
         let Some(digit) = digit else { break };
         selection[digit] += 1;
         selection[..digit].fill(0);
@@ -136,12 +167,25 @@ fn check_prefix(history: &History, returns: &[usize], end_position: usize, limit
 }
 
 impl<'a> HistoryPrefix<'a> {
-    fn new(history: &'a History, returns: &[usize], end_position: usize) -> Result<HistoryPrefix<'a>, Contradiction> {
-        let last = returns.last().and_then(|n| history.operations[*n].returned).map_or(0, |position| position.place);
-        let called = history.operations.iter().filter(|o| o.invoked.place < end_position);
+    fn new(
+        history: &'a History,
+        returns: &[usize],
+        end_position: usize,
+    ) -> Result<HistoryPrefix<'a>, Contradiction> {
+        let last = returns
+            .last()
+            .and_then(|n| history.operations[*n].returned)
+            .map_or(0, |position| position.place);
+        let called = history
+            .operations
+            .iter()
+            .filter(|o| o.invoked.place < end_position);
         // Pending reads constrain nothing, but pending writes may have been seen.
         let operations: Vec<&Operation> = called
-            .filter(|o| matches!(o.call, Call::Write(_)) || o.returned.is_some_and(|position| position.place <= last))
+            .filter(|o| {
+                matches!(o.call, Call::Write(_))
+                    || o.returned.is_some_and(|position| position.place <= last)
+            })
             .collect();
         let mut processes: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
         let mut reads = Vec::new();
@@ -150,7 +194,8 @@ impl<'a> HistoryPrefix<'a> {
             if let Call::Read(value) = &operation.call {
                 let writes = candidate_writes(&operations, operation, value);
                 if writes.is_empty() {
-                    let description = format!("“{operation}” returned a value that was never written");
+                    let description =
+                        format!("“{operation}” returned a value that was never written");
                     return Err(Contradiction {
                         process: Rc::clone(&operation.process),
                         description,
@@ -160,7 +205,11 @@ impl<'a> HistoryPrefix<'a> {
                 reads.push((n, writes));
             }
         }
-        Ok(HistoryPrefix { operations, processes, candidate_writes: reads })
+        Ok(HistoryPrefix {
+            operations,
+            processes,
+            candidate_writes: reads,
+        })
     }
 
     /// Finds a contradiction, assuming that each read saw its chosen write.
@@ -174,8 +223,8 @@ impl<'a> HistoryPrefix<'a> {
         let mut causality = TransitiveRelation::new(self.operations.len());
         for process_operations in self.processes.values() {
             for (index, &n) in process_operations.iter().enumerate() {
-                // An operation that never returned may take effect after later ones of its process. Add the latest
-                // predecessor first, since it implies the earlier ones.
+                // An operation that never returned may take effect after later ones of its process.
+                // Add the latest predecessor first, since it implies the earlier ones.
                 let returned = |before: &&usize| self.operations[**before].returned.is_some();
                 for &before in process_operations[..index].iter().rev().filter(returned) {
                     causality.add(before, n);
@@ -194,18 +243,24 @@ impl<'a> HistoryPrefix<'a> {
                 call_positions: Vec::new(),
             });
         }
-        self.processes.iter().find_map(|(process, process_operations)| {
-            let (read, newer) = self.saturate(&causality, process_operations, &reads_from)?;
-            let call_positions = vec![self.operations[read].invoked.place, self.operations[newer].invoked.place];
-            Some(Contradiction {
-                process: (*process).into(),
-                description: self.describe_stale_read(read, newer),
-                call_positions,
+        self.processes
+            .iter()
+            .find_map(|(process, process_operations)| {
+                let (read, newer) = self.saturate(&causality, process_operations, &reads_from)?;
+                let call_positions = vec![
+                    self.operations[read].invoked.place,
+                    self.operations[newer].invoked.place,
+                ];
+                Some(Contradiction {
+                    process: (*process).into(),
+                    description: self.describe_stale_read(read, newer),
+                    call_positions,
+                })
             })
-        })
     }
 
-    /// Saturates the order for one process. Returns a stale read, if any, and the newer write that it missed.
+    /// Saturates the order for one process. Returns a stale read, if any, and the newer write that
+    /// it missed.
     fn saturate(
         &self,
         causality: &TransitiveRelation,
@@ -213,8 +268,10 @@ impl<'a> HistoryPrefix<'a> {
         reads_from: &BTreeMap<usize, Option<usize>>,
     ) -> Option<(usize, usize)> {
         let mut order = causality.clone();
-        let reads: Vec<(usize, Option<usize>)> =
-            process_operations.iter().filter_map(|n| Some((*n, *reads_from.get(n)?))).collect();
+        let reads: Vec<(usize, Option<usize>)> = process_operations
+            .iter()
+            .filter_map(|n| Some((*n, *reads_from.get(n)?)))
+            .collect();
         loop {
             let mut changed = false;
             for (read, write) in &reads {
@@ -251,9 +308,15 @@ impl<'a> HistoryPrefix<'a> {
 }
 
 /// The writes that a read may have seen.
-fn candidate_writes(operations: &[&Operation], read: &Operation, value: &Value) -> Vec<Option<usize>> {
+fn candidate_writes(
+    operations: &[&Operation],
+    read: &Operation,
+    value: &Value,
+) -> Vec<Option<usize>> {
     let is_candidate = |write: &Operation| {
-        let Call::Write(written) = &write.call else { return false };
+        let Call::Write(written) = &write.call else {
+            return false;
+        };
         // The history may identify the write.
         let ids_match = match (&read.write, &write.write) {
             (Some(read_id), Some(write_id)) => read_id == write_id,
@@ -261,9 +324,14 @@ fn candidate_writes(operations: &[&Operation], read: &Operation, value: &Value) 
         };
         write.key == read.key && written == value && ids_match
     };
-    let mut found: Vec<Option<usize>> =
-        operations.iter().enumerate().filter(|(_, write)| is_candidate(write)).map(|(n, _)| Some(n)).collect();
-    let is_initial_value = *value == Value::Nil || matches!(value, Value::Text(text) if text.is_empty());
+    let mut found: Vec<Option<usize>> = operations
+        .iter()
+        .enumerate()
+        .filter(|(_, write)| is_candidate(write))
+        .map(|(n, _)| Some(n))
+        .collect();
+    let is_initial_value =
+        *value == Value::Nil || matches!(value, Value::Text(text) if text.is_empty());
     if is_initial_value && read.write.is_none() {
         found.insert(0, None);
     }

@@ -13,7 +13,8 @@ use std::rc::Rc;
 
 /// Search steps per time slice: a few milliseconds.
 const STEPS_PER_SLICE: usize = 20_000;
-/// Time slices per part in the first round. Each later round has `ROUND_GROWTH_FACTOR` times as many.
+/// Time slices per part in the first round. Each later round has `ROUND_GROWTH_FACTOR` times as
+/// many.
 const FIRST_ROUND_SLICES: usize = 1;
 const ROUND_GROWTH_FACTOR: usize = 16;
 
@@ -49,9 +50,9 @@ struct WaitingPart {
 
 /// An incremental check of a history.
 ///
-/// One failing part decides the verdict, while another might take forever. So parts take turns, in rounds of growing
-/// length. A search that uses much memory is restarted in the next round instead of resumed. After a round in which a
-/// part fails, the unfinished parts are reported as unknown.
+/// One failing part decides the verdict, while another might take forever. So parts take turns, in
+/// rounds of growing length. A search that uses much memory is restarted in the next round instead
+/// of resumed. After a round in which a part fails, the unfinished parts are reported as unknown.
 pub struct IncrementalCheck {
     model: Model,
     consistency: Consistency,
@@ -77,21 +78,43 @@ impl IncrementalCheck {
         consistency: Consistency,
         limits: SearchLimits,
     ) -> Result<IncrementalCheck, LineError> {
-        let consistency = if model.is_workload() { model.consistencies()[0] } else { consistency };
+        let consistency = if model.is_workload() {
+            model.consistencies()[0]
+        } else {
+            consistency
+        };
         if consistency == Consistency::Causal {
             causal::require_reads_and_writes(history)?;
         }
-        let consistency = if model == Model::TotalQueue { Consistency::TotalQueue } else { consistency };
+        let consistency = if model == Model::TotalQueue {
+            Consistency::TotalQueue
+        } else {
+            consistency
+        };
         let mut pending: Vec<Part> = match consistency {
-            Consistency::Linearizable | Consistency::TotalQueue => {
-                split_by_key(history).into_iter().rev().map(|(key, operations)| Part { key, operations }).collect()
-            }
-            _ => vec![Part { key: None, operations: (0..history.operations.len()).collect() }],
+            Consistency::Linearizable | Consistency::TotalQueue => split_by_key(history)
+                .into_iter()
+                .rev()
+                .map(|(key, operations)| Part { key, operations })
+                .collect(),
+            _ => vec![Part {
+                key: None,
+                operations: (0..history.operations.len()).collect(),
+            }],
         };
         if pending.is_empty() {
-            pending.push(Part { key: None, operations: Vec::new() });
+            pending.push(Part {
+                key: None,
+                operations: Vec::new(),
+            });
         }
-        let pending: Vec<_> = pending.into_iter().map(|part| WaitingPart { part, suspended: None }).collect();
+        let pending: Vec<_> = pending
+            .into_iter()
+            .map(|part| WaitingPart {
+                part,
+                suspended: None,
+            })
+            .collect();
         let (part_count, postponed, results) = (pending.len(), Vec::new(), Vec::new());
         Ok(IncrementalCheck {
             model,
@@ -115,10 +138,13 @@ impl IncrementalCheck {
                 if self.pending.is_empty() && !self.begin_round(history) {
                     return false;
                 }
-                let Some(WaitingPart { part, suspended }) = self.pending.pop() else { return false };
+                let Some(WaitingPart { part, suspended }) = self.pending.pop() else {
+                    return false;
+                };
                 self.slices_used = 0;
                 if self.consistency == Consistency::Causal {
-                    self.results.push(causal::check_causal(history, self.limits));
+                    self.results
+                        .push(causal::check_causal(history, self.limits));
                     return false;
                 }
                 if let Some(result) = check_workload(history, self.consistency) {
@@ -126,7 +152,8 @@ impl IncrementalCheck {
                     return false;
                 }
                 if let Some(search_result) = self.check_without_search(history, &part) {
-                    self.results.push(build_result(history, self.consistency, part, search_result));
+                    self.results
+                        .push(build_result(history, self.consistency, part, search_result));
                     return true;
                 }
                 let search = suspended.unwrap_or_else(|| self.start_search(history, &part));
@@ -134,13 +161,21 @@ impl IncrementalCheck {
             }
         };
         match search.step(self.limits, STEPS_PER_SLICE) {
-            Some(search_result) => self.results.push(build_result(history, self.consistency, part, search_result)),
+            Some(search_result) => {
+                self.results
+                    .push(build_result(history, self.consistency, part, search_result))
+            }
             None => {
                 self.slices_used += 1;
-                let should_yield = !self.pending.is_empty() || !self.postponed.is_empty() || self.has_violation();
+                let should_yield =
+                    !self.pending.is_empty() || !self.postponed.is_empty() || self.has_violation();
                 if should_yield && self.slices_used >= self.slices_per_part {
-                    let fits_in_memory = search.memory_bytes() <= self.limits.bytes / (4 * self.part_count);
-                    self.postponed.push(WaitingPart { part, suspended: fits_in_memory.then_some(search) });
+                    let fits_in_memory =
+                        search.memory_bytes() <= self.limits.bytes / (4 * self.part_count);
+                    self.postponed.push(WaitingPart {
+                        part,
+                        suspended: fits_in_memory.then_some(search),
+                    });
                 } else {
                     self.current = Some((part, search));
                 }
@@ -150,7 +185,12 @@ impl IncrementalCheck {
     }
 
     fn check_without_search(&self, history: &History, part: &Part) -> Option<SearchResult> {
-        let operations = || part.operations.iter().map(|n| &history.operations[*n]).collect::<Vec<_>>();
+        let operations = || {
+            part.operations
+                .iter()
+                .map(|n| &history.operations[*n])
+                .collect::<Vec<_>>()
+        };
         match (self.model, self.consistency) {
             (Model::TotalQueue, _) => Some(queue::check_total(&operations(), history.undrained)),
             (Model::Queue, Consistency::Linearizable) => queue::check_fifo(&operations()),
@@ -159,7 +199,11 @@ impl IncrementalCheck {
     }
 
     fn start_search(&self, history: &History, part: &Part) -> OrderSearch {
-        let operations: Vec<Operation> = part.operations.iter().map(|n| history.operations[*n].clone()).collect();
+        let operations: Vec<Operation> = part
+            .operations
+            .iter()
+            .map(|n| history.operations[*n].clone())
+            .collect();
         let order = if self.consistency == Consistency::Sequential {
             OrderConstraint::Process
         } else {
@@ -169,15 +213,23 @@ impl IncrementalCheck {
     }
 
     fn has_violation(&self) -> bool {
-        self.results.iter().any(|result| result.verdict == Verdict::No)
+        self.results
+            .iter()
+            .any(|result| result.verdict == Verdict::No)
     }
 
-    /// Starts a round for the postponed parts. Returns false if there are none or a part has failed.
+    /// Starts a round for the postponed parts. Returns false if there are none or a part has
+    /// failed.
     fn begin_round(&mut self, history: &History) -> bool {
         let mut postponed = std::mem::take(&mut self.postponed);
         if self.has_violation() {
             let unknown = |waiting: WaitingPart| {
-                build_result(history, self.consistency, waiting.part, SearchResult::LimitReached)
+                build_result(
+                    history,
+                    self.consistency,
+                    waiting.part,
+                    SearchResult::LimitReached,
+                )
             };
             self.results.extend(postponed.into_iter().map(unknown));
             return false;
@@ -190,14 +242,18 @@ impl IncrementalCheck {
 
     /// Progress towards a verdict or the state limit, per mille.
     pub fn progress(&self) -> u64 {
-        let stored_states = self.current.as_ref().map_or(0, |(_, search)| search.visited_count());
+        let stored_states = self
+            .current
+            .as_ref()
+            .map_or(0, |(_, search)| search.visited_count());
         let current_per_mille = stored_states as u64 * 1_000 / self.limits.states.max(1) as u64;
         (self.results.len() as u64 * 1_000 + current_per_mille) / self.part_count as u64
     }
 
     /// One result per part (at least one), worst first.
     pub fn into_results(mut self, history: &History) -> Vec<CheckResult> {
-        self.results.sort_by_key(|result| severity_key(history, result));
+        self.results
+            .sort_by_key(|result| severity_key(history, result));
         self.results
     }
 }
@@ -206,7 +262,10 @@ impl IncrementalCheck {
 fn severity_key(history: &History, result: &CheckResult) -> (u8, usize) {
     match result.verdict {
         Verdict::No => {
-            let failing = result.breaks.first().and_then(|n| history.operations[*n].returned);
+            let failing = result
+                .breaks
+                .first()
+                .and_then(|n| history.operations[*n].returned);
             (0, failing.map_or(usize::MAX, |position| position.place))
         }
         Verdict::Unknown => (1, 0),
@@ -214,38 +273,70 @@ fn severity_key(history: &History, result: &CheckResult) -> (u8, usize) {
     }
 }
 
-/// Splits by key: a history is linearizable if each object's history is (Herlihy and Wing 1990, theorem 1). A read of
-/// the whole lock table, or a transaction, ties all keys into one part.
+/// Splits by key: a history is linearizable if each object's history is (Herlihy and Wing 1990,
+/// theorem 1). A read of the whole lock table, or a transaction, ties all keys into one part.
 fn split_by_key(history: &History) -> BTreeMap<Option<Rc<str>>, Vec<usize>> {
-    let spans_all_keys =
-        history.operations.iter().any(|o| o.key.is_none() && matches!(o.call, Call::Table(..) | Call::Txn(_)));
+    let spans_all_keys = history
+        .operations
+        .iter()
+        .any(|o| o.key.is_none() && matches!(o.call, Call::Table(..) | Call::Txn(_)));
     let mut parts: BTreeMap<Option<Rc<str>>, Vec<usize>> = BTreeMap::new();
     for (n, operation) in history.operations.iter().enumerate() {
-        let key = if spans_all_keys { None } else { operation.key.clone() };
+        let key = if spans_all_keys {
+            None
+        } else {
+            operation.key.clone()
+        };
         parts.entry(key).or_default().push(n);
     }
     parts
 }
 
-fn build_result(history: &History, consistency: Consistency, part: Part, search_result: SearchResult) -> CheckResult {
+fn build_result(
+    history: &History,
+    consistency: Consistency,
+    part: Part,
+    search_result: SearchResult,
+) -> CheckResult {
     let Part { key, operations } = part;
-    let to_history_indices =
-        |indices: Vec<usize>| -> Vec<usize> { indices.into_iter().map(|n| operations[n]).collect() };
+    let to_history_indices = |indices: Vec<usize>| -> Vec<usize> {
+        indices.into_iter().map(|n| operations[n]).collect()
+    };
     let (verdict, dead_end) = match search_result {
-        SearchResult::Order(order) => (Verdict::Yes, LongestPrefix { order, ..LongestPrefix::default() }),
+        SearchResult::Order(order) => (
+            Verdict::Yes,
+            LongestPrefix {
+                order,
+                ..LongestPrefix::default()
+            },
+        ),
         SearchResult::NoOrder(dead_end) => (Verdict::No, dead_end),
         SearchResult::LimitReached => (Verdict::Unknown, LongestPrefix::default()),
     };
-    let (order, unplaceable) = (to_history_indices(dead_end.order), to_history_indices(dead_end.unplaceable));
+    let (order, unplaceable) = (
+        to_history_indices(dead_end.order),
+        to_history_indices(dead_end.unplaceable),
+    );
     // Where several answers were possible, no single operation is to blame.
-    let failing = unplaceable.first().filter(|_| dead_end.allowed_results.len() == 1).map(|n| &history.operations[*n]);
-    // The last change explains what a register holds, but not the head of a queue or what a transaction reads.
-    let failing = failing.filter(|failing| !matches!(failing.call, Call::Dequeue(_) | Call::Txn(_)));
+    let failing = unplaceable
+        .first()
+        .filter(|_| dead_end.allowed_results.len() == 1)
+        .map(|n| &history.operations[*n]);
+    // The last change explains what a register holds, but not the head of a queue or what a
+    // transaction reads.
+    let failing =
+        failing.filter(|failing| !matches!(failing.call, Call::Dequeue(_) | Call::Txn(_)));
     let changes_key = |n: &&usize| {
         let other = &history.operations[**n];
         failing.is_some_and(|failing| failing.key == other.key) && !other.call.only_reads()
     };
-    let conflicting = order.iter().rev().find(changes_key).copied().into_iter().collect();
+    let conflicting = order
+        .iter()
+        .rev()
+        .find(changes_key)
+        .copied()
+        .into_iter()
+        .collect();
     CheckResult {
         verdict,
         consistency,

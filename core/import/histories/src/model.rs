@@ -18,9 +18,10 @@ use strum::VariantArray;
 use xxhash_rust::xxh64::Xxh64;
 
 /// Where the models deliberately differ from those of Knossos, the checker that Jepsen uses.
-pub const KNOSSOS_DIFFERENCES: &str = "Verdicts can differ from Knossos. Here a read of nil means that the register was empty, \
-    while Knossos accepts it in any state. Here only the holder may release a lock, and may acquire it again, while Knossos' \
-    mutex has no owner.";
+pub const KNOSSOS_DIFFERENCES: &str = "Verdicts can differ from Knossos. Here a read of nil means \
+                                       that the register was empty, while Knossos accepts it in \
+                                       any state. Here only the holder may release a lock, and \
+                                       may acquire it again, while Knossos' mutex has no owner.";
 
 /// The sequential object that a history is checked against.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, VariantArray, strum::IntoStaticStr)]
@@ -79,7 +80,8 @@ const STATE_BYTES: usize = 400;
 const TRANSITION_BYTES: usize = 24;
 /// What each further key or queued value adds to a state.
 const ITEM_BYTES: usize = 80;
-/// Maximum number of cached transitions per state. A long history keeps revisiting states with new operations.
+/// Maximum number of cached transitions per state. A long history keeps revisiting states with new
+/// operations.
 const TRANSITIONS_MAX: usize = 1_024;
 
 /// The state of a model.
@@ -123,7 +125,8 @@ pub(super) struct StateTable {
     states: Vec<ModelState>,
     /// State numbers by hash, to avoid comparing long values.
     ids_by_hash: BTreeMap<u64, u32>,
-    /// Per state: the mutating operations tried so far, sorted by index, each with its resulting state.
+    /// Per state: the mutating operations tried so far, sorted by index, each with its resulting
+    /// state.
     transitions: Vec<Vec<(u32, Option<u32>)>>,
     /// Total number of entries in `transitions`.
     transition_count: usize,
@@ -155,23 +158,35 @@ impl StateTable {
 
     /// Approximate memory use.
     pub(super) fn memory_bytes(&self) -> usize {
-        STATE_BYTES * self.states.len() + TRANSITION_BYTES * self.transition_count + ITEM_BYTES * self.extra_items
+        STATE_BYTES * self.states.len()
+            + TRANSITION_BYTES * self.transition_count
+            + ITEM_BYTES * self.extra_items
     }
 
     /// The number of the state after the `n`-th operation.
-    pub(super) fn next_state(&mut self, state: u32, n: usize, operation: &Operation) -> Option<u32> {
+    pub(super) fn next_state(
+        &mut self,
+        state: u32,
+        n: usize,
+        operation: &Operation,
+    ) -> Option<u32> {
         if Self::is_read_only(operation) {
-            return self.states[state as usize].allows_read(operation).then_some(state);
+            return self.states[state as usize]
+                .allows_read(operation)
+                .then_some(state);
         }
         if self.transitions[state as usize].len() == TRANSITIONS_MAX {
             self.transitions[state as usize].clear();
             self.transition_count -= TRANSITIONS_MAX;
         }
-        let index = match self.transitions[state as usize].binary_search_by_key(&(n as u32), |(n, _)| *n) {
-            Ok(index) => return self.transitions[state as usize][index].1,
-            Err(index) => index,
-        };
-        let next = self.states[state as usize].apply(operation).map(|next| self.intern(next));
+        let index =
+            match self.transitions[state as usize].binary_search_by_key(&(n as u32), |(n, _)| *n) {
+                Ok(index) => return self.transitions[state as usize][index].1,
+                Err(index) => index,
+            };
+        let next = self.states[state as usize]
+            .apply(operation)
+            .map(|next| self.intern(next));
         self.transitions[state as usize].insert(index, (n as u32, next));
         self.transition_count += 1;
         next
@@ -185,7 +200,9 @@ impl StateTable {
             let mut hasher = Xxh64::new(seed);
             state.hash(&mut hasher);
             match self.ids_by_hash.entry(hasher.finish()) {
-                Entry::Occupied(existing) if self.states[*existing.get() as usize] == state => return *existing.get(),
+                Entry::Occupied(existing) if self.states[*existing.get() as usize] == state => {
+                    return *existing.get();
+                }
                 Entry::Occupied(_) => {}
                 Entry::Vacant(entry) => {
                     entry.insert(new_id);

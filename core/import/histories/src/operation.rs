@@ -56,7 +56,9 @@ impl HiddenLock {
     /// Whether this entry covers the given process and lock.
     pub fn covers(&self, process: &str, resource: Option<&str>) -> bool {
         *self.process == *process
-            && (resource.is_none() || self.resource.is_none() || self.resource.as_deref() == resource)
+            && (resource.is_none()
+                || self.resource.is_none()
+                || self.resource.as_deref() == resource)
     }
 }
 
@@ -75,7 +77,8 @@ pub enum Call {
     Txn(Vec<(Rc<str>, Call)>),
     /// Adds a value to a queue.
     Enqueue(Value),
-    /// Removes the head of a queue: [`Value::Nil`] if the queue was empty, `None` if no answer came.
+    /// Removes the head of a queue: [`Value::Nil`] if the queue was empty, `None` if no answer
+    /// came.
     Dequeue(Option<Value>),
     /// Acquires a lock, with its fencing token if known.
     Acquire(LockMode, Option<u64>),
@@ -83,7 +86,8 @@ pub enum Call {
     Release(Option<u64>, u32),
     /// A release that failed because the process did not hold the lock.
     NotHeld,
-    /// The service revokes the grant with this token, because a lease, session or transaction ended.
+    /// The service revokes the grant with this token, because a lease, session or transaction
+    /// ended.
     Expire(Option<u64>),
     /// Reads the whole lock table. The hidden locks are not compared.
     Table(Vec<HeldLock>, Vec<HiddenLock>),
@@ -97,7 +101,8 @@ pub enum Call {
     Broadcast(Value),
     /// Adds a value to a set.
     AddElement(Value),
-    /// Reads a set, or the values that were broadcast. A final read follows all other operations and a quiet period.
+    /// Reads a set, or the values that were broadcast. A final read follows all other operations
+    /// and a quiet period.
     ReadSet { values: Vec<Value>, is_final: bool },
     /// Adds to an eventually consistent counter.
     Add(i64),
@@ -113,7 +118,10 @@ impl Call {
         match self {
             Call::Txn(steps) => steps.iter().all(|(_, step)| step.only_reads()),
             Call::ReadSet { .. } | Call::ReadSum { .. } => true,
-            call => matches!(call, Call::Read(_) | Call::Table(..) | Call::NotHeld | Call::Dequeue(Some(Value::Nil))),
+            call => matches!(
+                call,
+                Call::Read(_) | Call::Table(..) | Call::NotHeld | Call::Dequeue(Some(Value::Nil))
+            ),
         }
     }
 }
@@ -147,15 +155,29 @@ impl Operation {
     /// One step of this transaction as an operation of its own.
     pub(super) fn transaction_step(&self, (key, call): &(Rc<str>, Call)) -> Operation {
         // Jepsen's independent keys give each group of registers its own namespace.
-        let key = self.key.as_ref().map_or_else(|| Rc::clone(key), |group| format!("{group}/{key}").into());
-        Operation { process: Rc::clone(&self.process), key: Some(key), call: call.clone(), write: None, ..*self }
+        let key = self
+            .key
+            .as_ref()
+            .map_or_else(|| Rc::clone(key), |group| format!("{group}/{key}").into());
+        Operation {
+            process: Rc::clone(&self.process),
+            key: Some(key),
+            call: call.clone(),
+            write: None,
+            ..*self
+        }
     }
 }
 
 impl fmt::Display for Operation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let key_suffix = self.key.as_deref().map(|key| format!(" {key}")).unwrap_or_default();
-        let token = |token: &Option<u64>| token.map(|t| format!(" (token {t})")).unwrap_or_default();
+        let key_suffix = self
+            .key
+            .as_deref()
+            .map(|key| format!(" {key}"))
+            .unwrap_or_default();
+        let token =
+            |token: &Option<u64>| token.map(|t| format!(" (token {t})")).unwrap_or_default();
         let read = |is_final: bool| if is_final { "final read" } else { "read" };
         match &self.call {
             Call::Read(value) => write!(f, "read{key_suffix} → {value}"),
@@ -164,14 +186,19 @@ impl fmt::Display for Operation {
             Call::Cas(from, to) => write!(f, "cas{key_suffix} {from} → {to}"),
             Call::Append(text) => write!(f, "append{key_suffix} {text:?}"),
             Call::Txn(steps) => {
-                let steps: Vec<String> = steps.iter().map(|step| self.transaction_step(step).to_string()).collect();
+                let steps: Vec<String> = steps
+                    .iter()
+                    .map(|step| self.transaction_step(step).to_string())
+                    .collect();
                 write!(f, "txn{key_suffix} [{}]", steps.join(", "))
             }
             Call::Enqueue(value) => write!(f, "enqueue{key_suffix} {value}"),
             Call::Dequeue(None) => write!(f, "dequeue{key_suffix}"),
             Call::Dequeue(Some(Value::Nil)) => write!(f, "dequeue{key_suffix} → empty"),
             Call::Dequeue(Some(value)) => write!(f, "dequeue{key_suffix} → {value}"),
-            Call::Acquire(LockMode::Shared, t) => write!(f, "acquire{key_suffix} shared{}", token(t)),
+            Call::Acquire(LockMode::Shared, t) => {
+                write!(f, "acquire{key_suffix} shared{}", token(t))
+            }
             Call::Acquire(LockMode::Exclusive, t) => write!(f, "acquire{key_suffix}{}", token(t)),
             Call::Release(t, _) => write!(f, "release{key_suffix}{}", token(t)),
             Call::NotHeld => write!(f, "release{key_suffix} → not held"),
@@ -216,8 +243,8 @@ pub struct History {
     pub faults: Vec<Fault>,
     /// Warnings about input that was left out, one sentence each.
     pub notes: Vec<String>,
-    /// Whether its queues may still hold messages at the end. Jepsen drains them, but a simulated run can stop at any
-    /// time.
+    /// Whether its queues may still hold messages at the end. Jepsen drains them, but a simulated
+    /// run can stop at any time.
     pub undrained: bool,
     /// In Jepsen's formats: the kinds of operations that failed or timed out every time.
     pub never_succeeded: Vec<String>,

@@ -1,11 +1,14 @@
 //! Parses histories, detecting the format from the content:
 //!
-//! - Jepsen's EDN: one map per call or return, optionally in a vector, such as `{:process 0, :type :invoke, :f :write,
-//!   :value 3}`. Porcupine's key-value histories add `:key`.
+//! - Jepsen's EDN: one map per call or return, optionally in a vector, such as
+//!   `{:process 0, :type :invoke, :f :write, :value 3}`. Porcupine's key-value histories add
+//!   `:key`.
 //! - Jepsen's `history.txt` and its logs: `0 :invoke :write 3`, optionally after a logger's prefix.
-//! - JSON from `lightcone run --history`, or with the EDN keys: lines, pretty-printed objects or an array.
+//! - JSON from `lightcone run --history`, or with the EDN keys: lines, pretty-printed objects or an
+//!   array.
 //!
-//! `:fail` means that the operation did not happen. With `:info` or no return, its outcome is unknown.
+//! `:fail` means that the operation did not happen. With `:info` or no return, its outcome is
+//! unknown.
 
 mod columns;
 mod edn;
@@ -31,14 +34,25 @@ pub struct LineError {
 impl LineError {
     pub(super) fn new(line: usize, message: impl Into<String>) -> LineError {
         // Keep the message on one line, even if quoted names contain control characters.
-        let message = message.into().chars().map(|c| if c.is_control() { ' ' } else { c }).collect();
-        LineError { line, what: message }
+        let message = message
+            .into()
+            .chars()
+            .map(|c| if c.is_control() { ' ' } else { c })
+            .collect();
+        LineError {
+            line,
+            what: message,
+        }
     }
 }
 
 impl fmt::Display for LineError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if self.line == 0 { f.write_str(&self.what) } else { write!(f, "line {}: {}", self.line, self.what) }
+        if self.line == 0 {
+            f.write_str(&self.what)
+        } else {
+            write!(f, "line {}: {}", self.line, self.what)
+        }
     }
 }
 
@@ -55,16 +69,19 @@ pub fn parse_history(text: &str, model: Model) -> Result<History, LineError> {
         Some(HistoryFormat::Json) => json::parse(text, model),
         Some(HistoryFormat::Edn) => edn::parse(text, model),
         Some(HistoryFormat::Columns) => columns::parse(text, model),
-        None => Err(match text.lines().position(|line| !line.trim().is_empty()) {
-            None => LineError::new(0, "this history is empty"),
-            Some(blank_lines) => LineError::new(blank_lines + 1, UNKNOWN_FORMAT_MESSAGE),
-        }),
+        None => Err(
+            match text.lines().position(|line| !line.trim().is_empty()) {
+                None => LineError::new(0, "this history is empty"),
+                Some(blank_lines) => LineError::new(blank_lines + 1, UNKNOWN_FORMAT_MESSAGE),
+            },
+        ),
     }
 }
 
-const UNKNOWN_FORMAT_MESSAGE: &str = "this is not a history: expected EDN maps such as \
-    {:process 0, :type :invoke, :f :read, :value nil}, their JSON equivalent, lines such as \"0 :invoke :read nil\", \
-    or the output of lightcone run --history";
+const UNKNOWN_FORMAT_MESSAGE: &str = "this is not a history: expected EDN maps such as {:process \
+                                      0, :type :invoke, :f :read, :value nil}, their JSON \
+                                      equivalent, lines such as \"0 :invoke :read nil\", or the \
+                                      output of lightcone run --history";
 /// Bytes at the start of a text in which the keys of a history must appear.
 const DETECTION_BYTES: usize = 20_000;
 
@@ -75,24 +92,38 @@ enum HistoryFormat {
 }
 
 fn detect_format(text: &str) -> Option<HistoryFormat> {
-    let start = text.trim_start_matches(|c: char| c.is_whitespace() || matches!(c, ',' | '\u{feff}'));
-    match start.strip_prefix(['[', '(']).unwrap_or(start).trim_start().strip_prefix('{') {
+    let start =
+        text.trim_start_matches(|c: char| c.is_whitespace() || matches!(c, ',' | '\u{feff}'));
+    match start
+        .strip_prefix(['[', '('])
+        .unwrap_or(start)
+        .trim_start()
+        .strip_prefix('{')
+    {
         Some(map) if map.trim_start().starts_with('"') => Some(HistoryFormat::Json),
         Some(_) => Some(HistoryFormat::Edn),
         None if start.starts_with(';') || start.starts_with("#jepsen") => Some(HistoryFormat::Edn),
         None if columns::matches_format(text) => Some(HistoryFormat::Columns),
-        None => start.starts_with(['[', '(', '#']).then_some(HistoryFormat::Edn),
+        None => start
+            .starts_with(['[', '(', '#'])
+            .then_some(HistoryFormat::Edn),
     }
 }
 
 /// Whether a text is a history rather than a log or a scenario.
 pub fn is_history(text: &str) -> bool {
-    let has_keys = |keys: &[&str]| keys.iter().all(|key| truncate_to_bytes(text, DETECTION_BYTES).contains(key));
+    let has_keys = |keys: &[&str]| {
+        keys.iter()
+            .all(|key| truncate_to_bytes(text, DETECTION_BYTES).contains(key))
+    };
     match detect_format(strip_ansi_escapes(text).as_deref().unwrap_or(text)) {
         Some(HistoryFormat::Json) => {
-            has_keys(&["\"process\"", "\"type\""]) && (has_keys(&["\"f\""]) || has_keys(&["\"operation\""]))
+            has_keys(&["\"process\"", "\"type\""])
+                && (has_keys(&["\"f\""]) || has_keys(&["\"operation\""]))
         }
-        Some(HistoryFormat::Edn) => has_keys(&[":type ", ":process "]) || has_keys(&[":type ", ":f "]),
+        Some(HistoryFormat::Edn) => {
+            has_keys(&[":type ", ":process "]) || has_keys(&[":type ", ":f "])
+        }
         Some(HistoryFormat::Columns) => text.contains(":invoke") || text.contains("\tinvoke"),
         None => false,
     }
@@ -109,7 +140,10 @@ pub fn parse_with_best_model(text: &str) -> Result<(Model, History), LineError> 
         match parse_history(text, model) {
             Ok(history) => {
                 let skipped_kinds = history.notes.len();
-                if best.as_ref().is_none_or(|(_, best)| skipped_kinds < best.notes.len()) {
+                if best
+                    .as_ref()
+                    .is_none_or(|(_, best)| skipped_kinds < best.notes.len())
+                {
                     best = Some((model, history));
                 }
                 if skipped_kinds == 0 {
@@ -122,12 +156,17 @@ pub fn parse_with_best_model(text: &str) -> Result<(Model, History), LineError> 
     }
     match (best, error) {
         // Named registers form a key-value store.
-        (Some((Model::Register, history)), _) if history.operations.iter().any(|o| o.key.is_some()) => {
+        (Some((Model::Register, history)), _)
+            if history.operations.iter().any(|o| o.key.is_some()) =>
+        {
             Ok((Model::Kv, history))
         }
         (Some((Model::Register, history)), _) if is_workload_without_updates(text, &history) => {
             let parse = |model| Some((model, parse_history(text, model).ok()?));
-            Ok([Model::Broadcast, Model::Counter].into_iter().find_map(parse).unwrap_or((Model::Register, history)))
+            Ok([Model::Broadcast, Model::Counter]
+                .into_iter()
+                .find_map(parse)
+                .unwrap_or((Model::Register, history)))
         }
         // A simulated queue delivers at least once, so it makes no claim to be FIFO.
         (Some((Model::Queue, history)), _) if history.undrained => Ok((Model::TotalQueue, history)),
@@ -137,14 +176,21 @@ pub fn parse_with_best_model(text: &str) -> Result<(Model, History), LineError> 
     }
 }
 
-/// Whether a history has only reads, which fit a register too, and shows signs of Maelstrom. Short tests may have no more.
+/// Whether a history has only reads, which fit a register too, and shows signs of Maelstrom. Short
+/// tests may have no more.
 fn is_workload_without_updates(text: &str, history: &History) -> bool {
     let reads_list = |o: &Operation| matches!(&o.call, Call::Read(Value::Plain(value)) if value.starts_with('['));
-    history.operations.iter().all(|o| matches!(o.call, Call::Read(_)))
-        && (history.operations.iter().any(reads_list) || text.contains(":final?") || text.contains(":net-timeout"))
+    history
+        .operations
+        .iter()
+        .all(|o| matches!(o.call, Call::Read(_)))
+        && (history.operations.iter().any(reads_list)
+            || text.contains(":final?")
+            || text.contains(":net-timeout"))
 }
 
-/// Reads the history of a Maelstrom test, to check it at the first of the model's consistency levels.
+/// Reads the history of a Maelstrom test, to check it at the first of the model's consistency
+/// levels.
 ///
 /// # Errors
 /// Like [`parse_with_best_model`], and if that check would not be Maelstrom's.
@@ -154,15 +200,27 @@ pub fn parse_maelstrom_history(text: &str) -> Result<(Model, History), LineError
     if !history.never_succeeded.is_empty() {
         return Ok((model, history));
     }
-    if history.operations.iter().any(|operation| matches!(operation.call, Call::Txn(_))) {
+    if history
+        .operations
+        .iter()
+        .any(|operation| matches!(operation.call, Call::Txn(_)))
+    {
         return Err(LineError::new(
             0,
             "Maelstrom checks transactions for an isolation level, which Lightcone cannot do",
         ));
     }
     // The operations of `lin-kv` have keys.
-    if !model.is_workload() && history.operations.iter().all(|o| o.returned.is_none() || o.key.is_none()) {
-        return Err(LineError::new(0, "no successful operation shows which workload this is"));
+    if !model.is_workload()
+        && history
+            .operations
+            .iter()
+            .all(|o| o.returned.is_none() || o.key.is_none())
+    {
+        return Err(LineError::new(
+            0,
+            "no successful operation shows which workload this is",
+        ));
     }
     Ok((model, history))
 }

@@ -7,13 +7,19 @@ use crate::operation::{Call, Operation, Value};
 use crate::search::{LongestPrefix, SearchResult};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Checks the linearizability of one FIFO queue in O(n log n), or returns `None` if a value is enqueued twice.
+/// Checks the linearizability of one FIFO queue in O(n log n), or returns `None` if a value is
+/// enqueued twice.
 ///
-/// A search would guess the order of concurrent enqueues and learn of a wrong guess only when they reach the head. This
-/// sweep over the calls and returns never guesses: a dequeue takes effect as soon as no remaining value must precede
-/// its own, and the order of the dequeues then determines the order of the enqueues.
+/// A search would guess the order of concurrent enqueues and learn of a wrong guess only when they
+/// reach the head. This sweep over the calls and returns never guesses: a dequeue takes effect as
+/// soon as no remaining value must precede its own, and the order of the dequeues then determines
+/// the order of the enqueues.
 pub(crate) fn check_fifo(operations: &[&Operation]) -> Option<SearchResult> {
-    let mut sweep = FifoSweep { operations, placed: vec![false; operations.len()], ..FifoSweep::default() };
+    let mut sweep = FifoSweep {
+        operations,
+        placed: vec![false; operations.len()],
+        ..FifoSweep::default()
+    };
     let mut events = Vec::new();
     for (n, operation) in operations.iter().enumerate() {
         match &operation.call {
@@ -21,7 +27,11 @@ pub(crate) fn check_fifo(operations: &[&Operation]) -> Option<SearchResult> {
             Call::Dequeue(Some(value)) => drop(sweep.dequeued.insert(value)),
             _ => {}
         }
-        events.push(SweepEvent { time: operation.invoked.place, is_return: false, operation: n });
+        events.push(SweepEvent {
+            time: operation.invoked.place,
+            is_return: false,
+            operation: n,
+        });
         events.extend(operation.returned.map(|position| SweepEvent {
             time: position.place,
             is_return: true,
@@ -29,12 +39,23 @@ pub(crate) fn check_fifo(operations: &[&Operation]) -> Option<SearchResult> {
         }));
     }
     events.sort_unstable();
-    for SweepEvent { time: now, is_return, operation: n } in events {
+    for SweepEvent {
+        time: now,
+        is_return,
+        operation: n,
+    } in events
+    {
         match &operations[n].call {
             _ if sweep.placed[n] => {}
-            Call::Enqueue(value) if is_return => drop(sweep.stored.insert(now, StoredValue { enqueue: n, value })),
+            Call::Enqueue(value) if is_return => {
+                drop(sweep.stored.insert(now, StoredValue { enqueue: n, value }))
+            }
             _ if is_return => {
-                let head = sweep.stored.values().next().map_or("an empty queue".into(), |head| head.value.to_string());
+                let head = sweep
+                    .stored
+                    .values()
+                    .next()
+                    .map_or("an empty queue".into(), |head| head.value.to_string());
                 return Some(SearchResult::NoOrder(LongestPrefix {
                     order: sweep.into_order(),
                     unplaceable: vec![n],
@@ -44,11 +65,13 @@ pub(crate) fn check_fifo(operations: &[&Operation]) -> Option<SearchResult> {
             Call::Dequeue(None) => sweep.unanswered_dequeues.push(n),
             Call::Dequeue(Some(Value::Nil)) => sweep.empty_dequeues.push(n),
             Call::Dequeue(Some(value)) => {
-                sweep.pending_dequeues.extend(sweep.enqueues.get(value).map(|&enqueue| PendingDequeue {
-                    enqueue_called: operations[enqueue].invoked.place,
-                    enqueue,
-                    dequeue: n,
-                }));
+                sweep
+                    .pending_dequeues
+                    .extend(sweep.enqueues.get(value).map(|&enqueue| PendingDequeue {
+                        enqueue_called: operations[enqueue].invoked.place,
+                        enqueue,
+                        dequeue: n,
+                    }));
             }
             _ => {}
         }
@@ -72,7 +95,8 @@ struct StoredValue<'a> {
     value: &'a Value,
 }
 
-/// A dequeue that has been called and has not taken effect. Sorts by the time at which its value's enqueue is called.
+/// A dequeue that has been called and has not taken effect. Sorts by the time at which its value's
+/// enqueue is called.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct PendingDequeue {
     enqueue_called: usize,
@@ -104,8 +128,15 @@ impl FifoSweep<'_> {
     /// Places every dequeue that can take effect now.
     fn advance(&mut self, now: usize) {
         loop {
-            let oldest = self.stored.first_key_value().map(|(returned, stored)| (*returned, *stored));
-            if let Some(&PendingDequeue { enqueue_called, enqueue, dequeue }) = self.pending_dequeues.first()
+            let oldest = self
+                .stored
+                .first_key_value()
+                .map(|(returned, stored)| (*returned, *stored));
+            if let Some(&PendingDequeue {
+                enqueue_called,
+                enqueue,
+                dequeue,
+            }) = self.pending_dequeues.first()
                 && enqueue_called <= oldest.map_or(now, |(returned, _)| returned)
             {
                 self.pending_dequeues.pop_first();
@@ -129,7 +160,9 @@ impl FifoSweep<'_> {
     }
 
     fn place_pair(&mut self, enqueue: usize, dequeue: usize, now: usize) {
-        let Operation { invoked, returned, .. } = self.operations[enqueue];
+        let Operation {
+            invoked, returned, ..
+        } = self.operations[enqueue];
         if let Some(returned) = returned {
             self.stored.remove(&returned.place);
         }
@@ -144,17 +177,24 @@ impl FifoSweep<'_> {
     }
 
     fn into_order(mut self) -> Vec<usize> {
-        self.linearization_points.extend(self.stored.iter().map(|(returned, stored)| (*returned, stored.enqueue)));
+        self.linearization_points.extend(
+            self.stored
+                .iter()
+                .map(|(returned, stored)| (*returned, stored.enqueue)),
+        );
         self.linearization_points.sort_by_key(|(point, _)| *point);
-        self.linearization_points.into_iter().map(|(_, operation)| operation).collect()
+        self.linearization_points
+            .into_iter()
+            .map(|(_, operation)| operation)
+            .collect()
     }
 }
 
-/// Checks Jepsen's total queue: every acknowledged enqueue is dequeued, and nothing is dequeued that nobody tried to
-/// enqueue.
+/// Checks Jepsen's total queue: every acknowledged enqueue is dequeued, and nothing is dequeued
+/// that nobody tried to enqueue.
 ///
-/// Finds the lost enqueues and unexpected dequeues of one queue. If the history is `undrained`, a value counts as lost
-/// only if the last dequeue came after it and found the queue empty.
+/// Finds the lost enqueues and unexpected dequeues of one queue. If the history is `undrained`, a
+/// value counts as lost only if the last dequeue came after it and found the queue empty.
 pub(crate) fn check_total(operations: &[&Operation], undrained: bool) -> SearchResult {
     let mut attempted = BTreeSet::new();
     let mut dequeued: BTreeMap<&Value, usize> = BTreeMap::new();
@@ -185,6 +225,9 @@ pub(crate) fn check_total(operations: &[&Operation], undrained: bool) -> SearchR
     if violations.is_empty() {
         SearchResult::Order(Vec::new())
     } else {
-        SearchResult::NoOrder(LongestPrefix { unplaceable: violations, ..LongestPrefix::default() })
+        SearchResult::NoOrder(LongestPrefix {
+            unplaceable: violations,
+            ..LongestPrefix::default()
+        })
     }
 }

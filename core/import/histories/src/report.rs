@@ -3,11 +3,14 @@
 use super::operation::{Call, History, HistoryPosition, Operation};
 use super::verdict::{CheckResult, Consistency, Verdict};
 
-/// The verdict on the first line. A failure adds the longest valid prefix and the operation that cannot follow it.
+/// The verdict on the first line. A failure adds the longest valid prefix and the operation that
+/// cannot follow it.
 pub fn format_report(history: &History, result: &CheckResult) -> String {
     let details = match result.verdict {
         _ if result.consistency.is_workload() => format_summary(history, result) + "\n",
-        Verdict::Yes if result.consistency == Consistency::TotalQueue => format_summary(history, result) + "\n",
+        Verdict::Yes if result.consistency == Consistency::TotalQueue => {
+            format_summary(history, result) + "\n"
+        }
         Verdict::Yes | Verdict::Unknown => String::new(),
         Verdict::No => format_violation(history, result),
     };
@@ -30,51 +33,69 @@ pub fn operation_label(operation: &Operation) -> String {
 
 /// A summary of one or two sentences, to show beside the chart of the operations.
 pub fn format_summary(history: &History, result: &CheckResult) -> String {
-    let describe = |operation: &Operation| format!("“{}” by {}", operation_label(operation), operation.process);
+    let describe = |operation: &Operation| {
+        format!("“{}” by {}", operation_label(operation), operation.process)
+    };
     match (result.verdict, result.consistency) {
-        (_, Consistency::SetFull | Consistency::Counter | Consistency::UniqueIds) => result.instead.concat() + ".",
-        (Verdict::Unknown, _) => {
-            "The result is unknown: the search reached its limit before it could try every possible order.".into()
+        (_, Consistency::SetFull | Consistency::Counter | Consistency::UniqueIds) => {
+            result.instead.concat() + "."
         }
-        (Verdict::Yes, Consistency::Linearizable) => {
-            "Every reply is correct if the operations take effect in the numbered order, each between its call and \
-             its return."
-                .into()
-        }
-        (Verdict::Yes, Consistency::Sequential) => {
-            "The numbered order explains every reply and preserves the order of each client's operations.".into()
-        }
+        (Verdict::Unknown, _) => "The result is unknown: the search reached its limit before it \
+                                  could try every possible order."
+            .into(),
+        (Verdict::Yes, Consistency::Linearizable) => "Every reply is correct if the operations \
+                                                      take effect in the numbered order, each \
+                                                      between its call and its return."
+            .into(),
+        (Verdict::Yes, Consistency::Sequential) => "The numbered order explains every reply and \
+                                                    preserves the order of each client's \
+                                                    operations."
+            .into(),
         (Verdict::Yes, Consistency::Causal) => "No client saw an effect without its causes.".into(),
-        (Verdict::Yes, Consistency::TotalQueue) => {
-            "There are no lost or unexpected values. Use the queue model to check linearizability as well.".into()
-        }
+        (Verdict::Yes, Consistency::TotalQueue) => "There are no lost or unexpected values. Use \
+                                                    the queue model to check linearizability as \
+                                                    well."
+            .into(),
         (Verdict::No, consistency) => {
             let Some(failing) = result.breaks.first().map(|n| &history.operations[*n]) else {
-                return "No order explains every reply. The search for the longest valid prefix reached its limit."
+                return "No order explains every reply. The search for the longest valid prefix \
+                        reached its limit."
                     .into();
             };
             let allowed_results = result.instead.join(", or ");
             match consistency {
                 Consistency::Linearizable => {
                     let finished_before = |n: &&usize| {
-                        history.operations[**n].returned.is_some_and(|position| position.place < failing.invoked.place)
+                        history.operations[**n]
+                            .returned
+                            .is_some_and(|position| position.place < failing.invoked.place)
                     };
-                    let conflicting = result.against.iter().find(finished_before).map(|n| &history.operations[*n]);
+                    let conflicting = result
+                        .against
+                        .iter()
+                        .find(finished_before)
+                        .map(|n| &history.operations[*n]);
                     let reason = conflicting
                         .map(|o| format!(", since {} finished before it began", describe(o)))
                         .unwrap_or_default();
                     format!(
-                        "{} cannot be placed in any order. Given the other replies, it should have seen {allowed_results}{reason}.",
+                        "{} cannot be placed in any order. Given the other replies, it should \
+                         have seen {allowed_results}{reason}.",
                         describe(failing)
                     )
                 }
                 Consistency::Sequential => {
                     format!(
-                        "No order explains every reply: after the longest valid prefix, {} would have seen {allowed_results}.",
+                        "No order explains every reply: after the longest valid prefix, {} would \
+                         have seen {allowed_results}.",
                         describe(failing)
                     )
                 }
-                Consistency::TotalQueue => format!("The value of {} is {}.", describe(failing), anomaly(failing)),
+                Consistency::TotalQueue => format!(
+                    "The value of {} is {}.",
+                    describe(failing),
+                    anomaly(failing)
+                ),
                 _ => format!("{allowed_results}."),
             }
         }
@@ -83,14 +104,24 @@ pub fn format_summary(history: &History, result: &CheckResult) -> String {
 
 /// How an operation breaks the rules of a total queue.
 fn anomaly(operation: &Operation) -> &'static str {
-    if matches!(operation.call, Call::Enqueue(_)) { "lost" } else { "unexpected" }
+    if matches!(operation.call, Call::Enqueue(_)) {
+        "lost"
+    } else {
+        "unexpected"
+    }
 }
 
 fn format_violation(history: &History, result: &CheckResult) -> String {
     if result.consistency == Consistency::TotalQueue {
         let operations = result.breaks.iter().map(|n| &history.operations[*n]);
         return operations
-            .map(|operation| format!("{}: {}\n", anomaly(operation), describe_operation(operation)))
+            .map(|operation| {
+                format!(
+                    "{}: {}\n",
+                    anomaly(operation),
+                    describe_operation(operation)
+                )
+            })
             .collect();
     }
     let scope = match (&result.part, &result.process) {
@@ -99,20 +130,33 @@ fn format_violation(history: &History, result: &CheckResult) -> String {
         _ => String::new(),
     };
     if result.breaks.is_empty() {
-        return format!("the longest valid prefix{scope} is unknown: the search reached its limit\n");
+        return format!(
+            "the longest valid prefix{scope} is unknown: the search reached its limit\n"
+        );
     }
     let total = result.operations.len();
-    let noun = if total == 1 { "operation" } else { "operations" };
+    let noun = if total == 1 {
+        "operation"
+    } else {
+        "operations"
+    };
     let mut out = format!(
         "longest {} prefix{scope}: {} of {total} {noun}, in this order\n",
         result.consistency.adjective(),
         result.order.len(),
     );
     for (index, n) in result.order.iter().enumerate() {
-        out += &format!("  {}. {}\n", index + 1, describe_operation(&history.operations[*n]));
+        out += &format!(
+            "  {}. {}\n",
+            index + 1,
+            describe_operation(&history.operations[*n])
+        );
     }
     for n in &result.breaks {
-        out += &format!("cannot be placed: {}\n", describe_operation(&history.operations[*n]));
+        out += &format!(
+            "cannot be placed: {}\n",
+            describe_operation(&history.operations[*n])
+        );
     }
     if let Some(first) = result.breaks.first() {
         out += &explain_violation(history, result, &history.operations[*first]);
@@ -123,30 +167,48 @@ fn format_violation(history: &History, result: &CheckResult) -> String {
 /// Describes an operation with its process, call and return.
 pub fn describe_operation(operation: &Operation) -> String {
     let interval = match operation.returned {
-        Some(returned) if returned.line == operation.invoked.line => format_position(operation.invoked, ""),
-        Some(returned) => {
-            format!("{}, {}", format_position(operation.invoked, "called "), format_position(returned, "returned "))
+        Some(returned) if returned.line == operation.invoked.line => {
+            format_position(operation.invoked, "")
         }
-        None => format!("{}, never returned", format_position(operation.invoked, "called ")),
+        Some(returned) => {
+            format!(
+                "{}, {}",
+                format_position(operation.invoked, "called "),
+                format_position(returned, "returned ")
+            )
+        }
+        None => format!(
+            "{}, never returned",
+            format_position(operation.invoked, "called ")
+        ),
     };
     format!("{operation}, by {} ({interval})", operation.process)
 }
 
 fn format_position(position: HistoryPosition, prefix: &str) -> String {
     match position.at_us {
-        Some(us) => format!("{prefix}on line {} at {} ms", position.line, lightcone_base::json::millis_text(us)),
+        Some(us) => format!(
+            "{prefix}on line {} at {} ms",
+            position.line,
+            lightcone_base::json::millis_text(us)
+        ),
         None => format!("{prefix}on line {}", position.line),
     }
 }
 
 fn explain_violation(history: &History, result: &CheckResult, operation: &Operation) -> String {
-    let allowed_results =
-        if result.instead.is_empty() { "something else".into() } else { result.instead.join(", or ") };
+    let allowed_results = if result.instead.is_empty() {
+        "something else".into()
+    } else {
+        result.instead.join(", or ")
+    };
     match result.consistency {
         Consistency::Linearizable => {
             let overlaps = |n: &&usize| {
                 let other = &history.operations[**n];
-                let ended = other.returned.is_some_and(|position| position.place < operation.invoked.place);
+                let ended = other
+                    .returned
+                    .is_some_and(|position| position.place < operation.invoked.place);
                 !ended && !std::ptr::eq(other, operation)
             };
             let concurrent = result.order.iter().filter(overlaps).count();
@@ -155,10 +217,15 @@ fn explain_violation(history: &History, result: &CheckResult, operation: &Operat
                 1 => "it overlaps one operation in the prefix".into(),
                 n => format!("it overlaps {n} operations in the prefix"),
             };
-            format!("why: {overlap_text}, and in any possible position it would have seen: {allowed_results}\n")
+            format!(
+                "why: {overlap_text}, and in any possible position it would have seen: \
+                 {allowed_results}\n"
+            )
         }
         Consistency::Sequential => {
-            format!("why: none of these can come next; the first would have seen: {allowed_results}\n")
+            format!(
+                "why: none of these can come next; the first would have seen: {allowed_results}\n"
+            )
         }
         _ => format!("why: {allowed_results}\n"),
     }

@@ -1,8 +1,9 @@
-//! The backtracking search of Wing and Gong (1993), with the memoisation of Lowe (2017): each combination of placed
-//! operations and resulting state is explored only once.
+//! The backtracking search of Wing and Gong (1993), with the memoisation of Lowe (2017): each
+//! combination of placed operations and resulting state is explored only once.
 //!
-//! Calls and returns are kept in linked lists, and placing an operation unlinks it. Any call before a list's first
-//! remaining return may come next. A single list enforces real-time order; one list per process enforces program order.
+//! Calls and returns are kept in linked lists, and placing an operation unlinks it. Any call before
+//! a list's first remaining return may come next. A single list enforces real-time order; one list
+//! per process enforces program order.
 //!
 //! Three optimisations save most of the work without affecting the result:
 //! - A read that matches the state is placed at once, since it changes nothing.
@@ -26,7 +27,8 @@ use visited::VisitedConfigs;
 const LIST_END: u32 = u32::MAX;
 /// Maximum number of states reported to explain why an operation cannot be placed.
 const REPORTED_STATES_MAX: usize = 6;
-/// A set of placed operations up to this many words is stored whole, which is quicker than finding its frontier.
+/// A set of placed operations up to this many words is stored whole, which is quicker than finding
+/// its frontier.
 const SHORT_SET_WORDS: usize = 16;
 
 /// The result of a search.
@@ -90,7 +92,8 @@ struct ResumePoint {
 pub(super) struct OrderSearch {
     operations: Vec<Operation>,
     states: StateTable,
-    /// Node 2n is the call of operation n, and 2n + 1 its return. The list heads follow after those.
+    /// Node 2n is the call of operation n, and 2n + 1 its return. The list heads follow after
+    /// those.
     next: Vec<u32>,
     previous: Vec<u32>,
     list_count: usize,
@@ -127,7 +130,11 @@ enum SliceResult {
 
 impl OrderSearch {
     /// Starts a search for an order of `operations` that the model allows.
-    pub(super) fn new(model: Model, operations: Vec<Operation>, order: OrderConstraint) -> OrderSearch {
+    pub(super) fn new(
+        model: Model,
+        operations: Vec<Operation>,
+        order: OrderConstraint,
+    ) -> OrderSearch {
         let n = operations.len();
         let mut names: Vec<&str> = operations.iter().map(|o| &*o.process).collect();
         names.sort_unstable();
@@ -139,15 +146,24 @@ impl OrderSearch {
             let called = operation.invoked.place;
             nodes.push((called, 2 * i as u32));
             // Program order is the order of calls, even if a process does not wait for replies.
-            let ended = operation.returned.map(|position| if is_real_time { position.place } else { called });
+            let ended = operation
+                .returned
+                .map(|position| if is_real_time { position.place } else { called });
             nodes.extend(ended.map(|index| (index, 2 * i as u32 + 1)));
         }
         nodes.sort_unstable();
-        let (mut next, mut previous) = (vec![LIST_END; 2 * n + list_count], vec![LIST_END; 2 * n + list_count]);
+        let (mut next, mut previous) = (
+            vec![LIST_END; 2 * n + list_count],
+            vec![LIST_END; 2 * n + list_count],
+        );
         let mut last: Vec<u32> = (0..list_count).map(|g| (2 * n + g) as u32).collect();
         for (_, node) in nodes {
             let process = &*operations[node as usize / 2].process;
-            let list = if is_real_time { 0 } else { names.binary_search(&process).unwrap_or(0) };
+            let list = if is_real_time {
+                0
+            } else {
+                names.binary_search(&process).unwrap_or(0)
+            };
             next[last[list] as usize] = node;
             previous[node as usize] = last[list];
             last[list] = node;
@@ -170,7 +186,11 @@ impl OrderSearch {
             is_real_time,
             refuted: false,
             best_dead_end: None,
-            resume_point: ResumePoint { state: 0, list: 0, node: LIST_END },
+            resume_point: ResumePoint {
+                state: 0,
+                list: 0,
+                node: LIST_END,
+            },
         };
         search.start();
         search
@@ -179,13 +199,19 @@ impl OrderSearch {
     /// Starts from the initial state. No operation may be placed yet.
     fn start(&mut self) {
         self.place_reads(0);
-        self.resume_point = ResumePoint { state: 0, list: 0, node: self.head(0) };
+        self.resume_point = ResumePoint {
+            state: 0,
+            list: 0,
+            node: self.head(0),
+        };
     }
 
     /// Runs up to `steps` steps. Returns `None` if the search is not finished.
     pub(super) fn step(&mut self, limits: SearchLimits, steps: usize) -> Option<SearchResult> {
         match self.run_slice(limits, steps) {
-            SliceResult::OrderFound => Some(SearchResult::Order(self.placed.iter().map(|p| p.operation).collect())),
+            SliceResult::OrderFound => Some(SearchResult::Order(
+                self.placed.iter().map(|p| p.operation).collect(),
+            )),
             // Pruning may have hidden the longest prefix, so search again to find it.
             SliceResult::Exhausted if self.pruner.prepare_rerun(self.best_progress()) => {
                 (self.visited, self.best_dead_end, self.refuted) =
@@ -194,7 +220,9 @@ impl OrderSearch {
                 None
             }
             SliceResult::Exhausted => Some(SearchResult::NoOrder(self.take_longest_prefix())),
-            SliceResult::LimitReached if self.refuted => Some(SearchResult::NoOrder(LongestPrefix::default())),
+            SliceResult::LimitReached if self.refuted => {
+                Some(SearchResult::NoOrder(LongestPrefix::default()))
+            }
             SliceResult::LimitReached => Some(SearchResult::LimitReached),
             SliceResult::Paused => None,
         }
@@ -211,7 +239,9 @@ impl OrderSearch {
     }
 
     fn best_progress(&self) -> usize {
-        self.best_dead_end.as_ref().map_or(0, |dead_end| dead_end.progress)
+        self.best_dead_end
+            .as_ref()
+            .map_or(0, |dead_end| dead_end.progress)
     }
 
     fn exceeds_limits(&self, limits: SearchLimits) -> bool {
@@ -255,7 +285,12 @@ impl OrderSearch {
             self.unlink(2 * operation as u32 + 1);
             self.unplaced_count -= 1;
         }
-        self.placed.push(StackEntry { operation, previous_state, list, forced });
+        self.placed.push(StackEntry {
+            operation,
+            previous_state,
+            list,
+            forced,
+        });
     }
 
     fn unplace_last(&mut self) -> Option<StackEntry> {
@@ -271,7 +306,11 @@ impl OrderSearch {
     }
 
     fn run_slice(&mut self, limits: SearchLimits, mut steps: usize) -> SliceResult {
-        let ResumePoint { mut state, mut list, mut node } = self.resume_point;
+        let ResumePoint {
+            mut state,
+            mut list,
+            mut node,
+        } = self.resume_point;
         while self.unplaced_count > 0 {
             if steps == 0 {
                 self.resume_point = ResumePoint { state, list, node };
@@ -290,7 +329,9 @@ impl OrderSearch {
                 }
                 // Backtrack to the last choice.
                 let choice = loop {
-                    let Some(placed) = self.unplace_last() else { return SliceResult::Exhausted };
+                    let Some(placed) = self.unplace_last() else {
+                        return SliceResult::Exhausted;
+                    };
                     if !placed.forced {
                         break placed;
                     }
@@ -335,7 +376,8 @@ impl OrderSearch {
         None
     }
 
-    /// Marks an operation as placed and records the resulting configuration; false if that was visited before.
+    /// Marks an operation as placed and records the resulting configuration; false if that was
+    /// visited before.
     fn visit(&mut self, candidate: usize, state: u32) -> bool {
         self.toggle_placed(candidate);
         let is_short = self.placed_bits.len() <= SHORT_SET_WORDS.max(2 * self.list_count);
@@ -343,12 +385,21 @@ impl OrderSearch {
             self.find_frontier(candidate);
         }
         let hash = self.placed_hash ^ mix_in(0, u64::from(state) ^ 0x5bd1_e995_0000_0000);
-        self.visited.insert(self.placed.len(), hash, if is_short { &self.placed_bits } else { &self.frontier }, state)
+        self.visited.insert(
+            self.placed.len(),
+            hash,
+            if is_short {
+                &self.placed_bits
+            } else {
+                &self.frontier
+            },
+            state,
+        )
     }
 
-    /// Collects the words of `placed_bits`, with their indices, that hold the operations that may follow `candidate`.
-    /// They identify the whole set: any other operation is placed exactly if it was called before the first of these
-    /// returns.
+    /// Collects the words of `placed_bits`, with their indices, that hold the operations that may
+    /// follow `candidate`. They identify the whole set: any other operation is placed exactly if it
+    /// was called before the first of these returns.
     fn find_frontier(&mut self, candidate: usize) {
         self.frontier.clear();
         let mut last = None;
@@ -357,20 +408,23 @@ impl OrderSearch {
             while Self::is_call(node) || node as usize == 2 * candidate + 1 {
                 let n = node as usize / 2;
                 if n != candidate && last.replace(n / 64) != Some(n / 64) {
-                    self.frontier.extend([(n / 64) as u64, self.placed_bits[n / 64]]);
+                    self.frontier
+                        .extend([(n / 64) as u64, self.placed_bits[n / 64]]);
                 }
                 node = self.next[node as usize];
             }
         }
     }
 
-    /// Looks ahead to the next read. If appends cannot turn `state` into its result, a write must come first. Returns
-    /// `None` if there is no such write. Returns the shared "overwritten" state if there is one and no operation can
-    /// observe the current value.
+    /// Looks ahead to the next read. If appends cannot turn `state` into its result, a write must
+    /// come first. Returns `None` if there is no such write. Returns the shared "overwritten" state
+    /// if there is one and no operation can observe the current value.
     fn look_ahead(&mut self, state: u32, candidate: usize) -> Option<u32> {
         let bits = &self.placed_bits;
         let is_placed = |operation: usize| bits[operation / 64] >> (operation % 64) & 1 == 1;
-        let Some(read) = self.pruner.next_unplaced_read(candidate, is_placed) else { return Some(state) };
+        let Some(read) = self.pruner.next_unplaced_read(candidate, is_placed) else {
+            return Some(state);
+        };
         let next_read = &self.operations[read];
         if self.states.may_grow_into(state, next_read) {
             return Some(state);
@@ -383,7 +437,11 @@ impl OrderSearch {
                     self.pruner.record_pruning(read);
                     return None;
                 }
-                return Some(if is_observed { state } else { self.states.overwritten_state() });
+                return Some(if is_observed {
+                    state
+                } else {
+                    self.states.overwritten_state()
+                });
             }
             let n = node as usize / 2;
             if Self::is_call(node) && n != candidate {
@@ -402,8 +460,8 @@ impl OrderSearch {
             while Self::is_call(node) {
                 let n = node as usize / 2;
                 let operation = &self.operations[n];
-                let is_valid_read =
-                    StateTable::is_read_only(operation) && self.states.next_state(state, n, operation).is_some();
+                let is_valid_read = StateTable::is_read_only(operation)
+                    && self.states.next_state(state, n, operation).is_some();
                 if is_valid_read {
                     self.toggle_placed(n);
                     self.place(n, state, list, true);
@@ -419,21 +477,37 @@ impl OrderSearch {
     /// At a dead end, updates the longest prefix found so far.
     fn record_dead_end(&mut self, state: u32) {
         let reached = if self.is_real_time {
-            let Some(first) = self.first_return(0) else { return };
-            self.operations[first as usize / 2].returned.map_or(0, |position| position.place)
+            let Some(first) = self.first_return(0) else {
+                return;
+            };
+            self.operations[first as usize / 2]
+                .returned
+                .map_or(0, |position| position.place)
         } else {
             usize::MAX - self.unplaced_count
         };
         let best = self.best_progress();
         if self.best_dead_end.is_none() || reached > best {
-            let mut order = self.best_dead_end.take().map(|dead_end| dead_end.prefix.order).unwrap_or_default();
+            let mut order = self
+                .best_dead_end
+                .take()
+                .map(|dead_end| dead_end.prefix.order)
+                .unwrap_or_default();
             order.truncate(self.common_prefix_len);
             order.extend(self.placed[order.len()..].iter().map(|p| p.operation));
             self.common_prefix_len = order.len();
             let first_returns = (0..self.list_count).filter_map(|list| self.first_return(list));
             let unplaceable = first_returns.map(|node| node as usize / 2).collect();
-            let prefix = LongestPrefix { order, unplaceable, allowed_results: Vec::new() };
-            self.best_dead_end = Some(DeadEnd { progress: reached, prefix, states: vec![state] });
+            let prefix = LongestPrefix {
+                order,
+                unplaceable,
+                allowed_results: Vec::new(),
+            };
+            self.best_dead_end = Some(DeadEnd {
+                progress: reached,
+                prefix,
+                states: vec![state],
+            });
         } else if reached == best
             && let Some(DeadEnd { states, .. }) = &mut self.best_dead_end
             && states.len() < REPORTED_STATES_MAX
@@ -443,12 +517,13 @@ impl OrderSearch {
         }
     }
 
-    /// Whether the longest possible prefix has been found, with `REPORTED_STATES_MAX` states to report.
+    /// Whether the longest possible prefix has been found, with `REPORTED_STATES_MAX` states to
+    /// report.
     fn is_report_complete(&self) -> bool {
         let furthest = self.pruner.unsatisfiable_read_position();
-        self.best_dead_end
-            .as_ref()
-            .is_some_and(|best| Some(best.progress) == furthest && best.states.len() == REPORTED_STATES_MAX)
+        self.best_dead_end.as_ref().is_some_and(|best| {
+            Some(best.progress) == furthest && best.states.len() == REPORTED_STATES_MAX
+        })
     }
 
     /// The first return in a list, as a node.
@@ -461,12 +536,17 @@ impl OrderSearch {
     }
 
     fn take_longest_prefix(&mut self) -> LongestPrefix {
-        let Some(DeadEnd { mut prefix, states, .. }) = self.best_dead_end.take() else {
+        let Some(DeadEnd {
+            mut prefix, states, ..
+        }) = self.best_dead_end.take()
+        else {
             return LongestPrefix::default();
         };
         if let Some(&first) = prefix.unplaceable.first() {
-            prefix.allowed_results =
-                states.iter().map(|state| self.states.describe(*state, &self.operations[first])).collect();
+            prefix.allowed_results = states
+                .iter()
+                .map(|state| self.states.describe(*state, &self.operations[first]))
+                .collect();
             prefix.allowed_results.sort();
             prefix.allowed_results.dedup();
             if states.len() == REPORTED_STATES_MAX {

@@ -10,13 +10,14 @@ pub enum Consistency {
     Linearizable,
     /// A total order that respects program order (Lamport 1979).
     Sequential,
-    /// For each process, an order of all writes and its own reads that respects program order and reads-from (causal
-    /// memory: Ahamad, Neiger, Burns, Kohli and Hutto 1995).
+    /// For each process, an order of all writes and its own reads that respects program order and
+    /// reads-from (causal memory: Ahamad, Neiger, Burns, Kohli and Hutto 1995).
     Causal,
-    /// No order at all: a queue loses nothing and delivers nothing unexpected. The model `total-queue` always checks
-    /// this.
+    /// No order at all: a queue loses nothing and delivers nothing unexpected. The model
+    /// `total-queue` always checks this.
     TotalQueue,
-    /// No value of a set is lost, as in Jepsen's checker of this name. For the models `broadcast` and `g-set`.
+    /// No value of a set is lost, as in Jepsen's checker of this name. For the models `broadcast`
+    /// and `g-set`.
     SetFull,
     /// The final reads of a counter return a possible sum.
     Counter,
@@ -26,11 +27,18 @@ pub enum Consistency {
 
 impl Consistency {
     /// The orders that a user can ask for.
-    pub const ALL: [Consistency; 3] = [Consistency::Linearizable, Consistency::Sequential, Consistency::Causal];
+    pub const ALL: [Consistency; 3] = [
+        Consistency::Linearizable,
+        Consistency::Sequential,
+        Consistency::Causal,
+    ];
 
     /// Whether it is the check of one of Maelstrom's workloads.
     pub const fn is_workload(self) -> bool {
-        matches!(self, Consistency::SetFull | Consistency::Counter | Consistency::UniqueIds)
+        matches!(
+            self,
+            Consistency::SetFull | Consistency::Counter | Consistency::UniqueIds
+        )
     }
 
     /// Its name on the command line.
@@ -42,22 +50,26 @@ impl Consistency {
     pub const fn definition(self) -> &'static str {
         match self {
             Consistency::Linearizable => {
-                "Each operation takes effect at one instant between its call and its return, as if there were only \
-                 one copy of the data."
+                "Each operation takes effect at one instant between its call and its return, as if \
+                 there were only one copy of the data."
             }
             Consistency::Sequential => {
-                "A single order of all operations explains every reply and preserves the order of each client's \
-                 operations. It need not match real time."
+                "A single order of all operations explains every reply and preserves the order of \
+                 each client's operations. It need not match real time."
             }
             Consistency::Causal => {
-                "A client that sees a write also sees every write that led to it. Different clients may see \
-                 concurrent writes in different orders."
+                "A client that sees a write also sees every write that led to it. Different \
+                 clients may see concurrent writes in different orders."
             }
             Consistency::TotalQueue => {
                 "A total queue may reorder and duplicate values, but must not lose or invent any."
             }
-            Consistency::SetFull => "Reads may be stale, but the last one must return every acknowledged value.",
-            Consistency::Counter => "Reads may be stale, but each client's final read must return the sum of the adds.",
+            Consistency::SetFull => {
+                "Reads may be stale, but the last one must return every acknowledged value."
+            }
+            Consistency::Counter => {
+                "Reads may be stale, but each client's final read must return the sum of the adds."
+            }
             Consistency::UniqueIds => "No id may be returned twice.",
         }
     }
@@ -68,7 +80,10 @@ impl Consistency {
             Consistency::Linearizable => "linearizable",
             Consistency::Sequential => "sequentially consistent",
             Consistency::Causal => "causally consistent",
-            Consistency::TotalQueue | Consistency::SetFull | Consistency::Counter | Consistency::UniqueIds => "valid",
+            Consistency::TotalQueue
+            | Consistency::SetFull
+            | Consistency::Counter
+            | Consistency::UniqueIds => "valid",
         }
     }
 }
@@ -89,7 +104,10 @@ pub struct SearchLimits {
 
 impl Default for SearchLimits {
     fn default() -> SearchLimits {
-        SearchLimits { states: STATES_DEFAULT, bytes: BYTES_DEFAULT }
+        SearchLimits {
+            states: STATES_DEFAULT,
+            bytes: BYTES_DEFAULT,
+        }
     }
 }
 
@@ -98,7 +116,8 @@ impl Default for SearchLimits {
 pub enum Verdict {
     Yes,
     No,
-    /// The search reached a limit before it could decide, or a workload has no operations that could.
+    /// The search reached a limit before it could decide, or a workload has no operations that
+    /// could.
     Unknown,
 }
 
@@ -115,10 +134,13 @@ pub struct CheckResult {
     pub operations: Vec<usize>,
     /// A valid order of the operations, or the longest valid prefix.
     pub order: Vec<usize>,
-    /// The operation that cannot be placed. For sequential consistency, the next one of each unfinished process.
+    /// The operation that cannot be placed. For sequential consistency, the next one of each
+    /// unfinished process.
     pub breaks: Vec<usize>,
-    /// The results that the first of `breaks` could have had. For a workload, the evidence as one sentence.
+    /// The results that the first of `breaks` could have had. For a workload, the evidence as one
+    /// sentence.
     pub instead: Vec<String>,
-    /// The conflicting operations, if known: the last change before it, or the write that it should have seen.
+    /// The conflicting operations, if known: the last change before it, or the write that it should
+    /// have seen.
     pub against: Vec<usize>,
 }

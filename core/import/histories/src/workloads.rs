@@ -1,7 +1,7 @@
 //! The checks of Maelstrom's workloads. They need no search.
 //!
-//! Maelstrom combines a workload's checker with Jepsen's `stats`, which fails a test if some kind of operation never
-//! succeeds. So do [`check_workload`] and, for `lin-kv`, [`TestVerdict`].
+//! Maelstrom combines a workload's checker with Jepsen's `stats`, which fails a test if some kind
+//! of operation never succeeds. So do [`check_workload`] and, for `lin-kv`, [`TestVerdict`].
 
 mod counter;
 mod set_full;
@@ -29,7 +29,12 @@ struct Finding {
 
 impl Finding {
     fn new(verdict: Verdict, evidence: impl Into<String>) -> Finding {
-        Finding { verdict, evidence: evidence.into(), breaks: Vec::new(), against: Vec::new() }
+        Finding {
+            verdict,
+            evidence: evidence.into(),
+            breaks: Vec::new(),
+            against: Vec::new(),
+        }
     }
 }
 
@@ -48,15 +53,26 @@ impl TestVerdict {
     pub fn new(history: &History, result: &CheckResult) -> TestVerdict {
         let (verdict, words, evidence) = match check_stats(history, result.verdict) {
             Some(evidence) => (Verdict::No, "not valid".into(), evidence + "."),
-            None => (result.verdict, format_verdict(result), format_summary(history, result)),
+            None => (
+                result.verdict,
+                format_verdict(result),
+                format_summary(history, result),
+            ),
         };
-        TestVerdict { verdict, words, evidence }
+        TestVerdict {
+            verdict,
+            words,
+            evidence,
+        }
     }
 }
 
 /// Why Jepsen's `stats` fails a test that has not failed already.
 fn check_stats(history: &History, verdict: Verdict) -> Option<String> {
-    let name = history.never_succeeded.first().filter(|_| verdict != Verdict::No)?;
+    let name = history
+        .never_succeeded
+        .first()
+        .filter(|_| verdict != Verdict::No)?;
     Some(format!("No {name} operation succeeded"))
 }
 
@@ -108,15 +124,29 @@ fn check_unique_ids(operations: &[Operation]) -> Finding {
         return match first_uses.len() as u64 {
             0 => Finding::new(Verdict::Unknown, "No id was generated"),
             1 => Finding::new(Verdict::Yes, "Only one id was generated"),
-            count => Finding::new(Verdict::Yes, format!("All {} ids are different", with_thousands(count))),
+            count => Finding::new(
+                Verdict::Yes,
+                format!("All {} ids are different", with_thousands(count)),
+            ),
         };
     };
     let [first_line, second_line] = [first, second].map(|n| return_line(&operations[n]));
-    let mut evidence = format!("The id {} is returned on line {first_line} and on line {second_line}", excerpt(id));
+    let mut evidence = format!(
+        "The id {} is returned on line {first_line} and on line {second_line}",
+        excerpt(id)
+    );
     if repetitions.len() > 1 {
-        let others = pluralize(repetitions.len() as u64 - 1, "more reply repeats", "more replies repeat");
+        let others = pluralize(
+            repetitions.len() as u64 - 1,
+            "more reply repeats",
+            "more replies repeat",
+        );
         evidence += &format!(", and {others} an id");
     }
     let breaks = repetitions.iter().map(|(.., n)| *n).collect();
-    Finding { breaks, against: vec![first], ..Finding::new(Verdict::No, evidence) }
+    Finding {
+        breaks,
+        against: vec![first],
+        ..Finding::new(Verdict::No, evidence)
+    }
 }

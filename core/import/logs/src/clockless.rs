@@ -1,5 +1,6 @@
-//! Logs without clocks: one line for each event, with a process name and perhaps a time. Everything here is a guess from
-//! the wording, so the front ends mark it as inferred and let the user correct it.
+//! Logs without clocks: one line for each event, with a process name and perhaps a time. Everything
+//! here is a guess from the wording, so the front ends mark it as inferred and let the user correct
+//! it.
 
 mod fields;
 mod line_prefix;

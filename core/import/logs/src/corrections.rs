@@ -68,9 +68,9 @@ impl ValueRule<'_> {
         match self {
             ValueRule::Absent => None,
             ValueRule::Nth(position) => numbers(line).nth(position.checked_sub(1)?),
-            ValueRule::After(word) => {
-                numbers(line).find(|number| word_before(line, number.start).to_lowercase() == word.to_lowercase())
-            }
+            ValueRule::After(word) => numbers(line).find(|number| {
+                word_before(line, number.start).to_lowercase() == word.to_lowercase()
+            }),
         }
     }
 }
@@ -78,11 +78,16 @@ impl ValueRule<'_> {
 /// The numbers of a line. A time such as `10:00:01.5` is one number.
 pub(crate) fn numbers(line: &str) -> impl Iterator<Item = Range<usize>> {
     let runs = line.split(|c: char| !c.is_ascii_digit() && c != '.' && c != ':');
-    runs.map(|run| run.trim_matches(['.', ':'])).filter(|run| !run.is_empty()).map(move |run| range_in(line, run))
+    runs.map(|run| run.trim_matches(['.', ':']))
+        .filter(|run| !run.is_empty())
+        .map(move |run| range_in(line, run))
 }
 
 /// The word that only punctuation separates from a position. Empty if a number stands there.
 pub(crate) fn word_before(line: &str, position: usize) -> &str {
     let before = line[..position].trim_end_matches(|c: char| !c.is_alphanumeric());
-    before.rsplit(|c: char| !c.is_alphabetic() && c != '_').next().unwrap_or_default()
+    before
+        .rsplit(|c: char| !c.is_alphabetic() && c != '_')
+        .next()
+        .unwrap_or_default()
 }

@@ -11,10 +11,26 @@ pub(super) const EVENT: &str = "event";
 pub(super) const SEND: &str = "send";
 pub(super) const RECEIVE: &str = "receive";
 
-/// Synonyms among the keys of a JSON object, by priority. The capitalised ones are those of DistributedClocks/tracing.
-pub(super) const HOST_KEYS: [&str; 6] = [HOST, "node", "process", "TracerIdentity", "node_id", "process_id"];
-pub(super) const CLOCK_KEYS: [&str; 8] =
-    [CLOCK, "vector", "vc", "VectorClock", "vectorClock", "vector_clock", "vclock", "lamport"];
+/// Synonyms among the keys of a JSON object, by priority. The capitalised ones are those of
+/// DistributedClocks/tracing.
+pub(super) const HOST_KEYS: [&str; 6] = [
+    HOST,
+    "node",
+    "process",
+    "TracerIdentity",
+    "node_id",
+    "process_id",
+];
+pub(super) const CLOCK_KEYS: [&str; 8] = [
+    CLOCK,
+    "vector",
+    "vc",
+    "VectorClock",
+    "vectorClock",
+    "vector_clock",
+    "vclock",
+    "lamport",
+];
 pub(super) const EVENT_KEYS: [&str; 6] = [EVENT, "label", "text", "msg", "message", "Tag"];
 
 /// The fields of a JSON object.
@@ -23,16 +39,26 @@ pub(super) type JsonFields<'a> = BTreeMap<String, &'a RawValue>;
 /// Whether a text is a JSON array of objects or starts with a pretty-printed object.
 pub(super) fn is_json_document(text: &str) -> bool {
     let text = text.trim_start();
-    text.starts_with("{\n") || text.strip_prefix('[').is_some_and(|rest| rest.trim_start().starts_with('{'))
+    text.starts_with("{\n")
+        || text
+            .strip_prefix('[')
+            .is_some_and(|rest| rest.trim_start().starts_with('{'))
 }
 
-/// Whether the start of a log has a JSON object with a host, a description, and something that orders it.
+/// Whether the start of a log has a JSON object with a host, a description, and something that
+/// orders it.
 pub fn has_json_events(text: &str) -> bool {
     let is_event = |text: &str| {
-        let record = text.find('{').and_then(|start| split_records(&text[start..]).next()?.1.ok());
-        let Some(Ok(fields)) = record.map(serde_json::from_str::<JsonFields<'_>>) else { return false };
+        let record = text
+            .find('{')
+            .and_then(|start| split_records(&text[start..]).next()?.1.ok());
+        let Some(Ok(fields)) = record.map(serde_json::from_str::<JsonFields<'_>>) else {
+            return false;
+        };
         let has_any = |keys: &[&str]| keys.iter().any(|key| fields.contains_key(*key));
-        has_any(&HOST_KEYS) && has_any(&EVENT_KEYS) && (has_any(&CLOCK_KEYS) || has_any(&[SEND, RECEIVE, "at_us"]))
+        has_any(&HOST_KEYS)
+            && has_any(&EVENT_KEYS)
+            && (has_any(&CLOCK_KEYS) || has_any(&[SEND, RECEIVE, "at_us"]))
     };
     if is_json_document(text) {
         return is_event(text);

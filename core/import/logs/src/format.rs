@@ -1,4 +1,5 @@
-//! Built-in log formats. Dedicated parsers are many times faster than regular expressions and cannot hang.
+//! Built-in log formats. Dedicated parsers are many times faster than regular expressions and
+//! cannot hang.
 
 mod detect;
 mod line_template;
@@ -47,8 +48,8 @@ pub enum LogFormat {
     EventFirst,
     /// Host, clock and description on one line.
     OneLine,
-    /// Host, optional Lamport clock and description on one line. The description may start with `send` or `receive` and
-    /// a message id.
+    /// Host, optional Lamport clock and description on one line. The description may start with
+    /// `send` or `receive` and a message id.
     Plain,
     /// Like [`LogFormat::Plain`], after a logger's prefix.
     PrefixedPlain,
@@ -66,7 +67,8 @@ pub enum LogFormat {
     Spans,
 }
 
-/// An expression for a log whose vector clocks have no brackets. Lightcone cannot tell them from other numbers unasked.
+/// An expression for a log whose vector clocks have no brackets. Lightcone cannot tell them from
+/// other numbers unasked.
 pub fn suggested_expression(text: &str) -> Option<String> {
     without_vectors::has_bare_vectors(truncate_to_bytes(text, DETECTION_BYTES))
         .then(|| without_vectors::BARE_VECTORS_EXPRESSION.into())
@@ -76,10 +78,13 @@ pub fn suggested_expression(text: &str) -> Option<String> {
 pub fn describe_unknown_log(text: &str) -> String {
     let clock_hint = match clock_like_value(text) {
         _ if suggested_expression(text).is_some() => {
-            return "this seems to be a log with vector clocks that have no brackets; check the expression for them"
+            return "this seems to be a log with vector clocks that have no brackets; check the \
+                    expression for them"
                 .into();
         }
-        Some(example) => format!("a log with vector clocks such as “{example}”, but no word fits them as the host"),
+        Some(example) => format!(
+            "a log with vector clocks such as “{example}”, but no word fits them as the host"
+        ),
         None => "text in which no word names a process".into(),
     };
     format!("this seems to be {clock_hint}; start each line with a name such as P1")
@@ -89,7 +94,10 @@ pub fn describe_unknown_log(text: &str) -> String {
 pub(crate) fn clock_like_value(text: &str) -> Option<String> {
     let start = truncate_to_bytes(text, DETECTION_BYTES);
     let samples = detect::sample_by_notation(start);
-    samples.iter().find(|sample| sample.dominates(start))?.example()
+    samples
+        .iter()
+        .find(|sample| sample.dominates(start))?
+        .example()
 }
 
 impl LogFormat {
@@ -113,20 +121,32 @@ impl LogFormat {
             return with_clocks;
         }
         let is_json = text.trim_start().starts_with('{');
-        let first_record = || split_records(start).next().and_then(|(_, record)| record.ok());
+        let first_record = || {
+            split_records(start)
+                .next()
+                .and_then(|(_, record)| record.ok())
+        };
         if (is_json || is_json_document(start)) && first_record().is_some_and(is_json_event) {
             return Some(LogFormat::JsonLines);
         }
         let is_table = TableColumns::find_header(start, None).is_some();
-        let has_processes = || is_table || guess_processes(text).first().is_some_and(|choice| choice.is_likely);
+        let has_processes = || {
+            is_table
+                || guess_processes(text)
+                    .first()
+                    .is_some_and(|choice| choice.is_likely)
+        };
         if !without_vectors::has_bare_vectors(start) && has_processes() {
             return Some(LogFormat::WithoutClocks);
         }
         // The reader of the closest format says which line is wrong.
-        with_clocks.filter(|format| format.expression().is_some()).or(is_json.then_some(LogFormat::JsonLines))
+        with_clocks
+            .filter(|format| format.expression().is_some())
+            .or(is_json.then_some(LogFormat::JsonLines))
     }
 
-    /// Detects the form of a log that was joined from files. Several files need no process names in their lines.
+    /// Detects the form of a log that was joined from files. Several files need no process names in
+    /// their lines.
     pub fn detect_in_files(text: &str, file_count: usize) -> Option<LogFormat> {
         let is_by_file = || file_count > 1 && suggested_expression(text).is_none();
         LogFormat::detect(text).or_else(|| is_by_file().then_some(LogFormat::WithoutClocks))
@@ -136,18 +156,35 @@ impl LogFormat {
     fn detect_with_clocks(text: &str) -> Option<LogFormat> {
         let start = truncate_to_bytes(text, DETECTION_BYTES);
         // A truncated event could look like one in another format.
-        let cut =
-            if start.len() < text.len() { last_clock_line_end(start).or_else(|| start.rfind('\n')) } else { None };
+        let cut = if start.len() < text.len() {
+            last_clock_line_end(start).or_else(|| start.rfind('\n'))
+        } else {
+            None
+        };
         let start = &start[..cut.unwrap_or(start.len())];
-        let event_counts = [LogFormat::OneLine, LogFormat::EventFirst, LogFormat::HostFirst].map(|format| {
-            (format, format.event_ranges(start).iter().filter(|row| !row.description.is_empty()).count())
+        let event_counts = [
+            LogFormat::OneLine,
+            LogFormat::EventFirst,
+            LogFormat::HostFirst,
+        ]
+        .map(|format| {
+            (
+                format,
+                format
+                    .event_ranges(start)
+                    .iter()
+                    .filter(|row| !row.description.is_empty())
+                    .count(),
+            )
         });
         let exact = event_counts
             .into_iter()
             .filter(|(_, count)| *count > 0)
             .max_by_key(|(_, count)| *count)
             .map(|(format, _)| format);
-        if exact.is_some_and(|format| format.finds_all_clocks(truncate_to_bytes(text, start.len() + 1))) {
+        if exact
+            .is_some_and(|format| format.finds_all_clocks(truncate_to_bytes(text, start.len() + 1)))
+        {
             return exact;
         }
         let samples = detect::sample_by_notation(text);
@@ -159,12 +196,16 @@ impl LogFormat {
         };
         match detect::best_template(text, &samples) {
             // A few lists in a log with Lamport clocks are payloads.
-            Some((template, lines)) if plain.is_none() || lines > PAYLOAD_LINES_MAX || !template.notation.is_list => {
+            Some((template, lines))
+                if plain.is_none() || lines > PAYLOAD_LINES_MAX || !template.notation.is_list =>
+            {
                 Some(LogFormat::Embedded(template))
             }
             _ if text.trim_start().starts_with('{') => None,
             // If no clock has an entry for the word before it, that word is not the host.
-            _ => exact.filter(|format| !has_vectors || !format.own_counters(start).is_empty()).or(plain),
+            _ => exact
+                .filter(|format| !has_vectors || !format.own_counters(start).is_empty())
+                .or(plain),
         }
     }
 
@@ -173,14 +214,29 @@ impl LogFormat {
         let line_count = LogFormat::Plain.event_ranges(text).len();
         let matches_format = |format: &LogFormat| {
             let rows = format.event_ranges(text);
-            let ids =
-                |sent| rows.iter().filter(|row| row.message_id.as_ref().is_some_and(|(kind, _)| *kind == sent)).count();
+            let ids = |sent| {
+                rows.iter()
+                    .filter(|row| {
+                        row.message_id
+                            .as_ref()
+                            .is_some_and(|(kind, _)| *kind == sent)
+                    })
+                    .count()
+            };
             let (sends, receives) = (ids(true), ids(false));
             let clocks = rows.iter().filter(|row| row.clock.is_some()).count();
-            2 * clocks > line_count || (sends > 0 && receives > 0 && 4 * (sends + receives) >= line_count)
+            2 * clocks > line_count
+                || (sends > 0 && receives > 0 && 4 * (sends + receives) >= line_count)
         };
-        let is_prefixed = 2 * text.lines().filter(|line| prefix::starts_with_logger_prefix(line)).count() > line_count;
-        [LogFormat::Plain, LogFormat::PrefixedPlain].into_iter().skip(usize::from(is_prefixed)).find(matches_format)
+        let is_prefixed = 2 * text
+            .lines()
+            .filter(|line| prefix::starts_with_logger_prefix(line))
+            .count()
+            > line_count;
+        [LogFormat::Plain, LogFormat::PrefixedPlain]
+            .into_iter()
+            .skip(usize::from(is_prefixed))
+            .find(matches_format)
     }
 
     /// The host and own counter of each event that has one.
@@ -189,13 +245,20 @@ impl LogFormat {
             let host = &text[row.host];
             Some((host, ParsedClock::parse(&text[row.clock?])?.counter(host)?))
         };
-        self.event_ranges(text).into_iter().filter_map(own).collect()
+        self.event_ranges(text)
+            .into_iter()
+            .filter_map(own)
+            .collect()
     }
 
     /// Whether this form finds events, and misses none that has a prefix or lacks a description.
     fn finds_all_clocks(self, text: &str) -> bool {
         let found = self.own_counters(text);
-        let descriptions: BTreeSet<usize> = self.event_ranges(text).iter().map(|row| row.description.start).collect();
+        let descriptions: BTreeSet<usize> = self
+            .event_ranges(text)
+            .iter()
+            .map(|row| row.description.start)
+            .collect();
         let is_missed = |line: &str| {
             let own = find_clocks(line).iter().find_map(|(clock, parsed_clock)| {
                 let host = HostPosition::NearestName.find_host(line, clock, parsed_clock)?;
@@ -203,8 +266,9 @@ impl LogFormat {
             });
             own.is_some_and(|own| !found.contains(&own))
         };
-        let mut candidates = lines_with_offsets(text)
-            .filter(|(offset, line)| !descriptions.contains(offset) || parse_clock_line(line, *offset).is_some());
+        let mut candidates = lines_with_offsets(text).filter(|(offset, line)| {
+            !descriptions.contains(offset) || parse_clock_line(line, *offset).is_some()
+        });
         !found.is_empty() && !candidates.any(|(_, line)| is_missed(line))
     }
 
@@ -229,26 +293,41 @@ impl LogFormat {
 
     /// The group names, in column order.
     pub(super) fn group_names(self) -> Vec<String> {
-        let names: &[&str] =
-            if self.has_message_ids() { &[HOST, CLOCK, EVENT, SEND, RECEIVE] } else { &[HOST, CLOCK, EVENT] };
+        let names: &[&str] = if self.has_message_ids() {
+            &[HOST, CLOCK, EVENT, SEND, RECEIVE]
+        } else {
+            &[HOST, CLOCK, EVENT]
+        };
         names.iter().map(|name| (*name).to_string()).collect()
     }
 
-    /// Finds the events, as [`ExecutionMatches::rows`](crate::ExecutionMatches::rows). `start` is the offset of `text`
-    /// in the log.
+    /// Finds the events, as [`ExecutionMatches::rows`](crate::ExecutionMatches::rows). `start` is
+    /// the offset of `text` in the log.
     pub(super) fn match_offsets(self, text: &str, start: usize) -> Vec<u32> {
         let mut rows = Vec::with_capacity(text.len() / 8);
         let ids = self.has_message_ids();
         self.for_each_event(text, &mut |row| {
             let mut push_range = |range: Option<&Range<usize>>| match range {
-                Some(range) => rows.extend([(start + range.start) as u32, (start + range.end) as u32]),
+                Some(range) => {
+                    rows.extend([(start + range.start) as u32, (start + range.end) as u32])
+                }
                 None => rows.extend([UNMATCHED; 2]),
             };
-            [Some(&row.full), Some(&row.host), row.clock.as_ref(), Some(&row.description)]
-                .into_iter()
-                .for_each(&mut push_range);
+            [
+                Some(&row.full),
+                Some(&row.host),
+                row.clock.as_ref(),
+                Some(&row.description),
+            ]
+            .into_iter()
+            .for_each(&mut push_range);
             if ids {
-                let id = |sends| row.message_id.as_ref().filter(|(kind, _)| *kind == sends).map(|(_, id)| id);
+                let id = |sends| {
+                    row.message_id
+                        .as_ref()
+                        .filter(|(kind, _)| *kind == sends)
+                        .map(|(_, id)| id)
+                };
                 [id(true), id(false)].into_iter().for_each(&mut push_range);
             }
         });
@@ -265,7 +344,8 @@ impl LogFormat {
         let mut lines = lines_with_offsets(text);
         match self {
             LogFormat::HostFirst => {
-                while let Some(row) = lines.find_map(|(offset, line)| parse_clock_line(line, offset))
+                while let Some(row) =
+                    lines.find_map(|(offset, line)| parse_clock_line(line, offset))
                     && let Some((offset, line)) = lines.next()
                 {
                     on_event(EventRanges {
@@ -279,26 +359,34 @@ impl LogFormat {
                 let mut above: Option<Range<usize>> = None;
                 for (offset, line) in lines {
                     match (parse_clock_line(line, offset), above.take()) {
-                        (Some(row), Some(event)) => {
-                            on_event(EventRanges { full: event.start..row.full.end, description: event, ..row })
-                        }
+                        (Some(row), Some(event)) => on_event(EventRanges {
+                            full: event.start..row.full.end,
+                            description: event,
+                            ..row
+                        }),
                         _ => above = Some(offset..offset + line.len()),
                     }
                 }
             }
-            LogFormat::OneLine => {
-                lines.filter_map(|(offset, line)| parse_one_line_event(line, offset)).for_each(on_event)
-            }
+            LogFormat::OneLine => lines
+                .filter_map(|(offset, line)| parse_one_line_event(line, offset))
+                .for_each(on_event),
             LogFormat::Plain => {
-                let rows = lines.filter_map(|(offset, line)| parse_plain_line(line, offset)).collect();
+                let rows = lines
+                    .filter_map(|(offset, line)| parse_plain_line(line, offset))
+                    .collect();
                 without_vectors::skip_peers(text, rows).for_each(on_event)
             }
             LogFormat::PrefixedPlain => {
-                without_vectors::skip_peers(text, without_vectors::parse_prefixed_lines(text)).for_each(on_event)
+                without_vectors::skip_peers(text, without_vectors::parse_prefixed_lines(text))
+                    .for_each(on_event)
             }
             LogFormat::Embedded(template) => template.for_each_event(text, on_event),
             LogFormat::Tlc => tlc::for_each_event(text, on_event),
-            LogFormat::JsonLines | LogFormat::WithoutClocks | LogFormat::Maelstrom | LogFormat::Spans => {}
+            LogFormat::JsonLines
+            | LogFormat::WithoutClocks
+            | LogFormat::Maelstrom
+            | LogFormat::Spans => {}
         }
     }
 }
@@ -320,7 +408,8 @@ fn parse_clock_line(line: &str, offset: usize) -> Option<EventRanges> {
     let line = line.trim_end_matches([' ', '\t']);
     let host_end = line.find(' ')?;
     let clock = &line[host_end + 1..];
-    let is_valid = host_end > 0 && clock.len() > 1 && clock.starts_with('{') && clock.ends_with('}');
+    let is_valid =
+        host_end > 0 && clock.len() > 1 && clock.starts_with('{') && clock.ends_with('}');
     (is_valid && !line[..host_end].contains(char::is_whitespace)).then(|| EventRanges {
         full: offset..offset + line.len(),
         host: offset..offset + host_end,
@@ -338,15 +427,16 @@ fn parse_one_line_event(line: &str, offset: usize) -> Option<EventRanges> {
         && line[host_end + 1..].starts_with('{')
         && !description.is_empty()
         && description.len() < line.len() - end;
-    (is_valid && !description.starts_with(char::is_whitespace) && !line[..host_end].contains(char::is_whitespace)).then(
-        || EventRanges {
-            full: offset..offset + line.len(),
-            host: offset..offset + host_end,
-            clock: Some(offset + host_end + 1..offset + end),
-            description: offset + line.len() - description.len()..offset + line.len(),
-            message_id: None,
-        },
-    )
+    (is_valid
+        && !description.starts_with(char::is_whitespace)
+        && !line[..host_end].contains(char::is_whitespace))
+    .then(|| EventRanges {
+        full: offset..offset + line.len(),
+        host: offset..offset + host_end,
+        clock: Some(offset + host_end + 1..offset + end),
+        description: offset + line.len() - description.len()..offset + line.len(),
+        message_id: None,
+    })
 }
 
 /// If the line separates two executions, returns the label of the next one.
@@ -354,8 +444,13 @@ pub(super) fn parse_separator(line: &str) -> Option<&str> {
     let start = line
         .trim_end()
         .strip_suffix(EXECUTION_SEPARATOR)
-        .and_then(|_| prefix::suffixes_after_fields(line).find(|rest| rest.starts_with(EXECUTION_SEPARATOR)))?;
-    let inner = start.strip_prefix(EXECUTION_SEPARATOR)?.trim_end().strip_suffix(EXECUTION_SEPARATOR)?;
+        .and_then(|_| {
+            prefix::suffixes_after_fields(line).find(|rest| rest.starts_with(EXECUTION_SEPARATOR))
+        })?;
+    let inner = start
+        .strip_prefix(EXECUTION_SEPARATOR)?
+        .trim_end()
+        .strip_suffix(EXECUTION_SEPARATOR)?;
     Some(inner.trim_matches('=').trim())
 }
 

@@ -45,9 +45,16 @@ pub struct Reading {
 impl Reading {
     /// For a text in which the user has to point out the process.
     pub fn of_unknown(text: &str) -> Reading {
-        let preview =
-            preview::first_lines(text, &[], &Candidate::in_format(ParsedLog::default(), LogFormat::WithoutClocks));
-        Reading { lines_total: numbered_lines(text, 1).count(), preview, ..Reading::default() }
+        let preview = preview::first_lines(
+            text,
+            &[],
+            &Candidate::in_format(ParsedLog::default(), LogFormat::WithoutClocks),
+        );
+        Reading {
+            lines_total: numbered_lines(text, 1).count(),
+            preview,
+            ..Reading::default()
+        }
     }
 }
 
@@ -59,13 +66,22 @@ struct Candidate<'a> {
     lines: Vec<Line<'a>>,
 }
 
-/// Reads a log that was joined from files, each given with its name and first line. `None` if nothing names its processes.
-pub fn import_log(text: &str, files: &[(String, usize)], corrections: &Corrections) -> Option<ImportedLog> {
+/// Reads a log that was joined from files, each given with its name and first line. `None` if
+/// nothing names its processes.
+pub fn import_log(
+    text: &str,
+    files: &[(String, usize)],
+    corrections: &Corrections,
+) -> Option<ImportedLog> {
     let is_corrected = *corrections != Corrections::default();
     let format = LogFormat::detect(text);
     let known = match format.filter(|format| !is_corrected && *format != LogFormat::WithoutClocks) {
-        Some(format) => Some(Candidate::in_format(read_with_format(text, 1, format), format)),
-        None => table::read(text, 1, corrections).map(|log| Candidate::in_format(log, LogFormat::WithoutClocks)),
+        Some(format) => Some(Candidate::in_format(
+            read_with_format(text, 1, format),
+            format,
+        )),
+        None => table::read(text, 1, corrections)
+            .map(|log| Candidate::in_format(log, LogFormat::WithoutClocks)),
     };
     if format.is_none() && !is_corrected && suggested_expression(text).is_some() {
         return None;
@@ -80,8 +96,14 @@ pub fn import_log(text: &str, files: &[(String, usize)], corrections: &Correctio
             best
         }
     };
-    if matches!(best.format, LogFormat::WithoutClocks | LogFormat::Embedded(_)) {
-        best.log.executions.iter_mut().for_each(receives::check_merges);
+    if matches!(
+        best.format,
+        LogFormat::WithoutClocks | LogFormat::Embedded(_)
+    ) {
+        best.log
+            .executions
+            .iter_mut()
+            .for_each(receives::check_merges);
     }
     let lines_total = if best.lines.is_empty() {
         text.lines().filter(|line| !line.trim().is_empty()).count()
@@ -89,12 +111,23 @@ pub fn import_log(text: &str, files: &[(String, usize)], corrections: &Correctio
         best.lines.len()
     };
     let lines_used = lines_total.saturating_sub(best.log.left_over.map_or(0, |(_, count)| count));
-    let mut reading = Reading { lines_used, lines_total, doubts, preview: Vec::new() };
+    let mut reading = Reading {
+        lines_used,
+        lines_total,
+        doubts,
+        preview: Vec::new(),
+    };
     if !best.is_structured() {
-        reading.doubts.extend(doubts::about_result(&best, &reading, files));
+        reading
+            .doubts
+            .extend(doubts::about_result(&best, &reading, files));
         reading.preview = preview::first_lines(text, files, &best);
     }
-    Some(ImportedLog { log: best.log, format: best.format, reading })
+    Some(ImportedLog {
+        log: best.log,
+        format: best.format,
+        reading,
+    })
 }
 
 /// Compares a format that does not fit perfectly with readings as free text.
@@ -107,22 +140,32 @@ fn choose<'a>(source: &LogText<'a>, known: Option<Candidate<'a>>) -> Option<Cand
         (Some(known), Some(free))
             if known.has_vectors()
                 && known.outscores(&free)
-                && (known.lane_count() > free.lane_count() || 2 * free.score() < free.event_count() as i64) =>
+                && (known.lane_count() > free.lane_count()
+                    || 2 * free.score() < free.event_count() as i64) =>
         {
             Some(known)
         }
         (_, Some(best)) | (Some(best), None) => Some(best),
         (None, None) => {
-            let guess = source.choices.first().filter(|choice| choice.is_likely).map(|choice| choice.rule.clone());
+            let guess = source
+                .choices
+                .first()
+                .filter(|choice| choice.is_likely)
+                .map(|choice| choice.rule.clone());
             // Correcting the time or the clock must not lose the processes of a fixed format.
             let fixed = || {
                 LogFormat::detect(source.text)
                     .and(Some(ProcessRule::Position(1)))
                     .filter(|_| *source.corrections != Corrections::default())
             };
-            let mut lines = source.lines(source.corrections.process_rule().or(guess).or_else(fixed)?);
+            let mut lines =
+                source.lines(source.corrections.process_rule().or(guess).or_else(fixed)?);
             let log = clockless::read_lines(source, &mut lines);
-            Some(Candidate { log, format: LogFormat::WithoutClocks, lines: lines.lines })
+            Some(Candidate {
+                log,
+                format: LogFormat::WithoutClocks,
+                lines: lines.lines,
+            })
         }
     }
 }
@@ -131,18 +174,24 @@ fn choose<'a>(source: &LogText<'a>, known: Option<Candidate<'a>>) -> Option<Cand
 fn read_with_clocks<'a>(source: &LogText<'a>) -> Option<Candidate<'a>> {
     let clock_rule = source.corrections.value_rule(LinePart::Clock);
     let notation = Notation::detect(source.text)?;
-    if clock_rule.is_some_and(|rule| rule == ValueRule::Absent || !notation.matches(source.text, rule)) {
+    if clock_rule
+        .is_some_and(|rule| rule == ValueRule::Absent || !notation.matches(source.text, rule))
+    {
         return None;
     }
     let mut rules = Vec::from_iter(source.choices.iter().map(|choice| choice.rule.clone()));
-    let is_by_source = source
-        .choices
-        .first()
-        .is_some_and(|choice| choice.has_several() && matches!(choice.rule, ProcessRule::File | ProcessRule::PREFIX));
+    let is_by_source = source.choices.first().is_some_and(|choice| {
+        choice.has_several() && matches!(choice.rule, ProcessRule::File | ProcessRule::PREFIX)
+    });
     rules.extend(Vec::from_iter(
-        [ProcessRule::Numbered, ProcessRule::Position(1), ProcessRule::After("terminal".into()), ProcessRule::File]
-            .into_iter()
-            .filter(|rule| !rules.contains(rule)),
+        [
+            ProcessRule::Numbered,
+            ProcessRule::Position(1),
+            ProcessRule::After("terminal".into()),
+            ProcessRule::File,
+        ]
+        .into_iter()
+        .filter(|rule| !rules.contains(rule)),
     ));
     if let Some(rule) = source.corrections.process_rule() {
         rules = vec![rule];
@@ -155,59 +204,98 @@ fn read_with_clocks<'a>(source: &LogText<'a>) -> Option<Candidate<'a>> {
         let split = source.lines(rule);
         // The clocks also show whether a line of equals signs starts a new run.
         let mut whole = (split.parts.len() > 1).then(|| split.clone());
-        whole.iter_mut().for_each(|lines| lines.parts = source.whole());
+        whole
+            .iter_mut()
+            .for_each(|lines| lines.parts = source.whole());
         whole.into_iter().chain([split])
     });
     let candidates = readings.map(|mut lines| {
         let log = printed_clocks::read_lines(source, &mut lines, &notation);
-        Candidate { log, format: LogFormat::WithoutClocks, lines: lines.lines }
+        Candidate {
+            log,
+            format: LogFormat::WithoutClocks,
+            lines: lines.lines,
+        }
     });
     let best = candidates
         .filter(|candidate| candidate.log.has_events())
         .reduce(|best, other| if other.outscores(&best) { other } else { best })?;
-    let (events, faults) = (best.event_count(), best.count_lines(|execution| &execution.impossible));
+    let (events, faults) = (
+        best.event_count(),
+        best.count_lines(|execution| &execution.impossible),
+    );
     let has_several_hosts = best.lane_count() > 1;
     let is_credible = if notation.is_named {
         events > 1 && 2 * faults <= events && (has_several_hosts || !is_by_source)
     } else {
-        has_several_hosts && events > 3 && 5 * events >= best.lines.len() && 2 * best.score() >= events as i64
+        has_several_hosts
+            && events > 3
+            && 5 * events >= best.lines.len()
+            && 2 * best.score() >= events as i64
     };
     (is_credible || clock_rule.is_some()).then_some(best)
 }
 
 impl Candidate<'_> {
     fn in_format(log: ParsedLog, format: LogFormat) -> Self {
-        Candidate { log, format, lines: Vec::new() }
+        Candidate {
+            log,
+            format,
+            lines: Vec::new(),
+        }
     }
 
     fn lane_count(&self) -> usize {
-        self.log.executions.iter().map(|execution| execution.hosts.len()).max().unwrap_or(0)
+        self.log
+            .executions
+            .iter()
+            .map(|execution| execution.hosts.len())
+            .max()
+            .unwrap_or(0)
     }
 
     fn event_count(&self) -> usize {
-        self.log.executions.iter().map(|execution| execution.events.len()).sum()
+        self.log
+            .executions
+            .iter()
+            .map(|execution| execution.events.len())
+            .sum()
     }
 
     /// How many lines have a warning of some kind.
     fn count_lines(&self, warnings: fn(&Execution) -> &Vec<Warning>) -> usize {
-        BTreeSet::from_iter(self.log.executions.iter().flat_map(warnings).map(|warning| warning.line)).len()
+        BTreeSet::from_iter(
+            self.log
+                .executions
+                .iter()
+                .flat_map(warnings)
+                .map(|warning| warning.line),
+        )
+        .len()
     }
 
     /// The number of different clocks, less a penalty for those that do not fit.
     fn score(&self) -> i64 {
-        let penalty =
-            2 * self.count_lines(|execution| &execution.impossible) + self.count_lines(|execution| &execution.gaps);
+        let penalty = 2 * self.count_lines(|execution| &execution.impossible)
+            + self.count_lines(|execution| &execution.gaps);
         let distinct = |execution: &Execution| match execution.has_version_vectors() {
             true => {
-                let clocks = execution.events.iter().filter_map(|event| Some((event.host, &event.fields.first()?.1)));
-                BTreeSet::from_iter(clocks.filter(|(_, clock)| clock.contains(|c| matches!(c, '1'..='9')))).len()
+                let clocks = execution
+                    .events
+                    .iter()
+                    .filter_map(|event| Some((event.host, &event.fields.first()?.1)));
+                BTreeSet::from_iter(
+                    clocks.filter(|(_, clock)| clock.contains(|c| matches!(c, '1'..='9'))),
+                )
+                .len()
             }
             false => execution.events.len(),
         };
         self.log.executions.iter().map(distinct).sum::<usize>() as i64 - penalty as i64
     }
 
-    /// Whether it is clearly better than a reading with more evidence. A student's bug must not tip the balance.
+    /// Whether it is clearly better than a reading with more evidence. A student's bug must not tip
+    /// the balance.
     fn outscores(&self, preferred: &Candidate<'_>) -> bool {
         let score = preferred.score();
         self.score() > score + score.abs() / 4
@@ -215,25 +303,33 @@ impl Candidate<'_> {
 
     fn has_vectors(&self) -> bool {
         self.log.executions.iter().any(|execution| {
-            execution.clocks == ClockKind::Vector && !execution.events.is_empty() || execution.has_version_vectors()
+            execution.clocks == ClockKind::Vector && !execution.events.is_empty()
+                || execution.has_version_vectors()
         })
     }
 
     fn is_structured(&self) -> bool {
-        matches!(self.format, LogFormat::Spans | LogFormat::Maelstrom | LogFormat::Tlc)
+        matches!(
+            self.format,
+            LogFormat::Spans | LogFormat::Maelstrom | LogFormat::Tlc
+        )
     }
 
     /// Whether its format leaves no room for another reading.
     fn is_certain(&self, text: &str, files: &[(String, usize)]) -> bool {
         let is_flawless = |execution: &Execution| {
-            execution.impossible.is_empty() && execution.gaps.is_empty() && !execution.has_version_vectors()
+            execution.impossible.is_empty()
+                && execution.gaps.is_empty()
+                && !execution.has_version_vectors()
         };
         let is_flawless = self.log.executions.iter().all(is_flawless);
         match self.format {
             LogFormat::Embedded(_) => {
                 // A bare map names its host, as in ShiViz.
-                let is_bare_map =
-                    || Notation::detect(text).is_none_or(|notation| notation.has_names() && !notation.is_named);
+                let is_bare_map = || {
+                    Notation::detect(text)
+                        .is_none_or(|notation| notation.has_names() && !notation.is_named)
+                };
                 is_flawless
                     && self.lane_count() > 1
                     && (text.len() > SEARCHED_BYTES_MAX
@@ -241,7 +337,11 @@ impl Candidate<'_> {
             }
             LogFormat::Plain | LogFormat::PrefixedPlain => {
                 is_flawless
-                    && self.log.executions.iter().all(|execution| !execution.messages.is_empty())
+                    && self
+                        .log
+                        .executions
+                        .iter()
+                        .all(|execution| !execution.messages.is_empty())
                     && Notation::detect(text).is_none()
             }
             LogFormat::JsonLines => self.has_vectors() || self.keeps_sources_apart(text, files),
@@ -249,14 +349,18 @@ impl Candidate<'_> {
         }
     }
 
-    /// Whether no process has lines in two files or containers, and several files give several processes.
+    /// Whether no process has lines in two files or containers, and several files give several
+    /// processes.
     fn keeps_sources_apart(&self, text: &str, files: &[(String, usize)]) -> bool {
         let containers = Vec::from_iter(text.lines().map(container_name));
         let mut used = BTreeSet::new();
         let mut is_apart = |execution: &Execution| {
             let mut sources = BTreeMap::new();
             execution.events.iter().all(|event| {
-                let source = (file_of(files, event.line), containers.get(event.line - 1).copied().flatten());
+                let source = (
+                    file_of(files, event.line),
+                    containers.get(event.line - 1).copied().flatten(),
+                );
                 used.insert(source.0);
                 *sources.entry(event.host).or_insert(source) == source
             })

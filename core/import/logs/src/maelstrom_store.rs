@@ -1,6 +1,7 @@
 //! Chooses the files to read from Maelstrom's `store` folder, by their paths alone.
 //!
-//! A test's folder is `store/WORKLOAD/TIME`. It has `history.edn`, `history.txt` and `node-logs/NODE.log`.
+//! A test's folder is `store/WORKLOAD/TIME`. It has `history.edn`, `history.txt` and
+//! `node-logs/NODE.log`.
 
 use crate::read::maelstrom::is_node;
 use std::collections::BTreeMap;
@@ -24,16 +25,20 @@ pub struct MaelstromTest {
 
 impl MaelstromTest {
     pub const NO_HISTORY: &str = "The test has no history; it may have crashed.";
-    pub const NO_MESSAGES: &str = "there is no diagram, because no node logs the messages that it sends and receives";
+    pub const NO_MESSAGES: &str =
+        "there is no diagram, because no node logs the messages that it sends and receives";
 
-    /// Whether to list a folder. Paths start at the folder that the user chose, and have `/` as their separator.
+    /// Whether to list a folder. Paths start at the folder that the user chose, and have `/` as
+    /// their separator.
     pub fn may_be_in(folder: &str) -> bool {
         // `independent` has a history for each key.
-        let is_skipped = |name: &str| name.starts_with('.') || matches!(name, "independent" | "net-journal");
+        let is_skipped =
+            |name: &str| name.starts_with('.') || matches!(name, "independent" | "net-journal");
         folder.split('/').count() <= FOLDER_DEPTH_MAX && !folder.split('/').skip(1).any(is_skipped)
     }
 
-    /// Finds the test that `store/latest` points to: the newest one that has a history. Browsers may hide that link.
+    /// Finds the test that `store/latest` points to: the newest one that has a history. Browsers
+    /// may hide that link.
     pub fn find(paths: &[String]) -> Option<MaelstromTest> {
         let mut tests: BTreeMap<&str, MaelstromTest> = BTreeMap::new();
         let mut by_path: Vec<(usize, &String)> = paths.iter().enumerate().collect();
@@ -43,18 +48,44 @@ impl MaelstromTest {
             let (parent, folder_name) = split_name(folder);
             if HISTORIES.contains(&name) {
                 tests.entry(folder).or_default().history.get_or_insert(n);
-            } else if let Some(node) = name.strip_suffix(".log").filter(|node| !node.starts_with('.')) {
-                let folder = if folder_name == NODE_LOGS { Some(parent) } else { is_node(node).then_some(folder) };
-                folder.into_iter().for_each(|folder| tests.entry(folder).or_default().node_logs.push(n));
+            } else if let Some(node) = name
+                .strip_suffix(".log")
+                .filter(|node| !node.starts_with('.'))
+            {
+                let folder = if folder_name == NODE_LOGS {
+                    Some(parent)
+                } else {
+                    is_node(node).then_some(folder)
+                };
+                folder
+                    .into_iter()
+                    .for_each(|folder| tests.entry(folder).or_default().node_logs.push(n));
             }
         }
         // Links lead to tests that are also there under their times.
-        let is_timed = |folder: &str| split_name(folder).1.starts_with(|c: char| c.is_ascii_digit());
-        let test_count = tests.keys().filter(|folder| is_timed(folder)).count().max(1);
+        let is_timed = |folder: &str| {
+            split_name(folder)
+                .1
+                .starts_with(|c: char| c.is_ascii_digit())
+        };
+        let test_count = tests
+            .keys()
+            .filter(|folder| is_timed(folder))
+            .count()
+            .max(1);
         let (folder, test) = tests.into_iter().max_by_key(|(folder, test)| {
-            (test.history.is_some(), is_timed(folder), split_name(folder).1, std::cmp::Reverse(folder.len()))
+            (
+                test.history.is_some(),
+                is_timed(folder),
+                split_name(folder).1,
+                std::cmp::Reverse(folder.len()),
+            )
         })?;
-        Some(MaelstromTest { folder: folder.into(), test_count, ..test })
+        Some(MaelstromTest {
+            folder: folder.into(),
+            test_count,
+            ..test
+        })
     }
 
     /// The node logs, then the history.
@@ -64,7 +95,12 @@ impl MaelstromTest {
 
     /// Says which test this is, if there was a choice.
     pub fn choice_note(&self) -> Option<String> {
-        (self.test_count > 1).then(|| format!("opened {}, the latest of {} tests", self.folder, self.test_count))
+        (self.test_count > 1).then(|| {
+            format!(
+                "opened {}, the latest of {} tests",
+                self.folder, self.test_count
+            )
+        })
     }
 }
 
@@ -79,18 +115,39 @@ mod tests {
     fn chosen(paths: &str) -> Option<(Vec<&str>, usize)> {
         let names: Vec<&str> = paths.split_whitespace().collect();
         let test = MaelstromTest::find(&names.iter().map(ToString::to_string).collect::<Vec<_>>())?;
-        Some((test.history.iter().chain(&test.node_logs).map(|n| names[*n]).collect(), test.test_count))
+        Some((
+            test.history
+                .iter()
+                .chain(&test.node_logs)
+                .map(|n| names[*n])
+                .collect(),
+            test.test_count,
+        ))
     }
 
     #[test]
     fn the_newest_test_with_a_history_is_chosen() {
-        let paths = "s/a/2025/history.txt s/a/2025/history.edn s/a/2025/jepsen.log s/a/2025/node-logs/n10.log \
-            s/a/2025/node-logs/n2.log s/b/2024/history.edn s/b/latest/history.edn s/b/2026/node-logs/n0.log";
-        let expected = vec!["s/a/2025/history.edn", "s/a/2025/node-logs/n2.log", "s/a/2025/node-logs/n10.log"];
+        let paths = "s/a/2025/history.txt s/a/2025/history.edn s/a/2025/jepsen.log \
+                     s/a/2025/node-logs/n10.log s/a/2025/node-logs/n2.log s/b/2024/history.edn \
+                     s/b/latest/history.edn s/b/2026/node-logs/n0.log";
+        let expected = vec![
+            "s/a/2025/history.edn",
+            "s/a/2025/node-logs/n2.log",
+            "s/a/2025/node-logs/n10.log",
+        ];
         assert_eq!(chosen(paths), Some((expected, 3)));
-        assert_eq!(chosen("history.txt n0.log results.edn"), Some((vec!["history.txt", "n0.log"], 1)));
-        assert_eq!(chosen("node-logs/a.log node-logs/._a.log"), Some((vec!["node-logs/a.log"], 1)));
+        assert_eq!(
+            chosen("history.txt n0.log results.edn"),
+            Some((vec!["history.txt", "n0.log"], 1))
+        );
+        assert_eq!(
+            chosen("node-logs/a.log node-logs/._a.log"),
+            Some((vec!["node-logs/a.log"], 1))
+        );
         assert_eq!(chosen("logs/server.log"), None);
-        assert!(MaelstromTest::may_be_in("store/a/2025/node-logs") && !MaelstromTest::may_be_in("2025/independent"));
+        assert!(
+            MaelstromTest::may_be_in("store/a/2025/node-logs")
+                && !MaelstromTest::may_be_in("2025/independent")
+        );
     }
 }

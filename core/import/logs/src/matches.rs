@@ -22,8 +22,8 @@ pub struct ExecutionMatches {
     pub label: String,
     /// Byte range in the log.
     pub range: Range<usize>,
-    /// Per match: its start and end offsets in bytes, then those of each group. Both are [`UNMATCHED`] for an unmatched
-    /// group.
+    /// Per match: its start and end offsets in bytes, then those of each group. Both are
+    /// [`UNMATCHED`] for an unmatched group.
     pub rows: Vec<u32>,
 }
 
@@ -42,10 +42,18 @@ impl MatchOffsets<'_> {
 impl LogMatches {
     /// The column of a group. Column 0 is the whole match.
     pub(super) fn column(&self, name: &str) -> Option<usize> {
-        self.groups.iter().position(|group| group == name).map(|index| index + 1)
+        self.groups
+            .iter()
+            .position(|group| group == name)
+            .map(|index| index + 1)
     }
 
-    pub(super) fn rows<'a>(&self, part: &'a ExecutionMatches) -> impl Iterator<Item = MatchOffsets<'a>> {
-        part.rows.chunks_exact(2 * (self.groups.len() + 1)).map(MatchOffsets)
+    pub(super) fn rows<'a>(
+        &self,
+        part: &'a ExecutionMatches,
+    ) -> impl Iterator<Item = MatchOffsets<'a>> {
+        part.rows
+            .chunks_exact(2 * (self.groups.len() + 1))
+            .map(MatchOffsets)
     }
 }

@@ -31,7 +31,8 @@ pub struct ParsedLog {
     pub executions: Vec<Execution>,
     /// Non-blank lines outside any event: the number of the first, and their count.
     pub left_over: Option<(usize, usize)>,
-    /// Text before the events that was skipped: the first such prefix, and the number of lines that have one.
+    /// Text before the events that was skipped: the first such prefix, and the number of lines that
+    /// have one.
     pub prefixes: Option<(String, usize)>,
     /// For a log without clocks: how its processes were found, and the rules that would fit.
     pub process_rule: Option<ProcessRule>,
@@ -43,14 +44,19 @@ pub struct ParsedLog {
 impl ParsedLog {
     /// Whether any execution has an event.
     pub fn has_events(&self) -> bool {
-        self.executions.iter().any(|execution| !execution.events.is_empty())
+        self.executions
+            .iter()
+            .any(|execution| !execution.events.is_empty())
     }
 
     /// One sentence about the prefixes that were skipped, if there were any.
     pub fn prefix_warning(&self) -> Option<String> {
         self.prefixes.as_ref().map(|(example, count)| match count {
             1 => format!("skipped the prefix “{example}” on 1 line"),
-            _ => format!("skipped a prefix such as “{example}” on {} lines", with_thousands(*count as u64)),
+            _ => format!(
+                "skipped a prefix such as “{example}” on {} lines",
+                with_thousands(*count as u64)
+            ),
         })
     }
 
@@ -58,21 +64,28 @@ impl ParsedLog {
     pub fn ignored_clocks_warning(&self) -> Option<String> {
         let example = self.ignored_clocks.as_ref()?;
         Some(format!(
-            "values such as “{example}” are not read as vector clocks, because no entry counts a process's events"
+            "values such as “{example}” are not read as vector clocks, because no entry counts a \
+             process's events"
         ))
     }
 
     fn record_prefix(&mut self, prefix: &str) {
         if prefix.contains(char::is_alphanumeric) {
-            let (_, count) =
-                self.prefixes.get_or_insert_with(|| (shorten(prefix.trim().trim_end_matches([' ', '[']), 60), 0));
+            let (_, count) = self.prefixes.get_or_insert_with(|| {
+                (shorten(prefix.trim().trim_end_matches([' ', '[']), 60), 0)
+            });
             *count += 1;
         }
     }
 }
 
 /// Reads a log whose first line has number `first_line`.
-pub fn read_log(text: &str, first_line: usize, parser: &LogParser, delimiter: Option<&Regex>) -> ParsedLog {
+pub fn read_log(
+    text: &str,
+    first_line: usize,
+    parser: &LogParser,
+    delimiter: Option<&Regex>,
+) -> ParsedLog {
     let Some(delimiter) = delimiter else {
         return match parser {
             LogParser::Known(format) => read_with_format(text, first_line, *format),
@@ -82,7 +95,14 @@ pub fn read_log(text: &str, first_line: usize, parser: &LogParser, delimiter: Op
                     rows: regex.match_offsets(text, 0, groups),
                     ..ExecutionMatches::default()
                 };
-                read_matches(text, first_line, &LogMatches { groups: groups.clone(), parts: vec![part] })
+                read_matches(
+                    text,
+                    first_line,
+                    &LogMatches {
+                        groups: groups.clone(),
+                        parts: vec![part],
+                    },
+                )
             }
         };
     };
@@ -97,7 +117,10 @@ pub fn read_log(text: &str, first_line: usize, parser: &LogParser, delimiter: Op
             read_matches(
                 text,
                 first_line,
-                &LogMatches { groups: groups.clone(), parts: parts.into_iter().map(with_matches).collect() },
+                &LogMatches {
+                    groups: groups.clone(),
+                    parts: parts.into_iter().map(with_matches).collect(),
+                },
             )
         }
     }
@@ -114,7 +137,11 @@ pub fn read_with_format(text: &str, first_line: usize, format: LogFormat) -> Par
         let end = offset + piece.len();
         // In the log of a Maelstrom node, such a line is debugging output.
         if let Some(label) = parse_separator(piece).filter(|_| format != LogFormat::Maelstrom) {
-            parts.push(ExecutionMatches { label: label.to_string(), range: end..end, rows: Vec::new() });
+            parts.push(ExecutionMatches {
+                label: label.to_string(),
+                range: end..end,
+                rows: Vec::new(),
+            });
         } else if let Some(part) = parts.last_mut() {
             part.range.end = end;
         }
@@ -124,7 +151,12 @@ pub fn read_with_format(text: &str, first_line: usize, format: LogFormat) -> Par
 }
 
 /// Reads a log in a built-in format that is already split into executions.
-pub fn read_split_log(text: &str, first_line: usize, format: LogFormat, mut parts: Vec<ExecutionMatches>) -> ParsedLog {
+pub fn read_split_log(
+    text: &str,
+    first_line: usize,
+    format: LogFormat,
+    mut parts: Vec<ExecutionMatches>,
+) -> ParsedLog {
     if format == LogFormat::Maelstrom {
         return maelstrom::read(text, first_line, parts);
     }
@@ -132,7 +164,11 @@ pub fn read_split_log(text: &str, first_line: usize, format: LogFormat, mut part
         return spans::read(text, first_line);
     }
     if format == LogFormat::JsonLines {
-        let mut lines = LineCounter { text, offset: 0, line: first_line };
+        let mut lines = LineCounter {
+            text,
+            offset: 0,
+            line: first_line,
+        };
         let mut log = ParsedLog::default();
         for part in parts {
             let mut builder = ExecutionBuilder::default();
@@ -152,13 +188,24 @@ pub fn read_split_log(text: &str, first_line: usize, format: LogFormat, mut part
     for part in &mut parts {
         part.rows = format.match_offsets(&text[part.range.clone()], part.range.start);
     }
-    let matches = LogMatches { groups: format.group_names(), parts };
+    let matches = LogMatches {
+        groups: format.group_names(),
+        parts,
+    };
     let mut log = read_matches(text, first_line, &matches);
     if format.skips_prefixes() {
         let columns = [HOST, CLOCK].map(|name| matches.column(name));
         for row in matches.parts.iter().flat_map(|part| matches.rows(part)) {
-            let start = columns.iter().filter_map(|column| Some(row.range((*column)?, text)?.start)).min();
-            log.record_prefix(text[..start.unwrap_or(0)].rsplit('\n').next().unwrap_or_default());
+            let start = columns
+                .iter()
+                .filter_map(|column| Some(row.range((*column)?, text)?.start))
+                .min();
+            log.record_prefix(
+                text[..start.unwrap_or(0)]
+                    .rsplit('\n')
+                    .next()
+                    .unwrap_or_default(),
+            );
         }
     }
     log
@@ -167,8 +214,13 @@ pub fn read_split_log(text: &str, first_line: usize, format: LogFormat, mut part
 /// Builds a log from precomputed matches.
 pub fn read_matches(text: &str, first_line: usize, matches: &LogMatches) -> ParsedLog {
     let mut log = ParsedLog::default();
-    let mut lines = LineCounter { text, offset: 0, line: first_line };
-    let [host, clock, event, send, receive] = [HOST, CLOCK, EVENT, SEND, RECEIVE].map(|name| matches.column(name));
+    let mut lines = LineCounter {
+        text,
+        offset: 0,
+        line: first_line,
+    };
+    let [host, clock, event, send, receive] =
+        [HOST, CLOCK, EVENT, SEND, RECEIVE].map(|name| matches.column(name));
     let standard_columns = [host, clock, event, send, receive];
     let extra_columns: Vec<(usize, &String)> = matches
         .groups
@@ -181,8 +233,9 @@ pub fn read_matches(text: &str, first_line: usize, matches: &LogMatches) -> Pars
         let mut builder = ExecutionBuilder::default();
         let mut end = part.range.start;
         for row in matches.rows(part) {
-            let Some(match_range) =
-                row.range(0, text).filter(|match_range| match_range.start >= end && !match_range.is_empty())
+            let Some(match_range) = row
+                .range(0, text)
+                .filter(|match_range| match_range.start >= end && !match_range.is_empty())
             else {
                 continue;
             };
@@ -191,7 +244,9 @@ pub fn read_matches(text: &str, first_line: usize, matches: &LogMatches) -> Pars
             let group_text = |column| group(column).map(|range| &text[range]);
             let first = group(clock)
                 .or_else(|| group(host))
-                .map_or(match_range.start, |range| range.start.max(match_range.start));
+                .map_or(match_range.start, |range| {
+                    range.start.max(match_range.start)
+                });
             builder.add_event(RawEvent {
                 line: lines.line_at(first),
                 host: group_text(host).unwrap_or_default(),
@@ -201,7 +256,9 @@ pub fn read_matches(text: &str, first_line: usize, matches: &LogMatches) -> Pars
                 text: group_text(event).unwrap_or_default().to_string(),
                 fields: extra_columns
                     .iter()
-                    .filter_map(|(n, name)| Some(((*name).clone(), group_text(Some(*n))?.to_string())))
+                    .filter_map(|(n, name)| {
+                        Some(((*name).clone(), group_text(Some(*n))?.to_string()))
+                    })
                     .collect(),
             });
             end = match_range.end;
@@ -216,7 +273,11 @@ fn push_execution(log: &mut ParsedLog, builder: ExecutionBuilder, label: String)
     if !builder.events.is_empty() || !builder.errors.is_empty() {
         let mut execution = builder.finish(label);
         // Executions are compared side by side. Those without clocks are sorted by name already.
-        if let Some(first) = log.executions.first().filter(|_| execution.clocks != ClockKind::Inferred) {
+        if let Some(first) = log
+            .executions
+            .first()
+            .filter(|_| execution.clocks != ClockKind::Inferred)
+        {
             let lanes = BTreeMap::from_iter(first.hosts.iter().map(String::as_str).zip(0..));
             execution.sort_hosts_by(|host| lanes.get(host).copied().unwrap_or(usize::MAX));
         }
@@ -235,23 +296,35 @@ impl LineCounter<'_> {
     fn line_at(&mut self, offset: usize) -> usize {
         // A lookbehind may find a clock before the end of the last event.
         let offset = offset.max(self.offset);
-        self.line += self.text.as_bytes()[self.offset..offset].iter().filter(|b| **b == b'\n').count();
+        self.line += self.text.as_bytes()[self.offset..offset]
+            .iter()
+            .filter(|b| **b == b'\n')
+            .count();
         self.offset = offset;
         self.line
     }
 }
 
 /// Counts the non-blank lines between two events. A line that has part of an event does not count.
-fn count_unmatched_lines(mut range: std::ops::Range<usize>, lines: &mut LineCounter<'_>, log: &mut ParsedLog) {
+fn count_unmatched_lines(
+    mut range: std::ops::Range<usize>,
+    lines: &mut LineCounter<'_>,
+    log: &mut ParsedLog,
+) {
     let log_text = lines.text;
     if range.start > 0 && !log_text[..range.start].ends_with('\n') {
-        range.start = log_text[range.clone()].find('\n').map_or(range.end, |offset| range.start + offset);
+        range.start = log_text[range.clone()]
+            .find('\n')
+            .map_or(range.end, |offset| range.start + offset);
     }
     if range.end < log_text.len() && !log_text[range.end..].starts_with('\n') {
         range.end = range.start + log_text[range.clone()].rfind('\n').unwrap_or(0);
     }
     let text = &log_text[range.clone()];
-    let unmatched = text.split('\n').filter(|line| !line.trim().is_empty()).count();
+    let unmatched = text
+        .split('\n')
+        .filter(|line| !line.trim().is_empty())
+        .count();
     if unmatched == 0 {
         return;
     }

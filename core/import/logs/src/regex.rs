@@ -25,21 +25,36 @@ impl Regex {
     /// Compiles an expression. Fails if it is invalid or too long.
     pub fn new(source: &str) -> Result<Regex, String> {
         if source.len() > EXPRESSION_BYTES_MAX {
-            return Err(format!("this expression is {} bytes long; the limit is {EXPRESSION_BYTES_MAX}", source.len()));
+            return Err(format!(
+                "this expression is {} bytes long; the limit is {EXPRESSION_BYTES_MAX}",
+                source.len()
+            ));
         }
-        let describe_error =
-            |e: regress::Error| format!("invalid regular expression: {}", e.to_string().replace('\n', " "));
-        regress::Regex::with_flags(source, "m").map(Regex).map_err(describe_error)
+        let describe_error = |e: regress::Error| {
+            format!(
+                "invalid regular expression: {}",
+                e.to_string().replace('\n', " ")
+            )
+        };
+        regress::Regex::with_flags(source, "m")
+            .map(Regex)
+            .map_err(describe_error)
     }
 
-    /// All matches in the format of [`ExecutionMatches::rows`]. `start` is the offset of `text` in the log.
+    /// All matches in the format of [`ExecutionMatches::rows`]. `start` is the offset of `text` in
+    /// the log.
     pub(super) fn match_offsets(&self, text: &str, start: usize, groups: &[String]) -> Vec<u32> {
         let mut rows = Vec::new();
-        for regex_match in self.0.find_iter(text).filter(|regex_match| !regex_match.range().is_empty()) {
+        for regex_match in self
+            .0
+            .find_iter(text)
+            .filter(|regex_match| !regex_match.range().is_empty())
+        {
             let named = groups.iter().map(|name| regex_match.named_group(name));
             for range in std::iter::once(Some(regex_match.range())).chain(named) {
-                let (from, to) =
-                    range.map_or((UNMATCHED, UNMATCHED), |r| ((start + r.start) as u32, (start + r.end) as u32));
+                let (from, to) = range.map_or((UNMATCHED, UNMATCHED), |r| {
+                    ((start + r.start) as u32, (start + r.end) as u32)
+                });
                 rows.extend([from, to]);
             }
         }
@@ -49,12 +64,23 @@ impl Regex {
     /// Splits a text at each match. The group `trace` names the following part.
     pub(super) fn split_executions(&self, text: &str) -> Vec<ExecutionMatches> {
         let mut parts = vec![ExecutionMatches::default()];
-        for regex_match in self.0.find_iter(text).filter(|regex_match| !regex_match.range().is_empty()) {
-            let label = regex_match.named_group("trace").map(|range| text[range].to_string()).unwrap_or_default();
+        for regex_match in self
+            .0
+            .find_iter(text)
+            .filter(|regex_match| !regex_match.range().is_empty())
+        {
+            let label = regex_match
+                .named_group("trace")
+                .map(|range| text[range].to_string())
+                .unwrap_or_default();
             if let Some(part) = parts.last_mut() {
                 part.range.end = regex_match.start();
             }
-            parts.push(ExecutionMatches { label, range: regex_match.end()..regex_match.end(), rows: Vec::new() });
+            parts.push(ExecutionMatches {
+                label,
+                range: regex_match.end()..regex_match.end(),
+                rows: Vec::new(),
+            });
         }
         if let Some(part) = parts.last_mut() {
             part.range.end = text.len();
@@ -66,7 +92,8 @@ impl Regex {
 /// How to find the events of a log.
 #[derive(Clone, Debug)]
 pub enum LogParser {
-    /// Named groups `host` and `event`, perhaps `clock`, `send` and `receive`; the others become fields.
+    /// Named groups `host` and `event`, perhaps `clock`, `send` and `receive`; the others become
+    /// fields.
     Groups {
         regex: Regex,
         /// The names of its groups.
@@ -86,14 +113,19 @@ impl LogParser {
 
     /// Detects a log's format. If it is unknown, the error suggests an expression.
     pub fn detect(text: &str) -> Result<LogParser, String> {
-        LogFormat::detect(text).map(LogParser::Known).ok_or_else(|| match suggested_expression(text) {
-            Some(source) => format!(
-                "the format of this log is ambiguous; if each vector clock follows its host, \
-                 use --parser '{source}'"
-            ),
-            None if text.trim().is_empty() => "this log is empty".into(),
-            None => format!("{}, or describe the lines with --process or --parser", describe_unknown_log(text)),
-        })
+        LogFormat::detect(text)
+            .map(LogParser::Known)
+            .ok_or_else(|| match suggested_expression(text) {
+                Some(source) => format!(
+                    "the format of this log is ambiguous; if each vector clock follows its host, \
+                     use --parser '{source}'"
+                ),
+                None if text.trim().is_empty() => "this log is empty".into(),
+                None => format!(
+                    "{}, or describe the lines with --process or --parser",
+                    describe_unknown_log(text)
+                ),
+            })
     }
 }
 
@@ -107,9 +139,10 @@ pub fn validated_group_names(source: &str) -> Result<Vec<String>, String> {
     let names = group_names(source);
     let has_group = |group: &str| names.iter().any(|name| name == group);
     match REQUIRED_GROUPS.iter().find(|group| !has_group(group)) {
-        Some(missing) => {
-            Err(format!("the expression has no group (?<{missing}>…); it needs host and event, and may have clock"))
-        }
+        Some(missing) => Err(format!(
+            "the expression has no group (?<{missing}>…); it needs host and event, and may have \
+             clock"
+        )),
         None => Ok(names),
     }
 }
@@ -139,12 +172,23 @@ mod tests {
 
     #[test]
     fn named_groups_are_found_and_lookbehind_is_ignored() {
-        assert_eq!(group_names(r"(?<a>x)(?<=y)(?<!z)(?<host>\S+)"), ["a", "host"]);
+        assert_eq!(
+            group_names(r"(?<a>x)(?<=y)(?<!z)(?<host>\S+)"),
+            ["a", "host"]
+        );
         assert!(is_log_expression(GOVECTOR) && !is_log_expression("P1 {\"P1\":1}"));
-        assert!(is_log_expression(r"(?<host>\S+) (?<event>(sent (?<send>\d+)|got (?<receive>\d+)|.*))"));
-        assert!(LogParser::new(r"(?<host>\S+)").expect_err("one is missing").contains("(?<event>"));
+        assert!(is_log_expression(
+            r"(?<host>\S+) (?<event>(sent (?<send>\d+)|got (?<receive>\d+)|.*))"
+        ));
         assert!(
-            LogParser::new(r"(?<host>(?<clock>(?<event>").expect_err("open").contains("invalid regular expression")
+            LogParser::new(r"(?<host>\S+)")
+                .expect_err("one is missing")
+                .contains("(?<event>")
+        );
+        assert!(
+            LogParser::new(r"(?<host>(?<clock>(?<event>")
+                .expect_err("open")
+                .contains("invalid regular expression")
         );
     }
 
@@ -156,7 +200,10 @@ mod tests {
             Ok(LogParser::Known(_)) => "known",
             Err(_) => "none",
         };
-        assert_eq!(source("{\"host\":\"a\",\"clock\":{\"a\":1},\"event\":\"x\"}"), "json");
+        assert_eq!(
+            source("{\"host\":\"a\",\"clock\":{\"a\":1},\"event\":\"x\"}"),
+            "json"
+        );
         assert_eq!(source("a {\"a\":1}\nstarted"), "known");
         assert_eq!(source("hello\nworld"), "none");
     }

@@ -12,12 +12,17 @@ pub(super) fn check_vector_clocks(execution: &mut Execution) {
         for event in event_indices.iter().map(|n| &execution.events[*n as usize]) {
             let (own, last) = (event.own_entry(), previous.map_or(0, LogEvent::own_entry));
             let name = &execution.hosts[event.host as usize];
-            let mut report_error = |message: String| execution.impossible.push(Warning::new(event.line, &message));
+            let mut report_error = |message: String| {
+                execution
+                    .impossible
+                    .push(Warning::new(event.line, &message))
+            };
             if own == 0 {
                 report_error(format!("the clock has no entry for its own host, {name}"));
             } else if own <= last {
                 report_error(format!(
-                    "{name}'s own entry goes from {last} to {own}, but must increase with each event"
+                    "{name}'s own entry goes from {last} to {own}, but must increase with each \
+                     event"
                 ));
             } else if own > last + 1 {
                 let message = match own - last - 1 {
@@ -27,9 +32,13 @@ pub(super) fn check_vector_clocks(execution: &mut Execution) {
                 execution.gaps.push(Warning::new(event.line, &message));
             }
             is_increasing &= own > last;
-            if let Some((host, entry)) = previous.and_then(|previous| decreased_entry(previous, event)) {
+            if let Some((host, entry)) =
+                previous.and_then(|previous| decreased_entry(previous, event))
+            {
                 let other_host = &execution.hosts[host as usize];
-                report_error(format!("{name}'s entry for {other_host} falls below its previous value of {entry}"));
+                report_error(format!(
+                    "{name}'s entry for {other_host} falls below its previous value of {entry}"
+                ));
             }
             let top = &mut highest[event.host as usize];
             *top = own.max(*top);
@@ -39,8 +48,14 @@ pub(super) fn check_vector_clocks(execution: &mut Execution) {
     check_remote_entries(execution, &host_events, &highest, is_increasing);
 }
 
-/// Checks the entries for other hosts: they must refer to existing events, and knowledge must be transitive.
-fn check_remote_entries(execution: &mut Execution, host_events: &[Vec<u32>], highest: &[u64], is_increasing: bool) {
+/// Checks the entries for other hosts: they must refer to existing events, and knowledge must be
+/// transitive.
+fn check_remote_entries(
+    execution: &mut Execution,
+    host_events: &[Vec<u32>],
+    highest: &[u64],
+    is_increasing: bool,
+) {
     let mut last: Vec<Option<&LogEvent>> = vec![None; host_events.len()];
     let mut warnings = Vec::new();
     for event in &execution.events {
@@ -53,25 +68,34 @@ fn check_remote_entries(execution: &mut Execution, host_events: &[Vec<u32>], hig
             if entry > highest[host as usize] {
                 let maximum = highest[host as usize];
                 let message = format!(
-                    "the entry for {other_host} is {entry}, but {other_host}'s own entry never exceeds {maximum}"
+                    "the entry for {other_host} is {entry}, but {other_host}'s own entry never \
+                     exceeds {maximum}"
                 );
                 warnings.push(Warning::new(event.line, &message));
             } else if is_increasing {
                 let event_indices = &host_events[host as usize];
-                let last = event_indices.partition_point(|n| execution.events[*n as usize].own_entry() <= entry);
-                let source = last.checked_sub(1).map(|index| &execution.events[event_indices[index] as usize]);
-                if source
-                    .is_some_and(|source| source.own_entry() == entry && source.entry(event.host) >= event.own_entry())
-                {
-                    let message =
-                        format!("this event and event {entry} of {other_host} each claim to follow the other");
+                let last = event_indices
+                    .partition_point(|n| execution.events[*n as usize].own_entry() <= entry);
+                let source = last
+                    .checked_sub(1)
+                    .map(|index| &execution.events[event_indices[index] as usize]);
+                if source.is_some_and(|source| {
+                    source.own_entry() == entry && source.entry(event.host) >= event.own_entry()
+                }) {
+                    let message = format!(
+                        "this event and event {entry} of {other_host} each claim to follow the \
+                         other"
+                    );
                     warnings.push(Warning::new(event.line, &message));
                     continue;
                 }
-                if let Some((third, minimum)) = source.and_then(|source| larger_entry(source, event)) {
+                if let Some((third, minimum)) =
+                    source.and_then(|source| larger_entry(source, event))
+                {
                     let third = &execution.hosts[third as usize];
                     let message = format!(
-                        "this event follows event {entry} of {other_host}; its entry for {third} must be at least {minimum}"
+                        "this event follows event {entry} of {other_host}; its entry for {third} \
+                         must be at least {minimum}"
                     );
                     warnings.push(Warning::new(event.line, &message));
                 }
@@ -83,12 +107,17 @@ fn check_remote_entries(execution: &mut Execution, host_events: &[Vec<u32>], hig
 
 /// An entry for another host that decreases from `before` to `after`.
 fn decreased_entry(before: &LogEvent, after: &LogEvent) -> Option<(u32, u64)> {
-    before.clock.iter().find(|(host, entry)| *host != after.host && after.entry(*host) < *entry)
+    before
+        .clock
+        .iter()
+        .find(|(host, entry)| *host != after.host && after.entry(*host) < *entry)
 }
 
 /// An entry that is larger in `one` than in `other`.
 fn larger_entry(one: &LogEvent, other: &LogEvent) -> Option<(u32, u64)> {
-    one.clock.iter().find(|(host, entry)| other.entry(*host) < *entry)
+    one.clock
+        .iter()
+        .find(|(host, entry)| other.entry(*host) < *entry)
 }
 
 #[cfg(test)]

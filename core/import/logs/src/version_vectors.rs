@@ -1,5 +1,6 @@
-//! Clocks that count only writes or multicasts. Receiving one does not advance a process's own entry, so equal clocks
-//! do not mean the same event. The arrows come from the logged clocks, and the order from the arrows.
+//! Clocks that count only writes or multicasts. Receiving one does not advance a process's own
+//! entry, so equal clocks do not mean the same event. The arrows come from the logged clocks, and
+//! the order from the arrows.
 
 use crate::clockless::Action;
 use crate::field_names::CLOCK;
@@ -35,8 +36,13 @@ pub(crate) fn counts_only_writes(execution: &Execution) -> bool {
     let mut counts = ReceiveCounts::default();
     for event in &execution.events {
         let previous = last[event.host as usize].replace(event);
-        let grows = |host: u32| event.entry(host) > previous.map_or(0, |previous| previous.entry(host));
-        if event.clock.iter().any(|(host, _)| host != event.host && grows(host)) {
+        let grows =
+            |host: u32| event.entry(host) > previous.map_or(0, |previous| previous.entry(host));
+        if event
+            .clock
+            .iter()
+            .any(|(host, _)| host != event.host && grows(host))
+        {
             counts.add(grows(event.host), &event.text);
         }
     }
@@ -49,7 +55,10 @@ fn find_writes(execution: &mut Execution) -> Writes {
         let (own, count) = (event.own_entry(), &mut counts[event.host as usize]);
         if own.saturating_sub(*count) > 1 {
             let name = &execution.hosts[event.host as usize];
-            execution.gaps.push(Warning::new(event.line, &format!("{name}'s own entry jumps from {count} to {own}")));
+            execution.gaps.push(Warning::new(
+                event.line,
+                &format!("{name}'s own entry jumps from {count} to {own}"),
+            ));
         }
         if own > *count {
             *count = own;
@@ -64,41 +73,82 @@ pub(crate) fn match_writes(execution: &mut Execution) {
     let writes = find_writes(execution);
     let clock_of = |n: &u32| &execution.events[*n as usize].clock;
     let is_stamp = |event: &LogEvent| {
-        event.clock.iter().filter_map(|write| writes.get(&write)).any(|n| *clock_of(n) == event.clock)
+        event
+            .clock
+            .iter()
+            .filter_map(|write| writes.get(&write))
+            .any(|n| *clock_of(n) == event.clock)
     };
     // A program may print the message's clock instead of its own.
 
-    let prints_stamps =
-        execution.events.iter().filter(|event| Action::of(&event.text) == Some(Action::Deliver)).all(is_stamp);
+    let prints_stamps = execution
+        .events
+        .iter()
+        .filter(|event| Action::of(&event.text) == Some(Action::Deliver))
+        .all(is_stamp);
     let mut states = vec![BTreeMap::<u32, u64>::new(); execution.hosts.len()];
     for (n, event) in (0..).zip(&execution.events) {
         let state = &mut states[event.host as usize];
         let known = |host: u32| state.get(&host).copied().unwrap_or(0);
-        let news =
-            Vec::from_iter(event.clock.iter().filter(|(host, entry)| *host != event.host && *entry > known(*host)));
-        let sources = Vec::from_iter(news.iter().filter_map(|write| Some((*write, *writes.get(write)?))));
+        let news = Vec::from_iter(
+            event
+                .clock
+                .iter()
+                .filter(|(host, entry)| *host != event.host && *entry > known(*host)),
+        );
+        let sources = Vec::from_iter(
+            news.iter()
+                .filter_map(|write| Some((*write, *writes.get(write)?))),
+        );
         let is_implied = |((host, entry), source): &((u32, u64), u32)| {
-            sources.iter().any(|(_, other)| other != source && clock_of(other).entry(*host) >= *entry)
+            sources
+                .iter()
+                .any(|(_, other)| other != source && clock_of(other).entry(*host) >= *entry)
         };
-        execution.messages.extend(sources.iter().filter(|source| !is_implied(source)).map(|(_, source)| (*source, n)));
+        execution.messages.extend(
+            sources
+                .iter()
+                .filter(|source| !is_implied(source))
+                .map(|(_, source)| (*source, n)),
+        );
         let is_write = writes.get(&(event.host, event.own_entry())) == Some(&n);
-        let is_own_clock = is_write || !(prints_stamps && is_stamp(event) || event.clock.is_empty());
-        let fallen = state.iter().find(|(host, entry)| is_own_clock && event.entry(**host) < **entry);
+        let is_own_clock =
+            is_write || !(prints_stamps && is_stamp(event) || event.clock.is_empty());
+        let fallen = state
+            .iter()
+            .find(|(host, entry)| is_own_clock && event.entry(**host) < **entry);
         let error = match fallen {
             Some((host, entry)) => {
-                let (name, other) = (&execution.hosts[event.host as usize], &execution.hosts[*host as usize]);
-                Some(format!("{name}'s entry for {other} falls below its previous value of {entry}"))
+                let (name, other) = (
+                    &execution.hosts[event.host as usize],
+                    &execution.hosts[*host as usize],
+                );
+                Some(format!(
+                    "{name}'s entry for {other} falls below its previous value of {entry}"
+                ))
             }
-            None => news.iter().find_map(|write| check_write(execution, event, *write, &writes, &known)),
+            None => news
+                .iter()
+                .find_map(|write| check_write(execution, event, *write, &writes, &known)),
         };
-        execution.impossible.extend(error.map(|error| Warning::new(event.line, &error)));
+        execution
+            .impossible
+            .extend(error.map(|error| Warning::new(event.line, &error)));
         for (host, entry) in event.clock.iter() {
-            state.entry(host).and_modify(|known| *known = entry.max(*known)).or_insert(entry);
+            state
+                .entry(host)
+                .and_modify(|known| *known = entry.max(*known))
+                .or_insert(entry);
         }
     }
     for event in &mut execution.events {
-        let logged = (CLOCK.to_string(), format_clock(&event.clock, execution.hosts.len()));
-        event.fields = std::iter::once(logged).chain(std::mem::take(&mut event.fields)).collect();
+        let logged = (
+            CLOCK.to_string(),
+            format_clock(&event.clock, execution.hosts.len()),
+        );
+        event.fields = std::iter::once(logged)
+            .chain(std::mem::take(&mut event.fields))
+            .collect();
     }
 }
 
@@ -111,8 +161,14 @@ fn check_write(
     known: &dyn Fn(u32) -> u64,
 ) -> Option<String> {
     let name = |host: u32| &execution.hosts[host as usize];
-    let Some(write) = writes.get(&(writer, number)).map(|n| &execution.events[*n as usize]) else {
-        return Some(format!("the entry for {0} is {number}, but {0}'s own entry never has that value", name(writer)));
+    let Some(write) = writes
+        .get(&(writer, number))
+        .map(|n| &execution.events[*n as usize])
+    else {
+        return Some(format!(
+            "the entry for {0} is {number}, but {0}'s own entry never has that value",
+            name(writer)
+        ));
     };
     let action = Action::of(&event.text);
     if action.is_some_and(Action::is_incoming) && event.own_entry() > known(event.host) {
@@ -122,8 +178,17 @@ fn check_write(
         ));
     }
     // Merging clocks hides a delivery that comes too early, so compare with the clock before it.
-    let seen = |host: u32| if action == Some(Action::Deliver) { known(host) } else { event.entry(host) };
-    let mut needed = write.clock.iter().map(|(host, entry)| (host, entry - u64::from(host == writer)));
+    let seen = |host: u32| {
+        if action == Some(Action::Deliver) {
+            known(host)
+        } else {
+            event.entry(host)
+        }
+    };
+    let mut needed = write
+        .clock
+        .iter()
+        .map(|(host, entry)| (host, entry - u64::from(host == writer)));
     let (host, entry) = needed.find(|(host, entry)| seen(*host) < *entry)?;
     Some(format!(
         "update {number} of {} depends on update {entry} of {}, which {} has not logged yet",
@@ -134,5 +199,8 @@ fn check_write(
 }
 
 fn format_clock(clock: &VectorClock, host_count: usize) -> String {
-    format!("({})", Vec::from_iter((0..host_count as u32).map(|host| clock.entry(host).to_string())).join(","))
+    format!(
+        "({})",
+        Vec::from_iter((0..host_count as u32).map(|host| clock.entry(host).to_string())).join(",")
+    )
 }

@@ -1,16 +1,18 @@
 //! Runs a memory trace through caches, classifies each miss, and seeks to any access.
 //!
-//! A miss is classified by how the line left the cache (Culler & Singh 1999, §5.4): never loaded (cold), evicted
-//! (replaced) or invalidated. After an invalidation, it is *true sharing* if another processor has since written the
-//! accessed word, and *false sharing* if only other words were written (Eggers & Jeremiassen, "Eliminating False
-//! Sharing", ICPP 1991). Words are identified by address, since traces give no access sizes.
+//! A miss is classified by how the line left the cache (Culler & Singh 1999, §5.4): never loaded
+//! (cold), evicted (replaced) or invalidated. After an invalidation, it is *true sharing* if
+//! another processor has since written the accessed word, and *false sharing* if only other words
+//! were written (Eggers & Jeremiassen, "Eliminating False Sharing", ICPP 1991). Words are
+//! identified by address, since traces give no access sizes.
 //!
-//! Invalidations are remembered forever here. Caches on the simulated bus can classify a sharing miss only until the
-//! line's slot is reused.
+//! Invalidations are remembered forever here. Caches on the simulated bus can classify a sharing
+//! miss only until the line's slot is reused.
 
 use lightcone_coherence::{
-    ACCESSES_MAX, Access, AccessList, BusOutcome, CacheAction, CacheEvent, CacheGeometry, CachedLine, CoherenceConfig,
-    Counters, DineroEscape, LineState, PROCESSORS_MAX, SnoopingBus, Transaction, lookup_transition,
+    ACCESSES_MAX, Access, AccessList, BusOutcome, CacheAction, CacheEvent, CacheGeometry,
+    CachedLine, CoherenceConfig, Counters, DineroEscape, LineState, PROCESSORS_MAX, SnoopingBus,
+    Transaction, lookup_transition,
 };
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -37,7 +39,8 @@ pub enum MissCause {
 }
 
 impl MissCause {
-    pub const ALL: [MissCause; MissCause::VARIANTS.len()] = *MissCause::VARIANTS.first_chunk().unwrap();
+    pub const ALL: [MissCause; MissCause::VARIANTS.len()] =
+        *MissCause::VARIANTS.first_chunk().unwrap();
 
     pub const fn name(self) -> &'static str {
         match self {
@@ -53,15 +56,16 @@ impl MissCause {
         match self {
             MissCause::Cold => "This cache has never held the line.",
             MissCause::Replaced => {
-                "The line was evicted to make room for another line in its set, or the cache was flushed."
+                "The line was evicted to make room for another line in its set, or the cache was \
+                 flushed."
             }
             MissCause::TrueSharing => {
-                "Another processor's write invalidated the line, and the requested word has been written by another \
-                 processor since this cache last held it."
+                "Another processor's write invalidated the line, and the requested word has been \
+                 written by another processor since this cache last held it."
             }
             MissCause::FalseSharing => {
-                "Another processor's write invalidated the line, but only other words in it have been written, not the \
-                 requested one."
+                "Another processor's write invalidated the line, but only other words in it have \
+                 been written, not the requested one."
             }
         }
     }
@@ -79,13 +83,19 @@ impl AccessOutcome {
     const INVALIDATES: u8 = 1 << 6;
 
     fn new(cause: Option<MissCause>, flags: [(u8, bool); 4]) -> AccessOutcome {
-        let flag_bits = flags.into_iter().filter(|(_, is_set)| *is_set).map(|(flag, _)| flag).sum::<u8>();
+        let flag_bits = flags
+            .into_iter()
+            .filter(|(_, is_set)| *is_set)
+            .map(|(flag, _)| flag)
+            .sum::<u8>();
         AccessOutcome(cause.map_or(0, |cause| cause as u8 + 1) | flag_bits)
     }
 
     /// The cause of the miss; `None` for a hit.
     pub fn cause(self) -> Option<MissCause> {
-        usize::from(self.0 & AccessOutcome::CAUSE_MASK).checked_sub(1).map(|i| MissCause::ALL[i])
+        usize::from(self.0 & AccessOutcome::CAUSE_MASK)
+            .checked_sub(1)
+            .map(|i| MissCause::ALL[i])
     }
 
     /// Whether the access matches a filter.
@@ -97,7 +107,9 @@ impl AccessOutcome {
             AccessKind::TrueSharing => self.cause() == Some(MissCause::TrueSharing),
             AccessKind::Upgrade => self.0 & AccessOutcome::UPGRADE != 0,
             AccessKind::Invalidation => self.0 & AccessOutcome::INVALIDATES != 0,
-            AccessKind::WriteBack => self.0 & (AccessOutcome::WRITE_BACK | AccessOutcome::FLUSH) != 0,
+            AccessKind::WriteBack => {
+                self.0 & (AccessOutcome::WRITE_BACK | AccessOutcome::FLUSH) != 0
+            }
         }
     }
 }
@@ -194,8 +206,8 @@ struct LineRemoval {
     invalidated: bool,
 }
 
-/// The last write to a word, and the last one by a different processor. Without write-allocate, the processor that
-/// misses may itself be the last writer.
+/// The last write to a word, and the last one by a different processor. Without write-allocate, the
+/// processor that misses may itself be the last writer.
 #[derive(Clone, Copy, Debug, Default)]
 struct LastWrites {
     last: Option<(u32, u8)>,
@@ -204,7 +216,10 @@ struct LastWrites {
 
 impl LastWrites {
     fn record(&mut self, index: u32, processor: usize) {
-        if let Some((before, _)) = self.last.filter(|(_, writer)| usize::from(*writer) != processor) {
+        if let Some((before, _)) = self
+            .last
+            .filter(|(_, writer)| usize::from(*writer) != processor)
+        {
             self.last_by_another = Some(before);
         }
         self.last = Some((index, processor as u8));
@@ -250,15 +265,16 @@ impl TraceAnalysis {
         let slots = processors.max(1) * geometry.sets() * geometry.ways();
         if processors > PROCESSORS_MAX || slots > SLOTS_MAX {
             return Err(format!(
-                "the caches are too large or too many ({processors} × {} lines): at most {SLOTS_MAX} lines in total \
-                 and {PROCESSORS_MAX} caches are supported",
+                "the caches are too large or too many ({processors} × {} lines): at most \
+                 {SLOTS_MAX} lines in total and {PROCESSORS_MAX} caches are supported",
                 slots / processors.max(1)
             ));
         }
         let bus = SnoopingBus::new(processors, geometry, config);
         // The product does not fit into the 32 bits of a `usize` in the browser.
         let snapshot_interval =
-            ((slots as u64 * ACCESSES_MAX as u64 / SNAPSHOT_BUDGET_SLOTS as u64) as usize).max(SNAPSHOT_INTERVAL_MIN);
+            ((slots as u64 * ACCESSES_MAX as u64 / SNAPSHOT_BUDGET_SLOTS as u64) as usize)
+                .max(SNAPSHOT_INTERVAL_MIN);
         Ok(TraceAnalysis {
             geometry,
             outcomes: Vec::new(),
@@ -290,11 +306,23 @@ impl TraceAnalysis {
     }
 
     fn serve(&mut self, index: u32, access: Access) -> AccessOutcome {
-        let Access { processor, write, address, escape } = access;
+        let Access {
+            processor,
+            write,
+            address,
+            escape,
+        } = access;
         if escape == Some(DineroEscape::Flush) {
             let lines = self.bus.flush(processor);
-            self.removals[processor]
-                .extend(lines.iter().map(|(line, _)| (*line, LineRemoval { access_index: index, invalidated: false })));
+            self.removals[processor].extend(lines.iter().map(|(line, _)| {
+                (
+                    *line,
+                    LineRemoval {
+                        access_index: index,
+                        invalidated: false,
+                    },
+                )
+            }));
             return AccessOutcome(if lines.iter().any(|(_, state)| state.is_dirty()) {
                 AccessOutcome::WRITE_BACK
             } else {
@@ -302,10 +330,18 @@ impl TraceAnalysis {
             });
         }
         let own_state = self.bus.state(processor, address);
-        let event = if write { CacheEvent::PrWr } else { CacheEvent::PrRd };
+        let event = if write {
+            CacheEvent::PrWr
+        } else {
+            CacheEvent::PrRd
+        };
         let is_local_hit = lookup_transition(self.bus.rules().family, own_state, event)
             .is_some_and(|entry| entry.does == CacheAction::Hit);
-        let others = if is_local_hit { OtherCopies::default() } else { self.other_copies(processor, address, write) };
+        let others = if is_local_hit {
+            OtherCopies::default()
+        } else {
+            self.other_copies(processor, address, write)
+        };
         let outcome = self.bus.serve(access);
         let result = if is_local_hit {
             AccessOutcome::default()
@@ -313,7 +349,10 @@ impl TraceAnalysis {
             self.classify_access(index, access, own_state, others, outcome)
         };
         if write {
-            self.last_writes.entry(address).or_default().record(index, processor);
+            self.last_writes
+                .entry(address)
+                .or_default()
+                .record(index, processor);
         }
         result
     }
@@ -327,7 +366,12 @@ impl TraceAnalysis {
         others: OtherCopies,
         outcome: BusOutcome,
     ) -> AccessOutcome {
-        let Access { processor, write, address, .. } = access;
+        let Access {
+            processor,
+            write,
+            address,
+            ..
+        } = access;
         let line = self.geometry.line(address);
         let cause = (!own_state.is_valid()).then(|| self.miss_cause(processor, line, address));
         if let Some(cause) = cause {
@@ -338,22 +382,48 @@ impl TraceAnalysis {
             self.line_stats.entry(line).or_default().misses[cause as usize] += 1;
         }
         if let Some((evicted, _)) = outcome.evicted {
-            self.removals[processor].insert(evicted, LineRemoval { access_index: index, invalidated: false });
+            self.removals[processor].insert(
+                evicted,
+                LineRemoval {
+                    access_index: index,
+                    invalidated: false,
+                },
+            );
         }
-        let invalidates = write && others.holders != 0 && !self.bus.rules().family.is_write_update();
+        let invalidates =
+            write && others.holders != 0 && !self.bus.rules().family.is_write_update();
         if invalidates {
-            for (other, removals) in self.removals.iter_mut().enumerate().filter(|(p, _)| others.holders >> p & 1 == 1)
+            for (other, removals) in self
+                .removals
+                .iter_mut()
+                .enumerate()
+                .filter(|(p, _)| others.holders >> p & 1 == 1)
             {
-                debug_assert_ne!(other, processor, "a write never invalidates the writer's own copy");
-                removals.insert(line, LineRemoval { access_index: index, invalidated: true });
+                debug_assert_ne!(
+                    other, processor,
+                    "a write never invalidates the writer's own copy"
+                );
+                removals.insert(
+                    line,
+                    LineRemoval {
+                        access_index: index,
+                        invalidated: true,
+                    },
+                );
             }
             self.line_stats.entry(line).or_default().invalidations += others.holders.count_ones();
         }
         AccessOutcome::new(
             cause,
             [
-                (AccessOutcome::UPGRADE, outcome.asked == Some(Transaction::BusUpgr)),
-                (AccessOutcome::WRITE_BACK, outcome.evicted.is_some_and(|(_, state)| state.is_dirty())),
+                (
+                    AccessOutcome::UPGRADE,
+                    outcome.asked == Some(Transaction::BusUpgr),
+                ),
+                (
+                    AccessOutcome::WRITE_BACK,
+                    outcome.evicted.is_some_and(|(_, state)| state.is_dirty()),
+                ),
                 (AccessOutcome::FLUSH, others.flushes),
                 (AccessOutcome::INVALIDATES, invalidates),
             ],
@@ -363,22 +433,35 @@ impl TraceAnalysis {
     fn other_copies(&self, processor: usize, address: u64, write: bool) -> OtherCopies {
         let others = (0..self.removals.len()).filter(|&p| p != processor);
         let protocol = self.bus.rules().family;
-        let event = if write && !protocol.is_write_update() { CacheEvent::BusRdX } else { CacheEvent::BusRd };
+        let event = if write && !protocol.is_write_update() {
+            CacheEvent::BusRdX
+        } else {
+            CacheEvent::BusRd
+        };
         others.fold(OtherCopies::default(), |copies, p| {
             let state = self.bus.state(p, address);
             let holders = copies.holders | u64::from(state.is_valid()) << p;
-            let flushes =
-                lookup_transition(protocol, state, event).is_some_and(|entry| entry.does == CacheAction::Flush);
-            OtherCopies { holders, flushes: copies.flushes || flushes }
+            let flushes = lookup_transition(protocol, state, event)
+                .is_some_and(|entry| entry.does == CacheAction::Flush);
+            OtherCopies {
+                holders,
+                flushes: copies.flushes || flushes,
+            }
         })
     }
 
     fn miss_cause(&self, processor: usize, line: u64, address: u64) -> MissCause {
         match self.removals[processor].get(&line) {
             None => MissCause::Cold,
-            Some(LineRemoval { invalidated: false, .. }) => MissCause::Replaced,
-            Some(LineRemoval { access_index: at, .. })
-                if self.last_writes.get(&address).is_some_and(|writes| writes.by_another_since(*at, processor)) =>
+            Some(LineRemoval {
+                invalidated: false, ..
+            }) => MissCause::Replaced,
+            Some(LineRemoval {
+                access_index: at, ..
+            }) if self
+                .last_writes
+                .get(&address)
+                .is_some_and(|writes| writes.by_another_since(*at, processor)) =>
             {
                 MissCause::TrueSharing
             }
@@ -421,41 +504,72 @@ impl TraceAnalysis {
         sums
     }
 
-    /// The `limit` costliest lines with their base addresses, ranked by sharing misses, then by all misses.
+    /// The `limit` costliest lines with their base addresses, ranked by sharing misses, then by all
+    /// misses.
     pub fn costliest_lines(&self, limit: usize) -> Vec<(u64, LineStats)> {
-        let mut lines: Vec<(u64, LineStats)> = self.line_stats.iter().map(|(line, stats)| (*line, *stats)).collect();
-        let sharing_misses =
-            |t: &LineStats| t.miss_count(MissCause::TrueSharing) + t.miss_count(MissCause::FalseSharing);
-        lines.sort_by_key(|(line, stats)| (Reverse((sharing_misses(stats), stats.total_misses())), *line));
+        let mut lines: Vec<(u64, LineStats)> = self
+            .line_stats
+            .iter()
+            .map(|(line, stats)| (*line, *stats))
+            .collect();
+        let sharing_misses = |t: &LineStats| {
+            t.miss_count(MissCause::TrueSharing) + t.miss_count(MissCause::FalseSharing)
+        };
+        lines.sort_by_key(|(line, stats)| {
+            (
+                Reverse((sharing_misses(stats), stats.total_misses())),
+                *line,
+            )
+        });
         lines.truncate(limit);
-        lines.iter().map(|(line, stats)| (self.geometry.base_address(*line), *stats)).collect()
+        lines
+            .iter()
+            .map(|(line, stats)| (self.geometry.base_address(*line), *stats))
+            .collect()
     }
 
     /// Access counts per word and processor for one line, sorted by address. Scans the whole trace.
     pub fn word_counts(&self, accesses: &AccessList, base: u64) -> Vec<WordAccessCounts> {
         let line = self.geometry.line(base);
         let mut words: BTreeMap<(u64, usize), (u32, u32)> = BTreeMap::new();
-        for access in
-            accesses.iter().take(self.len()).filter(|a| a.escape.is_none() && self.geometry.line(a.address) == line)
+        for access in accesses
+            .iter()
+            .take(self.len())
+            .filter(|a| a.escape.is_none() && self.geometry.line(a.address) == line)
         {
             let (reads, writes) = words.entry((access.address, access.processor)).or_default();
             *if access.write { writes } else { reads } += 1;
         }
-        let word = |((address, processor), (reads, writes))| WordAccessCounts { address, processor, reads, writes };
+        let word = |((address, processor), (reads, writes))| WordAccessCounts {
+            address,
+            processor,
+            reads,
+            writes,
+        };
         words.into_iter().map(word).collect()
     }
 
     /// The nearest matching access after or before access `from`. Accesses are counted from 1.
-    pub fn find(&self, accesses: &AccessList, from: usize, forward: bool, filter: AccessFilter) -> Option<usize> {
-        let is_in_line =
-            |base: u64, index: usize| self.geometry.line(accesses.get(index).address) == self.geometry.line(base);
+    pub fn find(
+        &self,
+        accesses: &AccessList,
+        from: usize,
+        forward: bool,
+        filter: AccessFilter,
+    ) -> Option<usize> {
+        let is_in_line = |base: u64, index: usize| {
+            self.geometry.line(accesses.get(index).address) == self.geometry.line(base)
+        };
         let is_match = |index: &usize| {
-            self.outcomes[*index].is(filter.sort) && filter.line.is_none_or(|base| is_in_line(base, *index))
+            self.outcomes[*index].is(filter.sort)
+                && filter.line.is_none_or(|base| is_in_line(base, *index))
         };
         let index = if forward {
             (from.min(self.len())..self.len()).find(is_match)
         } else {
-            (0..from.min(self.len()).saturating_sub(1)).rev().find(is_match)
+            (0..from.min(self.len()).saturating_sub(1))
+                .rev()
+                .find(is_match)
         };
         index.map(|index| index + 1)
     }
@@ -479,7 +593,8 @@ impl TraceAnalysis {
         self.position = position;
     }
 
-    /// Seeks to just after access `number` (from 1) and describes it. Returns `None` for 0 or past the end.
+    /// Seeks to just after access `number` (from 1) and describes it. Returns `None` for 0 or past
+    /// the end.
     pub fn step_to(&mut self, accesses: &AccessList, number: usize) -> Option<AccessDetails> {
         let index = number.checked_sub(1).filter(|index| *index < self.len());
         let Some(index) = index else {
@@ -489,13 +604,22 @@ impl TraceAnalysis {
         self.seek(accesses, index);
         let access = accesses.get(index);
         let states = |bus: &SnoopingBus| -> Vec<LineState> {
-            (0..bus.processors()).map(|p| bus.state(p, access.address)).collect()
+            (0..bus.processors())
+                .map(|p| bus.state(p, access.address))
+                .collect()
         };
         let before = states(&self.bus_at_cursor);
-        let BusOutcome { asked: first_transaction, then: second_transaction, evicted, from } =
-            self.bus_at_cursor.serve(access);
+        let BusOutcome {
+            asked: first_transaction,
+            then: second_transaction,
+            evicted,
+            from,
+        } = self.bus_at_cursor.serve(access);
         self.position = number;
-        let changes = before.into_iter().zip(states(&self.bus_at_cursor)).enumerate();
+        let changes = before
+            .into_iter()
+            .zip(states(&self.bus_at_cursor))
+            .enumerate();
         let line = self.geometry.line(access.address);
         Some(AccessDetails {
             access,
@@ -506,7 +630,10 @@ impl TraceAnalysis {
             then: second_transaction,
             from,
             evicted: evicted.map(|(line, state)| (self.geometry.base_address(line), state)),
-            changes: changes.filter(|(_, (from, to))| from != to).map(|(p, (from, to))| (p, from, to)).collect(),
+            changes: changes
+                .filter(|(_, (from, to))| from != to)
+                .map(|(p, (from, to))| (p, from, to))
+                .collect(),
         })
     }
 

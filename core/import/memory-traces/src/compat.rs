@@ -1,6 +1,8 @@
 //! The names that methods had in released versions, for code outside this repository.
 
-use crate::{AccessOutcome, LineStats, MissCause, TraceAnalysis, TraceFile, TraceReader, WordAccessCounts};
+use crate::{
+    AccessOutcome, LineStats, MissCause, TraceAnalysis, TraceFile, TraceReader, WordAccessCounts,
+};
 use lightcone_coherence::{AccessList, Counters};
 
 #[doc(hidden)]

@@ -21,7 +21,8 @@ const RING_WORDS: u64 = 64;
 pub enum SharingPattern {
     /// Random reads and writes to private and shared data.
     Mixed,
-    /// Each processor increments its own counter. The counters are adjacent, which causes false sharing.
+    /// Each processor increments its own counter. The counters are adjacent, which causes false
+    /// sharing.
     Counters,
     /// Like `Counters`, with each counter in its own line.
     Padded,
@@ -34,7 +35,11 @@ pub enum SharingPattern {
 impl SharingPattern {
     /// All patterns, with names and descriptions.
     pub const ALL: [(SharingPattern, &'static str, &'static str); 5] = [
-        (SharingPattern::Mixed, "mixed", "Random reads and writes to private and shared data."),
+        (
+            SharingPattern::Mixed,
+            "mixed",
+            "Random reads and writes to private and shared data.",
+        ),
         (
             SharingPattern::Counters,
             "counters side by side",
@@ -85,22 +90,34 @@ impl TraceGenerator {
             let access = match self.pattern {
                 SharingPattern::Mixed => self.random_access(&mut rng, processors),
                 // An increment is a read followed by a write.
-                SharingPattern::Counters => {
-                    access(n / 2 % processors, n % 2 == 1, SHARED_BASE + n / 2 % processors * WORD_BYTES)
-                }
-                SharingPattern::Padded => {
-                    access(n / 2 % processors, n % 2 == 1, SHARED_BASE + n / 2 % processors * PADDED_BYTES)
-                }
+                SharingPattern::Counters => access(
+                    n / 2 % processors,
+                    n % 2 == 1,
+                    SHARED_BASE + n / 2 % processors * WORD_BYTES,
+                ),
+                SharingPattern::Padded => access(
+                    n / 2 % processors,
+                    n % 2 == 1,
+                    SHARED_BASE + n / 2 % processors * PADDED_BYTES,
+                ),
                 SharingPattern::Migratory => {
                     // In each turn, one processor reads and writes `WORDS_PER_TURN` words.
                     let turn = n / (2 * WORDS_PER_TURN);
                     let word = n % (2 * WORDS_PER_TURN) / 2;
                     let line = turn / processors % MIGRATING_LINES;
-                    access(turn % processors, n % 2 == 1, SHARED_BASE + line * PADDED_BYTES + word * WORD_BYTES)
+                    access(
+                        turn % processors,
+                        n % 2 == 1,
+                        SHARED_BASE + line * PADDED_BYTES + word * WORD_BYTES,
+                    )
                 }
                 SharingPattern::Producer => {
                     let round = n / processors;
-                    access(n % processors, n % processors == 0, SHARED_BASE + round % RING_WORDS * WORD_BYTES)
+                    access(
+                        n % processors,
+                        n % processors == 0,
+                        SHARED_BASE + round % RING_WORDS * WORD_BYTES,
+                    )
                 }
             };
             if !accesses.push(access) {
@@ -115,10 +132,23 @@ impl TraceGenerator {
         let write = rng.percent(self.write_percent);
         let word = rng.range(0, self.words.max(1) - 1) * WORD_BYTES;
         let shared = rng.percent(self.shared_percent);
-        access(processor, write, if shared { SHARED_BASE } else { PRIVATE_BASE * (processor + 1) } + word)
+        access(
+            processor,
+            write,
+            if shared {
+                SHARED_BASE
+            } else {
+                PRIVATE_BASE * (processor + 1)
+            } + word,
+        )
     }
 }
 
 fn access(processor: u64, write: bool, address: u64) -> Access {
-    Access { processor: processor as usize, write, address, escape: None }
+    Access {
+        processor: processor as usize,
+        write,
+        address,
+        escape: None,
+    }
 }

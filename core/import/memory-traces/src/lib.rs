@@ -1,5 +1,11 @@
 //! Reads, generates and analyses memory traces, with the caches of `lightcone-coherence`.
-#![cfg_attr(not(test), deny(clippy::float_arithmetic, reason = "results must be the same on every platform"))]
+#![cfg_attr(
+    not(test),
+    deny(
+        clippy::float_arithmetic,
+        reason = "results must be the same on every platform"
+    )
+)]
 
 mod analysis;
 mod compat;
@@ -8,7 +14,8 @@ mod trace_file;
 mod trace_parser;
 
 pub use analysis::{
-    AccessDetails, AccessFilter, AccessKind, AccessOutcome, LineStats, MissCause, TraceAnalysis, WordAccessCounts,
+    AccessDetails, AccessFilter, AccessKind, AccessOutcome, LineStats, MissCause, TraceAnalysis,
+    WordAccessCounts,
 };
 pub use generate::{SharingPattern, TraceGenerator};
 pub use trace_file::{TraceError, TraceFile};

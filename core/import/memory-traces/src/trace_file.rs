@@ -28,22 +28,38 @@ pub struct TraceFile {
 impl TraceFile {
     /// A file whose lines go to `reader`.
     pub fn new(reader: TraceReader) -> TraceFile {
-        TraceFile { decoder: Decoder::default(), reader, partial_line: String::new() }
+        TraceFile {
+            decoder: Decoder::default(),
+            reader,
+            partial_line: String::new(),
+        }
     }
 
     /// Calls `on_access` for every access in the next piece, stopping at the first error.
-    pub fn push(&mut self, bytes: &[u8], is_last: bool, mut on_access: impl FnMut(Access)) -> Result<(), TraceError> {
+    pub fn push(
+        &mut self,
+        bytes: &[u8],
+        is_last: bool,
+        mut on_access: impl FnMut(Access),
+    ) -> Result<(), TraceError> {
         for slice in bytes.chunks(SLICE_BYTES).chain(is_last.then_some(&[][..])) {
-            self.decoder.push(slice, slice.is_empty(), &mut self.partial_line).map_err(TraceError::File)?;
+            self.decoder
+                .push(slice, slice.is_empty(), &mut self.partial_line)
+                .map_err(TraceError::File)?;
             // Spreadsheets on macOS can end lines with a carriage return alone.
             if !self.partial_line.contains('\n') && self.partial_line.trim_end().contains('\r') {
                 self.partial_line = self.partial_line.replace('\r', "\n");
             }
-            let consumed = self.reader.read(self.partial_line.as_bytes(), &mut on_access).map_err(TraceError::Line)?;
+            let consumed = self
+                .reader
+                .read(self.partial_line.as_bytes(), &mut on_access)
+                .map_err(TraceError::Line)?;
             self.partial_line.drain(..consumed);
         }
         if is_last {
-            self.reader.end(self.partial_line.as_bytes(), on_access).map_err(TraceError::Line)
+            self.reader
+                .end(self.partial_line.as_bytes(), on_access)
+                .map_err(TraceError::Line)
         } else {
             Ok(())
         }
@@ -51,9 +67,13 @@ impl TraceFile {
 
     /// Warnings about the encoding, and about a label that courses use differently.
     pub fn notes(&self) -> Vec<String> {
-        let fetch =
-            "label 2 is taken for an instruction fetch and counted as a read; if it counts cycles, remove those lines";
-        self.decoder.notes().into_iter().chain(self.reader.has_fetch_label.then(|| fetch.into())).collect()
+        let fetch = "label 2 is taken for an instruction fetch and counted as a read; if it \
+                     counts cycles, remove those lines";
+        self.decoder
+            .notes()
+            .into_iter()
+            .chain(self.reader.has_fetch_label.then(|| fetch.into()))
+            .collect()
     }
 
     /// Whether the lines do not name their processor.

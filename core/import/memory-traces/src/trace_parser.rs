@@ -2,7 +2,8 @@
 //!
 //! The variants used by teaching simulators are accepted too:
 //! - `P0`, `cpu0` or `core0` for processor 0;
-//! - Dinero's labels (Hill & Smith 1989): 0 read, 1 write, 2 instruction fetch (a read here), 3 and 4 an [`DineroEscape`];
+//! - Dinero's labels (Hill & Smith 1989): 0 read, 1 write, 2 instruction fetch (a read here), 3 and
+//!   4 an [`DineroEscape`];
 //! - the labels of Valgrind's lackey: `I`, `L`, `S`, and `M` for a read followed by a write;
 //! - lines without a processor, `label hexaddress`, in which anything after the address is ignored;
 //! - commas as separators, and a header row;
@@ -22,7 +23,8 @@ const BYTE_ORDER_MARK: [u8; 3] = [0xef, 0xbb, 0xbf];
 /// Maximum line length, which bounds the read buffer.
 pub const LINE_BYTES_MAX: usize = 1_000;
 
-/// The columns of a trace. `0 1 4` fits both kinds, so the first line that fits only one decides for the whole file.
+/// The columns of a trace. `0 1 4` fits both kinds, so the first line that fits only one decides
+/// for the whole file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum ColumnFormat {
     /// Processor, label and address.
@@ -66,14 +68,18 @@ impl TraceReader {
         }
     }
 
-    /// Reads a file without a processor column as the accesses of `processor`. Panics if that is out of range.
+    /// Reads a file without a processor column as the accesses of `processor`. Panics if that is
+    /// out of range.
     pub fn for_processor(self, processor: usize) -> TraceReader {
         assert!(
             processor < self.processors,
             "processor {processor} is not among the {} of this trace",
             self.processors
         );
-        TraceReader { columns: Some(ColumnFormat::SingleProcessor(processor)), ..self }
+        TraceReader {
+            columns: Some(ColumnFormat::SingleProcessor(processor)),
+            ..self
+        }
     }
 
     /// Sets whether addresses are decimal.
@@ -84,18 +90,33 @@ impl TraceReader {
     /// Whether a text starts with an access by one of this reader's processors.
     pub fn recognises(self, head: &str) -> bool {
         // Text after the address is ignored, so a log such as `1 A {"A":1} starts` would pass.
-        let has_clock = |line: &str| split_words(line).iter().any(|word| word.starts_with(['{', '[', '(']));
-        let has_prose = |line: &str| {
+        let has_clock = |line: &str| {
             split_words(line)
                 .iter()
-                .skip(1)
-                .any(|word| word.len() > 1 && parse_hex_address(word).is_none() && AccessLabel::parse(word).is_none())
+                .any(|word| word.starts_with(['{', '[', '(']))
         };
-        let mut lines = head.lines().filter(|line| !split_words(line).is_empty() && !is_header(&split_words(line)));
-        let Some(first) = lines.next() else { return false };
-        let is_short = |line: &str| split_words(line).get(1).is_none_or(|address| address.len() < 3);
+        let has_prose = |line: &str| {
+            split_words(line).iter().skip(1).any(|word| {
+                word.len() > 1
+                    && parse_hex_address(word).is_none()
+                    && AccessLabel::parse(word).is_none()
+            })
+        };
+        let mut lines = head
+            .lines()
+            .filter(|line| !split_words(line).is_empty() && !is_header(&split_words(line)));
+        let Some(first) = lines.next() else {
+            return false;
+        };
+        let is_short = |line: &str| {
+            split_words(line)
+                .get(1)
+                .is_none_or(|address| address.len() < 3)
+        };
         let is_log = has_clock(first)
-            || std::iter::once(first).chain(lines.take(3)).all(|line| has_prose(line) && is_short(line));
+            || std::iter::once(first)
+                .chain(lines.take(3))
+                .all(|line| has_prose(line) && is_short(line));
         !is_log
             && [self.clone().for_processor(0), self]
                 .iter_mut()
@@ -107,18 +128,27 @@ impl TraceReader {
         matches!(self.columns, Some(ColumnFormat::SingleProcessor(_)))
     }
 
-    /// Parses the complete lines in `chunk` and calls `on_access` for every access, stopping at the first invalid line.
-    /// Returns the number of bytes consumed. The caller must prepend the rest to the next piece.
-    pub fn read(&mut self, chunk: &[u8], mut on_access: impl FnMut(Access)) -> Result<usize, TraceLineError> {
-        let mut start =
-            if self.lines_read == 0 && chunk.starts_with(&BYTE_ORDER_MARK) { BYTE_ORDER_MARK.len() } else { 0 };
+    /// Parses the complete lines in `chunk` and calls `on_access` for every access, stopping at the
+    /// first invalid line. Returns the number of bytes consumed. The caller must prepend the rest
+    /// to the next piece.
+    pub fn read(
+        &mut self,
+        chunk: &[u8],
+        mut on_access: impl FnMut(Access),
+    ) -> Result<usize, TraceLineError> {
+        let mut start = if self.lines_read == 0 && chunk.starts_with(&BYTE_ORDER_MARK) {
+            BYTE_ORDER_MARK.len()
+        } else {
+            0
+        };
         while start < chunk.len() {
             let fast_path = if self.columns == Some(ColumnFormat::WithProcessor) && !self.decimal {
                 parse_line_fast(&chunk[start..])
             } else {
                 None
             };
-            let Some((access, length)) = fast_path.filter(|(a, _)| a.processor < self.processors) else {
+            let Some((access, length)) = fast_path.filter(|(a, _)| a.processor < self.processors)
+            else {
                 // Slow path for other formats, errors and incomplete lines.
                 let Some(length) = chunk[start..].iter().position(|b| *b == b'\n') else {
                     return self.check_line_length(start, &chunk[start..]);
@@ -135,7 +165,11 @@ impl TraceReader {
     }
 
     /// Finishes the trace. `rest` is the unterminated last line, if any.
-    pub fn end(&mut self, rest: &[u8], mut on_access: impl FnMut(Access)) -> Result<(), TraceLineError> {
+    pub fn end(
+        &mut self,
+        rest: &[u8],
+        mut on_access: impl FnMut(Access),
+    ) -> Result<(), TraceLineError> {
         if !rest.is_empty() {
             self.parse_line(rest, &mut on_access)?;
         }
@@ -145,25 +179,37 @@ impl TraceReader {
     fn check_line_length(&self, start: usize, rest: &[u8]) -> Result<usize, TraceLineError> {
         if rest.len() > LINE_BYTES_MAX {
             let message = format!("a trace line can be at most {LINE_BYTES_MAX} bytes long");
-            return Err(TraceLineError { number: self.lines_read + 1, what: message });
+            return Err(TraceLineError {
+                number: self.lines_read + 1,
+                what: message,
+            });
         }
         Ok(start)
     }
 
-    fn parse_line(&mut self, line: &[u8], on_access: &mut dyn FnMut(Access)) -> Result<(), TraceLineError> {
+    fn parse_line(
+        &mut self,
+        line: &[u8],
+        on_access: &mut dyn FnMut(Access),
+    ) -> Result<(), TraceLineError> {
         self.check_line_length(0, line)?;
         self.lines_read += 1;
         let number = self.lines_read;
-        let text = std::str::from_utf8(line)
-            .map_err(|_| TraceLineError { number, what: "this line is not valid UTF-8".into() })?;
+        let text = std::str::from_utf8(line).map_err(|_| TraceLineError {
+            number,
+            what: "this line is not valid UTF-8".into(),
+        })?;
         let words = split_words(text);
         if words.is_empty() {
             return Ok(());
         }
         if is_header(&words) {
             // A table that names its processors is not a Dinero file, whatever its rows look like.
-            let is_processor =
-                |word: &&str| ["cpu", "core", "proc"].iter().any(|name| word.to_ascii_lowercase().starts_with(name));
+            let is_processor = |word: &&str| {
+                ["cpu", "core", "proc"]
+                    .iter()
+                    .any(|name| word.to_ascii_lowercase().starts_with(name))
+            };
             return if words.iter().any(is_processor) {
                 self.resolve_columns(ColumnFormat::WithProcessor, on_access)
             } else {
@@ -177,7 +223,11 @@ impl TraceReader {
             };
             self.resolve_columns(columns, on_access)?;
         }
-        self.parse_accesses(&words, on_access).map_err(|message| TraceLineError { number, what: message })
+        self.parse_accesses(&words, on_access)
+            .map_err(|message| TraceLineError {
+                number,
+                what: message,
+            })
     }
 
     /// The columns that a line implies, or `None` if both kinds are possible.
@@ -188,12 +238,15 @@ impl TraceReader {
             {
                 // After ambiguous lines, `1 0` may also be a line that was cut off.
                 let is_ambiguous = parse_processor(label).is_some()
-                    && (AccessLabel::parse(address).is_some() || address.len() == 1 && self.processors > 1)
-                    && rest.first().map_or(!self.ambiguous_lines.is_empty() && self.processors > 1, |third| {
-                        parse_hex_address(third).is_some()
-                    });
+                    && (AccessLabel::parse(address).is_some()
+                        || address.len() == 1 && self.processors > 1)
+                    && rest.first().map_or(
+                        !self.ambiguous_lines.is_empty() && self.processors > 1,
+                        |third| parse_hex_address(third).is_some(),
+                    );
                 if is_ambiguous {
-                    (self.ambiguous_lines.len() == AMBIGUOUS_LINES_MAX).then_some(ColumnFormat::WithProcessor)
+                    (self.ambiguous_lines.len() == AMBIGUOUS_LINES_MAX)
+                        .then_some(ColumnFormat::WithProcessor)
                 } else {
                     Some(ColumnFormat::SingleProcessor(0))
                 }
@@ -212,30 +265,57 @@ impl TraceReader {
         let lines = std::mem::take(&mut self.ambiguous_lines);
         lines.into_iter().try_for_each(|(number, text)| {
             self.parse_accesses(&split_words(&text), on_access)
-                .map_err(|message| TraceLineError { number, what: message })
+                .map_err(|message| TraceLineError {
+                    number,
+                    what: message,
+                })
         })
     }
 
-    fn parse_accesses(&mut self, words: &[&str], on_access: &mut dyn FnMut(Access)) -> Result<(), String> {
+    fn parse_accesses(
+        &mut self,
+        words: &[&str],
+        on_access: &mut dyn FnMut(Access),
+    ) -> Result<(), String> {
         let (processor, label, address) = match (self.columns, words) {
             // With a single processor, each line may name it or not.
-            (_, [label, address] | ["0", label @ ("r" | "w" | "R" | "W"), address]) if self.processors == 1 => {
+            (_, [label, address] | ["0", label @ ("r" | "w" | "R" | "W"), address])
+                if self.processors == 1 =>
+            {
                 (0, label, address)
             }
-            (Some(ColumnFormat::SingleProcessor(processor)), [label, address, ..]) => (processor, label, address),
-            (Some(ColumnFormat::SingleProcessor(_)), _) => return Err("expected `r|w hexaddress`, found 1 word".into()),
-            (_, [processor, label, address]) => match parse_processor(processor).filter(|n| *n < self.processors) {
-                Some(number) => (number, label, address),
-                None => {
-                    return Err(format!("expected a processor from 0 to {}, found {processor:?}", self.processors - 1));
+            (Some(ColumnFormat::SingleProcessor(processor)), [label, address, ..]) => {
+                (processor, label, address)
+            }
+            (Some(ColumnFormat::SingleProcessor(_)), _) => {
+                return Err("expected `r|w hexaddress`, found 1 word".into());
+            }
+            (_, [processor, label, address]) => {
+                match parse_processor(processor).filter(|n| *n < self.processors) {
+                    Some(number) => (number, label, address),
+                    None => {
+                        return Err(format!(
+                            "expected a processor from 0 to {}, found {processor:?}",
+                            self.processors - 1
+                        ));
+                    }
                 }
-            },
+            }
             (_, [_]) => return Err("expected `cpu r|w hexaddress`, found 1 word".into()),
-            _ => return Err(format!("expected `cpu r|w hexaddress`, found {} words", words.len())),
+            _ => {
+                return Err(format!(
+                    "expected `cpu r|w hexaddress`, found {} words",
+                    words.len()
+                ));
+            }
         };
         self.has_fetch_label |= *label == "2";
         let label = AccessLabel::parse(label).ok_or_else(|| {
-            let labels = if label.bytes().all(|b| b.is_ascii_digit()) { ", or a label from 0 to 4" } else { "" };
+            let labels = if label.bytes().all(|b| b.is_ascii_digit()) {
+                ", or a label from 0 to 4"
+            } else {
+                ""
+            };
             format!("expected r or w{labels}, found {label:?}")
         })?;
         let (base, parsed) = if self.decimal {
@@ -243,21 +323,45 @@ impl TraceReader {
         } else {
             ("hexadecimal", parse_hex_address(address))
         };
-        let address =
-            parsed.ok_or_else(|| format!("expected a {base} address of at most 64 bits, found {address:?}"))?;
-        let read = Access { processor, write: false, address, escape: None };
+        let address = parsed.ok_or_else(|| {
+            format!("expected a {base} address of at most 64 bits, found {address:?}")
+        })?;
+        let read = Access {
+            processor,
+            write: false,
+            address,
+            escape: None,
+        };
         match label {
             AccessLabel::Read => on_access(read),
-            AccessLabel::Write => on_access(Access { write: true, ..read }),
-            AccessLabel::Modify => [read, Access { write: true, ..read }].into_iter().for_each(on_access),
-            AccessLabel::Misc => on_access(Access { escape: Some(DineroEscape::Misc), ..read }),
-            AccessLabel::Flush => on_access(Access { escape: Some(DineroEscape::Flush), ..read }),
+            AccessLabel::Write => on_access(Access {
+                write: true,
+                ..read
+            }),
+            AccessLabel::Modify => [
+                read,
+                Access {
+                    write: true,
+                    ..read
+                },
+            ]
+            .into_iter()
+            .for_each(on_access),
+            AccessLabel::Misc => on_access(Access {
+                escape: Some(DineroEscape::Misc),
+                ..read
+            }),
+            AccessLabel::Flush => on_access(Access {
+                escape: Some(DineroEscape::Flush),
+                ..read
+            }),
         }
         Ok(())
     }
 }
 
-/// Fast path for a line in the usual form, `1 w 7fff0040`. Returns the access and the length including the newline.
+/// Fast path for a line in the usual form, `1 w 7fff0040`. Returns the access and the length
+/// including the newline.
 #[inline]
 fn parse_line_fast(text: &[u8]) -> Option<(Access, usize)> {
     let digit = |b: u8| b.wrapping_sub(b'0');
@@ -293,7 +397,15 @@ fn parse_line_fast(text: &[u8]) -> Option<(Access, usize)> {
     if text[offset] != b'\n' || offset == address_start || offset - address_start > 16 {
         return None;
     }
-    Some((Access { processor, write, address, escape: None }, offset + 1))
+    Some((
+        Access {
+            processor,
+            write,
+            address,
+            escape: None,
+        },
+        offset + 1,
+    ))
 }
 
 /// The value of each byte as a hexadecimal digit; 16 for other bytes.

@@ -1,9 +1,11 @@
-//! Anti-entropy (Demers et al. 1987, §1.3): two nodes compare clocks and exchange the writes that either lacks.
+//! Anti-entropy (Demers et al. 1987, §1.3): two nodes compare clocks and exchange the writes that
+//! either lacks.
 //!
-//! Replication messages may be lost, or missed while a node is down. Each node therefore periodically sends its clock
-//! to one peer, in round-robin order. The peer replies with the writes that the clock does not cover. If the peer is
-//! behind too, it adds its own clock and is repaired in the same way. Comparing clocks is enough, because each node's
-//! writes are applied in sequence. If any of these messages is lost, a later round makes up for it.
+//! Replication messages may be lost, or missed while a node is down. Each node therefore
+//! periodically sends its clock to one peer, in round-robin order. The peer replies with the writes
+//! that the clock does not cover. If the peer is behind too, it adds its own clock and is repaired
+//! in the same way. Comparing clocks is enough, because each node's writes are applied in sequence.
+//! If any of these messages is lost, a later round makes up for it.
 
 use super::node::Node;
 use super::replica::Version;
@@ -28,11 +30,17 @@ pub(super) fn start_round(ctx: &Ctx, me: NodeId, node: &mut Node, out: &mut Effe
     // Start with this node's successor.
     let peer_index = (usize::from(me) + node.next_peer) % peers.len();
     node.next_peer = (node.next_peer + 1) % peers.len();
-    out.send(peers[peer_index], Message::Digest { clock: node.replica.clock.as_slice().into() });
+    out.send(
+        peers[peer_index],
+        Message::Digest {
+            clock: node.replica.clock.as_slice().into(),
+        },
+    );
     arm_timer(ctx, out);
 }
 
-/// Replies to a peer's clock with the writes it lacks, and with this node's clock if this node is behind.
+/// Replies to a peer's clock with the writes it lacks, and with this node's clock if this node is
+/// behind.
 pub(super) fn on_digest(from: NodeId, node: &Node, disk: &Disk, clock: &[u32], out: &mut Effects) {
     if node.replica.clock.as_slice() == clock {
         return;
@@ -49,14 +57,31 @@ pub(super) fn on_digest(from: NodeId, node: &Node, disk: &Disk, clock: &[u32], o
 pub(super) fn on_repair(from: NodeId, disk: &Disk, clock: Option<&[u32]>, out: &mut Effects) {
     let versions = clock.map_or_else(|| [].into(), |clock| missing_writes(disk, clock));
     if !versions.is_empty() {
-        out.send(from, Message::Repair { versions, clock: None });
+        out.send(
+            from,
+            Message::Repair {
+                versions,
+                clock: None,
+            },
+        );
     }
 }
 
-/// The first logged writes that `clock` does not cover. The log is in causal order, so any prefix can be applied.
+/// The first logged writes that `clock` does not cover. The log is in causal order, so any prefix
+/// can be applied.
 fn missing_writes(disk: &Disk, clock: &[u32]) -> Arc<[Arc<Version>]> {
-    let covered = |checkpoint: &Arc<[u32]>| checkpoint.iter().zip(clock).all(|(written, known)| written <= known);
+    let covered = |checkpoint: &Arc<[u32]>| {
+        checkpoint
+            .iter()
+            .zip(clock)
+            .all(|(written, known)| written <= known)
+    };
     let start = disk.clock_checkpoints.partition_point(covered) * CHECKPOINT_INTERVAL;
     let is_missing = |v: &&Arc<Version>| v.seq > clock[usize::from(v.origin)];
-    disk.log[start..].iter().filter(is_missing).take(REPAIR_VERSIONS_MAX).cloned().collect()
+    disk.log[start..]
+        .iter()
+        .filter(is_missing)
+        .take(REPAIR_VERSIONS_MAX)
+        .cloned()
+        .collect()
 }

@@ -1,7 +1,7 @@
 //! Checkers for the lab's rules, each with its own state.
 //!
-//! The checkers do not trust a write's own dependencies. They derive its causal past from the writes its node had
-//! applied and from what its client had written and read.
+//! The checkers do not trust a write's own dependencies. They derive its causal past from the
+//! writes its node had applied and from what its client had written and read.
 
 use super::labels::{format_id, format_ids, format_missing};
 use super::node::missing_dependencies;
@@ -28,7 +28,9 @@ pub(super) fn all(ctx: &Ctx) -> Vec<RuleCheck<CausalKv>> {
 }
 
 fn applied_note<'a>(cx: &'a CheckContext<'_, CausalKv>, record: &Record) -> Option<&'a Note> {
-    cx.history.note(record).filter(|note| matches!(note, Note::Applied { .. }))
+    cx.history
+        .note(record)
+        .filter(|note| matches!(note, Note::Applied { .. }))
 }
 
 fn reply_of<'a>(cx: &'a CheckContext<'_, CausalKv>, record: &Record) -> Option<&'a Reply> {
@@ -57,13 +59,22 @@ struct ReadEvent {
 /// The versions that a reply reports as written or read, by key.
 fn reported_versions(reply: &Reply) -> Vec<KeyVersion<'_>> {
     match (&reply.operation, &reply.outcome) {
-        (_, Some(Outcome::Written(version))) => vec![KeyVersion { key: &version.key, version: Some(version) }],
+        (_, Some(Outcome::Written(version))) => vec![KeyVersion {
+            key: &version.key,
+            version: Some(version),
+        }],
         (ClientRequest::Get { key }, Some(Outcome::Found(versions))) => {
-            vec![KeyVersion { key, version: versions.as_ref().and_then(|all| all.first()) }]
+            vec![KeyVersion {
+                key,
+                version: versions.as_ref().and_then(|all| all.first()),
+            }]
         }
         (_, Some(Outcome::FoundAll(all))) => all
             .iter()
-            .map(|(key, versions)| KeyVersion { key, version: versions.as_ref().and_then(|all| all.first()) })
+            .map(|(key, versions)| KeyVersion {
+                key,
+                version: versions.as_ref().and_then(|all| all.first()),
+            })
             .collect(),
         _ => Vec::new(),
     }
@@ -80,7 +91,8 @@ struct CausalOrder {
     client_pasts: BTreeMap<NodeId, Vec<u32>>,
     /// Each client's causal past when it first sent its `n`th request.
     request_pasts: BTreeMap<(NodeId, u32), Vec<u32>>,
-    /// By node and client: the request number and id of the client's latest write applied at that node.
+    /// By node and client: the request number and id of the client's latest write applied at that
+    /// node.
     latest_client_writes: BTreeMap<(NodeId, NodeId), (u32, VersionId)>,
 }
 
@@ -99,14 +111,25 @@ impl CausalOrder {
 
     fn client_past_mut(&mut self, client: NodeId) -> &mut Vec<u32> {
         let nodes = self.applied.len();
-        self.client_pasts.entry(client).or_insert_with(|| vec![0; nodes])
+        self.client_pasts
+            .entry(client)
+            .or_insert_with(|| vec![0; nodes])
     }
 
-    fn check_apply(&mut self, ctx: &Ctx, id: RecordId, node: NodeId, version: &Version) -> Option<RuleViolation> {
+    fn check_apply(
+        &mut self,
+        ctx: &Ctx,
+        id: RecordId,
+        node: NodeId,
+        version: &Version,
+    ) -> Option<RuleViolation> {
         let (replica, origin) = (usize::from(node), usize::from(version.origin));
         if node == version.origin {
             let mut past = self.applied[replica].clone();
-            if let Some(known) = self.request_pasts.get(&(version.client, version.request_number)) {
+            if let Some(known) = self
+                .request_pasts
+                .get(&(version.client, version.request_number))
+            {
                 clock::merge(&mut past, known);
             }
             self.causal_pasts.insert(version.id(), (past, id));
@@ -117,27 +140,41 @@ impl CausalOrder {
             .copied()
             .filter(|(n, _)| *n > version.request_number);
         if later.is_none() {
-            self.latest_client_writes.insert((node, version.client), (version.request_number, version.id()));
+            self.latest_client_writes.insert(
+                (node, version.client),
+                (version.request_number, version.id()),
+            );
         }
         let (mut needs, origin_record) = self.causal_pasts.get(&version.id())?.clone();
         needs[origin] = needs[origin].max(version.seq - 1);
         let applied_clock = &self.applied[replica];
-        let missing: Vec<u32> = needs.iter().zip(applied_clock).map(|(&n, &h)| if n > h { n } else { 0 }).collect();
+        let missing: Vec<u32> = needs
+            .iter()
+            .zip(applied_clock)
+            .map(|(&n, &h)| if n > h { n } else { 0 })
+            .collect();
         let is_duplicate = applied_clock[origin] >= version.seq;
         self.applied[replica][origin] = self.applied[replica][origin].max(version.seq);
         let (name, write) = (ctx.name(node), format_id(ctx, version.id()));
         let mut events = vec![origin_record, id];
         events.dedup();
         if is_duplicate {
-            let explain = format!("{name} applies write {write}, although it has already applied it or a later one.");
+            let explain = format!(
+                "{name} applies write {write}, although it has already applied it or a later one."
+            );
             return Some(RuleViolation { explain, events });
         }
         if let Some((_, later)) = later.filter(|_| node == version.origin) {
             let (client, later_id) = (ctx.name(version.client), format_id(ctx, later));
             let explain = format!(
-                "{name} accepts write {write} after {later_id}, but {client} requested them in the opposite order."
+                "{name} accepts write {write} after {later_id}, but {client} requested them in \
+                 the opposite order."
             );
-            events.extend(self.causal_pasts.get(&later).map(|(_, origin_record)| *origin_record));
+            events.extend(
+                self.causal_pasts
+                    .get(&later)
+                    .map(|(_, origin_record)| *origin_record),
+            );
             events.sort();
             return Some(RuleViolation { explain, events });
         }
@@ -156,7 +193,12 @@ impl CausalOrder {
 }
 
 impl Check<CausalKv> for CausalOrder {
-    fn observe(&mut self, cx: &CheckContext<'_, CausalKv>, id: RecordId, record: &Record) -> Option<RuleViolation> {
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, CausalKv>,
+        id: RecordId,
+        record: &Record,
+    ) -> Option<RuleViolation> {
         match record.kind {
             RecordKind::Crash => drop(self.client_pasts.remove(&record.node)),
             RecordKind::Send => {
@@ -167,7 +209,9 @@ impl Check<CausalKv> for CausalOrder {
             }
             RecordKind::Reply => {
                 for KeyVersion { version, .. } in reported_versions(reply_of(cx, record)?) {
-                    let Some(write) = version.map(|version| version.id()) else { continue };
+                    let Some(write) = version.map(|version| version.id()) else {
+                        continue;
+                    };
                     if let Some((past, _)) = self.causal_pasts.get(&write) {
                         let mut observed = past.clone();
                         let (origin, seq) = write;
@@ -187,18 +231,23 @@ impl Check<CausalKv> for CausalOrder {
     }
 }
 
-/// Read-your-writes or monotonic reads: a read returns the version the session knows, or a higher-ranked one.
+/// Read-your-writes or monotonic reads: a read returns the version the session knows, or a
+/// higher-ranked one.
 #[derive(Clone, Debug)]
 struct SessionGuarantee {
     /// True for monotonic reads, false for read-your-writes.
     is_monotonic_reads: bool,
-    /// The highest-ranked version that each client has written (or read) for each key, with its record.
+    /// The highest-ranked version that each client has written (or read) for each key, with its
+    /// record.
     highest_seen: BTreeMap<(NodeId, Arc<str>), (Arc<Version>, RecordId)>,
 }
 
 impl SessionGuarantee {
     fn new(is_monotonic_reads: bool) -> SessionGuarantee {
-        SessionGuarantee { is_monotonic_reads, highest_seen: BTreeMap::new() }
+        SessionGuarantee {
+            is_monotonic_reads,
+            highest_seen: BTreeMap::new(),
+        }
     }
 
     fn check_read(
@@ -214,23 +263,38 @@ impl SessionGuarantee {
             return None;
         }
         let name = ctx.name(client);
-        let verb = if self.is_monotonic_reads { "read" } else { "written" };
-        let actual = actual
-            .map_or_else(|| "nothing".into(), |version| format!("the older write {}", format_id(ctx, version.id())));
+        let verb = if self.is_monotonic_reads {
+            "read"
+        } else {
+            "written"
+        };
+        let actual = actual.map_or_else(
+            || "nothing".into(),
+            |version| format!("the older write {}", format_id(ctx, version.id())),
+        );
         let explain = format!(
             "{name} has {verb} {} for key {key}, but now reads {actual} from {}.",
             format_id(ctx, known.id()),
             ctx.name(node),
             key = quote_name(key)
         );
-        Some(RuleViolation { explain, events: vec![*known_record, id] })
+        Some(RuleViolation {
+            explain,
+            events: vec![*known_record, id],
+        })
     }
 }
 
 impl Check<CausalKv> for SessionGuarantee {
-    fn observe(&mut self, cx: &CheckContext<'_, CausalKv>, id: RecordId, record: &Record) -> Option<RuleViolation> {
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, CausalKv>,
+        id: RecordId,
+        record: &Record,
+    ) -> Option<RuleViolation> {
         if record.kind == RecordKind::Crash {
-            self.highest_seen.retain(|(client, _), _| *client != record.node);
+            self.highest_seen
+                .retain(|(client, _), _| *client != record.node);
         }
         if record.kind != RecordKind::Reply {
             return None;
@@ -240,8 +304,16 @@ impl Check<CausalKv> for SessionGuarantee {
         let mut violation = None;
         for KeyVersion { key, version } in reported_versions(reply) {
             if read && violation.is_none() {
-                violation =
-                    self.check_read(cx.ctx, ReadEvent { id, client: record.node, node: reply.node }, key, version);
+                violation = self.check_read(
+                    cx.ctx,
+                    ReadEvent {
+                        id,
+                        client: record.node,
+                        node: reply.node,
+                    },
+                    key,
+                    version,
+                );
             }
             if let Some(version) = version.filter(|_| read == self.is_monotonic_reads) {
                 let highest = self
@@ -257,31 +329,46 @@ impl Check<CausalKv> for SessionGuarantee {
     }
 }
 
-/// No value read is older than a dependency of another value in the same read, or of anything that the client wrote or
-/// read earlier.
+/// No value read is older than a dependency of another value in the same read, or of anything that
+/// the client wrote or read earlier.
 #[derive(Clone, Debug)]
 struct ConsistentReads {
     /// Provides the causal past of each write and each client.
     order: CausalOrder,
     /// All writes to each key, grouped by origin, in sequence order.
     writes: BTreeMap<Arc<str>, Vec<Vec<Arc<Version>>>>,
-    /// The highest rank that each client has written or read for each key. `SessionGuarantee` reports reads below it.
+    /// The highest rank that each client has written or read for each key. `SessionGuarantee`
+    /// reports reads below it.
     highest_ranks: BTreeMap<(NodeId, Arc<str>), (u64, NodeId)>,
 }
 
 impl ConsistentReads {
     fn new(nodes: usize) -> ConsistentReads {
-        ConsistentReads { order: CausalOrder::new(nodes), writes: BTreeMap::new(), highest_ranks: BTreeMap::new() }
+        ConsistentReads {
+            order: CausalOrder::new(nodes),
+            writes: BTreeMap::new(),
+            highest_ranks: BTreeMap::new(),
+        }
     }
 
     /// The highest-ranked write to `key` that the clock `clock` covers, if it outranks `actual`.
-    fn missed_write(&self, key: &Arc<str>, actual: Option<&Arc<Version>>, clock: &[u32]) -> Option<Arc<Version>> {
+    fn missed_write(
+        &self,
+        key: &Arc<str>,
+        actual: Option<&Arc<Version>>,
+        clock: &[u32],
+    ) -> Option<Arc<Version>> {
         // An origin's later writes outrank its earlier ones, so only its last one matters.
         let newest = |(origin, writes): (usize, &Vec<Arc<Version>>)| {
-            writes.partition_point(|w| w.seq <= clock[origin]).checked_sub(1).map(|last| Arc::clone(&writes[last]))
+            writes
+                .partition_point(|w| w.seq <= clock[origin])
+                .checked_sub(1)
+                .map(|last| Arc::clone(&writes[last]))
         };
         let known = self.writes.get(key)?.iter().enumerate().filter_map(newest);
-        known.filter(|w| actual.is_none_or(|actual| w.rank() > actual.rank())).max_by_key(|w| w.rank())
+        known
+            .filter(|w| actual.is_none_or(|actual| w.rank() > actual.rank()))
+            .max_by_key(|w| w.rank())
     }
 
     /// Reports a value older than a dependency of another value in the same read.
@@ -295,68 +382,124 @@ impl ConsistentReads {
         found.iter().find_map(|entry| {
             let newer = entry.version?;
             let (past, _) = self.order.causal_pasts.get(&newer.id())?;
-            found.iter().find_map(|KeyVersion { key, version: actual }| {
-                let missed = self.missed_write(key, *actual, past).filter(|missed| missed.id() != newer.id())?;
-                let actual = actual.map_or_else(|| "nothing".into(), |actual| format_id(ctx, actual.id()));
-                let (newer, missed, name) = (format_id(ctx, newer.id()), format_id(ctx, missed.id()), ctx.name(client));
-                let explain = format!(
-                    "{name} reads {newer} but gets {actual} for key {key}, although {newer} depends on the newer write \
-                     {missed} to that key.",
-                    key = quote_name(key)
-                );
-                Some(RuleViolation { explain, events: vec![id] })
-            })
+            found.iter().find_map(
+                |KeyVersion {
+                     key,
+                     version: actual,
+                 }| {
+                    let missed = self
+                        .missed_write(key, *actual, past)
+                        .filter(|missed| missed.id() != newer.id())?;
+                    let actual = actual
+                        .map_or_else(|| "nothing".into(), |actual| format_id(ctx, actual.id()));
+                    let (newer, missed, name) = (
+                        format_id(ctx, newer.id()),
+                        format_id(ctx, missed.id()),
+                        ctx.name(client),
+                    );
+                    let explain = format!(
+                        "{name} reads {newer} but gets {actual} for key {key}, although {newer} \
+                         depends on the newer write {missed} to that key.",
+                        key = quote_name(key)
+                    );
+                    Some(RuleViolation {
+                        explain,
+                        events: vec![id],
+                    })
+                },
+            )
         })
     }
 
     /// Reports a value older than a write in the client's causal past.
-    fn check_against_session(&self, ctx: &Ctx, read: ReadEvent, found: &[KeyVersion<'_>]) -> Option<RuleViolation> {
+    fn check_against_session(
+        &self,
+        ctx: &Ctx,
+        read: ReadEvent,
+        found: &[KeyVersion<'_>],
+    ) -> Option<RuleViolation> {
         let ReadEvent { id, client, node } = read;
         let known = self.order.client_pasts.get(&client)?;
-        found.iter().find_map(|KeyVersion { key, version: actual }| {
-            let rank = actual.map(|actual| actual.rank());
-            if self.highest_ranks.get(&(client, Arc::clone(key))).is_some_and(|own| Some(*own) > rank) {
-                return None;
-            }
-            let missed = self.missed_write(key, *actual, known)?;
-            let (_, origin_record) = self.order.causal_pasts.get(&missed.id())?;
-            let actual = actual
-                .map_or_else(|| "nothing".into(), |actual| format!("the older write {}", format_id(ctx, actual.id())));
-            let explain = format!(
-                "{} reads {actual} for key {key} from {}, although its earlier reads or writes depend on {}.",
-                ctx.name(client),
-                ctx.name(node),
-                format_id(ctx, missed.id()),
-                key = quote_name(key)
-            );
-            Some(RuleViolation { explain, events: vec![*origin_record, id] })
-        })
+        found.iter().find_map(
+            |KeyVersion {
+                 key,
+                 version: actual,
+             }| {
+                let rank = actual.map(|actual| actual.rank());
+                if self
+                    .highest_ranks
+                    .get(&(client, Arc::clone(key)))
+                    .is_some_and(|own| Some(*own) > rank)
+                {
+                    return None;
+                }
+                let missed = self.missed_write(key, *actual, known)?;
+                let (_, origin_record) = self.order.causal_pasts.get(&missed.id())?;
+                let actual = actual.map_or_else(
+                    || "nothing".into(),
+                    |actual| format!("the older write {}", format_id(ctx, actual.id())),
+                );
+                let explain = format!(
+                    "{} reads {actual} for key {key} from {}, although its earlier reads or \
+                     writes depend on {}.",
+                    ctx.name(client),
+                    ctx.name(node),
+                    format_id(ctx, missed.id()),
+                    key = quote_name(key)
+                );
+                Some(RuleViolation {
+                    explain,
+                    events: vec![*origin_record, id],
+                })
+            },
+        )
     }
 }
 
 impl Check<CausalKv> for ConsistentReads {
-    fn observe(&mut self, cx: &CheckContext<'_, CausalKv>, id: RecordId, record: &Record) -> Option<RuleViolation> {
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, CausalKv>,
+        id: RecordId,
+        record: &Record,
+    ) -> Option<RuleViolation> {
         self.order.observe(cx, id, record);
         if let Some(Note::Applied { version, .. }) = applied_note(cx, record)
             && version.origin == record.node
         {
             let empty = || vec![Vec::new(); cx.ctx.setup.nodes.count()];
-            let writes = self.writes.entry(Arc::clone(&version.key)).or_insert_with(empty);
+            let writes = self
+                .writes
+                .entry(Arc::clone(&version.key))
+                .or_insert_with(empty);
             writes[usize::from(version.origin)].push(Arc::clone(version));
         }
         if record.kind == RecordKind::Crash {
-            self.highest_ranks.retain(|(client, _), _| *client != record.node);
+            self.highest_ranks
+                .retain(|(client, _), _| *client != record.node);
         }
         let reply = reply_of(cx, record).filter(|_| record.kind == RecordKind::Reply)?;
         let (client, found) = (record.node, reported_versions(reply));
         let violation = reply.operation.as_write().is_none().then(|| {
             let within_read = self.check_within_read(cx.ctx, id, client, &found);
-            within_read
-                .or_else(|| self.check_against_session(cx.ctx, ReadEvent { id, client, node: reply.node }, &found))
+            within_read.or_else(|| {
+                self.check_against_session(
+                    cx.ctx,
+                    ReadEvent {
+                        id,
+                        client,
+                        node: reply.node,
+                    },
+                    &found,
+                )
+            })
         });
         for KeyVersion { key, version } in found {
             if let Some(version) = version {
-                let own = self.highest_ranks.entry((client, Arc::clone(key))).or_default();
+                let own = self
+                    .highest_ranks
+                    .entry((client, Arc::clone(key)))
+                    .or_default();
                 *own = version.rank().max(*own);
             }
         }
@@ -384,11 +527,24 @@ impl EqualStores {
 }
 
 impl Check<CausalKv> for EqualStores {
-    fn observe(&mut self, cx: &CheckContext<'_, CausalKv>, id: RecordId, record: &Record) -> Option<RuleViolation> {
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, CausalKv>,
+        id: RecordId,
+        record: &Record,
+    ) -> Option<RuleViolation> {
         if record.kind != RecordKind::Deliver {
             return None;
         }
-        let Some(Note::Applied { version, clock, stored, .. }) = applied_note(cx, record) else { return None };
+        let Some(Note::Applied {
+            version,
+            clock,
+            stored,
+            ..
+        }) = applied_note(cx, record)
+        else {
+            return None;
+        };
         let replica = usize::from(record.node);
         self.clocks[replica] = clock.to_vec();
         self.stores[replica].insert(Arc::clone(&version.key), *stored);
@@ -397,9 +553,13 @@ impl Check<CausalKv> for EqualStores {
         let differs = |peer: &usize| self.stores[*peer] != self.stores[replica];
         let peer = (0..self.clocks.len()).filter(same).find(differs)?;
         let (own_store, peer_store) = (&self.stores[replica], &self.stores[peer]);
-        let key = own_store.keys().chain(peer_store.keys()).find(|key| own_store.get(*key) != peer_store.get(*key))?;
+        let key = own_store
+            .keys()
+            .chain(peer_store.keys())
+            .find(|key| own_store.get(*key) != peer_store.get(*key))?;
         let ctx = cx.ctx;
-        let text = |id: Option<&VersionId>| id.map_or_else(|| "nothing".into(), |id| format_id(ctx, *id));
+        let text =
+            |id: Option<&VersionId>| id.map_or_else(|| "nothing".into(), |id| format_id(ctx, *id));
         let explain = format!(
             "{} and {} both have clock {}, but disagree on key {key}: {} has {} and {} has {}.",
             ctx.name(record.node),
@@ -411,7 +571,10 @@ impl Check<CausalKv> for EqualStores {
             text(peer_store.get(key)),
             key = quote_name(key)
         );
-        Some(RuleViolation { explain, events: vec![self.last_apply_records[peer], id] })
+        Some(RuleViolation {
+            explain,
+            events: vec![self.last_apply_records[peer], id],
+        })
     }
 }
 
@@ -429,7 +592,10 @@ impl WriteOrigins {
     }
 
     fn records_of(&self, ids: impl IntoIterator<Item = VersionId>) -> Vec<RecordId> {
-        let mut events: Vec<RecordId> = ids.into_iter().filter_map(|id| self.0.get(&id).copied()).collect();
+        let mut events: Vec<RecordId> = ids
+            .into_iter()
+            .filter_map(|id| self.0.get(&id).copied())
+            .collect();
         events.sort();
         events
     }
@@ -440,7 +606,12 @@ impl WriteOrigins {
 struct Convergence(WriteOrigins);
 
 impl Check<CausalKv> for Convergence {
-    fn observe(&mut self, cx: &CheckContext<'_, CausalKv>, id: RecordId, record: &Record) -> Option<RuleViolation> {
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, CausalKv>,
+        id: RecordId,
+        record: &Record,
+    ) -> Option<RuleViolation> {
         self.0.observe(cx, id, record);
         None
     }
@@ -451,12 +622,17 @@ impl Check<CausalKv> for Convergence {
         processes: &[ProcessView<'_, CausalKv>],
     ) -> Option<RuleViolation> {
         let ctx = cx.ctx;
-        let clocks: Vec<&Vec<u32>> =
-            processes[..ctx.setup.nodes.count()].iter().map(|s| &s.durable.replica.clock).collect();
+        let clocks: Vec<&Vec<u32>> = processes[..ctx.setup.nodes.count()]
+            .iter()
+            .map(|s| &s.durable.replica.clock)
+            .collect();
         let mut all = clocks[0].clone();
-        clocks.iter().for_each(|other| clock::merge(&mut all, other));
+        clocks
+            .iter()
+            .for_each(|other| clock::merge(&mut all, other));
         let behind = clocks.iter().position(|other| **other != all)?;
-        let first_missing = |k: usize| (all[k] > clocks[behind][k]).then_some((k as NodeId, clocks[behind][k] + 1));
+        let first_missing =
+            |k: usize| (all[k] > clocks[behind][k]).then_some((k as NodeId, clocks[behind][k] + 1));
         let missing: Vec<VersionId> = (0..all.len()).filter_map(first_missing).collect();
         let explain = format!(
             "{} ends with clock {} instead of {}: it is missing {}.",
@@ -465,7 +641,10 @@ impl Check<CausalKv> for Convergence {
             clock::format_vector(&all),
             format_ids(ctx, &missing)
         );
-        Some(RuleViolation { explain, events: self.0.records_of(missing) })
+        Some(RuleViolation {
+            explain,
+            events: self.0.records_of(missing),
+        })
     }
 }
 
@@ -474,7 +653,12 @@ impl Check<CausalKv> for Convergence {
 struct NothingPending(WriteOrigins);
 
 impl Check<CausalKv> for NothingPending {
-    fn observe(&mut self, cx: &CheckContext<'_, CausalKv>, id: RecordId, record: &Record) -> Option<RuleViolation> {
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, CausalKv>,
+        id: RecordId,
+        record: &Record,
+    ) -> Option<RuleViolation> {
         self.0.observe(cx, id, record);
         None
     }
@@ -490,27 +674,46 @@ impl Check<CausalKv> for NothingPending {
             let explain = match process.state.map(|state| &state.0) {
                 Some(Process::Node(node)) => {
                     if let Some(held) = node.buffer.first() {
-                        let missing = format_missing(ctx, &missing_dependencies(&node.replica, &held.version));
+                        let missing = format_missing(
+                            ctx,
+                            &missing_dependencies(&node.replica, &held.version),
+                        );
                         let id = held.version.id();
                         let explain = format!(
                             "{name} is still holding back write {}, waiting for {missing}.",
                             format_id(ctx, id)
                         );
-                        return Some(RuleViolation { explain, events: self.0.records_of([id]) });
+                        return Some(RuleViolation {
+                            explain,
+                            events: self.0.records_of([id]),
+                        });
                     }
                     let waiter = node.waiting.first();
-                    waiter.map(|w| format!("{name} still has not replied to {}'s request {}.", ctx.name(w.client), w.n))
+                    waiter.map(|w| {
+                        format!(
+                            "{name} still has not replied to {}'s request {}.",
+                            ctx.name(w.client),
+                            w.n
+                        )
+                    })
                 }
                 Some(Process::Client(client)) => {
                     let pending = client.pending.as_ref();
                     pending.map(|a| {
-                        format!("{name} is still waiting for {}'s reply to request {}.", ctx.name(a.node), a.n)
+                        format!(
+                            "{name} is still waiting for {}'s reply to request {}.",
+                            ctx.name(a.node),
+                            a.n
+                        )
                     })
                 }
                 None => None,
             };
             if let Some(explain) = explain {
-                return Some(RuleViolation { explain, events: Vec::new() });
+                return Some(RuleViolation {
+                    explain,
+                    events: Vec::new(),
+                });
             }
         }
         None

@@ -1,9 +1,12 @@
-//! A client sends one request at a time, along with its context: the dependencies of everything it has seen.
+//! A client sends one request at a time, along with its context: the dependencies of everything it
+//! has seen.
 //!
-//! A crash ends the session and clears the context. The request counter is durable, so `(client, n)` stays unique.
+//! A crash ends the session and clears the context. The request counter is durable, so
+//! `(client, n)` stays unique.
 
 use super::{
-    CausalKv, ClientRequest, Ctx, Disk, DiskChange, DiskWrite, Effects, Message, Note, Outcome, Reply, Timer, Versions,
+    CausalKv, ClientRequest, Ctx, Disk, DiskChange, DiskWrite, Effects, Message, Note, Outcome,
+    Reply, Timer, Versions,
 };
 use lightcone_base::clock;
 use lightcone_lab_common::client::JobQueue;
@@ -46,16 +49,29 @@ pub(super) struct Client {
 
 /// Starts a session.
 pub(super) fn boot(ctx: &Ctx, disk: &Disk) -> Client {
-    Client { context: vec![0; ctx.setup.nodes.count()], pending: None, jobs: JobQueue::new(disk.last_request_number) }
+    Client {
+        context: vec![0; ctx.setup.nodes.count()],
+        pending: None,
+        jobs: JobQueue::new(disk.last_request_number),
+    }
 }
 
-pub(super) fn step(ctx: &Ctx, me: NodeId, client: &mut Client, input: Input<'_, CausalKv>, out: &mut Effects) {
+pub(super) fn step(
+    ctx: &Ctx,
+    me: NodeId,
+    client: &mut Client,
+    input: Input<'_, CausalKv>,
+    out: &mut Effects,
+) {
     match input {
         Input::Request { id, request } => {
             client.jobs.push(id, request.clone());
             send_next_request(ctx, me, client, out);
         }
-        Input::Message { from, message: Message::Answer { n, outcome } } => {
+        Input::Message {
+            from,
+            message: Message::Answer { n, outcome },
+        } => {
             on_answer(ctx, me, client, from, *n, outcome, out);
         }
         Input::Timeout(Timer::Resend) => resend(ctx, client, out),
@@ -67,7 +83,15 @@ pub(super) fn step(ctx: &Ctx, me: NodeId, client: &mut Client, input: Input<'_, 
 
 /// Sends the next queued request if the client is idle.
 fn send_next_request(ctx: &Ctx, me: NodeId, client: &mut Client, out: &mut Effects) {
-    let Some((request, Request { node, operation, vector })) = client.jobs.next(client.pending.as_ref()) else {
+    let Some((
+        request,
+        Request {
+            node,
+            operation,
+            vector,
+        },
+    )) = client.jobs.next(client.pending.as_ref())
+    else {
         return;
     };
     let n = client.jobs.next_serial();
@@ -110,33 +134,56 @@ fn send_request(ctx: &Ctx, client: &mut Client, pending: PendingRequest, out: &m
 impl PendingRequest {
     fn to_message(&self, ctx: &Ctx) -> Message {
         let operation = match &self.operation {
-            ClientRequest::GetAll { keys } if ctx.setup.one_by_one => {
-                ClientRequest::Get { key: Arc::clone(&keys[self.partial_results.len()]) }
-            }
+            ClientRequest::GetAll { keys } if ctx.setup.one_by_one => ClientRequest::Get {
+                key: Arc::clone(&keys[self.partial_results.len()]),
+            },
             operation => operation.clone(),
         };
-        Message::Ask { n: self.n, question: operation, deps: Arc::clone(&self.deps) }
+        Message::Ask {
+            n: self.n,
+            question: operation,
+            deps: Arc::clone(&self.deps),
+        }
     }
 }
 
 /// Handles the answer to the pending request and ignores late ones.
-fn on_answer(ctx: &Ctx, me: NodeId, client: &mut Client, from: NodeId, n: u32, outcome: &Outcome, out: &mut Effects) {
-    if client.pending.as_ref().is_none_or(|pending| pending.n != n || pending.node != from) {
+fn on_answer(
+    ctx: &Ctx,
+    me: NodeId,
+    client: &mut Client,
+    from: NodeId,
+    n: u32,
+    outcome: &Outcome,
+    out: &mut Effects,
+) {
+    if client
+        .pending
+        .as_ref()
+        .is_none_or(|pending| pending.n != n || pending.node != from)
+    {
         return;
     }
     // From now on, the client depends on every version in the answer.
     match outcome {
         Outcome::Written(version) => clock::merge(&mut client.context, &version.vector()),
         Outcome::Found(Some(versions)) => {
-            versions.iter().for_each(|version| clock::merge(&mut client.context, &version.vector()));
+            versions
+                .iter()
+                .for_each(|version| clock::merge(&mut client.context, &version.vector()));
         }
         Outcome::FoundAll(all) => {
-            let versions = all.iter().flat_map(|(_, versions)| versions.iter().flat_map(|versions| versions.iter()));
+            let versions = all
+                .iter()
+                .flat_map(|(_, versions)| versions.iter().flat_map(|versions| versions.iter()));
             versions.for_each(|version| clock::merge(&mut client.context, &version.vector()));
         }
         Outcome::Found(None) | Outcome::Missing(_) | Outcome::Status { .. } => {}
     }
-    if let Some(PendingRequest { operation: ClientRequest::GetAll { keys }, .. }) = &client.pending
+    if let Some(PendingRequest {
+        operation: ClientRequest::GetAll { keys },
+        ..
+    }) = &client.pending
         && let Outcome::Found(versions) = outcome
     {
         let keys = Arc::clone(keys);
@@ -154,8 +201,12 @@ fn request_next_key(
     versions: Versions,
     out: &mut Effects,
 ) {
-    let Some(mut pending) = client.pending.take() else { return };
-    pending.partial_results.push((Arc::clone(&keys[pending.partial_results.len()]), versions));
+    let Some(mut pending) = client.pending.take() else {
+        return;
+    };
+    pending
+        .partial_results
+        .push((Arc::clone(&keys[pending.partial_results.len()]), versions));
     if pending.partial_results.len() < keys.len() {
         pending.n = client.jobs.next_serial();
         if pending.is_any_node {
@@ -170,16 +221,38 @@ fn request_next_key(
 
 /// Resends the pending request to the same node, which recognises a duplicate by its number.
 fn resend(ctx: &Ctx, client: &Client, out: &mut Effects) {
-    let Some(pending) = &client.pending else { return };
+    let Some(pending) = &client.pending else {
+        return;
+    };
     out.send(pending.node, pending.to_message(ctx));
     out.arm(Timer::Resend, ctx.setup.retry_us, ctx.setup.retry_us);
 }
 
-/// Replies to the user. `None` means that the client gave up, so a put may or may not have taken effect.
-fn finish_request(ctx: &Ctx, me: NodeId, client: &mut Client, outcome: Option<Outcome>, out: &mut Effects) {
-    let Some(pending) = client.pending.take() else { return };
-    let reply = Reply { node: pending.node, n: pending.n, operation: pending.operation, outcome };
-    out.reply(pending.request_record, Note::Replied { said: reply, context: client.context.as_slice().into() });
+/// Replies to the user. `None` means that the client gave up, so a put may or may not have taken
+/// effect.
+fn finish_request(
+    ctx: &Ctx,
+    me: NodeId,
+    client: &mut Client,
+    outcome: Option<Outcome>,
+    out: &mut Effects,
+) {
+    let Some(pending) = client.pending.take() else {
+        return;
+    };
+    let reply = Reply {
+        node: pending.node,
+        n: pending.n,
+        operation: pending.operation,
+        outcome,
+    };
+    out.reply(
+        pending.request_record,
+        Note::Replied {
+            said: reply,
+            context: client.context.as_slice().into(),
+        },
+    );
     out.disarm(Timer::Resend);
     out.disarm(Timer::GiveUp);
     send_next_request(ctx, me, client, out);

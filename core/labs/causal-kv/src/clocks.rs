@@ -1,4 +1,5 @@
-//! The version vectors that the diagram shows: a node's when it applies a write, and a client's when it gets an answer.
+//! The version vectors that the diagram shows: a node's when it applies a write, and a client's
+//! when it gets an answer.
 
 use super::{CausalKv, Note};
 use lightcone_protocol::PastSearch;
@@ -6,7 +7,10 @@ use lightcone_trace::RecordKind;
 
 fn vector_after(note: &Note) -> Option<Vec<u32>> {
     match note {
-        Note::Applied { clock: vector, .. } | Note::Replied { context: vector, .. } => Some(vector.to_vec()),
+        Note::Applied { clock: vector, .. }
+        | Note::Replied {
+            context: vector, ..
+        } => Some(vector.to_vec()),
         Note::Arrived { .. } | Note::Asked { .. } | Note::Nothing => None,
     }
 }
@@ -18,8 +22,13 @@ pub(super) fn before_and_after(past: &PastSearch<'_, CausalKv>) -> Option<(Vec<u
     // A node recovers its vector from its log, but a client starts a new session.
     let ends_session = |id| {
         let record = past.until(id).record();
-        record.kind == RecordKind::Crash && record.node == process && !past.ctx.setup.nodes.has(process)
+        record.kind == RecordKind::Crash
+            && record.node == process
+            && !past.ctx.setup.nodes.has(process)
     };
     let before = previous.filter(|(id, _)| !(*id..past.id).any(ends_session));
-    Some((before.map_or_else(|| vec![0; after.len()], |(_, vector)| vector), after))
+    Some((
+        before.map_or_else(|| vec![0; after.len()], |(_, vector)| vector),
+        after,
+    ))
 }

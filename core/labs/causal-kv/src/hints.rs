@@ -1,4 +1,5 @@
-//! Hints for the diagram: a colour for each write, chips for applied writes, and the clients as the outer lanes.
+//! Hints for the diagram: a colour for each write, chips for applied writes, and the clients as the
+//! outer lanes.
 
 use super::replica::Version;
 use super::{CausalKv, ClientRequest, Ctx, Message, Note, Outcome, labels};
@@ -20,7 +21,9 @@ type Cx<'a> = HintContext<'a, CausalKv>;
 fn request_hint(request: &ClientRequest, hue: Hue) -> MessageHint {
     let full = labels::format_request(request);
     match request {
-        ClientRequest::Put { key, .. } => MessageHint::new(hue).saying(&[&format!("put {}", short_name(key))]),
+        ClientRequest::Put { key, .. } => {
+            MessageHint::new(hue).saying(&[&format!("put {}", short_name(key))])
+        }
         _ => MessageHint::new(hue).saying(&[&full]),
     }
 }
@@ -37,7 +40,9 @@ impl Hints {
 
     /// The name of the last write that `version` needs from another node, if there is exactly one.
     fn dependency(&self, version: &Version) -> Option<&str> {
-        let needed = (0..).zip(version.deps.iter()).filter(|&(node, &count)| node != version.origin && count > 0);
+        let needed = (0..)
+            .zip(version.deps.iter())
+            .filter(|&(node, &count)| node != version.origin && count > 0);
         self.only_name(needed)
     }
 
@@ -49,8 +54,13 @@ impl Hints {
     fn write_hint(&mut self, version: &Version, prefix: &str) -> MessageHint {
         let Item { name, hue } = self.introduce(version);
         let write = format!("{prefix}{}", labels::format_write(version, Quoting::Off));
-        match self.dependency(version).filter(|earlier| *earlier != short_name(&version.key)) {
-            Some(earlier) => MessageHint::new(hue).saying(&[&format!("{write}, after {earlier}"), &write, &name]),
+        match self
+            .dependency(version)
+            .filter(|earlier| *earlier != short_name(&version.key))
+        {
+            Some(earlier) => {
+                MessageHint::new(hue).saying(&[&format!("{write}, after {earlier}"), &write, &name])
+            }
             None => MessageHint::new(hue).saying(&[&write, &name]),
         }
     }
@@ -59,23 +69,38 @@ impl Hints {
         match message {
             Message::Ask { question, .. } => request_hint(question, Hue::Black),
             Message::Replicate(version) => self.write_hint(version, ""),
-            Message::Answer { outcome: Outcome::Written(version), .. } => {
-                MessageHint::new(self.introduce(version).hue).saying(&["OK"]).faint()
-            }
-            Message::Answer { outcome: Outcome::Found(Some(versions)), .. } => {
+            Message::Answer {
+                outcome: Outcome::Written(version),
+                ..
+            } => MessageHint::new(self.introduce(version).hue)
+                .saying(&["OK"])
+                .faint(),
+            Message::Answer {
+                outcome: Outcome::Found(Some(versions)),
+                ..
+            } => {
                 let text = labels::format_write(&versions[0], Quoting::Off);
-                let value =
-                    versions[0].value.as_ref().map_or("deleted".into(), |value| short_name(&value.display_text()));
+                let value = versions[0]
+                    .value
+                    .as_ref()
+                    .map_or("deleted".into(), |value| short_name(&value.display_text()));
                 MessageHint::new(self.introduce(&versions[0]).hue).saying(&[&text, &value])
             }
-            Message::Answer { outcome: Outcome::Missing(_), .. } => MessageHint::new(Hue::Red).saying(&["refused"]),
+            Message::Answer {
+                outcome: Outcome::Missing(_),
+                ..
+            } => MessageHint::new(Hue::Red).saying(&["refused"]),
             Message::Answer { .. } => MessageHint::new(Hue::Grey),
             Message::Repair { versions, .. } => match &versions[..] {
-                [] => MessageHint::new(Hue::Grey).faint().hidden_as("clock exchanges"),
+                [] => MessageHint::new(Hue::Grey)
+                    .faint()
+                    .hidden_as("clock exchanges"),
                 [version] => self.write_hint(version, "repair: "),
                 _ => MessageHint::new(Hue::Teal),
             },
-            Message::Digest { .. } => MessageHint::new(Hue::Grey).faint().hidden_as("clock exchanges"),
+            Message::Digest { .. } => MessageHint::new(Hue::Grey)
+                .faint()
+                .hidden_as("clock exchanges"),
         }
     }
 
@@ -85,9 +110,14 @@ impl Hints {
         match cx.note() {
             _ if cx.record.kind == RecordKind::Crash => self.held.clear(node),
             Some(Note::Arrived { fate: arrival, .. }) => {
-                arrival.held.iter().for_each(|(id, _)| self.held.hold(node, *id));
+                arrival
+                    .held
+                    .iter()
+                    .for_each(|(id, _)| self.held.hold(node, *id));
                 let (_, missing) = arrival.held.first()?;
-                return self.only_name((0..).zip(missing).filter(|(_, count)| **count > 0)).map(String::from);
+                return self
+                    .only_name((0..).zip(missing).filter(|(_, count)| **count > 0))
+                    .map(String::from);
             }
             Some(Note::Applied { version, .. }) if cx.record.kind == RecordKind::Deliver => {
                 let Item { hue, .. } = self.introduce(version);
@@ -109,7 +139,12 @@ impl DiagramHints<CausalKv> for Hints {
         let (nodes, all) = (ctx.setup.nodes.count() as NodeId, ctx.processes() as NodeId);
         // Every other client goes above the nodes, and the rest below.
         let order = (nodes..all).step_by(2).chain(0..nodes).collect();
-        RunHints { order, chip_meaning: "Apply", faint_meaning: "Reply or clock", ..RunHints::default() }
+        RunHints {
+            order,
+            chip_meaning: "Apply",
+            faint_meaning: "Reply or clock",
+            ..RunHints::default()
+        }
     }
 
     fn observe(&mut self, cx: &Cx<'_>, hints: &mut Vec<Hint>) {
@@ -127,7 +162,10 @@ impl DiagramHints<CausalKv> for Hints {
                 .band
                 .filter(|band| band.word == "clients")
                 .map(|_| BandHint::new(Hue::Amber, &["A request waits", "Waits"]));
-            hints.push(Hint::Band(cx.record.node, self.held.band(cx.record.node, cause.as_deref()).or(blocked)));
+            hints.push(Hint::Band(
+                cx.record.node,
+                self.held.band(cx.record.node, cause.as_deref()).or(blocked),
+            ));
         }
     }
 }

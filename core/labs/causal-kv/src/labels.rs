@@ -14,13 +14,19 @@ pub(super) fn format_id(ctx: &Ctx, (origin, seq): VersionId) -> String {
 }
 
 pub(super) fn format_ids(ctx: &Ctx, ids: &[VersionId]) -> String {
-    ids.iter().map(|id| format_id(ctx, *id)).collect::<Vec<_>>().join(", ")
+    ids.iter()
+        .map(|id| format_id(ctx, *id))
+        .collect::<Vec<_>>()
+        .join(", ")
 }
 
 /// The last write needed from each node: `node1/2, node3/1`.
 pub(super) fn format_missing(ctx: &Ctx, missing: &[u32]) -> String {
     let needed = missing.iter().enumerate().filter(|(_, n)| **n > 0);
-    format_ids(ctx, &needed.map(|(k, n)| (k as NodeId, *n)).collect::<Vec<_>>())
+    format_ids(
+        ctx,
+        &needed.map(|(k, n)| (k as NodeId, *n)).collect::<Vec<_>>(),
+    )
 }
 
 fn id_json(ctx: &Ctx, (origin, seq): VersionId) -> String {
@@ -31,7 +37,12 @@ fn id_json(ctx: &Ctx, (origin, seq): VersionId) -> String {
 /// Missing dependencies as a JSON object keyed by node name, omitting zeros.
 fn missing_json(ctx: &Ctx, missing: &[u32]) -> String {
     let mut o = JsonObject::new();
-    for (name, count) in ctx.names.iter().zip(missing).filter(|(_, count)| **count > 0) {
+    for (name, count) in ctx
+        .names
+        .iter()
+        .zip(missing)
+        .filter(|(_, count)| **count > 0)
+    {
         o.int(name, *count);
     }
     o.end()
@@ -40,7 +51,11 @@ fn missing_json(ctx: &Ctx, missing: &[u32]) -> String {
 /// Formats a write as `x = 1` or `x deleted`.
 pub(super) fn format_write(version: &Version, quoting: Quoting) -> String {
     match &version.value {
-        Some(value) => format!("{} = {}", short_name(&version.key), quoting.value(value, shorten)),
+        Some(value) => format!(
+            "{} = {}",
+            short_name(&version.key),
+            quoting.value(value, shorten)
+        ),
         None => format!("{} deleted", short_name(&version.key)),
     }
 }
@@ -54,21 +69,38 @@ fn add_value(version: &Version, data: &mut JsonObject) {
 }
 
 fn add_version(ctx: &Ctx, version: &Version, data: &mut JsonObject) {
-    data.text("origin", ctx.name(version.origin)).int("seq", version.seq);
+    data.text("origin", ctx.name(version.origin))
+        .int("seq", version.seq);
     data.text("key", &version.key);
     add_value(version, data);
     data.raw("deps", &vector_json(ctx, &version.deps));
-    data.text("client", ctx.name(version.client)).int("n", version.request_number);
+    data.text("client", ctx.name(version.client))
+        .int("n", version.request_number);
 }
 
 /// Label and `data` of a message.
-pub(super) fn describe_message(ctx: &Ctx, message: &Message, data: &mut JsonObject, quoting: Quoting) -> String {
+pub(super) fn describe_message(
+    ctx: &Ctx,
+    message: &Message,
+    data: &mut JsonObject,
+    quoting: Quoting,
+) -> String {
     match message {
-        Message::Ask { n, question: request, deps } => {
+        Message::Ask {
+            n,
+            question: request,
+            deps,
+        } => {
             let label = match request {
                 ClientRequest::Put { key, value } => {
-                    data.text("ask", "put").text("key", key).raw("value", value.json());
-                    format!("put {} = {}", short_name(key), quoting.value(value, shorten))
+                    data.text("ask", "put")
+                        .text("key", key)
+                        .raw("value", value.json());
+                    format!(
+                        "put {} = {}",
+                        short_name(key),
+                        quoting.value(value, shorten)
+                    )
                 }
                 ClientRequest::Delete { key } => {
                     data.text("ask", "delete").text("key", key);
@@ -79,7 +111,8 @@ pub(super) fn describe_message(ctx: &Ctx, message: &Message, data: &mut JsonObje
                     format_request(request)
                 }
                 ClientRequest::GetAll { keys } => {
-                    data.text("ask", "get_all").list("keys", keys.iter().map(|key| quote(key)));
+                    data.text("ask", "get_all")
+                        .list("keys", keys.iter().map(|key| quote(key)));
                     format_request(request)
                 }
                 ClientRequest::Keys | ClientRequest::Status => {
@@ -97,7 +130,11 @@ pub(super) fn describe_message(ctx: &Ctx, message: &Message, data: &mut JsonObje
         }
         Message::Replicate(version) => {
             add_version(ctx, version, data);
-            format!("{} {}", format_id(ctx, version.id()), format_write(version, quoting))
+            format!(
+                "{} {}",
+                format_id(ctx, version.id()),
+                format_write(version, quoting)
+            )
         }
         Message::Digest { clock } => {
             data.raw("clock", &vector_json(ctx, clock));
@@ -119,7 +156,10 @@ pub(super) fn describe_message(ctx: &Ctx, message: &Message, data: &mut JsonObje
 
 /// A key's winning version, unless it is a tombstone.
 fn live_version((_, versions): &(Arc<str>, Versions)) -> Option<&Version> {
-    versions.as_ref().map(|versions| &*versions[0]).filter(|version| version.value.is_some())
+    versions
+        .as_ref()
+        .map(|versions| &*versions[0])
+        .filter(|version| version.value.is_some())
 }
 
 /// Adds each key's value and write id to `data`.
@@ -129,12 +169,21 @@ fn add_all_values(ctx: &Ctx, all: &[(Arc<str>, Versions)], data: &mut JsonObject
         let winner = versions.as_ref().map(|versions| &versions[0]);
         let value = winner.and_then(|winner| winner.value.as_ref());
         values.raw(key, value.map_or("null", |value| value.json()));
-        writes.raw(key, &winner.map_or_else(|| "null".into(), |winner| id_json(ctx, winner.id())));
+        writes.raw(
+            key,
+            &winner.map_or_else(|| "null".into(), |winner| id_json(ctx, winner.id())),
+        );
     }
-    data.raw("values", &values.end()).raw("writes", &writes.end());
+    data.raw("values", &values.end())
+        .raw("writes", &writes.end());
 }
 
-fn describe_outcome(ctx: &Ctx, outcome: &Outcome, data: &mut JsonObject, quoting: Quoting) -> String {
+fn describe_outcome(
+    ctx: &Ctx,
+    outcome: &Outcome,
+    data: &mut JsonObject,
+    quoting: Quoting,
+) -> String {
     match outcome {
         Outcome::Written(version) => {
             data.bool("ok", true)
@@ -143,7 +192,9 @@ fn describe_outcome(ctx: &Ctx, outcome: &Outcome, data: &mut JsonObject, quoting
             format!("ok {}", format_id(ctx, version.id()))
         }
         Outcome::Found(None) => {
-            data.bool("ok", true).raw("value", "null").raw("write", "null");
+            data.bool("ok", true)
+                .raw("value", "null")
+                .raw("write", "null");
             "no value".into()
         }
         Outcome::Found(Some(versions)) => {
@@ -151,24 +202,35 @@ fn describe_outcome(ctx: &Ctx, outcome: &Outcome, data: &mut JsonObject, quoting
             add_value(winner, data.bool("ok", true));
             data.raw("write", &id_json(ctx, winner.id()));
             data.raw("deps", &vector_json(ctx, &winner.deps));
-            data.list("concurrent", versions[1..].iter().map(|v| id_json(ctx, v.id())));
+            data.list(
+                "concurrent",
+                versions[1..].iter().map(|v| id_json(ctx, v.id())),
+            );
             format_write(winner, quoting)
         }
         Outcome::FoundAll(all) => {
             data.bool("ok", true);
             add_all_values(ctx, all, data);
-            match all.iter().filter_map(live_version).map(|version| format_write(version, quoting)).collect::<Vec<_>>()
+            match all
+                .iter()
+                .filter_map(live_version)
+                .map(|version| format_write(version, quoting))
+                .collect::<Vec<_>>()
             {
                 pairs if pairs.is_empty() => "no value".into(),
                 pairs => pairs.join(", "),
             }
         }
         Outcome::Missing(missing) => {
-            data.bool("ok", false).raw("missing", &missing_json(ctx, missing));
+            data.bool("ok", false)
+                .raw("missing", &missing_json(ctx, missing));
             format!("missing {}", format_missing(ctx, missing))
         }
         Outcome::Status { clock, keys, held } => {
-            data.bool("ok", true).raw("clock", &vector_json(ctx, clock)).int("keys", *keys).int("held", *held);
+            data.bool("ok", true)
+                .raw("clock", &vector_json(ctx, clock))
+                .int("keys", *keys)
+                .int("held", *held);
             format!("clock {}", clock::format_vector(clock))
         }
     }
@@ -184,10 +246,15 @@ pub(super) fn describe_note(
 ) -> Option<String> {
     match note {
         Note::Nothing => None,
-        Note::Arrived { fate: arrival, clock } => {
+        Note::Arrived {
+            fate: arrival,
+            clock,
+        } => {
             let held = |(id, missing): &(VersionId, Vec<u32>)| {
                 let mut o = JsonObject::new();
-                o.raw("write", &id_json(ctx, *id)).raw("missing", &missing_json(ctx, missing)).end()
+                o.raw("write", &id_json(ctx, *id))
+                    .raw("missing", &missing_json(ctx, missing))
+                    .end()
             };
             data.int("applied", arrival.applied)
                 .int("known", arrival.duplicates)
@@ -195,38 +262,73 @@ pub(super) fn describe_note(
             data.raw("clock_after", &vector_json(ctx, clock));
             None
         }
-        Note::Asked { copy, missing, clock } => {
-            data.bool("copy_of_question", *copy).raw("missing", &missing_json(ctx, missing));
+        Note::Asked {
+            copy,
+            missing,
+            clock,
+        } => {
+            data.bool("copy_of_question", *copy)
+                .raw("missing", &missing_json(ctx, missing));
             data.raw("clock", &vector_json(ctx, clock));
             None
         }
-        Note::Applied { version, clock, stored, concurrent, late: was_held } => {
+        Note::Applied {
+            version,
+            clock,
+            stored,
+            concurrent,
+            late: was_held,
+        } => {
             add_version(ctx, version, data);
-            data.raw("clock", &vector_json(ctx, clock)).raw("stored", &id_json(ctx, *stored));
-            data.list("concurrent", concurrent.iter().map(|id| id_json(ctx, *id))).bool("was_held", *was_held);
+            data.raw("clock", &vector_json(ctx, clock))
+                .raw("stored", &id_json(ctx, *stored));
+            data.list("concurrent", concurrent.iter().map(|id| id_json(ctx, *id)))
+                .bool("was_held", *was_held);
             let verb = if *was_held { "released" } else { "applied" };
-            let winner_suffix =
-                if *stored == version.id() { String::new() } else { format!(", {} wins", format_id(ctx, *stored)) };
-            Some(format!("{} {verb}: {}{winner_suffix}", format_id(ctx, version.id()), format_write(version, quoting)))
+            let winner_suffix = if *stored == version.id() {
+                String::new()
+            } else {
+                format!(", {} wins", format_id(ctx, *stored))
+            };
+            Some(format!(
+                "{} {verb}: {}{winner_suffix}",
+                format_id(ctx, version.id()),
+                format_write(version, quoting)
+            ))
         }
-        Note::Replied { said: reply, context } if kind == RecordKind::Reply => {
-            Some(describe_reply(ctx, reply, context, data, quoting))
-        }
+        Note::Replied {
+            said: reply,
+            context,
+        } if kind == RecordKind::Reply => Some(describe_reply(ctx, reply, context, data, quoting)),
         Note::Replied { .. } => None,
     }
 }
 
-fn describe_reply(ctx: &Ctx, reply: &Reply, context: &[u32], data: &mut JsonObject, quoting: Quoting) -> String {
+fn describe_reply(
+    ctx: &Ctx,
+    reply: &Reply,
+    context: &[u32],
+    data: &mut JsonObject,
+    quoting: Quoting,
+) -> String {
     let mut answered = JsonObject::new();
-    let label = reply.outcome.as_ref().map(|outcome| describe_outcome(ctx, outcome, &mut answered, quoting));
+    let label = reply
+        .outcome
+        .as_ref()
+        .map(|outcome| describe_outcome(ctx, outcome, &mut answered, quoting));
     data.text("node", ctx.name(reply.node)).int("n", reply.n);
-    if let ClientRequest::Put { key, .. } | ClientRequest::Delete { key } | ClientRequest::Get { key } =
-        &reply.operation
+    if let ClientRequest::Put { key, .. }
+    | ClientRequest::Delete { key }
+    | ClientRequest::Get { key } = &reply.operation
     {
         data.text("key", key);
         match (&reply.operation, &reply.outcome) {
-            (ClientRequest::Put { value, .. }, _) => drop(data.raw("value", value.json()).is_empty()),
-            (ClientRequest::Get { .. }, Some(Outcome::Found(Some(versions)))) => add_value(&versions[0], data),
+            (ClientRequest::Put { value, .. }, _) => {
+                drop(data.raw("value", value.json()).is_empty())
+            }
+            (ClientRequest::Get { .. }, Some(Outcome::Found(Some(versions)))) => {
+                add_value(&versions[0], data)
+            }
             _ => drop(data.raw("value", "null").is_empty()),
         }
     }
@@ -235,24 +337,35 @@ fn describe_reply(ctx: &Ctx, reply: &Reply, context: &[u32], data: &mut JsonObje
         Some(outcome) => data.bool("ok", !matches!(outcome, Outcome::Missing(_))),
     };
     match &reply.outcome {
-        Some(Outcome::Written(version)) => drop(data.raw("write", &id_json(ctx, version.id())).is_empty()),
+        Some(Outcome::Written(version)) => {
+            drop(data.raw("write", &id_json(ctx, version.id())).is_empty())
+        }
         Some(Outcome::Found(Some(versions))) => {
             data.raw("write", &id_json(ctx, versions[0].id()));
-            data.list("concurrent", versions[1..].iter().map(|v| id_json(ctx, v.id())));
+            data.list(
+                "concurrent",
+                versions[1..].iter().map(|v| id_json(ctx, v.id())),
+            );
         }
         Some(Outcome::FoundAll(all)) => {
-            let keys: Vec<String> =
-                all.iter().filter(|pair| live_version(pair).is_some()).map(|(key, _)| quote(key)).collect();
+            let keys: Vec<String> = all
+                .iter()
+                .filter(|pair| live_version(pair).is_some())
+                .map(|(key, _)| quote(key))
+                .collect();
             if matches!(reply.operation, ClientRequest::Keys) {
                 data.list("keys", keys);
             }
             add_all_values(ctx, all, data);
         }
         Some(Outcome::Missing(missing)) => {
-            data.raw("write", "null").raw("missing", &missing_json(ctx, missing));
+            data.raw("write", "null")
+                .raw("missing", &missing_json(ctx, missing));
         }
         Some(Outcome::Status { clock, keys, held }) => {
-            data.raw("clock", &vector_json(ctx, clock)).int("keys", *keys).int("held", *held);
+            data.raw("clock", &vector_json(ctx, clock))
+                .int("keys", *keys)
+                .int("held", *held);
         }
         Some(Outcome::Found(None)) | None => drop(data.raw("write", "null").is_empty()),
     }
@@ -262,11 +375,21 @@ fn describe_reply(ctx: &Ctx, reply: &Reply, context: &[u32], data: &mut JsonObje
 
 pub(super) fn format_request(request: &ClientRequest) -> String {
     match request {
-        ClientRequest::Put { key, value } => format!("put {} = {}", short_name(key), shorten(&value.display_text())),
+        ClientRequest::Put { key, value } => format!(
+            "put {} = {}",
+            short_name(key),
+            shorten(&value.display_text())
+        ),
         ClientRequest::Delete { key } => format!("delete {}", short_name(key)),
         ClientRequest::Get { key } => format!("get {}", short_name(key)),
         ClientRequest::GetAll { keys } => {
-            format!("get {}", keys.iter().map(|key| short_name(key)).collect::<Vec<_>>().join(", "))
+            format!(
+                "get {}",
+                keys.iter()
+                    .map(|key| short_name(key))
+                    .collect::<Vec<_>>()
+                    .join(", ")
+            )
         }
         ClientRequest::Keys => "keys".into(),
         ClientRequest::Status => "status".into(),

@@ -1,27 +1,38 @@
 //! A causally consistent, replicated key-value store.
 //!
-//! Every node serves reads and writes locally, without a quorum. Its vector clock counts how many writes of each node
-//! it has applied. A write's dependencies are its origin's clock at the time. A peer buffers the write until it is the
-//! next one from that origin and its dependencies are applied (Ahamad, Neiger, Burns, Kohli & Hutto 1995, §3.3). A
-//! reader that sees a write can therefore see everything that happened before it.
+//! Every node serves reads and writes locally, without a quorum. Its vector clock counts how many
+//! writes of each node it has applied. A write's dependencies are its origin's clock at the time. A
+//! peer buffers the write until it is the next one from that origin and its dependencies are
+//! applied (Ahamad, Neiger, Burns, Kohli & Hutto 1995, §3.3). A reader that sees a write can
+//! therefore see everything that happened before it.
 //!
-//! Clients move between nodes. Each request carries the client's context: the writes it has made or read, and their
-//! dependencies. A node that lacks some of them waits for up to `wait_ms`, then answers `ok: false` with the missing
-//! writes rather than return stale data (Terry et al. 1994). A clock supplied by the user (`put … vector`) is merged
-//! into the request's dependencies and delays the write in the same way. A refused write is never applied later.
+//! Clients move between nodes. Each request carries the client's context: the writes it has made or
+//! read, and their dependencies. A node that lacks some of them waits for up to `wait_ms`, then
+//! answers `ok: false` with the missing writes rather than return stale data (Terry et al. 1994). A
+//! clock supplied by the user (`put … vector`) is merged into the request's dependencies and delays
+//! the write in the same way. A refused write is never applied later.
 //!
-//! Two writes to one key are concurrent if neither saw the other. Both are kept and marked, and all nodes pick the same
-//! winner: the larger vector sum, then the larger origin. A write's sum exceeds that of every write it saw, so this
-//! order extends causality, as Lloyd et al. 2011, §4.3 requires.
+//! Two writes to one key are concurrent if neither saw the other. Both are kept and marked, and all
+//! nodes pick the same winner: the larger vector sum, then the larger origin. A write's sum exceeds
+//! that of every write it saw, so this order extends causality, as Lloyd et al. 2011, §4.3
+//! requires.
 //!
-//! A delete is an ordinary write that leaves a *tombstone*. A client that reads the deleted key depends on the delete,
-//! and a concurrent put competes with it. A multi-key read is a snapshot of one node. That node has the dependencies of
-//! every write it stores, so the values are mutually consistent; separate reads need not be.
+//! A delete is an ordinary write that leaves a *tombstone*. A client that reads the deleted key
+//! depends on the delete, and a concurrent put competes with it. A multi-key read is a snapshot of
+//! one node. That node has the dependencies of every write it stores, so the values are mutually
+//! consistent; separate reads need not be.
 //!
-//! Messages may be lost, duplicated or reordered. A client resends an unanswered put to the same node, which
-//! deduplicates by `(client, n)`. If no answer arrives, the result is `unknown`. [`anti_entropy`] repairs lost
-//! replication. A restarted node recovers its clock, counter, store and answered puts from its durable log.
-#![cfg_attr(not(test), deny(clippy::float_arithmetic, reason = "results must be the same on every platform"))]
+//! Messages may be lost, duplicated or reordered. A client resends an unanswered put to the same
+//! node, which deduplicates by `(client, n)`. If no answer arrives, the result is `unknown`.
+//! [`anti_entropy`] repairs lost replication. A restarted node recovers its clock, counter, store
+//! and answered puts from its durable log.
+#![cfg_attr(
+    not(test),
+    deny(
+        clippy::float_arithmetic,
+        reason = "results must be the same on every platform"
+    )
+)]
 
 mod anti_entropy;
 mod checks;
@@ -51,8 +62,8 @@ use lightcone_lab_common::labels::Quoting;
 use lightcone_lab_common::process_names::{self};
 use lightcone_protocol::episodes::Narrator;
 use lightcone_protocol::{
-    BandFn, Capabilities, Context, DiagramHints, Input, InvalidValue, LabFor, Out, PastSearch, Presentation,
-    ProcessInfo, ProcessView, Protocol, RuleCheck, ScriptProfile, TracePrefix,
+    BandFn, Capabilities, Context, DiagramHints, Input, InvalidValue, LabFor, Out, PastSearch,
+    Presentation, ProcessInfo, ProcessView, Protocol, RuleCheck, ScriptProfile, TracePrefix,
 };
 use lightcone_spec::{LabSpec, Value, Values};
 use lightcone_trace::explanation::{self, Explanation};
@@ -73,7 +84,10 @@ use std::sync::Arc;
 pub struct CausalKv;
 
 /// This lab's entry in the list of labs.
-pub static LAB: LabFor<CausalKv> = LabFor::with(Capabilities { history: true, ..Capabilities::NONE });
+pub static LAB: LabFor<CausalKv> = LabFor::with(Capabilities {
+    history: true,
+    ..Capabilities::NONE
+});
 
 #[cfg(test)]
 fn parse(text: &str) -> Result<lightcone_scenario::Scenario, lightcone_base::json::InputError> {
@@ -101,7 +115,8 @@ const CHECKPOINT_INTERVAL: usize = if cfg!(test) { 4 } else { 256 };
 pub struct Disk {
     /// All applied writes, in order of application.
     log: Vec<Arc<Version>>,
-    /// The clock after every [`CHECKPOINT_INTERVAL`] writes, so that anti-entropy need not scan the whole log.
+    /// The clock after every [`CHECKPOINT_INTERVAL`] writes, so that anti-entropy need not scan the
+    /// whole log.
     clock_checkpoints: Vec<Arc<[u32]>>,
     /// Each client's last refused write.
     refused: BTreeMap<NodeId, Refusal>,
@@ -203,7 +218,8 @@ pub enum Outcome {
     Found(Versions),
     /// The versions of the requested keys or, for `Keys`, of every key ever written.
     FoundAll(Arc<[(Arc<str>, Versions)]>),
-    /// Refused. Holds the clock value required for each node, or 0 if none of its writes are missing.
+    /// Refused. Holds the clock value required for each node, or 0 if none of its writes are
+    /// missing.
     Missing(Arc<[u32]>),
     Status {
         clock: Arc<[u32]>,
@@ -249,25 +265,44 @@ impl Protocol for CausalKv {
 
     fn processes(setup: &Setup) -> Vec<ProcessInfo> {
         let nodes = process_names::numbered("node", "node", setup.nodes.count());
-        nodes.chain(process_names::numbered("client", "client", setup.clients)).collect()
+        nodes
+            .chain(process_names::numbered("client", "client", setup.clients))
+            .collect()
     }
 
-    fn request(ctx: &Ctx, _node: NodeId, operation: &str, args: Values<'_>) -> Result<Request, InvalidValue> {
+    fn request(
+        ctx: &Ctx,
+        _node: NodeId,
+        operation: &str,
+        args: Values<'_>,
+    ) -> Result<Request, InvalidValue> {
         let node = args.node_or_none("node");
         let key = || Arc::from(args.text("key"));
         let (client_request, vector) = match operation {
             "put" => {
                 let value = args.json("value");
-                (ClientRequest::Put { key: key(), value }, parse_vector(ctx, &args.json("vector"))?)
+                (
+                    ClientRequest::Put { key: key(), value },
+                    parse_vector(ctx, &args.json("vector"))?,
+                )
             }
             "delete" => (ClientRequest::Delete { key: key() }, None),
             "get" => (ClientRequest::Get { key: key() }, None),
-            "get_all" => (ClientRequest::GetAll { keys: parse_keys(&args.json("keys"))? }, None),
+            "get_all" => (
+                ClientRequest::GetAll {
+                    keys: parse_keys(&args.json("keys"))?,
+                },
+                None,
+            ),
             "keys" => (ClientRequest::Keys, None),
             "status" => (ClientRequest::Status, None),
             other => unreachable!("{other} is not one of the lab's operations"),
         };
-        Ok(Request { node, operation: client_request, vector })
+        Ok(Request {
+            node,
+            operation: client_request,
+            vector,
+        })
     }
 
     fn format(ctx: &Ctx, me: NodeId) -> Disk {
@@ -287,7 +322,8 @@ impl Protocol for CausalKv {
                 disk.replica.apply(&version);
                 disk.log.push(version);
                 if disk.log.len().is_multiple_of(CHECKPOINT_INTERVAL) {
-                    disk.clock_checkpoints.push(disk.replica.clock.as_slice().into());
+                    disk.clock_checkpoints
+                        .push(disk.replica.clock.as_slice().into());
                 }
             }
             DiskChange::Refused { client, refusal } => drop(disk.refused.insert(client, refusal)),
@@ -303,7 +339,14 @@ impl Protocol for CausalKv {
         })
     }
 
-    fn step(ctx: &Ctx, me: NodeId, state: &mut State, disk: &Disk, input: Input<'_, Self>, out: &mut Effects) {
+    fn step(
+        ctx: &Ctx,
+        me: NodeId,
+        state: &mut State,
+        disk: &Disk,
+        input: Input<'_, Self>,
+        out: &mut Effects,
+    ) {
         match &mut state.0 {
             Process::Node(node) => node::step(ctx, me, node, disk, input, out),
             Process::Client(client) => client::step(ctx, me, client, input, out),
@@ -328,10 +371,17 @@ impl Protocol for CausalKv {
 impl Presentation for CausalKv {
     const SCRIPT_PROFILE: ScriptProfile = script::PROFILE;
 
-    fn random_argument(_ctx: &Ctx, _operation: &'static str, param: &'static str, bits: u64) -> Option<Value> {
+    fn random_argument(
+        _ctx: &Ctx,
+        _operation: &'static str,
+        param: &'static str,
+        bits: u64,
+    ) -> Option<Value> {
         match param {
             // Favour one key, so that writes conflict.
-            "key" => Some(Value::Text(if bits.is_multiple_of(4) { "y" } else { "x" }.into())),
+            "key" => Some(Value::Text(
+                if bits.is_multiple_of(4) { "y" } else { "x" }.into(),
+            )),
             "keys" => Payload::from_json(r#"["x","y"]"#).ok().map(Value::Json),
             _ => None,
         }
@@ -351,10 +401,16 @@ impl Presentation for CausalKv {
     }
 
     fn quoted_label(ctx: &Ctx, message: &Message) -> Option<String> {
-        Some(labels::describe_message(ctx, message, &mut JsonObject::new(), Quoting::On))
+        Some(labels::describe_message(
+            ctx,
+            message,
+            &mut JsonObject::new(),
+            Quoting::On,
+        ))
     }
 
-    /// Only `Replicate` counts. A repair carries many writes, which are applied on arrival without waiting.
+    /// Only `Replicate` counts. A repair carries many writes, which are applied on arrival without
+    /// waiting.
     fn item_sent(message: &Message) -> Option<(NodeId, u64)> {
         match message {
             Message::Replicate(version) => Some((version.origin, version.seq.into())),
@@ -381,7 +437,12 @@ impl Presentation for CausalKv {
         script::message_payloads(message)
     }
 
-    fn describe_note(ctx: &Ctx, kind: RecordKind, note: &Note, data: &mut JsonObject) -> Option<String> {
+    fn describe_note(
+        ctx: &Ctx,
+        kind: RecordKind,
+        note: &Note,
+        data: &mut JsonObject,
+    ) -> Option<String> {
         labels::describe_note(ctx, kind, note, data, Quoting::Off)
     }
 
@@ -389,7 +450,12 @@ impl Presentation for CausalKv {
         labels::describe_note(ctx, kind, note, &mut JsonObject::new(), Quoting::On)
     }
 
-    fn rule_for_event(ctx: &Ctx, kind: RecordKind, node: NodeId, note: &Note) -> Option<(String, &'static str)> {
+    fn rule_for_event(
+        ctx: &Ctx,
+        kind: RecordKind,
+        node: NodeId,
+        note: &Note,
+    ) -> Option<(String, &'static str)> {
         reasons::rule_for_event(ctx, kind, node, note)
     }
 
@@ -439,7 +505,11 @@ impl Presentation for CausalKv {
         checks::all(ctx)
     }
 
-    fn metrics(ctx: &Ctx, processes: &[ProcessView<'_, Self>], _now_us: u64) -> Vec<(&'static str, u64)> {
+    fn metrics(
+        ctx: &Ctx,
+        processes: &[ProcessView<'_, Self>],
+        _now_us: u64,
+    ) -> Vec<(&'static str, u64)> {
         panels::metrics(ctx, processes)
     }
 

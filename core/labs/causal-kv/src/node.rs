@@ -1,9 +1,10 @@
-//! A node: accepts writes from clients and peers, and applies each once its dependencies are applied.
+//! A node: accepts writes from clients and peers, and applies each once its dependencies are
+//! applied.
 
 use super::replica::{KeyVersions, Replica, Version};
 use super::{
-    ArrivalResult, CausalKv, ClientRequest, Ctx, Disk, DiskChange, DiskWrite, Effects, Message, Note, Outcome, Refusal,
-    Timer, anti_entropy,
+    ArrivalResult, CausalKv, ClientRequest, Ctx, Disk, DiskChange, DiskWrite, Effects, Message,
+    Note, Outcome, Refusal, Timer, anti_entropy,
 };
 use lightcone_protocol::Input;
 use lightcone_trace::NodeId;
@@ -50,7 +51,12 @@ pub(super) struct Node {
 
 /// Starts a node, rebuilding its clock, store and past answers from the log.
 pub(super) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk, out: &mut Effects) -> Node {
-    let replica = Replica::from_log(ctx.setup.nodes.count(), me, ctx.setup.origin_tiebreak, &disk.log);
+    let replica = Replica::from_log(
+        ctx.setup.nodes.count(),
+        me,
+        ctx.setup.origin_tiebreak,
+        &disk.log,
+    );
     let own = disk.log.iter().filter(|v| v.origin == me);
     let last_writes = own.map(|v| (v.client, Arc::clone(v))).collect();
     anti_entropy::arm_timer(ctx, out);
@@ -64,8 +70,12 @@ pub(super) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk, out: &mut Effects) -> Nod
         next_peer: 0,
         is_recheck_armed: false,
     };
-    disk.log.iter().for_each(|version| node.note_request(version.client, version.request_number));
-    disk.refused.iter().for_each(|(client, refusal)| node.note_request(*client, refusal.n));
+    disk.log
+        .iter()
+        .for_each(|version| node.note_request(version.client, version.request_number));
+    disk.refused
+        .iter()
+        .for_each(|(client, refusal)| node.note_request(*client, refusal.n));
     node
 }
 
@@ -77,13 +87,36 @@ impl Node {
     }
 }
 
-pub(super) fn step(ctx: &Ctx, me: NodeId, node: &mut Node, disk: &Disk, input: Input<'_, CausalKv>, out: &mut Effects) {
+pub(super) fn step(
+    ctx: &Ctx,
+    me: NodeId,
+    node: &mut Node,
+    disk: &Disk,
+    input: Input<'_, CausalKv>,
+    out: &mut Effects,
+) {
     match input {
         Input::Message { from, message } => match message {
-            Message::Ask { n, question: operation, deps } => {
-                on_request(ctx, me, node, disk, IncomingRequest { client: from, n: *n, operation, deps }, out)
+            Message::Ask {
+                n,
+                question: operation,
+                deps,
+            } => on_request(
+                ctx,
+                me,
+                node,
+                disk,
+                IncomingRequest {
+                    client: from,
+                    n: *n,
+                    operation,
+                    deps,
+                },
+                out,
+            ),
+            Message::Replicate(version) => {
+                receive_writes(ctx, me, node, std::slice::from_ref(version), out)
             }
-            Message::Replicate(version) => receive_writes(ctx, me, node, std::slice::from_ref(version), out),
             Message::Digest { clock } => anti_entropy::on_digest(from, node, disk, clock, out),
             Message::Repair { versions, clock } => {
                 receive_writes(ctx, me, node, versions, out);
@@ -97,31 +130,62 @@ pub(super) fn step(ctx: &Ctx, me: NodeId, node: &mut Node, disk: &Disk, input: I
             process_ready(ctx, me, node, out);
         }
         Input::Timeout(Timer::Wait) => expire_requests(ctx, me, node, out),
-        Input::Timeout(Timer::Resend | Timer::GiveUp) => unreachable!("a node never arms a client's timer"),
+        Input::Timeout(Timer::Resend | Timer::GiveUp) => {
+            unreachable!("a node never arms a client's timer")
+        }
         Input::Request { .. } => unreachable!("only clients accept operations"),
     }
 }
 
 /// Buffers peers' writes and applies those that are ready.
-fn receive_writes(ctx: &Ctx, me: NodeId, node: &mut Node, versions: &[Arc<Version>], out: &mut Effects) {
+fn receive_writes(
+    ctx: &Ctx,
+    me: NodeId,
+    node: &mut Node,
+    versions: &[Arc<Version>],
+    out: &mut Effects,
+) {
     let (mut new, mut duplicates) = (Vec::new(), 0u32);
     for version in versions {
-        if node.replica.has_applied(version) || node.buffer.iter().any(|held| held.version.id() == version.id()) {
+        if node.replica.has_applied(version)
+            || node
+                .buffer
+                .iter()
+                .any(|held| held.version.id() == version.id())
+        {
             duplicates += 1;
         } else {
-            node.buffer.push(BufferedWrite { version: Arc::clone(version), was_held: false });
+            node.buffer.push(BufferedWrite {
+                version: Arc::clone(version),
+                was_held: false,
+            });
             new.push(Arc::clone(version));
         }
     }
     process_ready(ctx, me, node, out);
-    let mut result = ArrivalResult { duplicates, ..ArrivalResult::default() };
+    let mut result = ArrivalResult {
+        duplicates,
+        ..ArrivalResult::default()
+    };
     for version in new {
-        match node.buffer.iter().any(|held| held.version.id() == version.id()) {
-            true => result.held.push((version.id(), missing_dependencies(&node.replica, &version))),
+        match node
+            .buffer
+            .iter()
+            .any(|held| held.version.id() == version.id())
+        {
+            true => result
+                .held
+                .push((version.id(), missing_dependencies(&node.replica, &version))),
             false => result.applied += 1,
         }
     }
-    out.annotate_input(Some(Note::Arrived { fate: result, clock: node.replica.clock.as_slice().into() }), None);
+    out.annotate_input(
+        Some(Note::Arrived {
+            fate: result,
+            clock: node.replica.clock.as_slice().into(),
+        }),
+        None,
+    );
 }
 
 /// The missing dependencies of a peer's write, including its origin's previous write.
@@ -135,7 +199,13 @@ pub(super) fn missing_dependencies(replica: &Replica, version: &Version) -> Vec<
 /// Applies buffered writes and serves waiting requests until no more are ready.
 fn process_ready(ctx: &Ctx, me: NodeId, node: &mut Node, out: &mut Effects) {
     loop {
-        let Node { replica, buffer, waiting, latest_request_numbers: latest, .. } = &mut *node;
+        let Node {
+            replica,
+            buffer,
+            waiting,
+            latest_request_numbers: latest,
+            ..
+        } = &mut *node;
         // Drop buffered writes that a repair has already delivered.
         buffer.retain(|held| !replica.has_applied(&held.version));
         // Drop requests whose client has since sent a later one to another node.
@@ -153,7 +223,9 @@ fn process_ready(ctx: &Ctx, me: NodeId, node: &mut Node, out: &mut Effects) {
         }
     }
     node.buffer.iter_mut().for_each(|held| held.was_held = true);
-    node.waiting.iter_mut().for_each(|waiter| waiter.was_held = true);
+    node.waiting
+        .iter_mut()
+        .for_each(|waiter| waiter.was_held = true);
     update_timers(ctx, node, out);
 }
 
@@ -168,19 +240,33 @@ fn apply(node: &mut Node, version: &Arc<Version>, was_held: bool, out: &mut Effe
         concurrent: slot.loser_ids(),
         late: was_held,
     };
-    out.deliver(note, Some(DiskWrite(DiskChange::Applied(Arc::clone(version)))));
+    out.deliver(
+        note,
+        Some(DiskWrite(DiskChange::Applied(Arc::clone(version)))),
+    );
 }
 
 /// Serves a request whose dependencies are all applied.
 fn serve(ctx: &Ctx, me: NodeId, node: &mut Node, waiter: WaitingRequest, out: &mut Effects) {
     let outcome = match &waiter.operation {
         ClientRequest::Put { .. } | ClientRequest::Delete { .. } => {
-            let (key, value) = waiter.operation.as_write().expect("only a put or a delete creates a version");
+            let (key, value) = waiter
+                .operation
+                .as_write()
+                .expect("only a put or a delete creates a version");
             let deps: Arc<[u32]> = node.replica.clock.as_slice().into();
             let seq = deps[usize::from(me)] + 1;
             let (client, n) = (waiter.client, waiter.n);
             let (key, value) = (Arc::clone(key), value.cloned());
-            let version = Arc::new(Version { origin: me, seq, key, value, deps, client, request_number: n });
+            let version = Arc::new(Version {
+                origin: me,
+                seq,
+                key,
+                value,
+                deps,
+                client,
+                request_number: n,
+            });
             apply(node, &version, waiter.was_held, out);
             node.last_writes.insert(client, Arc::clone(&version));
             for peer in ctx.setup.nodes.all_except(me) {
@@ -188,24 +274,46 @@ fn serve(ctx: &Ctx, me: NodeId, node: &mut Node, waiter: WaitingRequest, out: &m
             }
             Outcome::Written(version)
         }
-        ClientRequest::Get { key } => Outcome::Found(node.replica.store.get(key).map(KeyVersions::versions)),
+        ClientRequest::Get { key } => {
+            Outcome::Found(node.replica.store.get(key).map(KeyVersions::versions))
+        }
         ClientRequest::GetAll { keys } => {
-            let found = |key: &Arc<str>| (Arc::clone(key), node.replica.store.get(key).map(KeyVersions::versions));
+            let found = |key: &Arc<str>| {
+                (
+                    Arc::clone(key),
+                    node.replica.store.get(key).map(KeyVersions::versions),
+                )
+            };
             Outcome::FoundAll(keys.iter().map(found).collect())
         }
         ClientRequest::Keys => {
-            let all = node.replica.store.iter().map(|(key, slot)| (Arc::clone(key), Some(slot.versions())));
+            let all = node
+                .replica
+                .store
+                .iter()
+                .map(|(key, slot)| (Arc::clone(key), Some(slot.versions())));
             Outcome::FoundAll(all.collect())
         }
         ClientRequest::Status => Outcome::Status {
             clock: node.replica.clock.as_slice().into(),
-            keys: node.replica.store.values().filter(|slot| slot.winner.value.is_some()).count() as u32,
+            keys: node
+                .replica
+                .store
+                .values()
+                .filter(|slot| slot.winner.value.is_some())
+                .count() as u32,
             held: (node.buffer.len() + node.waiting.len()) as u32,
         },
     };
     // Updating the timers here keeps the replication and the answer in separate events.
     update_timers(ctx, node, out);
-    out.send(waiter.client, Message::Answer { n: waiter.n, outcome });
+    out.send(
+        waiter.client,
+        Message::Answer {
+            n: waiter.n,
+            outcome,
+        },
+    );
 }
 
 /// Arms or disarms the timers for buffered writes and waiting requests.
@@ -219,7 +327,11 @@ fn update_timers(ctx: &Ctx, node: &mut Node, out: &mut Effects) {
     }
     let has_pending = !node.buffer.is_empty() || !node.waiting.is_empty();
     if has_pending && !node.is_recheck_armed {
-        out.arm(Timer::Check, ctx.setup.recheck_interval_us, ctx.setup.recheck_interval_us);
+        out.arm(
+            Timer::Check,
+            ctx.setup.recheck_interval_us,
+            ctx.setup.recheck_interval_us,
+        );
     } else if !has_pending {
         out.disarm(Timer::Check);
     }
@@ -235,23 +347,50 @@ struct IncomingRequest<'a> {
     deps: &'a Arc<[u32]>,
 }
 
-/// Handles a client's request. A duplicate write is answered again but not reapplied. A write that arrives after a
-/// later request from the same client is ignored, since it could overwrite that client's newer writes.
-fn on_request(ctx: &Ctx, me: NodeId, node: &mut Node, disk: &Disk, request: IncomingRequest<'_>, out: &mut Effects) {
-    let IncomingRequest { client, n, operation, deps } = request;
+/// Handles a client's request. A duplicate write is answered again but not reapplied. A write that
+/// arrives after a later request from the same client is ignored, since it could overwrite that
+/// client's newer writes.
+fn on_request(
+    ctx: &Ctx,
+    me: NodeId,
+    node: &mut Node,
+    disk: &Disk,
+    request: IncomingRequest<'_>,
+    out: &mut Effects,
+) {
+    let IncomingRequest {
+        client,
+        n,
+        operation,
+        deps,
+    } = request;
     // A client has one request at a time, so a new one replaces any earlier one.
     node.waiting.retain(|w| w.client != client || w.n >= n);
     let request_note = |is_duplicate: bool, missing: Vec<u32>, clock: &[u32]| {
-        Some(Note::Asked { copy: is_duplicate, missing: missing.into(), clock: clock.into() })
+        Some(Note::Asked {
+            copy: is_duplicate,
+            missing: missing.into(),
+            clock: clock.into(),
+        })
     };
     let none_missing = vec![0; ctx.setup.nodes.count()];
     if operation.as_write().is_some() {
-        let written =
-            node.last_writes.get(&client).filter(|v| v.request_number == n).map(|v| Outcome::Written(Arc::clone(v)));
-        let refused =
-            || disk.refused.get(&client).filter(|r| r.n == n).map(|r| Outcome::Missing(Arc::clone(&r.missing)));
+        let written = node
+            .last_writes
+            .get(&client)
+            .filter(|v| v.request_number == n)
+            .map(|v| Outcome::Written(Arc::clone(v)));
+        let refused = || {
+            disk.refused
+                .get(&client)
+                .filter(|r| r.n == n)
+                .map(|r| Outcome::Missing(Arc::clone(&r.missing)))
+        };
         let outcome = written.or_else(refused);
-        let given_up = node.latest_request_numbers.get(&client).is_some_and(|latest| *latest > n);
+        let given_up = node
+            .latest_request_numbers
+            .get(&client)
+            .is_some_and(|latest| *latest > n);
         if outcome.is_some() || given_up {
             out.annotate_input(request_note(true, none_missing, &node.replica.clock), None);
             update_timers(ctx, node, out);
@@ -271,26 +410,50 @@ fn on_request(ctx: &Ctx, me: NodeId, node: &mut Node, disk: &Disk, request: Inco
     let deadline_us = out.now_us() + ctx.setup.max_wait_us;
     out.annotate_input(request_note(false, missing, &node.replica.clock), None);
     let (operation, deps) = (operation.clone(), Arc::clone(deps));
-    node.waiting.push(WaitingRequest { client, n, operation, deps, deadline_us, was_held: false });
+    node.waiting.push(WaitingRequest {
+        client,
+        n,
+        operation,
+        deps,
+        deadline_us,
+        was_held: false,
+    });
     process_ready(ctx, me, node, out);
 }
 
 /// Refuses the requests that have timed out, reporting their missing dependencies.
 fn expire_requests(ctx: &Ctx, me: NodeId, node: &mut Node, out: &mut Effects) {
     // The user may fire the timer early. The request with the earliest deadline then expires.
-    let first_us = node.waiting.iter().map(|w| w.deadline_us).min().unwrap_or(0).max(out.now_us());
-    let (expired, waiting) = std::mem::take(&mut node.waiting).into_iter().partition(|w| w.deadline_us <= first_us);
+    let first_us = node
+        .waiting
+        .iter()
+        .map(|w| w.deadline_us)
+        .min()
+        .unwrap_or(0)
+        .max(out.now_us());
+    let (expired, waiting) = std::mem::take(&mut node.waiting)
+        .into_iter()
+        .partition(|w| w.deadline_us <= first_us);
     node.waiting = waiting;
     let expired: Vec<WaitingRequest> = expired;
     for waiter in expired {
         update_timers(ctx, node, out);
         let missing: Arc<[u32]> = node.replica.missing(&waiter.deps).into();
-        let answer = Message::Answer { n: waiter.n, outcome: Outcome::Missing(Arc::clone(&missing)) };
+        let answer = Message::Answer {
+            n: waiter.n,
+            outcome: Outcome::Missing(Arc::clone(&missing)),
+        };
         match waiter.operation.as_write() {
-            // Persist the refusal before answering, so that a late duplicate of the write is refused too.
+            // Persist the refusal before answering, so that a late duplicate of the write is
+            // refused too.
             Some(_) => {
-                let entry =
-                    DiskWrite(DiskChange::Refused { client: waiter.client, refusal: Refusal { n: waiter.n, missing } });
+                let entry = DiskWrite(DiskChange::Refused {
+                    client: waiter.client,
+                    refusal: Refusal {
+                        n: waiter.n,
+                        missing,
+                    },
+                });
                 out.send_with_note(waiter.client, answer, Note::Nothing, Some(entry));
             }
             None => out.send(waiter.client, answer),

@@ -30,11 +30,18 @@ fn format_write_count(count: usize) -> String {
 pub(super) fn fields(ctx: &Ctx, process: &ProcessView<'_, CausalKv>) -> Vec<Field> {
     match process.state.map(|state| &state.0) {
         Some(Process::Client(client)) => {
-            let mut fields = vec![Field::new("depends on", clock::format_vector(&client.context))];
+            let mut fields = vec![Field::new(
+                "depends on",
+                clock::format_vector(&client.context),
+            )];
             if let Some(pending) = &client.pending {
                 fields.push(Field::new(
                     "request",
-                    format!("{}: {}", ctx.name(pending.node), format_request(&pending.operation)),
+                    format!(
+                        "{}: {}",
+                        ctx.name(pending.node),
+                        format_request(&pending.operation)
+                    ),
                 ));
             }
             if !client.jobs.is_empty() {
@@ -43,13 +50,24 @@ pub(super) fn fields(ctx: &Ctx, process: &ProcessView<'_, CausalKv>) -> Vec<Fiel
             fields
         }
         Some(Process::Node(node)) => vec![
-            Field::new("clock", clock::format_vector(&process.durable.replica.clock)),
+            Field::new(
+                "clock",
+                clock::format_vector(&process.durable.replica.clock),
+            ),
             Field::new("log", format_write_count(process.durable.log.len())),
-            Field::new("held back", (node.buffer.len() + node.waiting.len()).to_string()),
+            Field::new(
+                "held back",
+                (node.buffer.len() + node.waiting.len()).to_string(),
+            ),
         ],
-        None if process.durable.last_request_number > 0 || process.durable.log.is_empty() => Vec::new(),
+        None if process.durable.last_request_number > 0 || process.durable.log.is_empty() => {
+            Vec::new()
+        }
         None => vec![
-            Field::new("clock on disk", clock::format_vector(&process.durable.replica.clock)),
+            Field::new(
+                "clock on disk",
+                clock::format_vector(&process.durable.replica.clock),
+            ),
             Field::new("log", format_write_count(process.durable.log.len())),
         ],
     }
@@ -61,10 +79,24 @@ pub(super) fn band(process: &ProcessView<'_, CausalKv>) -> Option<Band> {
         // Buffered writes take precedence over waiting clients.
         Process::Node(node) => match (node.buffer.len() as u32, node.waiting.len() as u32) {
             (0, 0) => None,
-            (0, n) => Some(Band { word: "clients", number: Some(n), tone: 4, ..Band::default() }),
-            (n, _) => Some(Band { word: "holds", number: Some(n), tone: 3, ..Band::default() }),
+            (0, n) => Some(Band {
+                word: "clients",
+                number: Some(n),
+                tone: 4,
+                ..Band::default()
+            }),
+            (n, _) => Some(Band {
+                word: "holds",
+                number: Some(n),
+                tone: 3,
+                ..Band::default()
+            }),
         },
-        Process::Client(client) => client.pending.as_ref().map(|_| Band { word: "waits", tone: 2, ..Band::default() }),
+        Process::Client(client) => client.pending.as_ref().map(|_| Band {
+            word: "waits",
+            tone: 2,
+            ..Band::default()
+        }),
     }
 }
 
@@ -78,27 +110,42 @@ impl LoggedItem for Version {
     }
 }
 
-pub(super) fn views(prefix: &TracePrefix<'_, CausalKv>, processes: &[ProcessView<'_, CausalKv>]) -> Vec<Panel> {
+pub(super) fn views(
+    prefix: &TracePrefix<'_, CausalKv>,
+    processes: &[ProcessView<'_, CausalKv>],
+) -> Vec<Panel> {
     let (ctx, mut log) = (prefix.ctx, DeliveryLog::new(&prefix.ctx.names));
     for (id, record, note) in prefix.recent() {
         match (record.kind, note) {
             (RecordKind::Crash, _) => log.clear(record.node),
-            (RecordKind::Deliver, Some(Note::Applied { version, .. })) => log.deliver(id, record, &**version),
-            (_, Some(Note::Arrived { fate: arrival, .. })) => {
-                arrival.held.iter().for_each(|(write, _)| log.hold(record, *write))
+            (RecordKind::Deliver, Some(Note::Applied { version, .. })) => {
+                log.deliver(id, record, &**version)
             }
+            (_, Some(Note::Arrived { fate: arrival, .. })) => arrival
+                .held
+                .iter()
+                .for_each(|(write, _)| log.hold(record, *write)),
             _ => {}
         }
     }
     let nodes = &processes[..ctx.setup.nodes.count()];
-    // Anti-entropy can fill a long run in which nothing is written, so the search ends at the last write.
-    let write_count = nodes.iter().enumerate().map(|(me, node)| node.durable.replica.clock[me] as usize).sum();
-    let writes = prefix.records().filter_map(|(_, record, note)| match note? {
-        Note::Applied { version, .. } if record.kind == RecordKind::Deliver && version.origin == record.node => {
-            Some(version.id())
-        }
-        _ => None,
-    });
+    // Anti-entropy can fill a long run in which nothing is written, so the search ends at the last
+    // write.
+    let write_count = nodes
+        .iter()
+        .enumerate()
+        .map(|(me, node)| node.durable.replica.clock[me] as usize)
+        .sum();
+    let writes = prefix
+        .records()
+        .filter_map(|(_, record, note)| match note? {
+            Note::Applied { version, .. }
+                if record.kind == RecordKind::Deliver && version.origin == record.node =>
+            {
+                Some(version.id())
+            }
+            _ => None,
+        });
     let hues = ItemHues::new(writes.take(write_count));
     vec![
         stores::panel(prefix, nodes, &hues, log.latest_process()),
@@ -129,30 +176,62 @@ fn clocks_panel(ctx: &Ctx, processes: &[ProcessView<'_, CausalKv>]) -> Panel {
     };
     Panel::Table {
         title: "Clocks".into(),
-        says: "For each origin: how many writes a node has applied, or how many a client's session depends on.".into(),
+        says: "For each origin: how many writes a node has applied, or how many a client's \
+               session depends on."
+            .into(),
         columns: ctx.names[..nodes].to_vec(),
         rows: (0..ctx.processes()).map(row).collect(),
     }
 }
 
-pub(super) fn metrics(ctx: &Ctx, processes: &[ProcessView<'_, CausalKv>]) -> Vec<(&'static str, u64)> {
+pub(super) fn metrics(
+    ctx: &Ctx,
+    processes: &[ProcessView<'_, CausalKv>],
+) -> Vec<(&'static str, u64)> {
     let nodes = &processes[..ctx.setup.nodes.count()];
     let own = |(me, s): (usize, &ProcessView<'_, CausalKv>)| u64::from(s.durable.replica.clock[me]);
     let held = |s: &ProcessView<'_, CausalKv>| node_state(s).map_or(0, |node| node.buffer.len());
-    let waiting = |s: &ProcessView<'_, CausalKv>| node_state(s).map_or(0, |node| node.waiting.len());
-    let conflicts =
-        |s: &ProcessView<'_, CausalKv>| s.durable.replica.store.values().filter(|slot| !slot.losers.is_empty()).count();
+    let waiting =
+        |s: &ProcessView<'_, CausalKv>| node_state(s).map_or(0, |node| node.waiting.len());
+    let conflicts = |s: &ProcessView<'_, CausalKv>| {
+        s.durable
+            .replica
+            .store
+            .values()
+            .filter(|slot| !slot.losers.is_empty())
+            .count()
+    };
     let keys = |s: &ProcessView<'_, CausalKv>| {
-        s.durable.replica.store.values().filter(|slot| slot.winner.value.is_some()).count()
+        s.durable
+            .replica
+            .store
+            .values()
+            .filter(|slot| slot.winner.value.is_some())
+            .count()
     };
     let requests_sent = |s: &ProcessView<'_, CausalKv>| u64::from(s.durable.last_request_number);
     vec![
         ("writes", nodes.iter().enumerate().map(own).sum()),
-        ("writes_applied", nodes.iter().map(|s| s.durable.log.len() as u64).sum()),
+        (
+            "writes_applied",
+            nodes.iter().map(|s| s.durable.log.len() as u64).sum(),
+        ),
         ("writes_held", nodes.iter().map(held).sum::<usize>() as u64),
-        ("questions", processes[ctx.setup.nodes.count()..].iter().map(requests_sent).sum()),
-        ("questions_waiting", nodes.iter().map(waiting).sum::<usize>() as u64),
-        ("keys_in_conflict", nodes.iter().map(conflicts).max().unwrap_or(0) as u64),
+        (
+            "questions",
+            processes[ctx.setup.nodes.count()..]
+                .iter()
+                .map(requests_sent)
+                .sum(),
+        ),
+        (
+            "questions_waiting",
+            nodes.iter().map(waiting).sum::<usize>() as u64,
+        ),
+        (
+            "keys_in_conflict",
+            nodes.iter().map(conflicts).max().unwrap_or(0) as u64,
+        ),
         ("keys", nodes.iter().map(keys).max().unwrap_or(0) as u64),
     ]
 }

@@ -35,7 +35,9 @@ impl Version {
 
     /// The value, shortened for display.
     pub(super) fn value_label(&self) -> String {
-        self.value.as_ref().map_or_else(|| "deleted".into(), |value| shorten(&value.display_text()))
+        self.value
+            .as_ref()
+            .map_or_else(|| "deleted".into(), |value| shorten(&value.display_text()))
     }
 
     /// A vector clock covering this write and its dependencies.
@@ -46,10 +48,13 @@ impl Version {
         vector
     }
 
-    /// The sort key for conflict resolution. Causally earlier writes have smaller sums, so this total order extends
-    /// happened-before. The origin breaks ties.
+    /// The sort key for conflict resolution. Causally earlier writes have smaller sums, so this
+    /// total order extends happened-before. The origin breaks ties.
     pub(super) fn rank(&self) -> (u64, NodeId) {
-        (self.vector().iter().map(|&n| u64::from(n)).sum(), self.origin)
+        (
+            self.vector().iter().map(|&n| u64::from(n)).sum(),
+            self.origin,
+        )
     }
 
     /// Whether `other` happened before this write.
@@ -80,11 +85,21 @@ pub(super) struct Replica {
 
 impl Replica {
     pub(super) fn new(nodes: usize, me: NodeId, origin_tiebreak: bool) -> Replica {
-        Replica { clock: vec![0; nodes], store: BTreeMap::new(), me, origin_tiebreak }
+        Replica {
+            clock: vec![0; nodes],
+            store: BTreeMap::new(),
+            me,
+            origin_tiebreak,
+        }
     }
 
     /// Replays a log.
-    pub(super) fn from_log(nodes: usize, me: NodeId, origin_tiebreak: bool, log: &[Arc<Version>]) -> Replica {
+    pub(super) fn from_log(
+        nodes: usize,
+        me: NodeId,
+        origin_tiebreak: bool,
+        log: &[Arc<Version>],
+    ) -> Replica {
         let mut replica = Replica::new(nodes, me, origin_tiebreak);
         for version in log {
             replica.apply(version);
@@ -94,12 +109,17 @@ impl Replica {
 
     /// The components of `deps` that exceed the clock; all others are 0.
     pub(super) fn missing(&self, deps: &[u32]) -> Vec<u32> {
-        deps.iter().zip(&self.clock).map(|(&need, &have)| if need > have { need } else { 0 }).collect()
+        deps.iter()
+            .zip(&self.clock)
+            .map(|(&need, &have)| if need > have { need } else { 0 })
+            .collect()
     }
 
     /// Whether all writes in `deps` have been applied.
     pub(super) fn covers(&self, deps: &[u32]) -> bool {
-        deps.iter().zip(&self.clock).all(|(need, have)| need <= have)
+        deps.iter()
+            .zip(&self.clock)
+            .all(|(need, have)| need <= have)
     }
 
     /// Whether a version is in the store, or was and has been replaced.
@@ -107,16 +127,23 @@ impl Replica {
         version.seq <= self.clock[usize::from(version.origin)]
     }
 
-    /// Whether a peer's write can be applied: it is next from its origin and its dependencies are covered.
+    /// Whether a peer's write can be applied: it is next from its origin and its dependencies are
+    /// covered.
     pub(super) fn is_ready(&self, version: &Version) -> bool {
         version.seq == self.clock[usize::from(version.origin)] + 1 && self.covers(&version.deps)
     }
 
     /// Stores a version and advances the clock.
     pub(super) fn apply(&mut self, version: &Arc<Version>) {
-        clock::merge(&mut self.clock[usize::from(version.origin)..][..1], &[version.seq]);
+        clock::merge(
+            &mut self.clock[usize::from(version.origin)..][..1],
+            &[version.seq],
+        );
         let Some(slot) = self.store.get_mut(&version.key) else {
-            let slot = KeyVersions { winner: Arc::clone(version), losers: Vec::new() };
+            let slot = KeyVersions {
+                winner: Arc::clone(version),
+                losers: Vec::new(),
+            };
             self.store.insert(Arc::clone(&version.key), slot);
             return;
         };
@@ -133,7 +160,10 @@ impl Replica {
 impl KeyVersions {
     /// All versions, winner first.
     pub(super) fn versions(&self) -> Arc<[Arc<Version>]> {
-        std::iter::once(&self.winner).chain(&self.losers).cloned().collect()
+        std::iter::once(&self.winner)
+            .chain(&self.losers)
+            .cloned()
+            .collect()
     }
 
     /// Adds a version. The highest-ranked version that has not been superseded wins.
@@ -150,11 +180,16 @@ impl KeyVersions {
         self.losers = all;
     }
 
-    /// Broken on purpose: a node's own write always wins, and otherwise the larger origin does, regardless of
-    /// causality. If node1 overwrites a value from node3, only node1 shows the new value.
+    /// Broken on purpose: a node's own write always wins, and otherwise the larger origin does,
+    /// regardless of causality. If node1 overwrites a value from node3, only node1 shows the new
+    /// value.
     fn merge_by_origin(&mut self, version: &Arc<Version>, wins: bool) {
         let concurrent = !version.is_after(&self.winner);
-        let other = if wins { std::mem::replace(&mut self.winner, Arc::clone(version)) } else { Arc::clone(version) };
+        let other = if wins {
+            std::mem::replace(&mut self.winner, Arc::clone(version))
+        } else {
+            Arc::clone(version)
+        };
         if concurrent {
             self.losers.push(other);
             self.losers.sort_by_key(|v| v.rank());
@@ -189,7 +224,11 @@ mod tests {
 
     /// a and b are concurrent, c comes after a.
     fn three_versions() -> [Arc<Version>; 3] {
-        [version(2, 1, [0, 0, 0]), version(1, 1, [0, 0, 0]), version(0, 1, [0, 0, 1])]
+        [
+            version(2, 1, [0, 0, 0]),
+            version(1, 1, [0, 0, 0]),
+            version(0, 1, [0, 0, 1]),
+        ]
     }
 
     #[test]
@@ -221,9 +260,15 @@ mod tests {
         let mut replica = Replica::new(3, 1, false);
         replica.apply(&version(0, 1, [0, 0, 0]));
         replica.apply(&version(1, 1, [0, 0, 0]));
-        assert_eq!((winner(&replica), replica.store["x"].loser_ids()), ((1, 1), vec![(0, 1)]));
+        assert_eq!(
+            (winner(&replica), replica.store["x"].loser_ids()),
+            ((1, 1), vec![(0, 1)])
+        );
         replica.apply(&version(0, 2, [1, 1, 0]));
-        assert_eq!((winner(&replica), replica.store["x"].loser_ids()), ((0, 2), vec![]));
+        assert_eq!(
+            (winner(&replica), replica.store["x"].loser_ids()),
+            ((0, 2), vec![])
+        );
     }
 
     #[test]
@@ -233,7 +278,10 @@ mod tests {
         assert_eq!(replica.missing(&[2, 0, 1]), [2, 0, 1]);
         assert!(replica.covers(&[1, 0, 0]) && !replica.covers(&[1, 0, 1]));
         assert!(replica.is_ready(&version(0, 2, [1, 0, 0])));
-        assert!(!replica.is_ready(&version(0, 3, [2, 0, 0])) && !replica.is_ready(&version(0, 1, [0, 0, 0])));
+        assert!(
+            !replica.is_ready(&version(0, 3, [2, 0, 0]))
+                && !replica.is_ready(&version(0, 1, [0, 0, 0]))
+        );
         assert!(replica.has_applied(&version(0, 1, [0, 0, 0])));
     }
 }

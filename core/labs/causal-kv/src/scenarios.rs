@@ -1,4 +1,5 @@
-//! The built-in scenarios, in the order in which they are shown. Each is declared in `scenarios/ID.json`.
+//! The built-in scenarios, in the order in which they are shown. Each is declared in
+//! `scenarios/ID.json`.
 
 use lightcone_spec::{BuiltinScenario, ScreenHints, Topic, builtin_scenarios};
 
@@ -29,9 +30,20 @@ pub(crate) const SCREEN: ScreenHints = ScreenHints {
     topics: &[
         Topic {
             title: "Basics",
-            scenarios: &["intro", "session", "by-hand", "waits", "concurrent", "deleted", "together"],
+            scenarios: &[
+                "intro",
+                "session",
+                "by-hand",
+                "waits",
+                "concurrent",
+                "deleted",
+                "together",
+            ],
         },
-        Topic { title: "Failures and load", scenarios: &["lost", "crash", "unanswered", "busy"] },
+        Topic {
+            title: "Failures and load",
+            scenarios: &["lost", "crash", "unanswered", "busy"],
+        },
         Topic {
             title: "Broken on purpose",
             scenarios: &[

@@ -9,8 +9,18 @@ pub(super) const PROFILE: ScriptProfile = {
     let mut profile = ScriptProfile::DEFAULT;
     profile.background_kinds = &["anti-entropy"];
     profile.size_settings = &["nodes", "clients"];
-    profile.message_names =
-        &["Put", "Get", "Delete", "GetAll", "Keys", "Status", "Reply", "Replicate", "Digest", "Repair"];
+    profile.message_names = &[
+        "Put",
+        "Get",
+        "Delete",
+        "GetAll",
+        "Keys",
+        "Status",
+        "Reply",
+        "Replicate",
+        "Digest",
+        "Repair",
+    ];
     profile.examples = &[
         include_str!("../scripts/write-and-read.lightcone"),
         include_str!("../scripts/buffered-write.lightcone"),
@@ -44,21 +54,34 @@ pub(super) fn message_payloads(message: &Message) -> Vec<String> {
             ClientRequest::GetAll { keys } => keys.iter().map(ToString::to_string).collect(),
             ClientRequest::Keys | ClientRequest::Status => Vec::new(),
         },
-        Message::Replicate(version) | Message::Answer { outcome: Outcome::Written(version), .. } => {
-            version_payloads([version])
-        }
-        Message::Repair { versions, .. } | Message::Answer { outcome: Outcome::Found(Some(versions)), .. } => {
-            version_payloads(versions.iter())
-        }
-        Message::Answer { outcome: Outcome::FoundAll(found), .. } => {
-            version_payloads(found.iter().filter_map(|(_, versions)| versions.as_deref()).flatten())
-        }
+        Message::Replicate(version)
+        | Message::Answer {
+            outcome: Outcome::Written(version),
+            ..
+        } => version_payloads([version]),
+        Message::Repair { versions, .. }
+        | Message::Answer {
+            outcome: Outcome::Found(Some(versions)),
+            ..
+        } => version_payloads(versions.iter()),
+        Message::Answer {
+            outcome: Outcome::FoundAll(found),
+            ..
+        } => version_payloads(
+            found
+                .iter()
+                .filter_map(|(_, versions)| versions.as_deref())
+                .flatten(),
+        ),
         Message::Answer { .. } | Message::Digest { .. } => Vec::new(),
     }
 }
 
 fn version_payloads<'a>(versions: impl IntoIterator<Item = &'a Arc<Version>>) -> Vec<String> {
-    versions.into_iter().flat_map(|version| write_payloads(&version.key, version.value.as_ref())).collect()
+    versions
+        .into_iter()
+        .flat_map(|version| write_payloads(&version.key, version.value.as_ref()))
+        .collect()
 }
 
 fn write_payloads(key: &str, value: Option<&Payload>) -> Vec<String> {

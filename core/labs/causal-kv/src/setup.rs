@@ -44,8 +44,10 @@ impl Setup {
         let round_us = setup.anti_entropy_us * peers;
         if round_us > spec::ROUND_US_MAX {
             let max_ms = spec::ROUND_US_MAX / 1000 / peers;
-            let message =
-                format!("must be at most {max_ms} with {nodes} nodes, so that each contacts all others within 2 s");
+            let message = format!(
+                "must be at most {max_ms} with {nodes} nodes, so that each contacts all others \
+                 within 2 s"
+            );
             return Err(InvalidValue::new("anti_entropy_ms", message));
         }
         Ok(setup)
@@ -56,7 +58,11 @@ impl Setup {
 pub(super) fn parse_keys(payload: &Payload) -> Result<Arc<[Arc<str>]>, InvalidValue> {
     let read = || -> Result<Vec<Arc<str>>, InputError> {
         let doc = JsonValue::parse(payload.json())?;
-        let keys = doc.list()?.iter().map(|key| Ok(Arc::from(key.string()?))).collect::<Result<Vec<_>, _>>()?;
+        let keys = doc
+            .list()?
+            .iter()
+            .map(|key| Ok(Arc::from(key.string()?)))
+            .collect::<Result<Vec<_>, _>>()?;
         if keys.is_empty() || keys.len() > spec::KEYS_MAX {
             return doc.error(format!("expected 1 to {} keys", spec::KEYS_MAX));
         }
@@ -66,14 +72,19 @@ pub(super) fn parse_keys(payload: &Payload) -> Result<Arc<[Arc<str>]>, InvalidVa
 }
 
 /// Parses a user-supplied clock: an object mapping node names to write counts, or `null`.
-pub(super) fn parse_vector(ctx: &Ctx, payload: &Payload) -> Result<Option<Arc<[u32]>>, InvalidValue> {
+pub(super) fn parse_vector(
+    ctx: &Ctx,
+    payload: &Payload,
+) -> Result<Option<Arc<[u32]>>, InvalidValue> {
     let invalid = |message: String| InvalidValue::new("vector", message);
     let doc = JsonValue::parse(payload.json()).map_err(|e| invalid(e.what))?;
     if doc.is_null() {
         return Ok(None);
     }
     if !doc.is_object() {
-        return Err(invalid("expected an object that maps nodes to write counts, such as {\"node1\": 2}".into()));
+        return Err(invalid(
+            "expected an object that maps nodes to write counts, such as {\"node1\": 2}".into(),
+        ));
     }
     let mut object = doc.object().map_err(|e| invalid(e.what))?;
     let mut vector = vec![0; ctx.setup.nodes.count()];
@@ -89,7 +100,10 @@ pub(super) fn parse_vector(ctx: &Ctx, payload: &Payload) -> Result<Option<Arc<[u
         None => Ok(Some(vector.into())),
         Some(key) => {
             let nodes = ctx.names[..ctx.setup.nodes.count()].join(", ");
-            Err(invalid(format!("there is no node {} (available: {nodes})", lightcone_base::json::quote(key))))
+            Err(invalid(format!(
+                "there is no node {} (available: {nodes})",
+                lightcone_base::json::quote(key)
+            )))
         }
     }
 }

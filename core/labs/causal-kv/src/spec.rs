@@ -2,7 +2,8 @@
 
 use super::scenarios::SCENARIOS;
 use lightcone_spec::{
-    DiagramStyle, HttpKey, HttpRoute, HttpTarget, LabSpec, Operation, Param, ParamType, Rule, Switch, TimerSpec,
+    DiagramStyle, HttpKey, HttpRoute, HttpTarget, LabSpec, Operation, Param, ParamType, Rule,
+    Switch, TimerSpec,
 };
 
 /// A clock with seven components is still readable in a label.
@@ -20,14 +21,24 @@ pub(super) const KEYS_MAX: usize = 16;
 /// Keys must fit into a row header.
 const KEY_BYTES_MAX: usize = 100;
 
-const fn millis_param(name: &'static str, min_us: u64, default: &'static str, description: &'static str) -> Param {
+const fn millis_param(
+    name: &'static str,
+    min_us: u64,
+    default: &'static str,
+    description: &'static str,
+) -> Param {
     Param::millis(name, min_us..=TIMEOUT_US_MAX, default, description)
 }
 
 pub(super) static SETUP: [Param; 7] = [
     Param::int("nodes", 1..=NODES_MAX, "3", "Number of nodes."),
     Param::int("clients", 1..=CLIENTS_MAX, "2", "Number of clients."),
-    millis_param("wait_ms", 0, "200", "How long a node waits for a request's dependencies before rejecting it."),
+    millis_param(
+        "wait_ms",
+        0,
+        "200",
+        "How long a node waits for a request's dependencies before rejecting it.",
+    ),
     millis_param(
         "check_ms",
         1_000,
@@ -40,22 +51,38 @@ pub(super) static SETUP: [Param; 7] = [
         "120",
         "How often a node compares clocks with a peer. It contacts its peers in turn.",
     ),
-    millis_param("retry_ms", 1_000, "90", "How long a client waits before resending a request to the same node."),
+    millis_param(
+        "retry_ms",
+        1_000,
+        "90",
+        "How long a client waits before resending a request to the same node.",
+    ),
     millis_param(
         "answer_ms",
         1_000,
         "200",
-        "How long a client waits for a reply before giving up, in addition to the node's maximum wait.",
+        "How long a client waits for a reply before giving up, in addition to the node's maximum \
+         wait.",
     ),
 ];
 
 const NODE: Param = Param::new(
     "node",
-    ParamType::NodeOr { roles: &["node"], words: &["any"] },
+    ParamType::NodeOr {
+        roles: &["node"],
+        words: &["any"],
+    },
     "\"any\"",
     "The node to send the request to; “any” uses each node in turn.",
 );
-const KEY: Param = Param::new("key", ParamType::Text { max_bytes: KEY_BYTES_MAX }, "\"x\"", "The key.");
+const KEY: Param = Param::new(
+    "key",
+    ParamType::Text {
+        max_bytes: KEY_BYTES_MAX,
+    },
+    "\"x\"",
+    "The key.",
+);
 
 pub(super) static PUT: [Param; 4] = [
     NODE,
@@ -65,43 +92,104 @@ pub(super) static PUT: [Param; 4] = [
         "vector",
         ParamType::Json,
         "null",
-        "Extra dependencies, such as {\"node1\": 2}. The node must first apply these writes, as well as those the \
-         client has seen.",
+        "Extra dependencies, such as {\"node1\": 2}. The node must first apply these writes, as \
+         well as those the client has seen.",
     ),
 ];
 pub(super) static GET: [Param; 2] = [NODE, KEY];
-static GET_ALL: [Param; 2] =
-    [NODE, Param::new("keys", ParamType::Json, "[\"x\", \"y\"]", "The keys to read together.")];
+static GET_ALL: [Param; 2] = [
+    NODE,
+    Param::new(
+        "keys",
+        ParamType::Json,
+        "[\"x\", \"y\"]",
+        "The keys to read together.",
+    ),
+];
 pub(super) static NODE_ONLY: [Param; 1] = [NODE];
 
 static OPERATIONS: [Operation; 6] = [
-    Operation { name: "put", at: &["client"], args: &PUT, says: "Writes a value at a node." },
-    Operation { name: "get", at: &["client"], args: &GET, says: "Reads a key's value from a node." },
-    Operation { name: "delete", at: &["client"], args: &GET, says: "Deletes a key by writing a tombstone." },
+    Operation {
+        name: "put",
+        at: &["client"],
+        args: &PUT,
+        says: "Writes a value at a node.",
+    },
+    Operation {
+        name: "get",
+        at: &["client"],
+        args: &GET,
+        says: "Reads a key's value from a node.",
+    },
+    Operation {
+        name: "delete",
+        at: &["client"],
+        args: &GET,
+        says: "Deletes a key by writing a tombstone.",
+    },
     Operation {
         name: "get_all",
         at: &["client"],
         args: &GET_ALL,
         says: "Reads a consistent snapshot of several keys from a node.",
     },
-    Operation { name: "keys", at: &["client"], args: &NODE_ONLY, says: "Asks a node which keys have a value." },
-    Operation { name: "status", at: &["client"], args: &NODE_ONLY, says: "Asks a node for its clock." },
+    Operation {
+        name: "keys",
+        at: &["client"],
+        args: &NODE_ONLY,
+        says: "Asks a node which keys have a value.",
+    },
+    Operation {
+        name: "status",
+        at: &["client"],
+        args: &NODE_ONLY,
+        says: "Asks a node for its clock.",
+    },
 ];
 
 /// An HTTP request that a client sends to the addressed node.
-const fn http_route(method: &'static str, path: &'static str, operation: &'static str) -> HttpRoute {
-    let performer = HttpTarget::Client { role: "client", key: "client_id" };
-    HttpRoute { method, path, at: &["node"], operation, asked: Some("node"), performer, query: &[], body: &[] }
+const fn http_route(
+    method: &'static str,
+    path: &'static str,
+    operation: &'static str,
+) -> HttpRoute {
+    let performer = HttpTarget::Client {
+        role: "client",
+        key: "client_id",
+    };
+    HttpRoute {
+        method,
+        path,
+        at: &["node"],
+        operation,
+        asked: Some("node"),
+        performer,
+        query: &[],
+        body: &[],
+    }
 }
 
 static HTTP: [HttpRoute; 6] = [
     HttpRoute {
-        body: &[HttpKey::required("key"), HttpKey::required("value"), HttpKey::optional("vector")],
+        body: &[
+            HttpKey::required("key"),
+            HttpKey::required("value"),
+            HttpKey::optional("vector"),
+        ],
         ..http_route("POST", "/put", "put")
     },
-    HttpRoute { query: &[HttpKey::required("key")], ..http_route("GET", "/get", "get") },
-    HttpRoute { body: &[HttpKey::required("key")], ..http_route("POST", "/delete", "delete") },
-    HttpRoute { body: &[HttpKey::required("keys")], ..http_route("POST", "/get_all", "get_all") },
+    HttpRoute {
+        query: &[HttpKey::required("key")],
+        ..http_route("GET", "/get", "get")
+    },
+    HttpRoute {
+        body: &[HttpKey::required("key")],
+        ..http_route("POST", "/delete", "delete")
+    },
+    HttpRoute {
+        body: &[HttpKey::required("keys")],
+        ..http_route("POST", "/get_all", "get_all")
+    },
     http_route("GET", "/keys", "keys"),
     http_route("GET", "/", "status"),
 ];
@@ -111,30 +199,33 @@ const SESSIONS_SOURCE: &str = "Terry et al. 1994, §2";
 static RULES: [Rule; 7] = [
     Rule::safety(
         "causal-order",
-        "A node applies each write once, and only after its dependencies: everything its origin had applied and its \
-         client had written or read. It never accepts a client's abandoned write after a later one.",
+        "A node applies each write once, and only after its dependencies: everything its origin \
+         had applied and its client had written or read. It never accepts a client's abandoned \
+         write after a later one.",
         "Ahamad et al. 1995, §2; Lloyd et al. 2011, §3.1",
     ),
     Rule::safety(
         "read-your-writes",
-        "After writing a key, a client sees that write or a superseding one, whichever node it reads from.",
+        "After writing a key, a client sees that write or a superseding one, whichever node it \
+         reads from.",
         SESSIONS_SOURCE,
     ),
     Rule::safety(
         "monotonic-reads",
-        "Once a client has seen a write, its later reads from any node return that write or one that supersedes it.",
+        "Once a client has seen a write, its later reads from any node return that write or one \
+         that supersedes it.",
         SESSIONS_SOURCE,
     ),
     Rule::safety(
         "fitting-reads",
-        "If a client has seen a write, earlier or in the same request, it never reads a value older than that write's \
-         dependencies.",
+        "If a client has seen a write, earlier or in the same request, it never reads a value \
+         older than that write's dependencies.",
         "Lloyd et al. 2011, §5",
     ),
     Rule::safety(
         "equal-clocks-equal-stores",
-        "Nodes with the same clock have the same value for every key, regardless of the order in which the writes \
-         arrived.",
+        "Nodes with the same clock have the same value for every key, regardless of the order in \
+         which the writes arrived.",
         "Lloyd et al. 2011, §3.2",
     ),
     Rule::liveness(
@@ -144,7 +235,8 @@ static RULES: [Rule; 7] = [
     ),
     Rule::liveness(
         "stuck",
-        "Once all faults are over and the system is idle, no write is held back and no request is pending.",
+        "Once all faults are over and the system is idle, no write is held back and no request is \
+         pending.",
         "Ahamad et al. 1995, §3.3",
     ),
 ];
@@ -159,14 +251,15 @@ static SWITCHES: [Switch; 5] = [
     Switch::safety(
         "no-client-context",
         "read-your-writes",
-        "Requests do not carry the client's dependencies, so a node that is behind replies with stale data.",
+        "Requests do not carry the client's dependencies, so a node that is behind replies with \
+         stale data.",
         "broken-no-context",
     ),
     Switch::safety(
         "origin-tiebreak",
         "equal-clocks-equal-stores",
-        "A node always stores its own writes, and ranks its peers' writes by origin alone, ignoring their vectors. A \
-         write can then lose to the one it replaced.",
+        "A node always stores its own writes, and ranks its peers' writes by origin alone, \
+         ignoring their vectors. A write can then lose to the one it replaced.",
         "broken-tiebreak",
     ),
     Switch::safety(
@@ -186,8 +279,8 @@ static SWITCHES: [Switch; 5] = [
 static TIMERS: [TimerSpec; 5] = [
     TimerSpec::new(
         "anti-entropy",
-        "The node compares clocks with a peer, and they exchange any missing writes. This way, even lost writes \
-         eventually arrive.",
+        "The node compares clocks with a peer, and they exchange any missing writes. This way, \
+         even lost writes eventually arrive.",
         "Demers et al. 1987, §1.3",
     ),
     TimerSpec::new(
@@ -197,23 +290,28 @@ static TIMERS: [TimerSpec; 5] = [
     ),
     TimerSpec::new(
         "wait",
-        "A request's dependencies did not arrive in time. The node rejects the request and reports which writes are \
-         missing.",
+        "A request's dependencies did not arrive in time. The node rejects the request and \
+         reports which writes are missing.",
         SESSIONS_SOURCE,
     ),
     TimerSpec::new(
         "resend",
-        "No reply has arrived. The client retries with the same request number, so a write is never applied twice.",
+        "No reply has arrived. The client retries with the same request number, so a write is \
+         never applied twice.",
         "at most once, using request numbers",
     ),
-    TimerSpec::new("give-up", "No reply arrived in time, so the client gives up.", "the answer_ms setting"),
+    TimerSpec::new(
+        "give-up",
+        "No reply arrived in time, so the client gives up.",
+        "the answer_ms setting",
+    ),
 ];
 
 pub(super) static SPEC: LabSpec = LabSpec {
     id: "causal-kv",
     title: "Causal key-value store",
-    says: "Every node serves reads and writes locally, and clients move between nodes. Vector clocks ensure that no \
-           effect is visible before its cause.",
+    says: "Every node serves reads and writes locally, and clients move between nodes. Vector \
+           clocks ensure that no effect is visible before its cause.",
     setup: &SETUP,
     operations: &OPERATIONS,
     rules: &RULES,
@@ -230,7 +328,10 @@ pub(super) static SPEC: LabSpec = LabSpec {
         ..lightcone_spec::ExerciseSettings::DEFAULT
     },
     sorts: &["request", "answer", "replication", "anti-entropy"],
-    diagram: DiagramStyle { compress_time: true, ..DiagramStyle::PLAIN },
+    diagram: DiagramStyle {
+        compress_time: true,
+        ..DiagramStyle::PLAIN
+    },
     former: lightcone_lab_common::former_names::FORMER_NAMES,
     screen: super::scenarios::SCREEN,
     ..LabSpec::EMPTY

@@ -1,7 +1,7 @@
 //! Golden tests: each runs a scenario for one behaviour and compares the messages exchanged.
 //!
-//! The expected output is in `golden/`. `UPDATE_EXPECT=1 cargo test` regenerates it; review any changes against the
-//! protocol described in `lib.rs`.
+//! The expected output is in `golden/`. `UPDATE_EXPECT=1 cargo test` regenerates it; review any
+//! changes against the protocol described in `lib.rs`.
 
 use super::CausalKv;
 use lightcone_base::json::quote;
@@ -21,7 +21,12 @@ fn format_clock(value: &Value) -> String {
 
 fn format_held(data: &Value) -> String {
     let format_entry = |h: &Value| {
-        format!(", holds {}/{} for {}", json_string(&h["write"]["origin"]), h["write"]["seq"], h["missing"])
+        format!(
+            ", holds {}/{} for {}",
+            json_string(&h["write"]["origin"]),
+            h["write"]["seq"],
+            h["missing"]
+        )
     };
     let mut text: String = json_items(&data["held"]).map(format_entry).collect();
     if data["missing"].as_object().is_some_and(|m| !m.is_empty()) && data.get("ok").is_none() {
@@ -36,19 +41,37 @@ fn format_held(data: &Value) -> String {
 /// The run's dialogue, without periodic timers.
 fn transcript(run: &Run) -> String {
     lightcone_test_support::transcript(run, |line| {
-        let TraceLine { node, peer, label, data, .. } = line;
+        let TraceLine {
+            node,
+            peer,
+            label,
+            data,
+            ..
+        } = line;
         Some(match line.kind.as_str() {
-            "timeout" if data["timer"] == "anti-entropy" || data["timer"] == "check" => return None,
+            "timeout" if data["timer"] == "anti-entropy" || data["timer"] == "check" => {
+                return None;
+            }
             "send" => {
-                let deps =
-                    if data["deps"].is_object() { format!(" {}", format_clock(&data["deps"])) } else { String::new() };
-                format!("{node}→{} {}{deps}", line.recipients(), json_string(&line.messages[0]["label"]))
+                let deps = if data["deps"].is_object() {
+                    format!(" {}", format_clock(&data["deps"]))
+                } else {
+                    String::new()
+                };
+                format!(
+                    "{node}→{} {}{deps}",
+                    line.recipients(),
+                    json_string(&line.messages[0]["label"])
+                )
             }
             "receive" => format!("{node}←{peer} {label}{}", format_held(data)),
             "deliver" => {
                 let id = |id: &Value| format!(" ∥ {}/{}", json_string(&id["origin"]), id["seq"]);
                 let concurrent: String = json_items(&data["concurrent"]).map(id).collect();
-                format!("{node} ◆ {label}{concurrent} {}", format_clock(&data["clock"]))
+                format!(
+                    "{node} ◆ {label}{concurrent} {}",
+                    format_clock(&data["clock"])
+                )
             }
             "reply" => format!("{node} = {label} {}", format_clock(&data["context"])),
             _ => return line.default_text(),
@@ -62,9 +85,15 @@ fn assert_transcript(name: &str, setup: &str, actions: &[(&str, String)]) {
         Some(id) => format!("\"after_event\":{id}"),
         None => format!("\"at_ms\":{when}"),
     };
-    let actions: Vec<String> =
-        actions.iter().map(|(at, action)| format!("{{{},\"act\":{action}}}", when(at))).collect();
-    let quiet = if setup.contains("anti_entropy_ms") { "" } else { ",\"anti_entropy_ms\":1000" };
+    let actions: Vec<String> = actions
+        .iter()
+        .map(|(at, action)| format!("{{{},\"act\":{action}}}", when(at)))
+        .collect();
+    let quiet = if setup.contains("anti_entropy_ms") {
+        ""
+    } else {
+        ",\"anti_entropy_ms\":1000"
+    };
     let text = format!(
         "{{\"format\":\"lightcone/1\",\"lab\":\"causal-kv\",\"network\":{{\"delay_ms\":10}},\
          \"setup\":{{\"check_ms\":50{quiet}{setup}}},\"acts\":[{}],\"until_ms\":600}}",
@@ -83,11 +112,22 @@ fn request_action(client: &str, op: &str, args: &str) -> String {
 }
 
 fn put(client: &str, node: &str, key: &str, value: &str) -> String {
-    request_action(client, "put", &format!("\"node\":\"{node}\",\"key\":\"{key}\",\"value\":{}", quote(value)))
+    request_action(
+        client,
+        "put",
+        &format!(
+            "\"node\":\"{node}\",\"key\":\"{key}\",\"value\":{}",
+            quote(value)
+        ),
+    )
 }
 
 fn get(client: &str, node: &str, key: &str) -> String {
-    request_action(client, "get", &format!("\"node\":\"{node}\",\"key\":\"{key}\""))
+    request_action(
+        client,
+        "get",
+        &format!("\"node\":\"{node}\",\"key\":\"{key}\""),
+    )
 }
 
 fn node_action(action: &str, node: &str) -> String {
@@ -104,7 +144,14 @@ const NO_LOSS: &str = "\"loss\":0";
 
 #[test]
 fn a_put_is_applied_then_replicated_and_answered() {
-    assert_transcript("put", "", &[("1", put("client1", "node1", "x", "1")), ("40", get("client2", "node3", "x"))]);
+    assert_transcript(
+        "put",
+        "",
+        &[
+            ("1", put("client1", "node1", "x", "1")),
+            ("40", get("client2", "node3", "x")),
+        ],
+    );
 }
 
 #[test]
@@ -120,17 +167,35 @@ fn a_write_that_overtakes_its_cause_is_held_until_the_cause_arrives() {
 
 #[test]
 fn a_put_with_a_future_vector_is_buffered_and_released() {
-    let ahead = request_action("client1", "put", r#""node":"node2","key":"y","value":"effect","vector":{"node1":1}"#);
-    assert_transcript("by-hand", "", &[("1", ahead), ("50", put("client2", "node1", "x", "cause"))]);
+    let ahead = request_action(
+        "client1",
+        "put",
+        r#""node":"node2","key":"y","value":"effect","vector":{"node1":1}"#,
+    );
+    assert_transcript(
+        "by-hand",
+        "",
+        &[("1", ahead), ("50", put("client2", "node1", "x", "cause"))],
+    );
 }
 
 #[test]
 fn a_put_with_an_unmet_vector_is_refused_and_so_is_its_duplicate() {
-    let ahead = request_action("client1", "put", r#""node":"node2","key":"y","value":"never","vector":{"node1":1}"#);
+    let ahead = request_action(
+        "client1",
+        "put",
+        r#""node":"node2","key":"y","value":"never","vector":{"node1":1}"#,
+    );
     let actions = [
         ("1", ahead),
-        ("5", r#"{"message":{"from":"client1","to":"node2","n":1,"duplicate":true}}"#.to_string()),
-        ("6", r#"{"message":{"from":"client1","to":"node2","n":1,"deliver_in_ms":200}}"#.to_string()),
+        (
+            "5",
+            r#"{"message":{"from":"client1","to":"node2","n":1,"duplicate":true}}"#.to_string(),
+        ),
+        (
+            "6",
+            r#"{"message":{"from":"client1","to":"node2","n":1,"deliver_in_ms":200}}"#.to_string(),
+        ),
         ("100", put("client2", "node1", "x", "too late")),
     ];
     assert_transcript("by-hand-refused", ",\"wait_ms\":50", &actions);
@@ -198,12 +263,17 @@ fn an_unanswered_put_is_unknown_and_the_next_request_proceeds() {
         ("1", put("client1", "node1", "x", "perhaps")),
         ("2", get("client1", "node2", "x")),
     ];
-    assert_transcript("unknown", ",\"wait_ms\":20,\"answer_ms\":100,\"retry_ms\":50", &actions);
+    assert_transcript(
+        "unknown",
+        ",\"wait_ms\":20,\"answer_ms\":100,\"retry_ms\":50",
+        &actions,
+    );
 }
 
 #[test]
 fn a_put_logged_before_a_crash_is_kept_and_its_retry_is_deduplicated() {
-    // Records: 0 to 4 boots, 5 request, 6 send, 7 receive, 8 deliver. After 8 the write is logged but not yet sent.
+    // Records: 0 to 4 boots, 5 request, 6 send, 7 receive, 8 deliver. After 8 the write is logged
+    // but not yet sent.
     let actions = [
         ("1", put("client1", "node1", "x", "once")),
         ("#8", node_action("crash", "node1")),
@@ -278,18 +348,35 @@ fn broken_no_client_context_returns_stale_reads() {
         ("55", get("client1", "node1", "x")),
         ("78", get("client1", "node2", "x")),
     ];
-    assert_transcript("broken-no-context", ",\"broken\":[\"no-client-context\"]", &actions);
+    assert_transcript(
+        "broken-no-context",
+        ",\"broken\":[\"no-client-context\"]",
+        &actions,
+    );
 }
 
 #[test]
 fn broken_origin_tiebreak_leaves_equal_clocks_with_unequal_stores() {
-    let actions = [("1", put("client1", "node3", "x", "a")), ("30", put("client1", "node1", "x", "c"))];
-    assert_transcript("broken-tiebreak", ",\"broken\":[\"origin-tiebreak\"]", &actions);
+    let actions = [
+        ("1", put("client1", "node3", "x", "a")),
+        ("30", put("client1", "node1", "x", "c")),
+    ];
+    assert_transcript(
+        "broken-tiebreak",
+        ",\"broken\":[\"origin-tiebreak\"]",
+        &actions,
+    );
 }
 
 #[test]
 fn awkward_values_and_keys_arrive_unchanged() {
-    let awkward = ["", "\"quoted\" \\ \n", "שלום עולם", &"long ".repeat(2_000), "∥ · –"];
+    let awkward = [
+        "",
+        "\"quoted\" \\ \n",
+        "שלום עולם",
+        &"long ".repeat(2_000),
+        "∥ · –",
+    ];
     for value in awkward {
         let key: String = value.chars().take(20).collect();
         let (key, text) = (quote(&key), quote(value));
@@ -299,13 +386,20 @@ fn awkward_values_and_keys_arrive_unchanged() {
             request_action("client1", "put", &format!("{args},\"value\":{text}")),
             request_action("client2", "get", &args)
         );
-        let scenario = format!("{{\"format\":\"lightcone/1\",\"lab\":\"causal-kv\",\"acts\":[{actions}]}}");
+        let scenario =
+            format!("{{\"format\":\"lightcone/1\",\"lab\":\"causal-kv\",\"acts\":[{actions}]}}");
         let run = run(crate::parse(&scenario).unwrap_or_else(|e| panic!("{e}")));
         let lines: Vec<Value> = (0..run.trace().len())
             .map(|id| serde_json::from_str(&run.json_line(id)).expect("the text is valid JSON"))
             .collect();
-        let read = lines.iter().rfind(|line| line["kind"] == "reply").expect("an answer");
-        assert_eq!((&read["data"]["value"], &read["data"]["ok"]), (&Value::from(value), &Value::Bool(true)));
+        let read = lines
+            .iter()
+            .rfind(|line| line["kind"] == "reply")
+            .expect("an answer");
+        assert_eq!(
+            (&read["data"]["value"], &read["data"]["ok"]),
+            (&Value::from(value), &Value::Bool(true))
+        );
         let short = |line: &Value| json_string(&line["label"]).chars().count() < 120;
         assert!(lines.iter().all(short), "labels stay short");
         assert!(!run.panels().is_empty() && !run.views().is_empty());
@@ -332,17 +426,27 @@ fn invalid_arguments_are_rejected_with_their_path() {
         ("get_all", r#""keys":[]"#, "keys"),
         ("get_all", r#""keys":7"#, "keys"),
     ];
-    let empty = crate::parse(r#"{"format":"lightcone/1","lab":"causal-kv"}"#).expect("the scenario is valid");
+    let empty = crate::parse(r#"{"format":"lightcone/1","lab":"causal-kv"}"#)
+        .expect("the scenario is valid");
     for (op, args, path) in invalid {
-        let error = empty.read_action(&request_action("client1", op, args)).expect_err(args).to_string();
+        let error = empty
+            .read_action(&request_action("client1", op, args))
+            .expect_err(args)
+            .to_string();
         assert!(error.contains(path), "{op} {args}: {error}");
     }
-    let at_a_node =
-        empty.read_action(&request_action("node1", "get", "")).expect_err("nodes take no requests").to_string();
+    let at_a_node = empty
+        .read_action(&request_action("node1", "get", ""))
+        .expect_err("nodes take no requests")
+        .to_string();
     assert!(at_a_node.contains("node1"), "{at_a_node}");
-    let slow = r#"{"format":"lightcone/1","lab":"causal-kv","setup":{"nodes":7,"anti_entropy_ms":400}}"#;
+    let slow =
+        r#"{"format":"lightcone/1","lab":"causal-kv","setup":{"nodes":7,"anti_entropy_ms":400}}"#;
     let error = crate::parse(slow).expect_err("too slow").to_string();
-    assert!(error.contains("$.setup.anti_entropy_ms") && error.contains("333"), "{error}");
+    assert!(
+        error.contains("$.setup.anti_entropy_ms") && error.contains("333"),
+        "{error}"
+    );
 }
 
 #[test]
@@ -350,21 +454,30 @@ fn a_single_node_serves_reads_and_writes() {
     assert_transcript(
         "alone",
         ",\"nodes\":1,\"clients\":1",
-        &[("1", put("client1", "any", "x", "1")), ("30", get("client1", "node1", "x"))],
+        &[
+            ("1", put("client1", "any", "x", "1")),
+            ("30", get("client1", "node1", "x")),
+        ],
     );
 }
 
 #[test]
 fn every_delivery_and_reply_in_the_built_in_scenarios_has_a_reason() {
     for builtin in CausalKv::spec().scenarios {
-        let scenario = crate::parse(&builtin.json()).unwrap_or_else(|e| panic!("{}: {e}", builtin.id));
-        assert!(builtin.stop_us <= scenario.until_us, "{}: the stop is in the run", builtin.id);
+        let scenario =
+            crate::parse(&builtin.json()).unwrap_or_else(|e| panic!("{}: {e}", builtin.id));
+        assert!(
+            builtin.stop_us <= scenario.until_us,
+            "{}: the stop is in the run",
+            builtin.id
+        );
         let run = run(scenario);
         for id in 0..run.trace().len() {
             let kind = run.trace().record(id).kind.name();
             if kind == "deliver" || kind == "reply" {
                 assert!(
-                    run.rule_for_event(id).is_some_and(|(text, _)| text.ends_with('.')),
+                    run.rule_for_event(id)
+                        .is_some_and(|(text, _)| text.ends_with('.')),
                     "{}: record {id}",
                     builtin.id
                 );

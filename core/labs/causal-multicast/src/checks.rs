@@ -1,5 +1,5 @@
-//! Checks for causal multicast. They track sends and deliveries themselves instead of trusting the protocol's vectors.
-//! A multicast is identified by its origin and sequence number.
+//! Checks for causal multicast. They track sends and deliveries themselves instead of trusting the
+//! protocol's vectors. A multicast is identified by its origin and sequence number.
 
 use super::labels::{format_all_missing, message_name, short_label};
 use super::{CausalMulticast, EventKind, Message, missing_dependencies};
@@ -13,8 +13,19 @@ use std::sync::Arc;
 
 pub(super) fn all(ctx: &Context<CausalMulticast>) -> Vec<RuleCheck<CausalMulticast>> {
     let sent = MulticastLog(vec![SharedVec::default(); ctx.processes()]);
-    let (delivered, pasts) = (MessageSets::new(ctx.processes()), vec![SharedVec::default(); ctx.processes()]);
-    let newest = vec![ctx.setup.clocks.iter().enumerate().map(|(me, clock)| clock[me]).collect(); ctx.processes()];
+    let (delivered, pasts) = (
+        MessageSets::new(ctx.processes()),
+        vec![SharedVec::default(); ctx.processes()],
+    );
+    let newest = vec![
+        ctx.setup
+            .clocks
+            .iter()
+            .enumerate()
+            .map(|(me, clock)| clock[me])
+            .collect();
+        ctx.processes()
+    ];
     let order = CausalOrder {
         sent: sent.clone(),
         delivered: delivered.clone(),
@@ -24,24 +35,38 @@ pub(super) fn all(ctx: &Context<CausalMulticast>) -> Vec<RuleCheck<CausalMultica
     };
     vec![
         RuleCheck::new("causal-order", order),
-        RuleCheck::new("no-duplication", AtMostOnce::new(ctx, name_delivered_message)),
+        RuleCheck::new(
+            "no-duplication",
+            AtMostOnce::new(ctx, name_delivered_message),
+        ),
         RuleCheck::new("stuck", NothingPending { sent, delivered }),
     ]
 }
 
 fn name_delivered_message(cx: &CheckContext<'_, CausalMulticast>, record: &Record) -> String {
     let message = delivered_multicast(cx, record).expect("AtMostOnce names only deliver records");
-    format!("{} (“{}”)", message_name(cx.ctx, message), short_label(message))
+    format!(
+        "{} (“{}”)",
+        message_name(cx.ctx, message),
+        short_label(message)
+    )
 }
 
 /// The multicast that a record sends.
-fn sent_multicast<'a>(cx: &CheckContext<'a, CausalMulticast>, record: &Record) -> Option<&'a Arc<Message>> {
-    let message = (record.kind == RecordKind::Send).then(|| cx.history.messages.at(record.message as usize));
+fn sent_multicast<'a>(
+    cx: &CheckContext<'a, CausalMulticast>,
+    record: &Record,
+) -> Option<&'a Arc<Message>> {
+    let message =
+        (record.kind == RecordKind::Send).then(|| cx.history.messages.at(record.message as usize));
     message.filter(|message| message.direct_number.is_none())
 }
 
 /// The multicast that a record delivers.
-fn delivered_multicast<'a>(cx: &CheckContext<'a, CausalMulticast>, record: &Record) -> Option<&'a Message> {
+fn delivered_multicast<'a>(
+    cx: &CheckContext<'a, CausalMulticast>,
+    record: &Record,
+) -> Option<&'a Message> {
     match &cx.history.note(record)?.event {
         EventKind::Delivered(message, _) if record.kind == RecordKind::Deliver => Some(message),
         _ => None,
@@ -54,7 +79,8 @@ struct SentMulticast {
     seq: u32,
     message: Arc<Message>,
     send_record: RecordId,
-    /// Index range in the sender's `pasts` log: what it sent and delivered since its previous multicast.
+    /// Index range in the sender's `pasts` log: what it sent and delivered since its previous
+    /// multicast.
     past_range: Range<u32>,
 }
 
@@ -64,21 +90,28 @@ struct MulticastLog(Vec<SharedVec<SentMulticast>>);
 
 impl MulticastLog {
     fn add(&mut self, message: &Arc<Message>, send: RecordId, past_range: Range<u32>) {
-        let multicast =
-            SentMulticast { seq: message.seq(), message: Arc::clone(message), send_record: send, past_range };
+        let multicast = SentMulticast {
+            seq: message.seq(),
+            message: Arc::clone(message),
+            send_record: send,
+            past_range,
+        };
         self.0[usize::from(message.origin)].push(multicast);
     }
 
     fn find(&self, origin: NodeId, seq: u32) -> Option<&SentMulticast> {
         let log = &self.0[usize::from(origin)];
-        log.get(log.partition_point(|multicast| multicast.seq < seq)).filter(|multicast| multicast.seq == seq)
+        log.get(log.partition_point(|multicast| multicast.seq < seq))
+            .filter(|multicast| multicast.seq == seq)
     }
 }
 
-/// A multicast is delivered only after all multicasts that its sender had previously sent or delivered.
+/// A multicast is delivered only after all multicasts that its sender had previously sent or
+/// delivered.
 ///
-/// It is enough to check the sender's previous multicast and the deliveries since then. Older dependencies were checked
-/// when that multicast was delivered. The induction fails only after the rule has already been violated.
+/// It is enough to check the sender's previous multicast and the deliveries since then. Older
+/// dependencies were checked when that multicast was delivered. The induction fails only after the
+/// rule has already been violated.
 #[derive(Clone, Debug)]
 struct CausalOrder {
     sent: MulticastLog,
@@ -87,7 +120,8 @@ struct CausalOrder {
     pasts: Vec<SharedVec<(NodeId, u32)>>,
     /// The highest sequence number sent or delivered, by process and then by origin.
     highest_seqs: Vec<Vec<u32>>,
-    /// For each point-to-point message: the sender's row of `newest` at the time, and the send record.
+    /// For each point-to-point message: the sender's row of `newest` at the time, and the send
+    /// record.
     direct_messages: BTreeMap<(NodeId, u32), (Vec<u32>, RecordId)>,
 }
 
@@ -98,7 +132,8 @@ impl CausalOrder {
         *newest = message.seq().max(*newest);
     }
 
-    /// Checks the delivery of a point-to-point message. It has dependencies, but is never a dependency itself.
+    /// Checks the delivery of a point-to-point message. It has dependencies, but is never a
+    /// dependency itself.
     fn direct_messages(
         &self,
         ctx: &Context<CausalMulticast>,
@@ -106,9 +141,14 @@ impl CausalOrder {
         me: NodeId,
         message: &Message,
     ) -> Option<RuleViolation> {
-        let (known, send) = self.direct_messages.get(&(message.origin, message.direct_number?))?;
+        let (known, send) = self
+            .direct_messages
+            .get(&(message.origin, message.direct_number?))?;
         let highest = &self.highest_seqs[usize::from(me)];
-        let origin = known.iter().zip(highest).position(|(known, highest)| known > highest)?;
+        let origin = known
+            .iter()
+            .zip(highest)
+            .position(|(known, highest)| known > highest)?;
         let log = &self.sent.0[origin];
         let before = log.get(log.partition_point(|multicast| multicast.seq <= highest[origin]))?;
         Some(RuleViolation {
@@ -120,7 +160,11 @@ impl CausalOrder {
                 message_name(ctx, &before.message),
                 short_label(&before.message),
                 ctx.name(message.origin),
-                if origin == usize::from(message.origin) { "sent" } else { "delivered" },
+                if origin == usize::from(message.origin) {
+                    "sent"
+                } else {
+                    "delivered"
+                },
             ),
             events: vec![before.send_record, *send, id],
         })
@@ -138,7 +182,10 @@ impl Check<CausalMulticast> for CausalOrder {
         if let Some(message) = sent_multicast(cx, record) {
             let past = &mut self.pasts[me];
             let log = &self.sent.0[me];
-            let from = log.len().checked_sub(1).map_or(0, |last| log.at(last).past_range.end);
+            let from = log
+                .len()
+                .checked_sub(1)
+                .map_or(0, |last| log.at(last).past_range.end);
             self.sent.add(message, id, from..past.len() as u32);
             past.push((message.origin, message.seq()));
             self.update_highest_seq(record.node, message);
@@ -147,7 +194,11 @@ impl Check<CausalMulticast> for CausalOrder {
         if record.kind == RecordKind::Send {
             let message = cx.history.messages.at(record.message as usize);
             let known = self.highest_seqs[me].clone();
-            self.direct_messages.extend(message.direct_number.map(|number| ((message.origin, number), (known, id))));
+            self.direct_messages.extend(
+                message
+                    .direct_number
+                    .map(|number| ((message.origin, number), (known, id))),
+            );
             return None;
         }
         if let (RecordKind::State, Some(EventKind::Delivered(message, _))) =
@@ -161,12 +212,18 @@ impl Check<CausalMulticast> for CausalOrder {
         let multicast = self.sent.find(message.origin, message.seq())?;
         let past = &self.pasts[usize::from(message.origin)];
         let needed = multicast.past_range.clone().map(|i| *past.at(i as usize));
-        let unmet = needed.clone().find(|&(origin, seq)| !self.delivered.has(record.node, (origin, seq.into())));
+        let unmet = needed
+            .clone()
+            .find(|&(origin, seq)| !self.delivered.has(record.node, (origin, seq.into())));
         if self.delivered.add(record.node, item) && message.origin != record.node {
             self.pasts[me].push((message.origin, message.seq()));
         }
         let (origin, seq) = unmet?;
-        let SentMulticast { message: before, send_record: first, .. } = self.sent.find(origin, seq)?;
+        let SentMulticast {
+            message: before,
+            send_record: first,
+            ..
+        } = self.sent.find(origin, seq)?;
         let ctx = cx.ctx;
         Some(RuleViolation {
             explain: format!(
@@ -177,7 +234,11 @@ impl Check<CausalMulticast> for CausalOrder {
                 message_name(ctx, before),
                 short_label(before),
                 ctx.name(message.origin),
-                if origin == message.origin { "sent" } else { "delivered" },
+                if origin == message.origin {
+                    "sent"
+                } else {
+                    "delivered"
+                },
             ),
             events: vec![*first, multicast.send_record, id],
         })
@@ -204,22 +265,39 @@ impl NothingPending {
         let all = 0..self.sent.0.len() as NodeId;
         let unmet = all.clone().flat_map(|me| {
             all.clone().filter_map(move |origin| {
-                let is_undelivered =
-                    |multicast: &&SentMulticast| !self.delivered.has(me, (origin, multicast.seq.into()));
-                let multicast = self.sent.0[usize::from(origin)].iter_from(0).find(is_undelivered)?;
-                Some(MissedDelivery { receiver: me, origin, multicast })
+                let is_undelivered = |multicast: &&SentMulticast| {
+                    !self.delivered.has(me, (origin, multicast.seq.into()))
+                };
+                let multicast = self.sent.0[usize::from(origin)]
+                    .iter_from(0)
+                    .find(is_undelivered)?;
+                Some(MissedDelivery {
+                    receiver: me,
+                    origin,
+                    multicast,
+                })
             })
         });
         unmet.min_by_key(|missed| (missed.multicast.send_record, missed.receiver))
     }
 
     /// Describes what a buffered message is waiting for, and whether that was ever sent.
-    fn describe_wait(&self, ctx: &Context<CausalMulticast>, vector: &[u32], message: &Message) -> String {
+    fn describe_wait(
+        &self,
+        ctx: &Context<CausalMulticast>,
+        vector: &[u32],
+        message: &Message,
+    ) -> String {
         let unmet = missing_dependencies(vector, message);
-        let Some(first) = unmet.first() else { return "is ready, but the buffer is never checked again".into() };
+        let Some(first) = unmet.first() else {
+            return "is ready, but the buffer is never checked again".into();
+        };
         let lost = self.sent.find(first.component, first.actual + 1).is_none();
         let unsent_remark = if lost { ", which was never sent" } else { "" };
-        format!("is waiting for {}{unsent_remark}", format_all_missing(ctx, &unmet))
+        format!(
+            "is waiting for {}{unsent_remark}",
+            format_all_missing(ctx, &unmet)
+        )
     }
 }
 
@@ -233,7 +311,8 @@ impl Check<CausalMulticast> for NothingPending {
         if let Some(message) = sent_multicast(cx, record) {
             self.sent.add(message, id, 0..0);
         } else if let Some(message) = delivered_multicast(cx, record) {
-            self.delivered.add(record.node, (message.origin, message.seq().into()));
+            self.delivered
+                .add(record.node, (message.origin, message.seq().into()));
         }
         None
     }
@@ -244,19 +323,31 @@ impl Check<CausalMulticast> for NothingPending {
         processes: &[ProcessView<'_, CausalMulticast>],
     ) -> Option<RuleViolation> {
         let ctx = cx.ctx;
-        if let Some(MissedDelivery { receiver: me, origin, multicast }) = self.earliest_undelivered() {
+        if let Some(MissedDelivery {
+            receiver: me,
+            origin,
+            multicast,
+        }) = self.earliest_undelivered()
+        {
             let disk = processes[usize::from(me)].durable;
-            let held = disk.buffer.iter().find(|(l, _)| (l.origin, l.seq()) == (origin, multicast.seq));
+            let held = disk
+                .buffer
+                .iter()
+                .find(|(l, _)| (l.origin, l.seq()) == (origin, multicast.seq));
             let reason = match held {
                 Some((message, _)) => {
-                    format!("the buffered message {}", self.describe_wait(ctx, &disk.vector, message))
+                    format!(
+                        "the buffered message {}",
+                        self.describe_wait(ctx, &disk.vector, message)
+                    )
                 }
                 None => "it never arrived".into(),
             };
             let trace = &cx.history.trace;
             let arrived = |&id: &RecordId| {
                 let record = trace.record(id);
-                (record.kind, record.node, record.cause) == (RecordKind::Receive, me, multicast.send_record)
+                (record.kind, record.node, record.cause)
+                    == (RecordKind::Receive, me, multicast.send_record)
             };
             let receive = (multicast.send_record.max(trace.first())..trace.len()).find(arrived);
             let (name, from, seq) = (ctx.name(me), ctx.name(origin), multicast.seq);
@@ -265,17 +356,26 @@ impl Check<CausalMulticast> for NothingPending {
                 events: [multicast.send_record].into_iter().chain(receive).collect(),
             });
         }
-        let blocked =
-            processes.iter().position(|s| !s.durable.buffer.is_empty() || s.durable.undelivered_own.is_some())?;
+        let blocked = processes
+            .iter()
+            .position(|s| !s.durable.buffer.is_empty() || s.durable.undelivered_own.is_some())?;
         let wait_text = processes[blocked]
             .durable
             .buffer
             .first()
-            .map(|(message, _)| self.describe_wait(ctx, &processes[blocked].durable.vector, message));
+            .map(|(message, _)| {
+                self.describe_wait(ctx, &processes[blocked].durable.vector, message)
+            });
         let explain = match wait_text {
-            Some(wait_text) => format!("{} is still holding back a message that {wait_text}.", ctx.names[blocked]),
+            Some(wait_text) => format!(
+                "{} is still holding back a message that {wait_text}.",
+                ctx.names[blocked]
+            ),
             None => format!("{} still has a message to deliver.", ctx.names[blocked]),
         };
-        Some(RuleViolation { explain, events: Vec::new() })
+        Some(RuleViolation {
+            explain,
+            events: Vec::new(),
+        })
     }
 }

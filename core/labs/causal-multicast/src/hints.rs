@@ -16,7 +16,11 @@ pub(super) struct Hints {
 impl LoggedItem for Message {
     /// Direct messages are numbered downwards, so that they never share an id with a multicast.
     fn id(&self) -> ItemId {
-        (self.origin, self.direct_number.map_or_else(|| self.seq(), |number| u32::MAX - number))
+        (
+            self.origin,
+            self.direct_number
+                .map_or_else(|| self.seq(), |number| u32::MAX - number),
+        )
     }
 
     fn name(&self, _names: &[String]) -> String {
@@ -30,7 +34,8 @@ impl LoggedItem for Message {
 
 impl Hints {
     fn introduce(&mut self, message: &Message) -> Item {
-        self.held.introduce(message.id(), || labels::short_label(message))
+        self.held
+            .introduce(message.id(), || labels::short_label(message))
     }
 }
 
@@ -38,16 +43,23 @@ impl DiagramHints<CausalMulticast> for Hints {
     fn observe(&mut self, cx: &HintContext<'_, CausalMulticast>, hints: &mut Vec<Hint>) {
         let node = cx.record.node;
         for (id, message) in cx.sent() {
-            let (Item { name, hue }, text) = (self.introduce(message), labels::short_label(message));
+            let (Item { name, hue }, text) =
+                (self.introduce(message), labels::short_label(message));
             let stamped = format!("{text} {}", format_vector(&message.timestamp));
-            hints.push(Hint::Message(id, MessageHint::new(hue).saying(&[&stamped, &text, &name])));
+            hints.push(Hint::Message(
+                id,
+                MessageHint::new(hue).saying(&[&stamped, &text, &name]),
+            ));
         }
         let mut cause = None;
         match cx.note().map(|note| &note.event) {
             Some(EventKind::Received(message, ArrivalResult::Held(missing))) => {
                 self.held.hold(node, message.id());
                 if let [only] = &missing[..] {
-                    cause = self.held.item((only.component, only.required)).map(|item| item.name.clone());
+                    cause = self
+                        .held
+                        .item((only.component, only.required))
+                        .map(|item| item.name.clone());
                 }
             }
             Some(EventKind::Received(_, ArrivalResult::Duplicate)) => {

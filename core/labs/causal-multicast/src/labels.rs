@@ -27,35 +27,58 @@ pub(super) fn add_message_fields(ctx: &Ctx, message: &Message, data: &mut JsonOb
         Some(number) => data.int("private", number),
         None => data.int("seq", message.seq()),
     };
-    data.raw("payload", message.payload.json()).raw("timestamp", &vector_json(ctx, &message.timestamp));
+    data.raw("payload", message.payload.json())
+        .raw("timestamp", &vector_json(ctx, &message.timestamp));
 }
 
-pub(super) fn describe_note(ctx: &Ctx, note: &Note, data: &mut JsonObject, quoting: Quoting) -> Option<String> {
+pub(super) fn describe_note(
+    ctx: &Ctx,
+    note: &Note,
+    data: &mut JsonObject,
+    quoting: Quoting,
+) -> Option<String> {
     let label = match &note.event {
         EventKind::Local => Some("local event".into()),
-        EventKind::Sent | EventKind::SentDirect | EventKind::Received(_, ArrivalResult::Ready) => None,
+        EventKind::Sent | EventKind::SentDirect | EventKind::Received(_, ArrivalResult::Ready) => {
+            None
+        }
         EventKind::Received(message, ArrivalResult::Held(missing)) => {
-            if let Some(MissingDependency { component, actual, required }) = missing.first() {
+            if let Some(MissingDependency {
+                component,
+                actual,
+                required,
+            }) = missing.first()
+            {
                 let mut held = JsonObject::new();
-                held.text("component", ctx.name(*component)).int("has", *actual).int("needs", *required);
+                held.text("component", ctx.name(*component))
+                    .int("has", *actual)
+                    .int("needs", *required);
                 data.raw("held", &held.end());
             }
             Some(format!("{} held", payload_label(message, quoting)))
         }
         EventKind::Received(message, ArrivalResult::Duplicate) => {
             data.bool("duplicate", true);
-            Some(format!("duplicate {} ignored", payload_label(message, quoting)))
+            Some(format!(
+                "duplicate {} ignored",
+                payload_label(message, quoting)
+            ))
         }
         EventKind::Delivered(message, _) => {
             add_message_fields(ctx, message, data);
             Some(format!(
                 "{} {}",
-                if message.direct_number.is_some() { "read" } else { "deliver" },
+                if message.direct_number.is_some() {
+                    "read"
+                } else {
+                    "deliver"
+                },
                 payload_label(message, quoting)
             ))
         }
     };
-    data.raw("before", &vector_json(ctx, &note.before)).raw("after", &vector_json(ctx, &note.after));
+    data.raw("before", &vector_json(ctx, &note.before))
+        .raw("after", &vector_json(ctx, &note.after));
     label
 }
 
@@ -79,5 +102,9 @@ pub(super) fn format_all_missing(ctx: &Ctx, missing: &[MissingDependency]) -> St
             m.required
         )
     };
-    missing.iter().map(format_one).collect::<Vec<_>>().join(" and ")
+    missing
+        .iter()
+        .map(format_one)
+        .collect::<Vec<_>>()
+        .join(" and ")
 }

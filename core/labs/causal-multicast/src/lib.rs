@@ -1,27 +1,36 @@
-//! Causally ordered multicast (Birman, Schiper and Stephenson 1991, "Lightweight causal and atomic group multicast",
-//! §5.1: the CBCAST protocol for one group).
+//! Causally ordered multicast (Birman, Schiper and Stephenson 1991, "Lightweight causal and atomic
+//! group multicast", §5.1: the CBCAST protocol for one group).
 //!
-//! Every process keeps a vector V that counts only *multicasts*: `V[k]` is the number it has delivered from process k.
+//! Every process keeps a vector V that counts only *multicasts*: `V[k]` is the number it has
+//! delivered from process k.
 //!
-//! 1. To multicast m, process i increments `V[i]` and sends m with V as its timestamp Vm. It delivers m to itself
-//!    immediately.
-//! 2. When m from i arrives at j, j delays it until `Vm[i] = Vj[i] + 1` (m is the next multicast from i) and
-//!    `Vm[k] ≤ Vj[k]` for every other k (j has delivered everything that i had delivered when it sent m).
-//! 3. When j delivers m, Vj becomes the component-wise maximum of Vj and Vm. Then j rescans its buffer until no more
-//!    messages can be delivered.
+//! 1. To multicast m, process i increments `V[i]` and sends m with V as its timestamp Vm. It
+//!    delivers m to itself immediately.
+//! 2. When m from i arrives at j, j delays it until `Vm[i] = Vj[i] + 1` (m is the next multicast
+//!    from i) and `Vm[k] ≤ Vj[k]` for every other k (j has delivered everything that i had
+//!    delivered when it sent m).
+//! 3. When j delivers m, Vj becomes the component-wise maximum of Vj and Vm. Then j rescans its
+//!    buffer until no more messages can be delivered.
 //!
-//! A reply is therefore never delivered before its question. Concurrent multicasts may be delivered in any order:
-//! causal order is weaker than total order.
+//! A reply is therefore never delivered before its question. Concurrent multicasts may be delivered
+//! in any order: causal order is weaker than total order.
 //!
-//! A point-to-point message (`send`) carries the sender's V but does not increment it. The receiver delays it until it
-//! has delivered everything that the sender had. Dependencies on such messages are not tracked; that would need a
-//! matrix clock.
+//! A point-to-point message (`send`) carries the sender's V but does not increment it. The receiver
+//! delays it until it has delivered everything that the sender had. Dependencies on such messages
+//! are not tracked; that would need a matrix clock.
 //!
-//! V, the buffer and the deliveries are written to disk atomically with each event. After a crash, a process delivers
-//! its own interrupted multicast and any buffered messages that are ready. Links are reliable: they retransmit messages
-//! lost to crashes and partitions. Incrementing V at receives or local events, as a vector clock does, would make other
-//! processes wait for multicasts that do not exist. Two switches demonstrate this.
-#![cfg_attr(not(test), deny(clippy::float_arithmetic, reason = "results must be the same on every platform"))]
+//! V, the buffer and the deliveries are written to disk atomically with each event. After a crash,
+//! a process delivers its own interrupted multicast and any buffered messages that are ready. Links
+//! are reliable: they retransmit messages lost to crashes and partitions. Incrementing V at
+//! receives or local events, as a vector clock does, would make other processes wait for multicasts
+//! that do not exist. Two switches demonstrate this.
+#![cfg_attr(
+    not(test),
+    deny(
+        clippy::float_arithmetic,
+        reason = "results must be the same on every platform"
+    )
+)]
 
 mod checks;
 mod episodes;
@@ -46,8 +55,8 @@ use lightcone_lab_common::labels::Quoting;
 use lightcone_lab_common::peers::{self, Vector};
 use lightcone_protocol::episodes::Narrator;
 use lightcone_protocol::{
-    BandFn, Context, DiagramHints, Input, InvalidValue, LabFor, Out, PastSearch, Presentation, ProcessInfo,
-    ProcessView, Protocol, RuleCheck, ScriptProfile, TracePrefix,
+    BandFn, Context, DiagramHints, Input, InvalidValue, LabFor, Out, PastSearch, Presentation,
+    ProcessInfo, ProcessView, Protocol, RuleCheck, ScriptProfile, TracePrefix,
 };
 use lightcone_spec::{LabSpec, Values};
 use lightcone_trace::explanation::{Explanation, Question};
@@ -79,9 +88,11 @@ fn parse(text: &str) -> Result<lightcone_scenario::Scenario, lightcone_base::jso
 pub struct Message {
     origin: NodeId,
     payload: Payload,
-    /// Vm: the number of multicasts from each process that precede this message. A multicast also counts itself.
+    /// Vm: the number of multicasts from each process that precede this message. A multicast also
+    /// counts itself.
     timestamp: Vector,
-    /// The sender's sequence number for a point-to-point message, which V does not count. `None` for a multicast.
+    /// The sender's sequence number for a point-to-point message, which V does not count. `None`
+    /// for a multicast.
     direct_number: Option<u32>,
 }
 
@@ -93,11 +104,19 @@ impl Message {
 
     /// The id that checks and charts use for a multicast; `None` for a point-to-point message.
     fn multicast_id(&self) -> Option<(NodeId, u64)> {
-        self.direct_number.is_none().then(|| (self.origin, self.seq().into()))
+        self.direct_number
+            .is_none()
+            .then(|| (self.origin, self.seq().into()))
     }
 
     fn has_same_id(&self, other: &Message) -> bool {
-        let name = |message: &Message| (message.origin, message.direct_number, message.multicast_id());
+        let name = |message: &Message| {
+            (
+                message.origin,
+                message.direct_number,
+                message.multicast_id(),
+            )
+        };
         name(self) == name(other)
     }
 }
@@ -105,11 +124,13 @@ impl Message {
 /// A process's persistent state.
 #[derive(Clone, Debug)]
 pub struct Disk {
-    /// V: the number of multicasts delivered from each process. The process's own component counts multicasts sent.
+    /// V: the number of multicasts delivered from each process. The process's own component counts
+    /// multicasts sent.
     vector: Vector,
     /// Undelivered messages in order of arrival, each with a flag that is true if it had to wait.
     buffer: Vec<(Arc<Message>, bool)>,
-    /// A multicast that this process has sent but not yet delivered to itself. Needed after a crash between the two.
+    /// A multicast that this process has sent but not yet delivered to itself. Needed after a crash
+    /// between the two.
     undelivered_own: Option<Arc<Message>>,
     delivered: SharedVec<Arc<Message>>,
     /// Number of point-to-point messages sent.
@@ -130,7 +151,8 @@ pub enum Write {
     TakenIn(Arc<Message>, bool),
     /// A message was delivered. Holds the new V.
     Delivered(Arc<Message>, Vector),
-    /// Broken on purpose: V counts an event other than a multicast. May also buffer a message, like `TakenIn`.
+    /// Broken on purpose: V counts an event other than a multicast. May also buffer a message, like
+    /// `TakenIn`.
     Ticked(Vector, Option<(Arc<Message>, bool)>),
 }
 
@@ -151,18 +173,34 @@ struct Delivery {
     after: Vector,
 }
 
-/// The components of V that are too low to deliver a message (§5.1, step 2). Empty if it is deliverable.
+/// The components of V that are too low to deliver a message (§5.1, step 2). Empty if it is
+/// deliverable.
 fn missing_dependencies(vector: &[u32], message: &Message) -> Vec<MissingDependency> {
     let needed = |(k, &count): (usize, &u32)| {
-        let own_increment = u32::from(message.direct_number.is_none() && k == usize::from(message.origin));
-        MissingDependency { component: k as NodeId, actual: vector[k], required: count - own_increment }
+        let own_increment =
+            u32::from(message.direct_number.is_none() && k == usize::from(message.origin));
+        MissingDependency {
+            component: k as NodeId,
+            actual: vector[k],
+            required: count - own_increment,
+        }
     };
-    message.timestamp.iter().enumerate().map(needed).filter(|m| m.actual < m.required).collect()
+    message
+        .timestamp
+        .iter()
+        .enumerate()
+        .map(needed)
+        .filter(|m| m.actual < m.required)
+        .collect()
 }
 
-/// Scans the buffer in order of arrival until no more messages are deliverable. Returns the deliveries in order and
-/// advances `vector` accordingly.
-fn ready_deliveries(setup: &Setup, vector: &mut Vector, mut waiting: Vec<(Arc<Message>, bool)>) -> Vec<Delivery> {
+/// Scans the buffer in order of arrival until no more messages are deliverable. Returns the
+/// deliveries in order and advances `vector` accordingly.
+fn ready_deliveries(
+    setup: &Setup,
+    vector: &mut Vector,
+    mut waiting: Vec<(Arc<Message>, bool)>,
+) -> Vec<Delivery> {
     let mut deliveries = Vec::new();
     loop {
         let before_pass = waiting.len();
@@ -174,8 +212,17 @@ fn ready_deliveries(setup: &Setup, vector: &mut Vector, mut waiting: Vec<(Arc<Me
             let mut merged = before.to_vec();
             clock::merge(&mut merged, &message.timestamp);
             *vector = merged.into();
-            let timing = if *waited { DeliveryTiming::AfterWait } else { DeliveryTiming::Immediate };
-            deliveries.push(Delivery { message: Arc::clone(message), timing, before, after: Arc::clone(vector) });
+            let timing = if *waited {
+                DeliveryTiming::AfterWait
+            } else {
+                DeliveryTiming::Immediate
+            };
+            deliveries.push(Delivery {
+                message: Arc::clone(message),
+                timing,
+                before,
+                after: Arc::clone(vector),
+            });
             false
         });
         if waiting.len() == before_pass || setup.single_pass {
@@ -192,7 +239,13 @@ fn tick(me: NodeId, vector: &[u32]) -> Vector {
 
 impl CausalMulticast {
     /// §5.1, step 1: counts the multicast, sends it with the vector and delivers it locally.
-    fn multicast(ctx: &Context<Self>, me: NodeId, disk: &Disk, payload: &Payload, out: &mut Out<Self>) {
+    fn multicast(
+        ctx: &Context<Self>,
+        me: NodeId,
+        disk: &Disk,
+        payload: &Payload,
+        out: &mut Out<Self>,
+    ) {
         let (before, after) = (Arc::clone(&disk.vector), tick(me, &disk.vector));
         let message = Arc::new(Message {
             origin: me,
@@ -202,27 +255,73 @@ impl CausalMulticast {
         });
         if ctx.processes() == 1 {
             // In a group of one there is no send, so the delivery increments V.
-            return Self::deliver(Delivery { message, timing: DeliveryTiming::Immediate, before, after }, out);
+            return Self::deliver(
+                Delivery {
+                    message,
+                    timing: DeliveryTiming::Immediate,
+                    before,
+                    after,
+                },
+                out,
+            );
         }
-        let note = Note { before, after: Arc::clone(&after), event: EventKind::Sent };
-        peers::send_to_others(ctx, me, Arc::clone(&message), note, Some(Write::Sent(Arc::clone(&message))), out);
-        Self::deliver(Delivery { message, timing: DeliveryTiming::Immediate, before: Arc::clone(&after), after }, out);
+        let note = Note {
+            before,
+            after: Arc::clone(&after),
+            event: EventKind::Sent,
+        };
+        peers::send_to_others(
+            ctx,
+            me,
+            Arc::clone(&message),
+            note,
+            Some(Write::Sent(Arc::clone(&message))),
+            out,
+        );
+        Self::deliver(
+            Delivery {
+                message,
+                timing: DeliveryTiming::Immediate,
+                before: Arc::clone(&after),
+                after,
+            },
+            out,
+        );
     }
 
     /// Sends a point-to-point message. It carries V but does not increment it.
     fn send(me: NodeId, disk: &Disk, to: NodeId, payload: &Payload, out: &mut Out<Self>) {
         let (vector, number) = (Arc::clone(&disk.vector), disk.direct_sent_count + 1);
         let (payload, timestamp) = (payload.clone(), Arc::clone(&vector));
-        let message = Arc::new(Message { origin: me, payload, timestamp, direct_number: Some(number) });
-        let note = Note { before: Arc::clone(&vector), after: vector, event: EventKind::SentDirect };
+        let message = Arc::new(Message {
+            origin: me,
+            payload,
+            timestamp,
+            direct_number: Some(number),
+        });
+        let note = Note {
+            before: Arc::clone(&vector),
+            after: vector,
+            event: EventKind::SentDirect,
+        };
         out.send_with_note(to, message, note, Some(Write::SentPrivate(number)));
     }
 
     /// §5.1, step 2: buffers a message, then delivers all messages that are ready.
-    fn receive(ctx: &Context<Self>, me: NodeId, disk: &Disk, message: &Arc<Message>, out: &mut Out<Self>) {
+    fn receive(
+        ctx: &Context<Self>,
+        me: NodeId,
+        disk: &Disk,
+        message: &Arc<Message>,
+        out: &mut Out<Self>,
+    ) {
         let before = Arc::clone(&disk.vector);
         let setup = &ctx.setup;
-        let mut vector = if setup.tick_on_receive { tick(me, &before) } else { Arc::clone(&before) };
+        let mut vector = if setup.tick_on_receive {
+            tick(me, &before)
+        } else {
+            Arc::clone(&before)
+        };
         let after = Arc::clone(&vector);
         let note = |arrival| Note {
             before: Arc::clone(&before),
@@ -233,16 +332,29 @@ impl CausalMulticast {
             Some(number) => disk.received_direct.contains(&(message.origin, number)),
             None => message.seq() <= disk.vector[usize::from(message.origin)],
         };
-        if !setup.no_buffer && (is_duplicate || disk.buffer.iter().any(|(held, _)| held.has_same_id(message))) {
-            let write = setup.tick_on_receive.then(|| Write::Ticked(Arc::clone(&after), None));
+        if !setup.no_buffer
+            && (is_duplicate
+                || disk
+                    .buffer
+                    .iter()
+                    .any(|(held, _)| held.has_same_id(message)))
+        {
+            let write = setup
+                .tick_on_receive
+                .then(|| Write::Ticked(Arc::clone(&after), None));
             return out.annotate_input(Some(note(ArrivalResult::Duplicate)), write);
         }
         let mut buffer = disk.buffer.clone();
         buffer.push((Arc::clone(message), false));
         let deliveries = ready_deliveries(setup, &mut vector, buffer);
-        let must_wait = !deliveries.iter().any(|delivery| delivery.message.has_same_id(message));
-        let arrival =
-            if must_wait { ArrivalResult::Held(missing_dependencies(&vector, message)) } else { ArrivalResult::Ready };
+        let must_wait = !deliveries
+            .iter()
+            .any(|delivery| delivery.message.has_same_id(message));
+        let arrival = if must_wait {
+            ArrivalResult::Held(missing_dependencies(&vector, message))
+        } else {
+            ArrivalResult::Ready
+        };
         let write = if setup.tick_on_receive {
             Write::Ticked(Arc::clone(&after), Some((Arc::clone(message), must_wait)))
         } else {
@@ -256,11 +368,24 @@ impl CausalMulticast {
 
     /// §5.1, step 3: delivers a message, updating V and the buffer atomically.
     fn deliver(delivery: Delivery, out: &mut Out<Self>) {
-        let Delivery { message, timing, before, after } = delivery;
+        let Delivery {
+            message,
+            timing,
+            before,
+            after,
+        } = delivery;
         let write = Write::Delivered(Arc::clone(&message), Arc::clone(&after));
         let is_direct = message.direct_number.is_some();
-        let note = Note { before, after, event: EventKind::Delivered(message, timing) };
-        if is_direct { out.state_with_write(note, write) } else { out.deliver(note, Some(write)) }
+        let note = Note {
+            before,
+            after,
+            event: EventKind::Delivered(message, timing),
+        };
+        if is_direct {
+            out.state_with_write(note, write)
+        } else {
+            out.deliver(note, Some(write))
+        }
     }
 }
 
@@ -320,12 +445,14 @@ impl Protocol for CausalMulticast {
             }
             Write::SentPrivate(number) => disk.direct_sent_count = number,
             Write::TakenIn(message, must_wait) => {
-                disk.received_direct.extend(message.direct_number.map(|number| (message.origin, number)));
+                disk.received_direct
+                    .extend(message.direct_number.map(|number| (message.origin, number)));
                 disk.held_count += u64::from(must_wait);
                 disk.buffer.push((message, must_wait));
             }
             Write::Delivered(message, vector) => {
-                disk.undelivered_own.take_if(|undelivered| undelivered.has_same_id(&message));
+                disk.undelivered_own
+                    .take_if(|undelivered| undelivered.has_same_id(&message));
                 disk.buffer.retain(|(held, _)| !held.has_same_id(&message));
                 disk.vector = vector;
                 disk.delivered.push(message);
@@ -347,12 +474,19 @@ impl Protocol for CausalMulticast {
             before: Arc::clone(&disk.vector),
             after: Arc::clone(&disk.vector),
         };
-        let last = disk.delivered.len().checked_sub(1).map(|last| disk.delivered.at(last));
+        let last = disk
+            .delivered
+            .len()
+            .checked_sub(1)
+            .map(|last| disk.delivered.at(last));
         if let Some(last) = last.filter(|_| ctx.setup.deliver_before_disk) {
             Self::deliver(local_delivery(last, DeliveryTiming::Repeated), out);
         }
         if let Some(undelivered) = &disk.undelivered_own {
-            Self::deliver(local_delivery(undelivered, DeliveryTiming::AfterRestart), out);
+            Self::deliver(
+                local_delivery(undelivered, DeliveryTiming::AfterRestart),
+                out,
+            );
         }
         let mut vector = Arc::clone(&disk.vector);
         for delivery in ready_deliveries(&ctx.setup, &mut vector, disk.buffer.clone()) {
@@ -370,18 +504,44 @@ impl Protocol for CausalMulticast {
     ) {
         match input {
             Input::Message { message, .. } => Self::receive(ctx, me, disk, message, out),
-            Input::Request { request: Request::Multicast(payload), .. } => {
+            Input::Request {
+                request: Request::Multicast(payload),
+                ..
+            } => {
                 Self::multicast(ctx, me, disk, payload, out);
             }
-            Input::Request { request: Request::Send(to, payload), .. } => Self::send(me, disk, *to, payload, out),
-            Input::Request { request: Request::Local, .. } if ctx.setup.tick_on_local => {
+            Input::Request {
+                request: Request::Send(to, payload),
+                ..
+            } => Self::send(me, disk, *to, payload, out),
+            Input::Request {
+                request: Request::Local,
+                ..
+            } if ctx.setup.tick_on_local => {
                 let (before, after) = (Arc::clone(&disk.vector), tick(me, &disk.vector));
                 let write = Write::Ticked(Arc::clone(&after), None);
-                out.local(Note { before, after, event: EventKind::Local }, Some(write));
+                out.local(
+                    Note {
+                        before,
+                        after,
+                        event: EventKind::Local,
+                    },
+                    Some(write),
+                );
             }
-            Input::Request { request: Request::Local, .. } => {
+            Input::Request {
+                request: Request::Local,
+                ..
+            } => {
                 let (before, after) = (Arc::clone(&disk.vector), Arc::clone(&disk.vector));
-                out.local(Note { before, after, event: EventKind::Local }, None);
+                out.local(
+                    Note {
+                        before,
+                        after,
+                        event: EventKind::Local,
+                    },
+                    None,
+                );
             }
         }
     }
@@ -398,7 +558,11 @@ impl Protocol for CausalMulticast {
 impl Presentation for CausalMulticast {
     const SCRIPT_PROFILE: ScriptProfile = script::PROFILE;
 
-    fn describe_message(ctx: &Context<Self>, message: &Arc<Message>, data: &mut JsonObject) -> String {
+    fn describe_message(
+        ctx: &Context<Self>,
+        message: &Arc<Message>,
+        data: &mut JsonObject,
+    ) -> String {
         labels::add_message_fields(ctx, message, data);
         labels::short_label(message)
     }
@@ -434,7 +598,12 @@ impl Presentation for CausalMulticast {
         vec![message.payload.display_text()]
     }
 
-    fn describe_note(ctx: &Context<Self>, _kind: RecordKind, note: &Note, data: &mut JsonObject) -> Option<String> {
+    fn describe_note(
+        ctx: &Context<Self>,
+        _kind: RecordKind,
+        note: &Note,
+        data: &mut JsonObject,
+    ) -> Option<String> {
         labels::describe_note(ctx, note, data, Quoting::Off)
     }
 
@@ -448,7 +617,10 @@ impl Presentation for CausalMulticast {
         node: NodeId,
         note: &Note,
     ) -> Option<(String, &'static str)> {
-        Some((reasons::rule_for_event(ctx, node, note), "Birman, Schiper and Stephenson 1991, §5.1"))
+        Some((
+            reasons::rule_for_event(ctx, node, note),
+            "Birman, Schiper and Stephenson 1991, §5.1",
+        ))
     }
 
     fn explain_event(past: &PastSearch<'_, Self>) -> Option<Explanation> {
@@ -465,14 +637,22 @@ impl Presentation for CausalMulticast {
 
     fn fields(_ctx: &Context<Self>, _me: NodeId, process: &ProcessView<'_, Self>) -> Vec<Field> {
         vec![
-            Field::new("multicasts delivered, V", clock::format_vector(&process.durable.vector)),
+            Field::new(
+                "multicasts delivered, V",
+                clock::format_vector(&process.durable.vector),
+            ),
             Field::new("held", process.durable.buffer.len().to_string()),
         ]
     }
 
     const BAND: Option<BandFn<Self>> = Some(|_, _, processes| {
         let held = processes.durable.buffer.len() as u32;
-        (held > 0).then_some(Band { word: "holds", number: Some(held), tone: 3, ..Band::default() })
+        (held > 0).then_some(Band {
+            word: "holds",
+            number: Some(held),
+            tone: 3,
+            ..Band::default()
+        })
     });
 
     fn diagram_hints(_ctx: &Ctx) -> Option<Box<dyn DiagramHints<Self>>> {
@@ -495,7 +675,11 @@ impl Presentation for CausalMulticast {
         checks::all(ctx)
     }
 
-    fn metrics(_ctx: &Context<Self>, processes: &[ProcessView<'_, Self>], _now_us: u64) -> Vec<(&'static str, u64)> {
+    fn metrics(
+        _ctx: &Context<Self>,
+        processes: &[ProcessView<'_, Self>],
+        _now_us: u64,
+    ) -> Vec<(&'static str, u64)> {
         let sum = |metric: fn(&Disk) -> u64| processes.iter().map(|s| metric(s.durable)).sum();
         vec![
             ("deliveries", sum(|disk| disk.delivered.len() as u64)),

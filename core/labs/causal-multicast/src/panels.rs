@@ -18,16 +18,24 @@ pub(super) fn views(
     processes: &[ProcessView<'_, CausalMulticast>],
 ) -> Vec<Panel> {
     let (ctx, log) = (prefix.ctx, delivery_log(prefix));
-    let hues =
-        ItemHues::new(prefix.records().filter_map(|(_, record, note)| match (record.kind, note.map(|n| &n.event)) {
+    let hues = ItemHues::new(prefix.records().filter_map(|(_, record, note)| {
+        match (record.kind, note.map(|n| &n.event)) {
             (RecordKind::Send, _) => Some(prefix.history.messages.at(record.message as usize).id()),
             (RecordKind::Deliver, Some(EventKind::Delivered(message, _))) => Some(message.id()),
             _ => None,
-        }));
-    let caption = "If one multicast depends on another, every process delivers them in the same order.";
+        }
+    }));
+    let caption =
+        "If one multicast depends on another, every process delivers them in the same order.";
     vec![
         buffers_panel(ctx, processes, &log, &hues),
-        log.panel(prefix, processes, &hues, caption, "This is allowed only for concurrent multicasts."),
+        log.panel(
+            prefix,
+            processes,
+            &hues,
+            caption,
+            "This is allowed only for concurrent multicasts.",
+        ),
         vectors_panel(ctx, processes),
     ]
 }
@@ -36,8 +44,12 @@ fn delivery_log<'a>(prefix: &TracePrefix<'a, CausalMulticast>) -> DeliveryLog<'a
     let mut log = DeliveryLog::new(&prefix.ctx.names);
     for (id, record, note) in prefix.recent() {
         match note.map(|note| &note.event) {
-            Some(EventKind::Received(message, ArrivalResult::Held(_))) => log.hold(record, message.id()),
-            Some(EventKind::Delivered(message, _)) if record.kind == RecordKind::Deliver || !message.is_multicast() => {
+            Some(EventKind::Received(message, ArrivalResult::Held(_))) => {
+                log.hold(record, message.id())
+            }
+            Some(EventKind::Delivered(message, _))
+                if record.kind == RecordKind::Deliver || !message.is_multicast() =>
+            {
                 log.deliver(id, record, &**message);
             }
             _ => {}
@@ -56,31 +68,68 @@ fn buffers_panel(
     let mut rows = Vec::new();
     for (me, process) in (0..).zip(processes) {
         let disk = process.durable;
-        let (header, vector) = (process_header(ctx, processes, me), vec![Chip::text(format_vector(&disk.vector))]);
+        let (header, vector) = (
+            process_header(ctx, processes, me),
+            vec![Chip::text(format_vector(&disk.vector))],
+        );
         if disk.buffer.is_empty() {
-            rows.push(ChipRow::new(vec![header.clone(), vector.clone(), log.empty_queue_cell(me), dash()]));
+            rows.push(ChipRow::new(vec![
+                header.clone(),
+                vector.clone(),
+                log.empty_queue_cell(me),
+                dash(),
+            ]));
         }
         for (i, (message, _)) in disk.buffer.iter().take(ROWS_MAX).enumerate() {
-            let text = format!("{} {}", message.name(&ctx.names), format_vector(&message.timestamp));
-            let held = Chip::new(text, ChipStyle::Soft, hues.of(message.id())).with_question(Topic::Held.about(me, i));
+            let text = format!(
+                "{} {}",
+                message.name(&ctx.names),
+                format_vector(&message.timestamp)
+            );
+            let held = Chip::new(text, ChipStyle::Soft, hues.of(message.id()))
+                .with_question(Topic::Held.about(me, i));
             let mut awaited = Vec::new();
             for missing in missing_dependencies(&disk.vector, message) {
-                let text =
-                    format!("{}: needs {}, has {}", ctx.name(missing.component), missing.required, missing.actual);
-                let question = Topic::Waiting.about(me, i * ctx.processes() + usize::from(missing.component));
+                let text = format!(
+                    "{}: needs {}, has {}",
+                    ctx.name(missing.component),
+                    missing.required,
+                    missing.actual
+                );
+                let question =
+                    Topic::Waiting.about(me, i * ctx.processes() + usize::from(missing.component));
                 awaited.push(Chip::new(text, ChipStyle::Soft, Hue::Amber).with_question(question));
             }
             let awaited = if awaited.is_empty() { dash() } else { awaited };
-            rows.push(ChipRow::new(vec![header.clone(), vector.clone(), vec![held], awaited]));
+            rows.push(ChipRow::new(vec![
+                header.clone(),
+                vector.clone(),
+                vec![held],
+                awaited,
+            ]));
         }
     }
-    let conclusion = match processes.iter().map(|process| process.durable.buffer.len()).max().unwrap_or(0) {
+    let conclusion = match processes
+        .iter()
+        .map(|process| process.durable.buffer.len())
+        .max()
+        .unwrap_or(0)
+    {
         0 => log.describe_empty_queues(),
-        1..=ROWS_MAX => "A message leaves once everything that it depends on has been delivered.".into(),
+        1..=ROWS_MAX => {
+            "A message leaves once everything that it depends on has been delivered.".into()
+        }
         _ => format!("Only the first {ROWS_MAX} messages of each buffer are shown."),
     };
-    let caption = "Messages received but not yet delivered, and the components of V that are still too small.";
-    Panel::chips("Held back", caption, &["Process", "V", "Held back", "Waits for"], rows, conclusion)
+    let caption = "Messages received but not yet delivered, and the components of V that are \
+                   still too small.";
+    Panel::chips(
+        "Held back",
+        caption,
+        &["Process", "V", "Held back", "Waits for"],
+        rows,
+        conclusion,
+    )
 }
 
 fn vectors_panel(ctx: &Ctx, processes: &[ProcessView<'_, CausalMulticast>]) -> Panel {
@@ -88,8 +137,12 @@ fn vectors_panel(ctx: &Ctx, processes: &[ProcessView<'_, CausalMulticast>]) -> P
         let disk = processes[me].durable;
         let mut awaited = vec![None; ctx.processes()];
         for (i, (message, _)) in disk.buffer.iter().enumerate() {
-            for k in missing_dependencies(&disk.vector, message).iter().map(|m| usize::from(m.component)) {
-                awaited[k].get_or_insert(Topic::Waiting.about(me as NodeId, i * ctx.processes() + k));
+            for k in missing_dependencies(&disk.vector, message)
+                .iter()
+                .map(|m| usize::from(m.component))
+            {
+                awaited[k]
+                    .get_or_insert(Topic::Waiting.about(me as NodeId, i * ctx.processes() + k));
             }
         }
         let cell = |k: usize| {
@@ -107,8 +160,8 @@ fn vectors_panel(ctx: &Ctx, processes: &[ProcessView<'_, CausalMulticast>]) -> P
     };
     Panel::Table {
         title: "Vectors".into(),
-        says: "Each row is a process's V: how many multicasts it has delivered from each process. Grey: out of \
-             date. Red: a buffered message is waiting for this component."
+        says: "Each row is a process's V: how many multicasts it has delivered from each process. \
+               Grey: out of date. Red: a buffered message is waiting for this component."
             .into(),
         columns: ctx.names.clone(),
         rows: ctx.names.iter().enumerate().map(row).collect(),

@@ -9,8 +9,8 @@ pub(super) fn rule_for_event(ctx: &Ctx, node: NodeId, note: &Note) -> String {
     let me = ctx.name(node);
     match &note.event {
         EventKind::Local if ctx.setup.tick_on_local => format!(
-            "Broken on purpose: {me} counts a local event in V, {} → {}. The others will wait for a multicast that was \
-             never sent.",
+            "Broken on purpose: {me} counts a local event in V, {} → {}. The others will wait for \
+             a multicast that was never sent.",
             format_vector(&note.before),
             format_vector(&note.after)
         ),
@@ -21,13 +21,13 @@ pub(super) fn rule_for_event(ctx: &Ctx, node: NodeId, note: &Note) -> String {
             )
         }
         EventKind::SentDirect => format!(
-            "V does not count direct messages. The timestamp {} records what {me} has delivered, and the receiver \
-             holds the message back until it has caught up.",
+            "V does not count direct messages. The timestamp {} records what {me} has delivered, \
+             and the receiver holds the message back until it has caught up.",
             format_vector(&note.after)
         ),
         EventKind::Sent => format!(
-            "{me} increments its own component from {} to {}, so this is its multicast number {1}. The timestamp {} \
-             records what {me} has delivered so far.",
+            "{me} increments its own component from {} to {}, so this is its multicast number \
+             {1}. The timestamp {} records what {me} has delivered so far.",
             note.before[usize::from(node)],
             note.after[usize::from(node)],
             format_vector(&note.after)
@@ -37,8 +37,17 @@ pub(super) fn rule_for_event(ctx: &Ctx, node: NodeId, note: &Note) -> String {
     }
 }
 
-fn receive_reason(ctx: &Ctx, me: &str, note: &Note, message: &Message, arrival: &ArrivalResult) -> String {
-    let (name, stamp) = (message_name(ctx, message), format_vector(&message.timestamp));
+fn receive_reason(
+    ctx: &Ctx,
+    me: &str,
+    note: &Note,
+    message: &Message,
+    arrival: &ArrivalResult,
+) -> String {
+    let (name, stamp) = (
+        message_name(ctx, message),
+        format_vector(&message.timestamp),
+    );
     let ticked = if ctx.setup.tick_on_receive {
         format!(
             " Broken on purpose: {me} counts the receive in its own component, {} → {}.",
@@ -50,34 +59,52 @@ fn receive_reason(ctx: &Ctx, me: &str, note: &Note, message: &Message, arrival: 
     };
     let arrival = match arrival {
         ArrivalResult::Held(missing) if missing.is_empty() => format!(
-            "{name}, {stamp}, stays in the buffer although it could be delivered. Broken on purpose: {me} scans the \
-             buffer only once per arrival."
+            "{name}, {stamp}, stays in the buffer although it could be delivered. Broken on \
+             purpose: {me} scans the buffer only once per arrival."
         ),
         ArrivalResult::Held(missing) => format!(
-            "{me} holds back {name}, {stamp}. It must first deliver {}, which the sender had already sent or \
-             delivered.",
+            "{me} holds back {name}, {stamp}. It must first deliver {}, which the sender had \
+             already sent or delivered.",
             format_all_missing(ctx, missing)
         ),
-        ArrivalResult::Ready if ctx.setup.no_buffer => format!("{name}, {stamp}, is delivered as soon as it arrives."),
+        ArrivalResult::Ready if ctx.setup.no_buffer => {
+            format!("{name}, {stamp}, is delivered as soon as it arrives.")
+        }
         ArrivalResult::Ready => format!(
-            "{name}, {stamp}, has no missing dependencies, so it is delivered immediately. V changes on delivery, not \
-             on receipt."
+            "{name}, {stamp}, has no missing dependencies, so it is delivered immediately. V \
+             changes on delivery, not on receipt."
         ),
-        ArrivalResult::Duplicate => format!("{me} already has {name}, so it ignores the duplicate."),
+        ArrivalResult::Duplicate => {
+            format!("{me} already has {name}, so it ignores the duplicate.")
+        }
     };
     arrival + &ticked
 }
 
-fn delivery_reason(ctx: &Ctx, node: NodeId, note: &Note, message: &Message, timing: DeliveryTiming) -> String {
+fn delivery_reason(
+    ctx: &Ctx,
+    node: NodeId,
+    note: &Note,
+    message: &Message,
+    timing: DeliveryTiming,
+) -> String {
     let me = ctx.name(node);
-    let (name, stamp, from) = (message_name(ctx, message), format_vector(&message.timestamp), ctx.name(message.origin));
+    let (name, stamp, from) = (
+        message_name(ctx, message),
+        format_vector(&message.timestamp),
+        ctx.name(message.origin),
+    );
     let origin = usize::from(message.origin);
     if timing == DeliveryTiming::Repeated {
-        return format!("Broken on purpose: {me} delivered {name} before the crash and now delivers it again.");
+        return format!(
+            "Broken on purpose: {me} delivered {name} before the crash and now delivers it again."
+        );
     }
     let unmet = missing_dependencies(&note.before, message);
     if message.direct_number.is_some() && unmet.is_empty() {
-        return format!("{me} has delivered everything that {name}, {stamp}, depends on. V does not change.");
+        return format!(
+            "{me} has delivered everything that {name}, {stamp}, depends on. V does not change."
+        );
     }
     if message.origin == node && message.direct_number.is_none() {
         let late = if timing == DeliveryTiming::AfterRestart {
@@ -85,12 +112,15 @@ fn delivery_reason(ctx: &Ctx, node: NodeId, note: &Note, message: &Message, timi
         } else {
             ""
         };
-        return format!("{me} has all the dependencies of its own multicast, so it delivers it without waiting.{late}");
+        return format!(
+            "{me} has all the dependencies of its own multicast, so it delivers it without \
+             waiting.{late}"
+        );
     }
     if message.direct_number.is_none() && message.seq() <= note.before[origin] {
         return format!(
-            "Broken on purpose: {name}, {stamp}, is delivered after a message that depends on it. V is {}, which \
-             already counts it.",
+            "Broken on purpose: {name}, {stamp}, is delivered after a message that depends on it. \
+             V is {}, which already counts it.",
             format_vector(&note.before)
         );
     }
@@ -103,16 +133,29 @@ fn delivery_reason(ctx: &Ctx, node: NodeId, note: &Note, message: &Message, timi
     let other = |k: usize| k != origin && message.timestamp[k] > 0;
     let others: Vec<String> = (0..ctx.processes())
         .filter(|&k| other(k))
-        .map(|k| format!("{}: {} ≤ {}", ctx.names[k], message.timestamp[k], note.before[k]))
+        .map(|k| {
+            format!(
+                "{}: {} ≤ {}",
+                ctx.names[k], message.timestamp[k], note.before[k]
+            )
+        })
         .collect();
     let others = match others.is_empty() {
         true => "and it does not depend on any other process's multicasts".into(),
-        false => format!("and {me} has delivered everything that {from} had ({})", others.join(", ")),
+        false => format!(
+            "and {me} has delivered everything that {from} had ({})",
+            others.join(", ")
+        ),
     };
     let seq = message.seq();
-    let start = if timing == DeliveryTiming::AfterWait { "No longer held back: " } else { "" };
+    let start = if timing == DeliveryTiming::AfterWait {
+        "No longer held back: "
+    } else {
+        ""
+    };
     format!(
-        "{start}{name}, {stamp}, is the next one from {from} ({seq} = {} + 1), {others}. V becomes {}.",
+        "{start}{name}, {stamp}, is the next one from {from} ({seq} = {} + 1), {others}. V \
+         becomes {}.",
         note.before[origin],
         format_vector(&note.after)
     )

@@ -1,4 +1,5 @@
-//! The built-in scenarios, in the order in which they are shown. Each is declared in `scenarios/ID.json`.
+//! The built-in scenarios, in the order in which they are shown. Each is declared in
+//! `scenarios/ID.json`.
 
 use lightcone_spec::{BuiltinScenario, ScreenHints, Topic, builtin_scenarios};
 
@@ -27,8 +28,22 @@ pub(crate) const SCREEN: ScreenHints = ScreenHints {
     table: "Deliveries",
     request_heading: "Send a request",
     topics: &[
-        Topic { title: "Basics", scenarios: &["intro", "question", "chain", "concurrent", "to-one", "five", "middle"] },
-        Topic { title: "Failures", scenarios: &["lost", "crash", "partition"] },
+        Topic {
+            title: "Basics",
+            scenarios: &[
+                "intro",
+                "question",
+                "chain",
+                "concurrent",
+                "to-one",
+                "five",
+                "middle",
+            ],
+        },
+        Topic {
+            title: "Failures",
+            scenarios: &["lost", "crash", "partition"],
+        },
         Topic {
             title: "Broken on purpose",
             scenarios: &[

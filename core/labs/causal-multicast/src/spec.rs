@@ -2,17 +2,23 @@
 
 use super::scenarios;
 use lightcone_lab_common::peers;
-use lightcone_spec::{ExerciseKind, ExerciseSettings, LabExercise, LabSpec, Operation, Param, ParamType, Rule, Switch};
+use lightcone_spec::{
+    ExerciseKind, ExerciseSettings, LabExercise, LabSpec, Operation, Param, ParamType, Rule, Switch,
+};
 
 const PAYLOAD: Param = Param::new("payload", ParamType::Json, "\"hello\"", peers::PAYLOAD_HELP);
 
 pub(super) static MULTICAST: [Param; 1] = [PAYLOAD];
 
-static SEND: [Param; 2] = [Param::required("to", ParamType::Node(&[]), peers::RECEIVER_HELP), PAYLOAD];
+static SEND: [Param; 2] = [
+    Param::required("to", ParamType::Node(&[]), peers::RECEIVER_HELP),
+    PAYLOAD,
+];
 
 const GROUP: [Param; 2] = peers::setup_params(
-    "Initial vectors, such as {\"P1\": [2, 0, 0], \"P2\": [2, 0, 0], \"P3\": [2, 0, 0]}, for an exercise that starts \
-     mid-run. A process that starts behind the others never receives the multicasts it is missing.",
+    "Initial vectors, such as {\"P1\": [2, 0, 0], \"P2\": [2, 0, 0], \"P3\": [2, 0, 0]}, for an \
+     exercise that starts mid-run. A process that starts behind the others never receives the \
+     multicasts it is missing.",
 );
 
 static SETUP: [Param; 3] = [
@@ -22,7 +28,8 @@ static SETUP: [Param; 3] = [
         "links",
         ParamType::Choice(&["fifo", "unordered"]),
         "\"fifo\"",
-        "Whether the reliable links keep each sender's messages in order, or let one overtake another.",
+        "Whether the reliable links keep each sender's messages in order, or let one overtake \
+         another.",
     ),
 ];
 
@@ -37,8 +44,8 @@ static OPERATIONS: [Operation; 3] = [
         name: "send",
         at: &[],
         args: &SEND,
-        says: "Sends a direct message, which V does not count. The receiver holds it back until it has delivered every \
-               multicast that the sender had delivered.",
+        says: "Sends a direct message, which V does not count. The receiver holds it back until \
+               it has delivered every multicast that the sender had delivered.",
     },
     peers::local_operation("Performs a local event, which V does not count."),
 ];
@@ -48,7 +55,8 @@ const SOURCE: &str = "Birman, Schiper and Stephenson 1991, §5.1";
 static RULES: [Rule; 3] = [
     Rule::safety(
         "causal-order",
-        "A process delivers a message only after every multicast that the sender had previously sent or delivered.",
+        "A process delivers a message only after every multicast that the sender had previously \
+         sent or delivered.",
         SOURCE,
     ),
     Rule::safety(
@@ -58,8 +66,8 @@ static RULES: [Rule; 3] = [
     ),
     Rule::liveness(
         "stuck",
-        "Once all faults are over and the system is idle, every process has delivered every multicast and all buffers \
-         are empty.",
+        "Once all faults are over and the system is idle, every process has delivered every \
+         multicast and all buffers are empty.",
         SOURCE,
     ),
 ];
@@ -74,34 +82,36 @@ static SWITCHES: [Switch; 6] = [
     Switch::liveness(
         "tick-on-receive",
         "stuck",
-        "A process increments its own component on each receive, as an ordinary vector clock does. The others then \
-         wait for multicasts that were never sent.",
+        "A process increments its own component on each receive, as an ordinary vector clock \
+         does. The others then wait for multicasts that were never sent.",
         "broken-tick-on-receive",
     ),
     Switch::liveness(
         "tick-on-local",
         "stuck",
-        "A process also counts local events, as an ordinary vector clock does. The others then wait for multicasts \
-         that were never sent.",
+        "A process also counts local events, as an ordinary vector clock does. The others then \
+         wait for multicasts that were never sent.",
         "broken-tick-on-local",
     ),
     Switch::liveness(
         "raw-links",
         "stuck",
-        "Messages travel over raw links. A lost message is never resent, so everything that depends on it waits \
-         forever.",
+        "Messages travel over raw links. A lost message is never resent, so everything that \
+         depends on it waits forever.",
         "broken-raw-links",
     ),
     Switch::liveness(
         "single-pass",
         "stuck",
-        "A receiver scans its buffer only once per arrival, instead of repeating until nothing more can be delivered.",
+        "A receiver scans its buffer only once per arrival, instead of repeating until nothing \
+         more can be delivered.",
         "broken-single-pass",
     ),
     Switch::safety(
         "deliver-before-disk",
         "no-duplication",
-        "A process records each delivery on disk too late, so after a crash it delivers the last message again.",
+        "A process records each delivery on disk too late, so after a crash it delivers the last \
+         message again.",
         "broken-deliver-before-disk",
     ),
 ];
@@ -109,8 +119,8 @@ static SWITCHES: [Switch; 6] = [
 pub(super) static SPEC: LabSpec = LabSpec {
     id: "causal-multicast",
     title: "Causal multicast",
-    says: "Processes use vector timestamps to hold back each multicast until its causes have been delivered, so a \
-           reply never comes before its question.",
+    says: "Processes use vector timestamps to hold back each multicast until its causes have been \
+           delivered, so a reply never comes before its question.",
     setup: &SETUP,
     operations: &OPERATIONS,
     rules: &RULES,
@@ -122,9 +132,9 @@ pub(super) static SPEC: LabSpec = LabSpec {
     exercises: ExerciseSettings {
         own: &[LabExercise {
             kind: ExerciseKind::HoldBack,
-            rules: "Each process multicasts to all the others. A receiver holds a multicast back until it has \
-                    delivered every multicast that the sender had previously sent or delivered. Delivery follows \
-                    immediately.",
+            rules: "Each process multicasts to all the others. A receiver holds a multicast back \
+                    until it has delivered every multicast that the sender had previously sent or \
+                    delivered. Delivery follows immediately.",
             needs: &[],
             setup: &[],
             turns: &[],

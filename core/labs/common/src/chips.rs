@@ -11,7 +11,11 @@ pub const ROWS_MAX: usize = 200;
 
 /// The end of a conclusion, if a table has left rows out.
 pub const fn omission_note(has_omitted_rows: bool) -> &'static str {
-    if has_omitted_rows { " Earlier rows are left out." } else { "" }
+    if has_omitted_rows {
+        " Earlier rows are left out."
+    } else {
+        ""
+    }
 }
 
 /// A cell without a value.
@@ -21,12 +25,28 @@ pub fn dash() -> Vec<Chip> {
 
 /// A time or a duration, to a tenth of a millisecond.
 pub fn format_ms(us: u64) -> String {
-    format!("{} ms", millis_text(if us < 100 { us } else { us.saturating_add(50) / 100 * 100 }))
+    format!(
+        "{} ms",
+        millis_text(if us < 100 {
+            us
+        } else {
+            us.saturating_add(50) / 100 * 100
+        })
+    )
 }
 
 /// A row's header: the name of a process, and whether it is down.
-pub fn process_header<P: Protocol>(ctx: &Context<P>, processes: &[ProcessView<'_, P>], node: NodeId) -> Vec<Chip> {
+pub fn process_header<P: Protocol>(
+    ctx: &Context<P>,
+    processes: &[ProcessView<'_, P>],
+    node: NodeId,
+) -> Vec<Chip> {
     let mut chips = vec![Chip::bold(ctx.name(node))];
-    chips.extend(processes[usize::from(node)].state.is_none().then(|| Chip::new("crashed", ChipStyle::Text, Hue::Red)));
+    chips.extend(
+        processes[usize::from(node)]
+            .state
+            .is_none()
+            .then(|| Chip::new("crashed", ChipStyle::Text, Hue::Red)),
+    );
     chips
 }

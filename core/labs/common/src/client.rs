@@ -6,21 +6,26 @@ use super::process_names::Servers;
 use lightcone_trace::{NodeId, RecordId};
 use std::collections::VecDeque;
 
-/// Maximum number of consecutive redirects before the client waits. Servers may redirect to each other.
+/// Maximum number of consecutive redirects before the client waits. Servers may redirect to each
+/// other.
 const REDIRECTS_MAX: u32 = 3;
 
 /// A client's waiting jobs, each with the record of its request. Jobs run one at a time, in order.
 #[derive(Clone, Debug)]
 pub struct JobQueue<J> {
     waiting: VecDeque<(RecordId, J)>,
-    /// Serial number of the last request. It must never be reused, so persist it before sending the request.
+    /// Serial number of the last request. It must never be reused, so persist it before sending the
+    /// request.
     pub serial: u32,
 }
 
 impl<J> JobQueue<J> {
     /// An empty queue. `serial` is the last serial number used, as read from disk.
     pub fn new(serial: u32) -> JobQueue<J> {
-        JobQueue { waiting: VecDeque::new(), serial }
+        JobQueue {
+            waiting: VecDeque::new(),
+            serial,
+        }
     }
 
     pub fn push(&mut self, request: RecordId, job: J) {
@@ -29,7 +34,11 @@ impl<J> JobQueue<J> {
 
     /// Takes the next job, unless one is still `active_job`.
     pub fn next<O>(&mut self, active_job: Option<&O>) -> Option<(RecordId, J)> {
-        if active_job.is_some() { None } else { self.waiting.pop_front() }
+        if active_job.is_some() {
+            None
+        } else {
+            self.waiting.pop_front()
+        }
     }
 
     /// Removes and returns all waiting jobs.
@@ -64,7 +73,11 @@ pub struct ServerPicker {
 
 impl ServerPicker {
     pub fn new(server: NodeId) -> ServerPicker {
-        ServerPicker { server, has_replied: true, redirects: 0 }
+        ServerPicker {
+            server,
+            has_replied: true,
+            redirects: 0,
+        }
     }
 
     /// Records that a request was sent.
@@ -96,8 +109,8 @@ impl ServerPicker {
         self.reset_redirects();
     }
 
-    /// Follows a redirect, or moves to the next server if `to` is `None`. Returns true if the client may resend at
-    /// once.
+    /// Follows a redirect, or moves to the next server if `to` is `None`. Returns true if the
+    /// client may resend at once.
     pub fn redirect(&mut self, to: Option<NodeId>, servers: Servers) -> bool {
         match to {
             Some(server) if server != self.server => {

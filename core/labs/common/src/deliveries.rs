@@ -1,6 +1,7 @@
 //! Checks for labs that deliver application messages.
 //!
-//! [`Presentation::item_sent`] and [`Presentation::item_delivered`] identify each message by its origin and a sequence number from 1.
+//! [`Presentation::item_sent`] and [`Presentation::item_delivered`] identify each message by its
+//! origin and a sequence number from 1.
 
 use super::number_set::NumberSet;
 use lightcone_protocol::{Check, CheckContext, Context, Presentation, RuleViolation};
@@ -10,12 +11,19 @@ use lightcone_trace::{NodeId, Record, RecordId, RecordKind};
 pub type MessageNamer<P> = fn(&CheckContext<'_, P>, &Record) -> String;
 
 /// The message that a record sends.
-pub fn sent_message_id<P: Presentation>(cx: &CheckContext<'_, P>, record: &Record) -> Option<(NodeId, u64)> {
-    (record.kind == RecordKind::Send).then(|| P::item_sent(cx.history.messages.at(record.message as usize)))?
+pub fn sent_message_id<P: Presentation>(
+    cx: &CheckContext<'_, P>,
+    record: &Record,
+) -> Option<(NodeId, u64)> {
+    (record.kind == RecordKind::Send)
+        .then(|| P::item_sent(cx.history.messages.at(record.message as usize)))?
 }
 
 /// The message that a record delivers.
-pub fn delivered_message_id<P: Presentation>(cx: &CheckContext<'_, P>, record: &Record) -> Option<(NodeId, u64)> {
+pub fn delivered_message_id<P: Presentation>(
+    cx: &CheckContext<'_, P>,
+    record: &Record,
+) -> Option<(NodeId, u64)> {
     (record.kind == RecordKind::Deliver).then(|| P::item_delivered(cx.history.note(record)?))?
 }
 
@@ -49,12 +57,21 @@ pub struct AtMostOnce<P: Presentation> {
 impl<P: Presentation> AtMostOnce<P> {
     pub fn new(ctx: &Context<P>, name_message: MessageNamer<P>) -> AtMostOnce<P> {
         let n = ctx.processes();
-        AtMostOnce { sent: vec![NumberSet::default(); n], delivered: MessageSets::new(n), name_message }
+        AtMostOnce {
+            sent: vec![NumberSet::default(); n],
+            delivered: MessageSets::new(n),
+            name_message,
+        }
     }
 }
 
 impl<P: Presentation> Check<P> for AtMostOnce<P> {
-    fn observe(&mut self, cx: &CheckContext<'_, P>, id: RecordId, record: &Record) -> Option<RuleViolation> {
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, P>,
+        id: RecordId,
+        record: &Record,
+    ) -> Option<RuleViolation> {
         if let Some((origin, number)) = sent_message_id(cx, record) {
             self.sent[usize::from(origin)].insert(number);
             return None;
@@ -74,10 +91,18 @@ impl<P: Presentation> Check<P> for AtMostOnce<P> {
         }
         let trace = &cx.history.trace;
         let same = |&other: &RecordId| {
-            trace.record(other).node == record.node && delivered_message_id(cx, trace.record(other)) == Some(item)
+            trace.record(other).node == record.node
+                && delivered_message_id(cx, trace.record(other)) == Some(item)
         };
         let explain = format!("{me} delivers {name} a second time.");
-        Some(RuleViolation { explain, events: (trace.first()..id).find(same).into_iter().chain([id]).collect() })
+        Some(RuleViolation {
+            explain,
+            events: (trace.first()..id)
+                .find(same)
+                .into_iter()
+                .chain([id])
+                .collect(),
+        })
     }
 }
 
@@ -90,13 +115,24 @@ pub struct SenderOrder<P: Presentation> {
 }
 
 impl<P: Presentation> SenderOrder<P> {
-    pub fn new(ctx: &Context<P>, name_message: fn(&Context<P>, NodeId, u64) -> String) -> SenderOrder<P> {
-        SenderOrder { last: vec![vec![0; ctx.processes()]; ctx.processes()], name_message }
+    pub fn new(
+        ctx: &Context<P>,
+        name_message: fn(&Context<P>, NodeId, u64) -> String,
+    ) -> SenderOrder<P> {
+        SenderOrder {
+            last: vec![vec![0; ctx.processes()]; ctx.processes()],
+            name_message,
+        }
     }
 }
 
 impl<P: Presentation> Check<P> for SenderOrder<P> {
-    fn observe(&mut self, cx: &CheckContext<'_, P>, id: RecordId, record: &Record) -> Option<RuleViolation> {
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, P>,
+        id: RecordId,
+        record: &Record,
+    ) -> Option<RuleViolation> {
         let (origin, number) = delivered_message_id(cx, record)?;
         let last = &mut self.last[usize::from(record.node)][usize::from(origin)];
         let expected = *last + 1;
@@ -111,6 +147,9 @@ impl<P: Presentation> Check<P> for SenderOrder<P> {
             name_message(ctx, origin, number),
             name_message(ctx, origin, expected)
         );
-        Some(RuleViolation { explain, events: vec![id] })
+        Some(RuleViolation {
+            explain,
+            events: vec![id],
+        })
     }
 }

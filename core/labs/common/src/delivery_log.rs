@@ -24,7 +24,11 @@ pub trait LoggedItem {
 
 /// A name within a sentence. A single letter needs no quotes.
 fn in_sentence(name: String) -> String {
-    if name.chars().count() == 1 { name } else { quoted(&name) }
+    if name.chars().count() == 1 {
+        name
+    } else {
+        quoted(&name)
+    }
 }
 
 #[derive(Debug)]
@@ -45,12 +49,18 @@ pub struct DeliveryLog<'a, T> {
 
 impl<'a, T: LoggedItem> DeliveryLog<'a, T> {
     pub fn new(names: &'a [String]) -> Self {
-        DeliveryLog { names, by_process: names.iter().map(|_| Vec::new()).collect(), held_since_us: BTreeMap::new() }
+        DeliveryLog {
+            names,
+            by_process: names.iter().map(|_| Vec::new()).collect(),
+            held_since_us: BTreeMap::new(),
+        }
     }
 
     /// Notes that an item starts to wait at the record's process.
     pub fn hold(&mut self, record: &Record, id: ItemId) {
-        self.held_since_us.entry((record.node, id)).or_insert(record.at_us);
+        self.held_since_us
+            .entry((record.node, id))
+            .or_insert(record.at_us);
     }
 
     /// Forgets what waits at a process, which has lost its memory.
@@ -59,25 +69,45 @@ impl<'a, T: LoggedItem> DeliveryLog<'a, T> {
     }
 
     pub fn deliver(&mut self, id: RecordId, record: &Record, item: &'a T) {
-        let since_us = self.held_since_us.remove(&(record.node, item.id())).unwrap_or(record.at_us);
-        let delivery = Delivery { item, record: id, at_us: record.at_us, waited_us: record.at_us - since_us };
+        let since_us = self
+            .held_since_us
+            .remove(&(record.node, item.id()))
+            .unwrap_or(record.at_us);
+        let delivery = Delivery {
+            item,
+            record: id,
+            at_us: record.at_us,
+            waited_us: record.at_us - since_us,
+        };
         self.by_process[usize::from(record.node)].push(delivery);
     }
 
     /// The process that has made the latest delivery.
     pub fn latest_process(&self) -> Option<NodeId> {
-        let latest = (0..).zip(&self.by_process).filter_map(|(node, all)| Some((all.last()?.record, node)));
+        let latest = (0..)
+            .zip(&self.by_process)
+            .filter_map(|(node, all)| Some((all.last()?.record, node)));
         latest.max().map(|(_, node)| node)
     }
 
     fn latest_wait(&self, node: usize) -> Option<&Delivery<'a, T>> {
-        self.by_process[node].iter().rfind(|delivery| delivery.waited_us > 0)
+        self.by_process[node]
+            .iter()
+            .rfind(|delivery| delivery.waited_us > 0)
     }
 
     /// The cell of an empty queue. It recalls the last item that waited there.
     pub fn empty_queue_cell(&self, node: NodeId) -> Vec<Chip> {
-        let describe = |d: &Delivery<'_, T>| format!("({} waited {})", d.item.name(self.names), format_ms(d.waited_us));
-        let remark = self.latest_wait(node.into()).map(|delivery| Chip::muted(describe(delivery)));
+        let describe = |d: &Delivery<'_, T>| {
+            format!(
+                "({} waited {})",
+                d.item.name(self.names),
+                format_ms(d.waited_us)
+            )
+        };
+        let remark = self
+            .latest_wait(node.into())
+            .map(|delivery| Chip::muted(describe(delivery)));
         [Chip::muted("Empty")].into_iter().chain(remark).collect()
     }
 
@@ -100,7 +130,8 @@ impl<'a, T: LoggedItem> DeliveryLog<'a, T> {
     /// Names the items that are shown. Those with the same text also get their sender and number.
     fn distinct_names(&self, limit: usize) -> BTreeMap<ItemId, String> {
         let (mut names, mut uses) = (BTreeMap::new(), BTreeMap::<String, usize>::new());
-        for Delivery { item, .. } in (0..self.names.len()).flat_map(|node| self.shown(node, limit)) {
+        for Delivery { item, .. } in (0..self.names.len()).flat_map(|node| self.shown(node, limit))
+        {
             names.entry(item.id()).or_insert_with(|| {
                 let name = item.name(self.names);
                 if !item.is_multicast() {
@@ -120,7 +151,8 @@ impl<'a, T: LoggedItem> DeliveryLog<'a, T> {
         distinct
     }
 
-    /// The panel with the order of delivery at each process. `if_different` follows the finding that the orders differ.
+    /// The panel with the order of delivery at each process. `if_different` follows the finding
+    /// that the orders differ.
     pub fn panel<P: Protocol>(
         &self,
         prefix: &TracePrefix<'_, P>,
@@ -141,9 +173,15 @@ impl<'a, T: LoggedItem> DeliveryLog<'a, T> {
             }
             let ids = shown.iter().map(|delivery| delivery.item.id());
             chips.extend(ids.map(|id| Chip::new(&names[&id], ChipStyle::Filled, hues.of(id))));
-            let time = all.last().map_or_else(dash, |last| vec![Chip::muted(format_ms(last.at_us))]);
+            let time = all
+                .last()
+                .map_or_else(dash, |last| vec![Chip::muted(format_ms(last.at_us))]);
             ChipRow {
-                cells: vec![process_header(prefix.ctx, processes, node as NodeId), chips, time],
+                cells: vec![
+                    process_header(prefix.ctx, processes, node as NodeId),
+                    chips,
+                    time,
+                ],
                 is_current: self.latest_process() == Some(node as NodeId),
                 event: all.last().map(|last| last.record),
             }
@@ -156,7 +194,13 @@ impl<'a, T: LoggedItem> DeliveryLog<'a, T> {
             conclusion += " Earlier deliveries are left out.";
         }
         let rows = (0..processes.len()).map(row).collect();
-        Panel::chips("Deliveries", caption, &["Process", "Order of delivery", "Latest"], rows, conclusion.trim_start())
+        Panel::chips(
+            "Deliveries",
+            caption,
+            &["Process", "Order of delivery", "Latest"],
+            rows,
+            conclusion.trim_start(),
+        )
     }
 
     fn compare_orders<P: Protocol>(
@@ -165,8 +209,20 @@ impl<'a, T: LoggedItem> DeliveryLog<'a, T> {
         names: &BTreeMap<ItemId, String>,
         if_different: &str,
     ) -> String {
-        let name = |item: &T| in_sentence(names.get(&item.id()).cloned().unwrap_or_else(|| item.name(self.names)));
-        let multicasts = |all: &Vec<Delivery<'a, T>>| all.iter().map(|d| d.item).filter(|i| i.is_multicast()).collect();
+        let name = |item: &T| {
+            in_sentence(
+                names
+                    .get(&item.id())
+                    .cloned()
+                    .unwrap_or_else(|| item.name(self.names)),
+            )
+        };
+        let multicasts = |all: &Vec<Delivery<'a, T>>| {
+            all.iter()
+                .map(|d| d.item)
+                .filter(|i| i.is_multicast())
+                .collect()
+        };
         let orders: Vec<Vec<&T>> = self.by_process.iter().map(multicasts).collect();
         for (process, order) in self.names.iter().zip(&orders) {
             let mut seen = BTreeSet::new();
@@ -174,18 +230,34 @@ impl<'a, T: LoggedItem> DeliveryLog<'a, T> {
                 return format!("{process} has delivered {} more than once.", name(item));
             }
         }
-        let longest = orders.iter().max_by_key(|order| order.len()).filter(|order| !order.is_empty());
-        let Some(longest) = longest else { return "No multicast has been delivered yet.".into() };
-        if orders.iter().any(|order| order.iter().zip(longest).any(|(a, b)| a.id() != b.id())) {
+        let longest = orders
+            .iter()
+            .max_by_key(|order| order.len())
+            .filter(|order| !order.is_empty());
+        let Some(longest) = longest else {
+            return "No multicast has been delivered yet.".into();
+        };
+        if orders
+            .iter()
+            .any(|order| order.iter().zip(longest).any(|(a, b)| a.id() != b.id()))
+        {
             return format!("The orders differ. {if_different}");
         }
-        let behind = (0..).zip(&orders).filter(|(_, order)| order.len() < longest.len());
+        let behind = (0..)
+            .zip(&orders)
+            .filter(|(_, order)| order.len() < longest.len());
         let behind: Vec<NodeId> = behind.map(|(node, _)| node).collect();
         if !behind.is_empty() {
             let verb = if behind.len() == 1 { "is" } else { "are" };
-            format!("The orders agree so far. {} {verb} behind.", join_names(ctx, &behind, "and"))
+            format!(
+                "The orders agree so far. {} {verb} behind.",
+                join_names(ctx, &behind, "and")
+            )
         } else if longest.len() > NAMED_MAX {
-            format!("Every process has delivered the same {} multicasts in the same order.", longest.len())
+            format!(
+                "Every process has delivered the same {} multicasts in the same order.",
+                longest.len()
+            )
         } else {
             let order: Vec<String> = longest.iter().map(|item| name(item)).collect();
             format!("Every process has delivered {}.", order.join(", then "))

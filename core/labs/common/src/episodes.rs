@@ -1,7 +1,8 @@
 //! Episodes for labs that spread *items*: messages, multicasts or writes.
 //!
-//! An item's episode tells how far it gets. If a lost or waiting message arrives after another episode has begun, a
-//! [`CATCH_UP`] tells what that releases. So steps can be read in order, and a repair rewrites no earlier one.
+//! An item's episode tells how far it gets. If a lost or waiting message arrives after another
+//! episode has begun, a [`CATCH_UP`] tells what that releases. So steps can be read in order, and a
+//! repair rewrites no earlier one.
 
 mod facts;
 mod phrases;

@@ -32,24 +32,35 @@ pub struct LockTracker<K: Ord> {
 
 impl<K: Ord> Default for LockTracker<K> {
     fn default() -> Self {
-        LockTracker { holders: BTreeMap::new(), last_token: 0 }
+        LockTracker {
+            holders: BTreeMap::new(),
+            last_token: 0,
+        }
     }
 }
 
 impl<K: Ord> LockTracker<K> {
-    /// Records a grant, replacing the holder's previous hold on `lock`. Tokens must increase across all locks.
+    /// Records a grant, replacing the holder's previous hold on `lock`. Tokens must increase across
+    /// all locks.
     pub fn grant(&mut self, lock: K, holder: Holder, token: u32) -> Option<GrantError> {
         let holders = self.holders.entry(lock).or_default();
         holders.retain(|h| h.who != holder.who);
-        let conflict = holders.iter().find(|h| !h.shared || !holder.shared).copied();
+        let conflict = holders
+            .iter()
+            .find(|h| !h.shared || !holder.shared)
+            .copied();
         holders.push(holder);
         let last = std::mem::replace(&mut self.last_token, token);
-        conflict.map(GrantError::Clash).or_else(|| (token <= last).then_some(GrantError::Token(last)))
+        conflict
+            .map(GrantError::Clash)
+            .or_else(|| (token <= last).then_some(GrantError::Token(last)))
     }
 
     /// Releases `owner`'s hold on `lock` if command `up_to_serial` or an earlier one took it.
     pub fn release(&mut self, lock: &K, owner: NodeId, up_to_serial: u32) {
-        let Some(holders) = self.holders.get_mut(lock) else { return };
+        let Some(holders) = self.holders.get_mut(lock) else {
+            return;
+        };
         holders.retain(|h| h.who != owner || h.serial > up_to_serial);
         if holders.is_empty() {
             self.holders.remove(lock);

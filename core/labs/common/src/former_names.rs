@@ -1,16 +1,21 @@
-//! What released versions called things that have since been reworded. Scripts, links and guides still use these forms.
+//! What released versions called things that have since been reworded. Scripts, links and guides
+//! still use these forms.
 
 use lightcone_spec::LegacyName::{self, Caption, Field, Phrase};
 use lightcone_trace::frame::Panel;
 
-/// Gives the columns of a table, or the lists of a panel, the headings under which scripts look them up.
+/// Gives the columns of a table, or the lists of a panel, the headings under which scripts look
+/// them up.
 pub fn with_former_headings(mut panel: Panel, former: &[&str]) -> Panel {
     let headings: Vec<&mut String> = match &mut panel {
         Panel::Table { columns, .. } => columns.iter_mut().collect(),
         Panel::Lists { lists, .. } => lists.iter_mut().map(|(heading, _)| heading).collect(),
         _ => Vec::new(),
     };
-    debug_assert!(headings.is_empty() || headings.len() == former.len(), "the released panel has other columns");
+    debug_assert!(
+        headings.is_empty() || headings.len() == former.len(),
+        "the released panel has other columns"
+    );
     for (heading, former) in headings.into_iter().zip(former) {
         *heading = (*former).into();
     }
@@ -43,7 +48,11 @@ pub const FORMER_NAMES: &[LegacyName] = &[
     Phrase("", "restarts from disk", "restarts from its disk"),
     Phrase("", "resumes", "goes on"),
     Phrase("", "a frame carrying", "a frame with"),
-    Phrase("", "{} receives {} from {} and holds it back", "{} receives {} held from {}"),
+    Phrase(
+        "",
+        "{} receives {} from {} and holds it back",
+        "{} receives {} held from {}",
+    ),
     Phrase("", " delivers ", ": deliver "),
     Phrase("", "clear all faults", "end all faults"),
     Phrase("", "the link is unreliable", "the link lost it"),
@@ -52,7 +61,11 @@ pub const FORMER_NAMES: &[LegacyName] = &[
     Phrase("causal-kv", "missing ", "no: lacks "),
     Phrase("causal-kv", "{}, {} wins", "{}, {} stays"),
     Phrase("causal-kv", "unknown: no reply", "unknown: no answer"),
-    Phrase("causal-multicast", "{}duplicate {} ignored{}", "{}{} again: dropped{}"),
+    Phrase(
+        "causal-multicast",
+        "{}duplicate {} ignored{}",
+        "{}{} again: dropped{}",
+    ),
     Phrase("causal-multicast", " (direct): ", " to one: "),
     Phrase("mesi", ", needs BusRdX", ", wants BusRdX"),
     Phrase("mesi", " upgraded", " is yours"),
@@ -63,7 +76,11 @@ pub const FORMER_NAMES: &[LegacyName] = &[
     Phrase("mesi", "no owner left", "nobody owns it now"),
     Phrase("mesi", "false-sharing miss", "miss by false sharing"),
     Phrase("program/chain-replication", "failed({}){}", "failed{-}{}"),
-    Phrase("program/chandy-lamport", "money({}, {}){}", "money({}){-}{}"),
+    Phrase(
+        "program/chandy-lamport",
+        "money({}, {}){}",
+        "money({}){-}{}",
+    ),
     Phrase("program/paxos", "accepted({}, {}){}", "accepted({}){-}{}"),
     Phrase("program/three-phase-commit", "canCommit", "xact"),
     Phrase("program/three-phase-commit", "preCommit", "move(prepared)"),
@@ -71,10 +88,18 @@ pub const FORMER_NAMES: &[LegacyName] = &[
     Phrase("program/three-phase-commit", "doAbort", "do(abort)"),
     Phrase("program/three-phase-commit", "state({}){}", "ack{-}{}"),
     Phrase("program/three-phase-commit", "pre-committed", "prepared"),
-    Phrase("program/three-phase-commit", "poll timeout", "phase timeout"),
+    Phrase(
+        "program/three-phase-commit",
+        "poll timeout",
+        "phase timeout",
+    ),
     Phrase("program/three-phase-commit", "poll", "move(wait)"),
     Phrase("program/token-ring", "token({}){}", "token{-}{}"),
-    Phrase("queue", "visibility timeout expired", "visibility timeout over"),
+    Phrase(
+        "queue",
+        "visibility timeout expired",
+        "visibility timeout over",
+    ),
     Phrase("queue", ": waiting", ": waits"),
     Phrase("queue", ": processing", ": works"),
     Phrase("queue", ": acknowledging", ": acks"),
@@ -88,8 +113,16 @@ pub const FORMER_NAMES: &[LegacyName] = &[
     Phrase("raft-lock", "'s lease expires", "'s lease is over"),
     Phrase("raft-lock", "lease expired", "lease over: lets go"),
     Phrase("total-order", "(no other processes)", "to nobody else"),
-    Phrase("zk-lock", "{}rejected: has seen {} from {}", "{}rejected: {} was here from {}"),
-    Phrase("zk-lock", "{}rejected: has seen {}", "{}rejected: {} was here"),
+    Phrase(
+        "zk-lock",
+        "{}rejected: has seen {} from {}",
+        "{}rejected: {} was here from {}",
+    ),
+    Phrase(
+        "zk-lock",
+        "{}rejected: has seen {}",
+        "{}rejected: {} was here",
+    ),
     Phrase("zk-lock", "requests a session", "wants a session"),
     Phrase("zk-lock", "{}session {} for {}?{}", "{}session {} at {}?{}"),
     Phrase("zk-lock", "1 child ", "1 children "),
@@ -98,21 +131,28 @@ pub const FORMER_NAMES: &[LegacyName] = &[
     Phrase("zk-lock", "{}elected", "{}is to lead"),
     Phrase("zk-lock", "{}rejected: {} by {}", "{}rejected: {} of {}"),
     Phrase("zk-lock", "{}accepted: {} by {}", "{}accepted: {} of {}"),
-    Caption("figure-8", "(a)", "S1 leads in term 1, and its entry is on S1 and S2 alone: two of five."),
+    Caption(
+        "figure-8",
+        "(a)",
+        "S1 leads in term 1, and its entry is on S1 and S2 alone: two of five.",
+    ),
     Caption(
         "figure-8",
         "(b)",
-        "S1 is down. S5 has won term 2 with the votes of S3 and S4, and has an entry of its own at the same index.",
+        "S1 is down. S5 has won term 2 with the votes of S3 and S4, and has an entry of its own \
+         at the same index.",
     ),
     Caption(
         "figure-8",
         "(c)",
-        "S5 is down. S1 leads again, in term 3, and brings its entry of term 1 to S3: now it is on a majority, and still not committed.",
+        "S5 is down. S1 leads again, in term 3, and brings its entry of term 1 to S3: now it is \
+         on a majority, and still not committed.",
     ),
     Caption(
         "figure-8",
         "(d)",
-        "S1 is down. S5 wins term 4, since its entry of term 2 is newer than theirs, and overwrites the entry that was on a majority.",
+        "S1 is down. S5 wins term 4, since its entry of term 2 is newer than theirs, and \
+         overwrites the entry that was on a majority.",
     ),
     Caption(
         "figure-8-e",
@@ -122,6 +162,7 @@ pub const FORMER_NAMES: &[LegacyName] = &[
     Caption(
         "figure-8-e",
         "(e)",
-        "The entry of its own term is on a majority too. That commits both, and S5 cannot win any more: its last term is older.",
+        "The entry of its own term is on a majority too. That commits both, and S5 cannot win any \
+         more: its last term is older.",
     ),
 ];

@@ -1,4 +1,5 @@
-//! Diagram hints for labs that hold messages back: each item has a colour, and bands name the items that wait.
+//! Diagram hints for labs that hold messages back: each item has a colour, and bands name the items
+//! that wait.
 
 use lightcone_base::format::shorten;
 use lightcone_trace::NodeId;
@@ -9,8 +10,8 @@ use std::collections::{BTreeMap, BTreeSet};
 const CHIP_CHARS_MAX: usize = 12;
 /// A band counts more items than this instead of naming them.
 const NAMED_MAX: usize = 3;
-/// This many items take their colours in turn. Later ones take them from their ids, so that a panel need not read a
-/// whole long run to find a colour.
+/// This many items take their colours in turn. Later ones take them from their ids, so that a panel
+/// need not read a whole long run to find a colour.
 const COLOURED_IN_TURN_MAX: usize = 240;
 
 /// A multicast or a write, by its origin and its number there.
@@ -34,8 +35,15 @@ pub struct HeldBack {
 /// A name that is short enough for a chip. It is cut after a word if it has several.
 pub fn chip_text(name: &str) -> String {
     // An ellipsis is no shorter than one more character.
-    let short = shorten(name, CHIP_CHARS_MAX + usize::from(name.chars().count() == CHIP_CHARS_MAX + 1));
-    match short.strip_suffix('…').filter(|_| short != name).and_then(|cut| cut.rsplit_once(' ')) {
+    let short = shorten(
+        name,
+        CHIP_CHARS_MAX + usize::from(name.chars().count() == CHIP_CHARS_MAX + 1),
+    );
+    match short
+        .strip_suffix('…')
+        .filter(|_| short != name)
+        .and_then(|cut| cut.rsplit_once(' '))
+    {
         Some((words, _)) if words.len() > 3 => format!("{}…", words.trim_end_matches([',', ' '])),
         _ => short,
     }
@@ -43,7 +51,11 @@ pub fn chip_text(name: &str) -> String {
 
 /// The colour of the `index`th item of a run.
 fn item_hue((origin, number): ItemId, index: usize) -> Hue {
-    Hue::of_item(if index < COLOURED_IN_TURN_MAX { index } else { usize::from(origin) + usize::from(number as u16) })
+    Hue::of_item(if index < COLOURED_IN_TURN_MAX {
+        index
+    } else {
+        usize::from(origin) + usize::from(number as u16)
+    })
 }
 
 /// The diagram's colours of the items, for panels.
@@ -74,7 +86,13 @@ impl HeldBack {
     /// Looks up an item. A new one gets `name` and the next colour.
     pub fn introduce(&mut self, id: ItemId, name: impl FnOnce() -> String) -> Item {
         let hue = item_hue(id, self.items.len());
-        self.items.entry(id).or_insert_with(|| Item { name: chip_text(&name()), hue }).clone()
+        self.items
+            .entry(id)
+            .or_insert_with(|| Item {
+                name: chip_text(&name()),
+                hue,
+            })
+            .clone()
     }
 
     pub fn item(&self, id: ItemId) -> Option<&Item> {
@@ -86,12 +104,18 @@ impl HeldBack {
         self.waiting.entry(node).or_default().insert(id);
     }
 
-    /// The callout for an item that has waited for the previous delivery, such as "x, then y". Call it before
-    /// [`HeldBack::deliver`].
+    /// The callout for an item that has waited for the previous delivery, such as "x, then y". Call
+    /// it before [`HeldBack::deliver`].
     pub fn release_callout(&self, node: NodeId, id: ItemId) -> Option<Hint> {
-        let previous =
-            self.last_delivered.get(&node).filter(|_| self.waiting.get(&node).is_some_and(|all| all.contains(&id)))?;
-        Some(Hint::Callout(format!("{}, then {}", self.item(*previous)?.name, self.item(id)?.name)))
+        let previous = self
+            .last_delivered
+            .get(&node)
+            .filter(|_| self.waiting.get(&node).is_some_and(|all| all.contains(&id)))?;
+        Some(Hint::Callout(format!(
+            "{}, then {}",
+            self.item(*previous)?.name,
+            self.item(id)?.name
+        )))
     }
 
     /// Ends an item's wait, and returns the chip for its delivery.
@@ -107,24 +131,46 @@ impl HeldBack {
         self.waiting.remove(&node);
     }
 
-    /// The band that names what waits at a process, such as "A and B wait". `cause` is what they wait for.
+    /// The band that names what waits at a process, such as "A and B wait". `cause` is what they
+    /// wait for.
     pub fn band(&self, node: NodeId, cause: Option<&str>) -> Option<BandHint> {
-        let waiting = self.waiting.get(&node).filter(|waiting| !waiting.is_empty())?;
+        let waiting = self
+            .waiting
+            .get(&node)
+            .filter(|waiting| !waiting.is_empty())?;
         let count = waiting.len();
         let counted = format!("{count} {}", if count == 1 { "waits" } else { "wait" });
         if count > NAMED_MAX {
-            return Some(BandHint::new(Hue::Amber, &[&format!("{count} messages wait"), &counted]));
+            return Some(BandHint::new(
+                Hue::Amber,
+                &[&format!("{count} messages wait"), &counted],
+            ));
         }
-        let names: Vec<&str> = waiting.iter().filter_map(|id| Some(self.item(*id)?.name.as_str())).collect();
+        let names: Vec<&str> = waiting
+            .iter()
+            .filter_map(|id| Some(self.item(*id)?.name.as_str()))
+            .collect();
         let sentence = match names.split_last()? {
             (only, []) => format!("{only} waits"),
             (last, others) => format!("{} and {last} wait", others.join(", ")),
         };
-        let shortest = if count == 1 { names[0].to_string() } else { counted };
-        let longest =
-            cause.map(|cause| [format!("{sentence} in the buffer for {cause}"), format!("{sentence} for {cause}")]);
+        let shortest = if count == 1 {
+            names[0].to_string()
+        } else {
+            counted
+        };
+        let longest = cause.map(|cause| {
+            [
+                format!("{sentence} in the buffer for {cause}"),
+                format!("{sentence} for {cause}"),
+            ]
+        });
         Some(BandHint {
-            wordings: longest.into_iter().flatten().chain([sentence, shortest]).collect(),
+            wordings: longest
+                .into_iter()
+                .flatten()
+                .chain([sentence, shortest])
+                .collect(),
             hue: Hue::Amber,
             ..BandHint::default()
         })

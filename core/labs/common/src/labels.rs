@@ -27,7 +27,11 @@ pub fn shorten(text: &str) -> String {
 
 /// The name of a key, queue, lock or node, in quotes unless it is a single word.
 pub fn quote_name(text: &str) -> String {
-    if text.is_empty() || text.contains(char::is_whitespace) { quoted(text) } else { text.into() }
+    if text.is_empty() || text.contains(char::is_whitespace) {
+        quoted(text)
+    } else {
+        text.into()
+    }
 }
 
 /// Like [`quote_name`], shortened for a label.
@@ -47,13 +51,22 @@ pub enum Quoting {
 impl Quoting {
     /// The text, quoted if quoting is on.
     pub fn text(self, text: String) -> String {
-        if self == Quoting::On { quoted(&text) } else { text }
+        if self == Quoting::On {
+            quoted(&text)
+        } else {
+            text
+        }
     }
 
-    /// A JSON value, cut down by `shorten`. Only strings are quoted, so that 1 and "1" stay distinct.
+    /// A JSON value, cut down by `shorten`. Only strings are quoted, so that 1 and "1" stay
+    /// distinct.
     pub fn value(self, value: &Payload, shorten: fn(&str) -> String) -> String {
         let text = shorten(&value.display_text());
-        if value.json().starts_with('"') { self.text(text) } else { text }
+        if value.json().starts_with('"') {
+            self.text(text)
+        } else {
+            text
+        }
     }
 }
 
@@ -70,7 +83,9 @@ pub fn vector_json<P: Protocol>(ctx: &Context<P>, vector: &[u32]) -> String {
 pub fn join_names<P: Protocol>(ctx: &Context<P>, nodes: &[NodeId], conjunction: &str) -> String {
     let names: Vec<&str> = nodes.iter().map(|&node| ctx.name(node)).collect();
     match names.split_last() {
-        Some((last, rest)) if !rest.is_empty() => format!("{} {conjunction} {last}", rest.join(", ")),
+        Some((last, rest)) if !rest.is_empty() => {
+            format!("{} {conjunction} {last}", rest.join(", "))
+        }
         _ => names.concat(),
     }
 }

@@ -1,8 +1,15 @@
-//! Building blocks for labs: process names, the client side of a request, text helpers and generic checks.
+//! Building blocks for labs: process names, the client side of a request, text helpers and generic
+//! checks.
 //!
-//! All parts are optional. None depends on a particular lab: checks take the lab-specific parts as functions.
-//! `docs/adding-a-lab.md` explains when to use each part.
-#![cfg_attr(not(test), deny(clippy::float_arithmetic, reason = "results must be the same on every platform"))]
+//! All parts are optional. None depends on a particular lab: checks take the lab-specific parts as
+//! functions. `docs/adding-a-lab.md` explains when to use each part.
+#![cfg_attr(
+    not(test),
+    deny(
+        clippy::float_arithmetic,
+        reason = "results must be the same on every platform"
+    )
+)]
 
 pub mod chips;
 pub mod client;

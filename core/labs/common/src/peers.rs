@@ -7,7 +7,8 @@ use lightcone_spec::{Operation, Param, ParamType, Values};
 use lightcone_trace::NodeId;
 use std::sync::Arc;
 
-/// Maximum group size: one letter per process, as in textbook figures, and few enough for a readable diagram.
+/// Maximum group size: one letter per process, as in textbook figures, and few enough for a
+/// readable diagram.
 pub const PROCESSES_MAX: u64 = 26;
 
 /// Maximum initial clock value: enough for exercises, and far from overflow.
@@ -38,15 +39,17 @@ pub fn processes(size: usize) -> Vec<ProcessInfo> {
 /// A clock with a component for each process.
 pub type Vector = Arc<[u32]>;
 
-/// Parses initial vector clocks such as `{"P1": [2, 0, 0]}`; the default is zero. Fails if one process knows of more
-/// events of another than that process has counted.
+/// Parses initial vector clocks such as `{"P1": [2, 0, 0]}`; the default is zero. Fails if one
+/// process knows of more events of another than that process has counted.
 pub fn initial_vectors(given: Values<'_>, size: usize) -> Result<Vec<Vector>, InvalidValue> {
     let read = |payload: &Payload| -> Result<Vec<Vector>, InputError> {
         let mut all = vec![vec![0; size]; size];
         let doc = JsonValue::parse(payload.json())?;
         let mut object = doc.object()?;
         for (i, vector) in all.iter_mut().enumerate() {
-            let Some(given) = object.take(&format!("P{}", i + 1)) else { continue };
+            let Some(given) = object.take(&format!("P{}", i + 1)) else {
+                continue;
+            };
             let list = given.list()?;
             if list.len() != size {
                 return given.error(format!("expected one number per process, {size} in total"));
@@ -59,7 +62,9 @@ pub fn initial_vectors(given: Values<'_>, size: usize) -> Result<Vec<Vector>, In
         for (i, vector) in all.iter().enumerate() {
             if let Some(k) = (0..size).find(|&k| vector[k] > all[k][k]) {
                 let (i, k, known, actual) = (i + 1, k + 1, vector[k], all[k][k]);
-                return doc.error(format!("P{i}'s component for P{k} is {known}, but P{k}'s own is only {actual}"));
+                return doc.error(format!(
+                    "P{i}'s component for P{k} is {known}, but P{k}'s own is only {actual}"
+                ));
             }
         }
         Ok(all.into_iter().map(Vector::from).collect())
@@ -85,7 +90,12 @@ pub fn initial_counters(given: Values<'_>, size: usize) -> Result<Vec<u32>, Inva
 
 /// The operation that causes a local event.
 pub const fn local_operation(description: &'static str) -> Operation {
-    Operation { name: "local", at: &[], args: &[], says: description }
+    Operation {
+        name: "local",
+        at: &[],
+        args: &[],
+        says: description,
+    }
 }
 
 /// Sends a message to all other processes as one event. Panics if there are none.
@@ -97,7 +107,9 @@ pub fn send_to_others<P: Protocol>(
     write: Option<P::Write>,
     out: &mut Out<P>,
 ) {
-    let others: Vec<NodeId> = (0..ctx.processes() as NodeId).filter(|&node| node != me).collect();
+    let others: Vec<NodeId> = (0..ctx.processes() as NodeId)
+        .filter(|&node| node != me)
+        .collect();
     send_to_all(others[0], &others[1..], message, note, write, out);
 }
 
@@ -117,7 +129,11 @@ pub fn send_to_all<P: Protocol>(
 }
 
 /// Parses the `to` argument, a list of distinct process names. `[]` means all other processes.
-pub fn parse_receivers<P: Protocol>(ctx: &Context<P>, me: NodeId, to: &Payload) -> Result<Vec<NodeId>, InvalidValue> {
+pub fn parse_receivers<P: Protocol>(
+    ctx: &Context<P>,
+    me: NodeId,
+    to: &Payload,
+) -> Result<Vec<NodeId>, InvalidValue> {
     let read = || -> Result<Vec<NodeId>, InputError> {
         let doc = JsonValue::parse(to.json())?;
         let mut nodes = Vec::new();
@@ -132,6 +148,10 @@ pub fn parse_receivers<P: Protocol>(ctx: &Context<P>, me: NodeId, to: &Payload) 
         Ok(nodes)
     };
     let named = read().map_err(|e| ("to", e.what))?;
-    let others = || (0..ctx.processes() as NodeId).filter(|&node| node != me).collect();
+    let others = || {
+        (0..ctx.processes() as NodeId)
+            .filter(|&node| node != me)
+            .collect()
+    };
     Ok(if named.is_empty() { others() } else { named })
 }

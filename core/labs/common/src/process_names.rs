@@ -5,13 +5,27 @@ use lightcone_trace::NodeId;
 use std::ops::Range;
 
 /// Processes of one role, numbered from 1: `S1`, `S2` and so on.
-pub fn numbered(prefix: &str, role: &'static str, count: usize) -> impl Iterator<Item = ProcessInfo> {
-    (1..=count).map(move |i| ProcessInfo { name: format!("{prefix}{i}"), role })
+pub fn numbered(
+    prefix: &str,
+    role: &'static str,
+    count: usize,
+) -> impl Iterator<Item = ProcessInfo> {
+    (1..=count).map(move |i| ProcessInfo {
+        name: format!("{prefix}{i}"),
+        role,
+    })
 }
 
 /// Up to 26 processes of one role, named by letter: `client_A`, `client_B` and so on.
-pub fn lettered(prefix: &str, role: &'static str, count: usize) -> impl Iterator<Item = ProcessInfo> {
-    ('A'..='Z').take(count).map(move |letter| ProcessInfo { name: format!("{prefix}{letter}"), role })
+pub fn lettered(
+    prefix: &str,
+    role: &'static str,
+    count: usize,
+) -> impl Iterator<Item = ProcessInfo> {
+    ('A'..='Z').take(count).map(move |letter| ProcessInfo {
+        name: format!("{prefix}{letter}"),
+        role,
+    })
 }
 
 /// The number of servers. Servers have the lowest node ids; all other processes are clients.
@@ -41,7 +55,8 @@ impl Servers {
         self.0 as u32 / 2 + 1
     }
 
-    /// The server for a client's attempt number `attempt`, from 0. Round robin, with starting points staggered by client.
+    /// The server for a client's attempt number `attempt`, from 0. Round robin, with starting
+    /// points staggered by client.
     pub fn for_attempt(self, client: NodeId, attempt: u32) -> NodeId {
         ((usize::from(client) - self.0 + attempt as usize) % self.0) as NodeId
     }

@@ -16,7 +16,8 @@ pub enum SequencePosition {
 
 /// Extracts a position and its value from a record; `None` for unrelated records.
 pub type Extractor<P, T> = fn(&CheckContext<'_, P>, &Record) -> Option<(SequencePosition, T)>;
-/// Describes a mismatch, given the position, the first process with its value, and the process that disagrees.
+/// Describes a mismatch, given the position, the first process with its value, and the process that
+/// disagrees.
 pub type MismatchText<P, T> = fn(&CheckContext<'_, P>, usize, (NodeId, &T), (NodeId, &T)) -> String;
 
 /// The first value seen at a position.
@@ -38,13 +39,26 @@ pub struct SamePrefix<P: Protocol, T> {
 }
 
 impl<P: Protocol, T> SamePrefix<P, T> {
-    pub fn new(extract: Extractor<P, T>, describe_mismatch: MismatchText<P, T>) -> SamePrefix<P, T> {
-        SamePrefix { first_values: SharedVec::default(), next_positions: BTreeMap::new(), extract, describe_mismatch }
+    pub fn new(
+        extract: Extractor<P, T>,
+        describe_mismatch: MismatchText<P, T>,
+    ) -> SamePrefix<P, T> {
+        SamePrefix {
+            first_values: SharedVec::default(),
+            next_positions: BTreeMap::new(),
+            extract,
+            describe_mismatch,
+        }
     }
 }
 
 impl<P: Protocol, T: PartialEq + Clone> Check<P> for SamePrefix<P, T> {
-    fn observe(&mut self, cx: &CheckContext<'_, P>, id: RecordId, record: &Record) -> Option<RuleViolation> {
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, P>,
+        id: RecordId,
+        record: &Record,
+    ) -> Option<RuleViolation> {
         let (position, value) = (self.extract)(cx, record)?;
         let position = match position {
             SequencePosition::At(position) => position,
@@ -55,11 +69,26 @@ impl<P: Protocol, T: PartialEq + Clone> Check<P> for SamePrefix<P, T> {
             }
         };
         if position == self.first_values.len() {
-            self.first_values.push(FirstValue { record: id, node: record.node, value });
+            self.first_values.push(FirstValue {
+                record: id,
+                node: record.node,
+                value,
+            });
             return None;
         }
-        let first = self.first_values.get(position).filter(|first| first.value != value)?;
-        let explain = (self.describe_mismatch)(cx, position, (first.node, &first.value), (record.node, &value));
-        Some(RuleViolation { explain, events: vec![first.record, id] })
+        let first = self
+            .first_values
+            .get(position)
+            .filter(|first| first.value != value)?;
+        let explain = (self.describe_mismatch)(
+            cx,
+            position,
+            (first.node, &first.value),
+            (record.node, &value),
+        );
+        Some(RuleViolation {
+            explain,
+            events: vec![first.record, id],
+        })
     }
 }

@@ -1,11 +1,12 @@
 //! The bus and main memory. The bus serves one transaction at a time.
 //!
-//! In MOESI, memory may be stale for a shared line, which its owner then supplies. The bus tracks the owners, much as
-//! the Synapse machine keeps a bit per line in memory (Frank 1984, "Tightly Coupled Multiprocessor System Speeds Memory
-//! Access Times"). If an owner crashes, a `Rescue` transaction copies the line from a sharer into memory.
+//! In MOESI, memory may be stale for a shared line, which its owner then supplies. The bus tracks
+//! the owners, much as the Synapse machine keeps a bit per line in memory (Frank 1984, "Tightly
+//! Coupled Multiprocessor System Speeds Memory Access Times"). If an owner crashes, a `Rescue`
+//! transaction copies the line from a sharer into memory.
 //!
-//! All bus state is durable. A commit and its memory update are written together with their record. After a crash the
-//! bus resends its unanswered messages.
+//! All bus state is durable. A commit and its memory update are written together with their record.
+//! After a crash the bus resends its unanswered messages.
 
 mod commit;
 
@@ -13,7 +14,9 @@ use super::cache::arm_retry;
 use super::line::{Line, LineContent};
 use super::note::{BusNote, TransactionEnd, TransactionStart};
 use super::setup::{Arbitration, Setup};
-use super::{BusStats, Ctx, Disk, DiskChange, Effects, Mesi, Message, Note, SnoopResponse, Timer, Txn, Write};
+use super::{
+    BusStats, Ctx, Disk, DiskChange, Effects, Mesi, Message, Note, SnoopResponse, Timer, Txn, Write,
+};
 use lightcone_coherence::{LineState, Supplier, Transaction};
 use lightcone_protocol::{CrashNotice, Input};
 use lightcone_trace::NodeId;
@@ -74,7 +77,8 @@ pub(super) struct OpenTransaction {
     pub(super) txn: Txn,
     pub(super) request: TransactionRequest,
     pub(super) phase: BusPhase,
-    /// Each cache's snoop response: `None` while awaited, `Answer::NO_COPY` if the cache is not snooped.
+    /// Each cache's snoop response: `None` while awaited, `Answer::NO_COPY` if the cache is not
+    /// snooped.
     pub(super) snoop_responses: Vec<Option<SnoopResponse>>,
     /// The requester has crashed, or there is none.
     requester_crashed: bool,
@@ -109,8 +113,19 @@ impl Bus {
             let owned = cache.iter().filter(|start| start.state == LineState::O);
             owned.map(move |start| (start.line.clone(), i as NodeId))
         });
-        let peers = vec![CachePeer { incarnation: 1, served_serial: 0, is_up: true }; setup.caches];
-        Bus { peers, owners: owned.collect(), ..Bus::default() }
+        let peers = vec![
+            CachePeer {
+                incarnation: 1,
+                served_serial: 0,
+                is_up: true
+            };
+            setup.caches
+        ];
+        Bus {
+            peers,
+            owners: owned.collect(),
+            ..Bus::default()
+        }
     }
 
     pub(super) fn is_idle(&self) -> bool {
@@ -119,22 +134,35 @@ impl Bus {
 }
 
 impl OpenTransaction {
-    /// The cache that supplies the line: the one that must, or else the first that may. In MOESI with memory as the
-    /// supplier of clean lines, a shared copy is used only if the line has lost its owner.
+    /// The cache that supplies the line: the one that must, or else the first that may. In MOESI
+    /// with memory as the supplier of clean lines, a shared copy is used only if the line has lost
+    /// its owner.
     fn supplier(&self, setup: &Setup, is_orphaned: bool) -> Option<(NodeId, &SnoopResponse)> {
         let responses = self.snoop_responses.iter().enumerate();
         let with_data = responses.filter_map(|(i, answer)| Some((i as NodeId, answer.as_ref()?)));
-        let with_data: Vec<(NodeId, &SnoopResponse)> =
-            with_data.filter(|(_, answer)| answer.content.is_some()).collect();
+        let with_data: Vec<(NodeId, &SnoopResponse)> = with_data
+            .filter(|(_, answer)| answer.content.is_some())
+            .collect();
         let must_supply = |answer: &SnoopResponse| {
-            answer.flush || answer.previous_state.is_dirty() || answer.previous_state == LineState::F
+            answer.flush
+                || answer.previous_state.is_dirty()
+                || answer.previous_state == LineState::F
         };
-        let may_supply = !setup.protocol().has_owner() || setup.coherence.supplier == Supplier::Cache || is_orphaned;
-        with_data.iter().find(|(_, answer)| must_supply(answer)).or(with_data.first().filter(|_| may_supply)).copied()
+        let may_supply = !setup.protocol().has_owner()
+            || setup.coherence.supplier == Supplier::Cache
+            || is_orphaned;
+        with_data
+            .iter()
+            .find(|(_, answer)| must_supply(answer))
+            .or(with_data.first().filter(|_| may_supply))
+            .copied()
     }
 
     fn is_shared(&self) -> bool {
-        self.snoop_responses.iter().flatten().any(|answer| answer.previous_state.is_valid())
+        self.snoop_responses
+            .iter()
+            .flatten()
+            .any(|answer| answer.previous_state.is_valid())
     }
 }
 
@@ -143,19 +171,44 @@ pub(super) fn step(ctx: &Ctx, disk: &Disk, input: Input<'_, Mesi>, out: &mut Eff
     match input {
         Input::Message {
             from,
-            message: Message::Request { life: incarnation, serial, transaction, line, content },
+            message:
+                Message::Request {
+                    life: incarnation,
+                    serial,
+                    transaction,
+                    line,
+                    content,
+                },
         } => {
             let (line, content) = (line.clone(), content.clone());
-            let request =
-                TransactionRequest { requester: from, serial: *serial, transaction: *transaction, line, content };
+            let request = TransactionRequest {
+                requester: from,
+                serial: *serial,
+                transaction: *transaction,
+                line,
+                content,
+            };
             step.on_request(*incarnation, request);
         }
-        Input::Message { from, message: Message::Answer { txn, life: incarnation, answer } } => {
+        Input::Message {
+            from,
+            message:
+                Message::Answer {
+                    txn,
+                    life: incarnation,
+                    answer,
+                },
+        } => {
             step.on_snoop_response(from, *incarnation, *txn, answer);
         }
-        Input::Message { from, message: Message::Done { txn, life: incarnation } } => {
-            step.on_done(from, *incarnation, *txn)
-        }
+        Input::Message {
+            from,
+            message:
+                Message::Done {
+                    txn,
+                    life: incarnation,
+                },
+        } => step.on_done(from, *incarnation, *txn),
         Input::Timeout(Timer::Retry) => step.on_retry(),
         Input::Timeout(Timer::Turn) => step.on_phase_timer(),
         Input::Message { message, .. } => {
@@ -171,7 +224,11 @@ pub(super) fn on_crash(ctx: &Ctx, disk: &Disk, crash: CrashNotice, out: &mut Eff
     step.note.crashed_cache = Some(crash.node);
     let peer = &mut step.bus.peers[usize::from(crash.node)];
     if crash.just_now || peer.is_up {
-        *peer = CachePeer { incarnation: peer.incarnation + 1, served_serial: 0, is_up: false };
+        *peer = CachePeer {
+            incarnation: peer.incarnation + 1,
+            served_serial: 0,
+            is_up: false,
+        };
     }
     step.handle_cache_loss(crash.node);
     step.finish();
@@ -205,21 +262,32 @@ impl<'a> BusStep<'a> {
     fn new(ctx: &'a Ctx, disk: &'a Disk, out: &'a mut Effects) -> BusStep<'a> {
         let stats = disk.bus_stats;
         let note = BusNote::default();
-        BusStep { ctx, bus: disk.bus.clone(), stats, memory: &disk.memory, note, should_commit: false, out }
+        BusStep {
+            ctx,
+            bus: disk.bus.clone(),
+            stats,
+            memory: &disk.memory,
+            note,
+            should_commit: false,
+            out,
+        }
     }
 
     /// Persists the bus state and commits the open transaction if it is due.
     fn finish(mut self) {
         let note = std::mem::take(&mut self.note);
-        let has_note = note.ended.is_some() || note.started.is_some() || note.crashed_cache.is_some();
+        let has_note =
+            note.ended.is_some() || note.started.is_some() || note.crashed_cache.is_some();
         let write = Write(DiskChange::Bus(Box::new((self.bus.clone(), self.stats))));
-        self.out.annotate_input(has_note.then_some(Note::Bus(note)), Some(write));
+        self.out
+            .annotate_input(has_note.then_some(Note::Bus(note)), Some(write));
         if self.should_commit {
             self.commit();
         }
     }
 
-    /// Returns false for a message sent before its cache's last restart. A higher boot count implies a crash.
+    /// Returns false for a message sent before its cache's last restart. A higher boot count
+    /// implies a crash.
     fn accept_message(&mut self, from: NodeId, incarnation: u32) -> bool {
         let peer = &mut self.bus.peers[usize::from(from)];
         if incarnation < peer.incarnation {
@@ -227,7 +295,11 @@ impl<'a> BusStep<'a> {
         }
         let restarted = incarnation > peer.incarnation;
         if restarted {
-            *peer = CachePeer { incarnation, served_serial: 0, is_up: true };
+            *peer = CachePeer {
+                incarnation,
+                served_serial: 0,
+                is_up: true,
+            };
         }
         peer.is_up = true;
         if restarted {
@@ -256,18 +328,34 @@ impl<'a> BusStep<'a> {
 
     /// Queues a request, replacing any older one from the same cache.
     fn enqueue(&mut self, request: TransactionRequest) {
-        match self.bus.queue.iter_mut().find(|waiting| waiting.requester == request.requester) {
+        match self
+            .bus
+            .queue
+            .iter_mut()
+            .find(|waiting| waiting.requester == request.requester)
+        {
             Some(waiting) if waiting.serial < request.serial => *waiting = request,
             Some(_) => {}
             None => self.bus.queue.push(request),
         }
     }
 
-    fn on_snoop_response(&mut self, from: NodeId, incarnation: u32, txn: Txn, answer: &SnoopResponse) {
+    fn on_snoop_response(
+        &mut self,
+        from: NodeId,
+        incarnation: u32,
+        txn: Txn,
+        answer: &SnoopResponse,
+    ) {
         if !self.accept_message(from, incarnation) {
             return;
         }
-        let Some(open) = self.bus.open.as_mut().filter(|open| open.txn == txn && open.phase == BusPhase::Snoop) else {
+        let Some(open) = self
+            .bus
+            .open
+            .as_mut()
+            .filter(|open| open.txn == txn && open.phase == BusPhase::Snoop)
+        else {
             return;
         };
         let response_slot = &mut open.snoop_responses[usize::from(from)];
@@ -277,7 +365,9 @@ impl<'a> BusStep<'a> {
         *response_slot = Some(answer.clone());
         let line = open.request.line.clone();
         if let Some(serial) = answer.cancelled_serial {
-            self.bus.queue.retain(|waiting| waiting.requester != from || waiting.serial > serial);
+            self.bus
+                .queue
+                .retain(|waiting| waiting.requester != from || waiting.serial > serial);
             self.mark_served(from, serial);
         }
         if let Some(serial) = answer.replacement_serial {
@@ -303,8 +393,9 @@ impl<'a> BusStep<'a> {
             return;
         }
         let open = self.bus.open.as_ref();
-        if open.is_some_and(|open| open.txn == txn && open.request.requester == from && open.phase == BusPhase::Granted)
-        {
+        if open.is_some_and(|open| {
+            open.txn == txn && open.request.requester == from && open.phase == BusPhase::Granted
+        }) {
             self.close_transaction();
         }
     }
@@ -313,7 +404,9 @@ impl<'a> BusStep<'a> {
     fn handle_cache_loss(&mut self, node: NodeId) {
         self.bus.queue.retain(|waiting| waiting.requester != node);
         self.orphan_lines_of(node);
-        let Some(open) = self.bus.open.as_mut() else { return self.begin_next_transaction() };
+        let Some(open) = self.bus.open.as_mut() else {
+            return self.begin_next_transaction();
+        };
         if open.request.requester == node {
             open.requester_crashed = true;
             // A transaction that has been snooped must complete, since a flush may be in transit.
@@ -328,9 +421,9 @@ impl<'a> BusStep<'a> {
             }
         } else {
             let answer = &mut open.snoop_responses[usize::from(node)];
-            if let Some(answer) =
-                answer.as_mut().filter(|answer| answer.previous_state.is_dirty() && open.phase != BusPhase::Granted)
-            {
+            if let Some(answer) = answer.as_mut().filter(|answer| {
+                answer.previous_state.is_dirty() && open.phase != BusPhase::Granted
+            }) {
                 // The cache that would have become the owner has crashed, so memory takes the line.
                 answer.flush |= answer.content.is_some();
             }
@@ -343,7 +436,9 @@ impl<'a> BusStep<'a> {
 
     /// Marks the lines that `node` owned as orphans.
     fn orphan_lines_of(&mut self, node: NodeId) {
-        let (lost, owned) = std::mem::take(&mut self.bus.owners).into_iter().partition(|(_, owner)| *owner == node);
+        let (lost, owned) = std::mem::take(&mut self.bus.owners)
+            .into_iter()
+            .partition(|(_, owner)| *owner == node);
         let lost: BTreeMap<Line, NodeId> = lost;
         self.bus.owners = owned;
         self.bus.orphaned_lines.extend(lost.into_keys());
@@ -372,13 +467,22 @@ impl<'a> BusStep<'a> {
 
     /// Ends the open transaction, and begins the next.
     fn close_transaction(&mut self) {
-        let open = self.bus.open.take().expect("the bus advances a transaction only while it is open");
+        let open = self
+            .bus
+            .open
+            .take()
+            .expect("the bus advances a transaction only while it is open");
         let (from_us, to_us) = (open.started_us, self.out.now_us());
         self.stats.busy_us += to_us - from_us;
         if open.request.requester != self.ctx.setup.bus() {
             self.bus.last_served = open.request.requester;
         }
-        self.note.ended = Some(TransactionEnd { txn: open.txn, line: open.request.line, from_us, to_us });
+        self.note.ended = Some(TransactionEnd {
+            txn: open.txn,
+            line: open.request.line,
+            from_us,
+            to_us,
+        });
         self.out.disarm(Timer::Retry);
         self.out.disarm(Timer::Turn);
         self.begin_next_transaction();
@@ -390,18 +494,37 @@ impl<'a> BusStep<'a> {
             return;
         }
         // Rescues take priority.
-        let (request, requester_crashed) = if let Some(line) = self.bus.orphaned_lines.first().cloned() {
-            let (requester, transaction) = (self.ctx.setup.bus(), Transaction::Rescue);
-            (TransactionRequest { requester, serial: 0, transaction, line, content: None }, true)
-        } else if self.bus.queue.is_empty() {
-            return;
-        } else {
-            (self.bus.queue.remove(self.arbitrate()), false)
-        };
+        let (request, requester_crashed) =
+            if let Some(line) = self.bus.orphaned_lines.first().cloned() {
+                let (requester, transaction) = (self.ctx.setup.bus(), Transaction::Rescue);
+                (
+                    TransactionRequest {
+                        requester,
+                        serial: 0,
+                        transaction,
+                        line,
+                        content: None,
+                    },
+                    true,
+                )
+            } else if self.bus.queue.is_empty() {
+                return;
+            } else {
+                (self.bus.queue.remove(self.arbitrate()), false)
+            };
         self.bus.last_txn += 1;
-        let (txn, transaction, line, requester) =
-            (self.bus.last_txn, request.transaction, request.line.clone(), request.requester);
-        self.note.started = Some(TransactionStart { txn, transaction, line, requester });
+        let (txn, transaction, line, requester) = (
+            self.bus.last_txn,
+            request.transaction,
+            request.line.clone(),
+            request.requester,
+        );
+        self.note.started = Some(TransactionStart {
+            txn,
+            transaction,
+            line,
+            requester,
+        });
         let responses = vec![Some(SnoopResponse::NO_COPY); self.ctx.setup.caches];
         let (phase, since_us) = (BusPhase::Address, self.out.now_us());
         self.bus.open = Some(OpenTransaction {
@@ -428,16 +551,20 @@ impl<'a> BusStep<'a> {
             Arbitration::Fifo => return 0,
             Arbitration::Fixed => waiting.min_by_key(|(_, request)| request.requester),
             // The one just served comes last.
-            Arbitration::RoundRobin => {
-                waiting.min_by_key(|(_, request)| (request.requester + caches - self.bus.last_served - 1) % caches)
-            }
+            Arbitration::RoundRobin => waiting.min_by_key(|(_, request)| {
+                (request.requester + caches - self.bus.last_served - 1) % caches
+            }),
         };
         winner.map_or(0, |(index, _)| index)
     }
 
     /// Broadcasts the address to all other running caches.
     fn start_snoop_phase(&mut self) {
-        let open = self.bus.open.as_mut().expect("the bus advances a transaction only while it is open");
+        let open = self
+            .bus
+            .open
+            .as_mut()
+            .expect("the bus advances a transaction only while it is open");
         open.phase = BusPhase::Snoop;
         if open.request.transaction.snoop_event().is_some() {
             for (i, peer) in self.bus.peers.iter().enumerate() {
@@ -454,18 +581,35 @@ impl<'a> BusStep<'a> {
     fn send_snoops(&mut self) {
         let OpenTransaction {
             txn,
-            request: TransactionRequest { transaction, line, content, .. },
+            request:
+                TransactionRequest {
+                    transaction,
+                    line,
+                    content,
+                    ..
+                },
             snoop_responses: responses,
             ..
-        } = self.bus.open.clone().expect("the bus advances a transaction only while it is open");
-        let unanswered = responses.iter().enumerate().filter(|(_, answer)| answer.is_none());
+        } = self
+            .bus
+            .open
+            .clone()
+            .expect("the bus advances a transaction only while it is open");
+        let unanswered = responses
+            .iter()
+            .enumerate()
+            .filter(|(_, answer)| answer.is_none());
         let unanswered: Vec<NodeId> = unanswered.map(|(i, _)| i as NodeId).collect();
         if !unanswered.is_empty() {
             arm_retry(self.ctx, self.out);
         }
         let message = match content {
             Some(word) if transaction == Transaction::BusUpd => Message::Update { txn, line, word },
-            _ => Message::Snoop { txn, transaction, line },
+            _ => Message::Snoop {
+                txn,
+                transaction,
+                line,
+            },
         };
         for cache in unanswered {
             self.out.send(cache, message.clone());
@@ -474,13 +618,20 @@ impl<'a> BusStep<'a> {
 
     /// Starts the data phase once all caches have responded.
     fn try_start_data_phase(&mut self) {
-        let open = self.bus.open.as_mut().expect("the bus advances a transaction only while it is open");
+        let open = self
+            .bus
+            .open
+            .as_mut()
+            .expect("the bus advances a transaction only while it is open");
         if open.snoop_responses.iter().any(Option::is_none) {
             return;
         }
         open.phase = BusPhase::Data;
         let is_orphaned = self.bus.orphaned_lines.contains(&open.request.line);
-        let delay_us = match (open.request.transaction, open.supplier(&self.ctx.setup, is_orphaned)) {
+        let delay_us = match (
+            open.request.transaction,
+            open.supplier(&self.ctx.setup, is_orphaned),
+        ) {
             (Transaction::BusUpgr, _) => 0,
             (Transaction::BusRd | Transaction::BusRdX, Some(_)) => self.ctx.setup.transfer_us,
             _ => self.ctx.setup.memory_us,

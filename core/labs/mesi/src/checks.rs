@@ -1,4 +1,5 @@
-//! Checkers for the lab's rules. The safety checks reconstruct states, memory and transactions from the trace.
+//! Checkers for the lab's rules. The safety checks reconstruct states, memory and transactions from
+//! the trace.
 
 mod model;
 
@@ -13,7 +14,10 @@ use model::{ObservedRead, ObserverModel};
 pub(super) fn all_checks(ctx: &Ctx) -> Vec<RuleCheck<Mesi>> {
     vec![
         RuleCheck::new("single-writer", SingleWriter(ObserverModel::new(ctx))),
-        RuleCheck::new("clean-equals-memory", CleanEqualsMemory(ObserverModel::new(ctx))),
+        RuleCheck::new(
+            "clean-equals-memory",
+            CleanEqualsMemory(ObserverModel::new(ctx)),
+        ),
         RuleCheck::new("read-last-write", ReadLastWrite(ObserverModel::new(ctx))),
         RuleCheck::new("stuck", NothingPending),
     ]
@@ -27,18 +31,32 @@ fn note_of<'a>(cx: &'a CheckContext<'_, Mesi>, record: &Record) -> Option<&'a No
 struct SingleWriter(ObserverModel);
 
 impl Check<Mesi> for SingleWriter {
-    fn observe(&mut self, cx: &CheckContext<'_, Mesi>, id: RecordId, record: &Record) -> Option<RuleViolation> {
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, Mesi>,
+        id: RecordId,
+        record: &Record,
+    ) -> Option<RuleViolation> {
         let note = note_of(cx, record)?;
         self.0.apply(id, record.node, note);
-        let Note::Changed(change) = note else { return None };
+        let Note::Changed(change) = note else {
+            return None;
+        };
         let line = &change.line.name;
         let copies: Vec<_> = self.0.copies(line).collect();
         let holder = copies.iter().find(|(_, copy)| copy.state.is_exclusive());
-        let find_owner_or_forwarder =
-            || copies.iter().find(|(_, copy)| matches!(copy.state, LineState::O | LineState::F));
+        let find_owner_or_forwarder = || {
+            copies
+                .iter()
+                .find(|(_, copy)| matches!(copy.state, LineState::O | LineState::F))
+        };
         let (holder, holder_copy) = holder.or_else(find_owner_or_forwarder)?;
-        let conflicts = |copy: &model::LineCopy| holder_copy.state.is_exclusive() || copy.state == holder_copy.state;
-        let (other, other_copy) = copies.iter().find(|(cache, copy)| cache != holder && conflicts(copy))?;
+        let conflicts = |copy: &model::LineCopy| {
+            holder_copy.state.is_exclusive() || copy.state == holder_copy.state
+        };
+        let (other, other_copy) = copies
+            .iter()
+            .find(|(cache, copy)| cache != holder && conflicts(copy))?;
         let mut events = vec![holder_copy.changed_at, other_copy.changed_at];
         events.sort_unstable();
         let explain = format!(
@@ -57,7 +75,12 @@ impl Check<Mesi> for SingleWriter {
 struct CleanEqualsMemory(ObserverModel);
 
 impl Check<Mesi> for CleanEqualsMemory {
-    fn observe(&mut self, cx: &CheckContext<'_, Mesi>, id: RecordId, record: &Record) -> Option<RuleViolation> {
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, Mesi>,
+        id: RecordId,
+        record: &Record,
+    ) -> Option<RuleViolation> {
         let note = note_of(cx, record)?;
         self.0.apply(id, record.node, note);
         let line = match note {
@@ -66,23 +89,28 @@ impl Check<Mesi> for CleanEqualsMemory {
             Note::Bus(bus) => &bus.ended.as_ref()?.line,
             _ => return None,
         };
-        // At time 0 the caches are still reporting their initial contents, and no transaction can have finished.
+        // At time 0 the caches are still reporting their initial contents, and no transaction can
+        // have finished.
         if record.at_us == 0 {
             return None;
         }
-        // Always check when a transaction ends, since the next one on this line may begin in the same record.
+        // Always check when a transaction ends, since the next one on this line may begin in the
+        // same record.
         if self.0.has_open_transaction(&line.name) && !matches!(note, Note::Bus(_)) {
             return None;
         }
         let by_address = cx.ctx.setup.by_address();
         let differs = |(cache, copy): (NodeId, &'_ model::LineCopy)| {
-            let clean =
-                (!copy.state.is_dirty()).then(|| self.0.expected_clean_content(&line.name, copy.state)).flatten()?;
+            let clean = (!copy.state.is_dirty())
+                .then(|| self.0.expected_clean_content(&line.name, copy.state))
+                .flatten()?;
             (copy.content != clean).then(|| (cache, copy.clone(), clean))
         };
         let (cache, copy, clean) = self.0.copies(&line.name).find_map(differs)?;
-        let owner =
-            self.0.copies(&line.name).find(|(_, other)| other.state == LineState::O && copy.state == LineState::S);
+        let owner = self
+            .0
+            .copies(&line.name)
+            .find(|(_, other)| other.state == LineState::O && copy.state == LineState::S);
         let explain = format!(
             "{} holds {} in state {} with the value {}, but {} has {}.",
             cx.ctx.name(cache),
@@ -104,9 +132,19 @@ impl Check<Mesi> for CleanEqualsMemory {
 struct ReadLastWrite(ObserverModel);
 
 impl Check<Mesi> for ReadLastWrite {
-    fn observe(&mut self, cx: &CheckContext<'_, Mesi>, id: RecordId, record: &Record) -> Option<RuleViolation> {
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, Mesi>,
+        id: RecordId,
+        record: &Record,
+    ) -> Option<RuleViolation> {
         let note = note_of(cx, record)?;
-        let ObservedRead { key, actual, expected, write_record: written } = self.0.apply(id, record.node, note)?;
+        let ObservedRead {
+            key,
+            actual,
+            expected,
+            write_record: written,
+        } = self.0.apply(id, record.node, note)?;
         if actual == expected {
             return None;
         }
@@ -115,7 +153,10 @@ impl Check<Mesi> for ReadLastWrite {
             cx.ctx.name(record.node),
             key = quote_name(&key)
         );
-        Some(RuleViolation { explain, events: written.into_iter().chain([id]).collect() })
+        Some(RuleViolation {
+            explain,
+            events: written.into_iter().chain([id]).collect(),
+        })
     }
 }
 
@@ -123,12 +164,20 @@ impl Check<Mesi> for ReadLastWrite {
 struct NothingPending;
 
 impl Check<Mesi> for NothingPending {
-    fn settled(&mut self, cx: &CheckContext<'_, Mesi>, processes: &[ProcessView<'_, Mesi>]) -> Option<RuleViolation> {
+    fn settled(
+        &mut self,
+        cx: &CheckContext<'_, Mesi>,
+        processes: &[ProcessView<'_, Mesi>],
+    ) -> Option<RuleViolation> {
         let name_if_waiting = |(i, processes): (usize, &ProcessView<'_, Mesi>)| {
             let cache_state = processes.state?.0.as_ref()?;
             (!cache_state.is_idle()).then(|| cx.ctx.names[i].as_str())
         };
-        let waiting: Vec<&str> = processes.iter().enumerate().filter_map(name_if_waiting).collect();
+        let waiting: Vec<&str> = processes
+            .iter()
+            .enumerate()
+            .filter_map(name_if_waiting)
+            .collect();
         let bus = &processes[usize::from(cx.ctx.setup.bus())].durable.bus;
         if waiting.is_empty() && bus.is_idle() {
             return None;
@@ -146,8 +195,14 @@ impl Check<Mesi> for NothingPending {
                     open.request.line.name
                 )
             }
-            None => format!("; the bus is idle, with a queue length of {}.", bus.queue.len()),
+            None => format!(
+                "; the bus is idle, with a queue length of {}.",
+                bus.queue.len()
+            ),
         };
-        Some(RuleViolation { explain, events: Vec::new() })
+        Some(RuleViolation {
+            explain,
+            events: Vec::new(),
+        })
     }
 }

@@ -7,22 +7,33 @@ use lightcone_coherence::{AccessList, CacheConfig, Supplier, WRITE_POLICIES};
 /// Maximum number of accesses converted, to keep the run and the file readable.
 const ACCESSES_MAX: usize = 300;
 const DELAY_US: u64 = 1_000;
-/// Interval between accesses. At default latencies it exceeds the slowest access, including a write-back, so the bus
-/// preserves the order of the trace.
+/// Interval between accesses. At default latencies it exceeds the slowest access, including a
+/// write-back, so the bus preserves the order of the trace.
 const INTERVAL_US: u64 = 50_000;
 
 /// The scenario as JSON.
 pub(crate) fn scenario_json(accesses: &AccessList, config: CacheConfig) -> Result<String, String> {
-    let CacheConfig { size, ways, line, family, supplier } = config;
+    let CacheConfig {
+        size,
+        ways,
+        line,
+        family,
+        supplier,
+    } = config;
     let processors = accesses.processors() as u64;
     if processors > CACHES_MAX {
         return Err(format!(
-            "the simulated bus supports at most {CACHES_MAX} caches, but this trace needs {processors}"
+            "the simulated bus supports at most {CACHES_MAX} caches, but this trace needs \
+             {processors}"
         ));
     }
     let caches = processors.max(CACHES_MIN);
     let mut setup = JsonObject::new();
-    setup.int("caches", caches).int("size", size).int("ways", ways).int("line", line);
+    setup
+        .int("caches", caches)
+        .int("size", size)
+        .int("ways", ways)
+        .int("line", line);
     let (protocol, write) = family.settings();
     setup.text("protocol", &protocol);
     // Omit default settings.
@@ -33,8 +44,16 @@ pub(crate) fn scenario_json(accesses: &AccessList, config: CacheConfig) -> Resul
         setup.text("supplier", supplier.name());
     }
     let count = accesses.len().min(ACCESSES_MAX);
-    if accesses.iter().take(count).any(|access| access.escape.is_some()) {
-        return Err("the simulated bus supports only reads and writes, but this trace uses Dinero label 3 or 4".into());
+    if accesses
+        .iter()
+        .take(count)
+        .any(|access| access.escape.is_some())
+    {
+        return Err(
+            "the simulated bus supports only reads and writes, but this trace uses Dinero label 3 \
+             or 4"
+                .into(),
+        );
     }
     let actions = accesses.iter().take(count).enumerate().map(|(i, access)| {
         let mut args = JsonObject::new();
@@ -49,13 +68,24 @@ pub(crate) fn scenario_json(accesses: &AccessList, config: CacheConfig) -> Resul
             .text("op", if access.write { "write" } else { "read" });
         let request = request.raw("args", &args.end()).end();
         let action = JsonObject::new().raw("request", &request).end();
-        JsonObject::new().raw("at_ms", &millis_text((i as u64 + 1) * INTERVAL_US)).raw("act", &action).end()
+        JsonObject::new()
+            .raw("at_ms", &millis_text((i as u64 + 1) * INTERVAL_US))
+            .raw("act", &action)
+            .end()
     });
     let mut o = JsonObject::new();
-    o.text("format", "lightcone/1").text("lab", super::SPEC.id).text("title", "The beginning of a memory trace");
+    o.text("format", "lightcone/1")
+        .text("lab", super::SPEC.id)
+        .text("title", "The beginning of a memory trace");
     o.int("seed", 1).raw("setup", &setup.end());
-    o.raw("network", &JsonObject::new().raw("delay_ms", &millis_text(DELAY_US)).end());
-    o.list("acts", actions).raw("until_ms", &millis_text((count as u64 + 2) * INTERVAL_US));
+    o.raw(
+        "network",
+        &JsonObject::new()
+            .raw("delay_ms", &millis_text(DELAY_US))
+            .end(),
+    );
+    o.list("acts", actions)
+        .raw("until_ms", &millis_text((count as u64 + 2) * INTERVAL_US));
     Ok(o.end())
 }
 
@@ -71,14 +101,17 @@ mod tests {
         let Some(lightcone_trace::frame::Panel::Table { rows, .. }) = counters else {
             panic!("there is a table of counters")
         };
-        rows.iter().flat_map(|(_, cells)| cells.iter().map(|c| c.text.clone())).collect()
+        rows.iter()
+            .flat_map(|(_, cells)| cells.iter().map(|c| c.text.clone()))
+            .collect()
     }
 
     #[test]
     fn simulated_bus_gives_the_same_counters_as_the_untimed_model() {
         for (pattern, name, _) in SharingPattern::ALL {
-            let variants =
-                CoherenceProtocol::ALL.into_iter().flat_map(|f| [(f, Supplier::Cache), (f, Supplier::Memory)]);
+            let variants = CoherenceProtocol::ALL
+                .into_iter()
+                .flat_map(|f| [(f, Supplier::Cache), (f, Supplier::Memory)]);
             for ((family, supplier), processors) in variants.zip([3, 8].into_iter().cycle()) {
                 if (family, supplier) == (CoherenceProtocol::Mesif, Supplier::Memory) {
                     continue;
@@ -93,13 +126,22 @@ mod tests {
                     seed: 5,
                 };
                 let accesses = generator.accesses();
-                let config = CacheConfig { size: 256, ways: 2, line: 32, family, supplier };
-                let text = scenario_json(&accesses, config).expect("the cache geometry is within the limits");
+                let config = CacheConfig {
+                    size: 256,
+                    ways: 2,
+                    line: 32,
+                    family,
+                    supplier,
+                };
+                let text = scenario_json(&accesses, config)
+                    .expect("the cache geometry is within the limits");
                 let run = lightcone_engine::run(crate::parse(&text).expect("a scenario"));
                 assert_eq!(run.violations(), [], "{name}");
                 let mut system = SnoopingBus::new(
                     processors,
-                    config.geometry().expect("the cache geometry is within the limits"),
+                    config
+                        .geometry()
+                        .expect("the cache geometry is within the limits"),
                     config.rules(),
                 );
                 for a in accesses.iter() {
@@ -127,11 +169,29 @@ mod tests {
             words: 1,
             seed: 1,
         };
-        let config =
-            CacheConfig { size: 256, ways: 2, line: 32, family: CoherenceProtocol::Mesi, supplier: Supplier::Cache };
-        assert!(scenario_json(&generator.accesses(), config).expect_err("too many").contains("at most 8 caches"));
-        let one = TraceGenerator { processors: 1, count: 1_000, ..generator }.accesses();
-        let text = scenario_json(&one, config).expect("one processor has a neighbour that does nothing");
-        assert_eq!(crate::parse(&text).expect("a scenario").acts.len(), ACCESSES_MAX);
+        let config = CacheConfig {
+            size: 256,
+            ways: 2,
+            line: 32,
+            family: CoherenceProtocol::Mesi,
+            supplier: Supplier::Cache,
+        };
+        assert!(
+            scenario_json(&generator.accesses(), config)
+                .expect_err("too many")
+                .contains("at most 8 caches")
+        );
+        let one = TraceGenerator {
+            processors: 1,
+            count: 1_000,
+            ..generator
+        }
+        .accesses();
+        let text =
+            scenario_json(&one, config).expect("one processor has a neighbour that does nothing");
+        assert_eq!(
+            crate::parse(&text).expect("a scenario").acts.len(),
+            ACCESSES_MAX
+        );
     }
 }

@@ -1,4 +1,5 @@
-//! Hints for the diagram: a column for each access, a track for each line of a cache, and transactions as boxes.
+//! Hints for the diagram: a column for each access, a track for each line of a cache, and
+//! transactions as boxes.
 
 use super::line::Line;
 use super::note::{BusNote, ChangeCause, LineChange};
@@ -6,14 +7,17 @@ use super::{Ctx, Mesi, Message, Note, setup};
 use lightcone_coherence::{CacheEvent, LineState, Transaction};
 use lightcone_lab_common::labels::short_name;
 use lightcone_protocol::{DiagramHints, HintContext, TrackHint, TrackOwner};
-use lightcone_trace::hints::{BandHint, BandKey, BandShape, Hint, Hue, MessageHint, RunHints, Stroke};
+use lightcone_trace::hints::{
+    BandHint, BandKey, BandShape, Hint, Hue, MessageHint, RunHints, Stroke,
+};
 use lightcone_trace::{NodeId, RecordKind};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 type Cx<'a> = HintContext<'a, Mesi>;
 
-/// A heading always names so short a key. A longer one is named only once the run has several lines.
+/// A heading always names so short a key. A longer one is named only once the run has several
+/// lines.
 const SHORT_KEY_CHARS: usize = 4;
 
 const STATES: [(LineState, &str, Hue); LineState::COUNT] = [
@@ -27,7 +31,10 @@ const STATES: [(LineState, &str, Hue); LineState::COUNT] = [
 ];
 
 pub(super) fn state_hue(state: LineState) -> Hue {
-    STATES.iter().find(|(known, ..)| *known == state).map_or(Hue::Grey, |(.., hue)| *hue)
+    STATES
+        .iter()
+        .find(|(known, ..)| *known == state)
+        .map_or(Hue::Grey, |(.., hue)| *hue)
 }
 
 #[derive(Clone, Default)]
@@ -68,25 +75,45 @@ fn track_band(change: &LineChange) -> BandHint {
 }
 
 fn message_hint(message: &Message) -> MessageHint {
-    let (plain, minor) = (MessageHint::new(Hue::Black).saying(&[]), MessageHint::new(Hue::Grey));
+    let (plain, minor) = (
+        MessageHint::new(Hue::Black).saying(&[]),
+        MessageHint::new(Hue::Grey),
+    );
     match message {
         Message::Request { .. } | Message::Grant { .. } => plain,
-        Message::Snoop { .. } | Message::Update { .. } => {
-            MessageHint { stroke: Stroke::Dashed, ..minor }.saying(&[]).hidden_as("snoops that change nothing")
+        Message::Snoop { .. } | Message::Update { .. } => MessageHint {
+            stroke: Stroke::Dashed,
+            ..minor
         }
-        Message::Answer { .. } | Message::Done { .. } => minor.faint().hidden_as("replies to the bus"),
+        .saying(&[])
+        .hidden_as("snoops that change nothing"),
+        Message::Answer { .. } | Message::Done { .. } => {
+            minor.faint().hidden_as("replies to the bus")
+        }
     }
 }
 
 impl Hints {
     /// ` x` if the run has several lines, and otherwise nothing.
     fn suffix(&self, line: &str) -> String {
-        if self.lines.len() > 1 { format!(" {}", short_name(line)) } else { String::new() }
+        if self.lines.len() > 1 {
+            format!(" {}", short_name(line))
+        } else {
+            String::new()
+        }
     }
 
     fn cache_band(&mut self, ctx: &Ctx, cache: NodeId) -> Option<Hint> {
-        let line = ctx.setup.shown_line.as_ref().map(|line| &line.name).or(self.shown.get(&cache));
-        let state = line.and_then(|line| self.states.get(&(cache, Rc::clone(line)))).copied().unwrap_or_default();
+        let line = ctx
+            .setup
+            .shown_line
+            .as_ref()
+            .map(|line| &line.name)
+            .or(self.shown.get(&cache));
+        let state = line
+            .and_then(|line| self.states.get(&(cache, Rc::clone(line))))
+            .copied()
+            .unwrap_or_default();
         // An invalid copy looks the same for every line.
         let content = (state, line.filter(|_| state != LineState::I).cloned());
         if self.drawn.insert(cache, content.clone()) == Some(content) {
@@ -94,7 +121,13 @@ impl Hints {
         }
         let hue = state_hue(state);
         let band = match line.filter(|_| self.lines.len() > 1 && state != LineState::I) {
-            Some(line) => BandHint::new(hue, &[&format!("{}: {}", short_name(line), state.letter()), state.letter()]),
+            Some(line) => BandHint::new(
+                hue,
+                &[
+                    &format!("{}: {}", short_name(line), state.letter()),
+                    state.letter(),
+                ],
+            ),
             None => BandHint::new(hue, &[state.letter()]),
         };
         Some(Hint::Band(cache, Some(band)))
@@ -115,32 +148,64 @@ impl Hints {
 
     fn transaction_box(&self, transaction: Transaction, line: &Line) -> BandHint {
         let long = format!("{}{}", transaction.name(), self.suffix(&line.name));
-        BandHint { shape: BandShape::Solid, ..BandHint::new(Hue::Black, &[&long, transaction.name()]) }
+        BandHint {
+            shape: BandShape::Solid,
+            ..BandHint::new(Hue::Black, &[&long, transaction.name()])
+        }
     }
 
     fn on_request(&mut self, cx: &Cx<'_>, hints: &mut Vec<Hint>) {
         let Some(request) = cx.request() else { return };
         let (operation, args) = (request.operation, &request.args);
-        let Some(param) = operation.args.first().filter(|param| param.name == "key") else { return };
-        let lightcone_spec::Value::Text(key) = args.value(operation.args, param.name) else { return };
-        let Ok((line, key)) = cx.ctx.setup.locate_key(&key) else { return };
+        let Some(param) = operation.args.first().filter(|param| param.name == "key") else {
+            return;
+        };
+        let lightcone_spec::Value::Text(key) = args.value(operation.args, param.name) else {
+            return;
+        };
+        let Ok((line, key)) = cx.ctx.setup.locate_key(&key) else {
+            return;
+        };
         self.lines.insert(Rc::clone(&line.name));
-        let is_named = key != line.name || key.chars().count() <= SHORT_KEY_CHARS || cx.ctx.setup.by_address();
-        let suffix = if is_named { format!(" {}", short_name(&key)) } else { self.suffix(&key) };
-        hints.push(Hint::Column(format!("{} {}s{suffix}", cx.name(), operation.name)));
+        let is_named =
+            key != line.name || key.chars().count() <= SHORT_KEY_CHARS || cx.ctx.setup.by_address();
+        let suffix = if is_named {
+            format!(" {}", short_name(&key))
+        } else {
+            self.suffix(&key)
+        };
+        hints.push(Hint::Column(format!(
+            "{} {}s{suffix}",
+            cx.name(),
+            operation.name
+        )));
         self.shown.insert(cx.record.node, line.name);
     }
 }
 
 impl DiagramHints<Mesi> for Hints {
     fn for_run(&self, _ctx: &Ctx) -> RunHints {
-        let band_keys = STATES.map(|(state, meaning, hue)| BandKey { letter: state.letter(), meaning, hue }).to_vec();
-        RunHints { band_keys, dashed_meaning: "Snoop", faint_meaning: "Reply to the bus", ..RunHints::default() }
+        let band_keys = STATES
+            .map(|(state, meaning, hue)| BandKey {
+                letter: state.letter(),
+                meaning,
+                hue,
+            })
+            .to_vec();
+        RunHints {
+            band_keys,
+            dashed_meaning: "Snoop",
+            faint_meaning: "Reply to the bus",
+            ..RunHints::default()
+        }
     }
 
     fn observe(&mut self, cx: &Cx<'_>, hints: &mut Vec<Hint>) {
         let (node, bus) = (cx.record.node, cx.ctx.setup.bus());
-        hints.extend(cx.sent().map(|(id, message)| Hint::Message(id, message_hint(message))));
+        hints.extend(
+            cx.sent()
+                .map(|(id, message)| Hint::Message(id, message_hint(message))),
+        );
         match cx.record.kind {
             RecordKind::Request => self.on_request(cx, hints),
             RecordKind::Crash => self.states.retain(|(cache, _), _| *cache != node),
@@ -149,13 +214,22 @@ impl DiagramHints<Mesi> for Hints {
         match cx.note() {
             Some(Note::Changed(change)) => self.on_change(cx, change, hints),
             Some(Note::Served(access)) if cx.record.kind == RecordKind::Reply => {
-                // A hit that has waited behind another access is served right after that one's reply.
+                // A hit that has waited behind another access is served right after that one's
+                // reply.
                 let trace = cx.history.trace;
-                let mut instant =
-                    (0..cx.id).rev().map(|id| trace.record(id)).take_while(|other| other.at_us == cx.record.at_us);
-                let is_immediate = instant
-                    .any(|other| other.node == node && matches!(other.kind, RecordKind::Request | RecordKind::Reply));
-                if access.coherence_miss.as_ref().is_some_and(|miss| miss.is_false_sharing()) {
+                let mut instant = (0..cx.id)
+                    .rev()
+                    .map(|id| trace.record(id))
+                    .take_while(|other| other.at_us == cx.record.at_us);
+                let is_immediate = instant.any(|other| {
+                    other.node == node
+                        && matches!(other.kind, RecordKind::Request | RecordKind::Reply)
+                });
+                if access
+                    .coherence_miss
+                    .as_ref()
+                    .is_some_and(|miss| miss.is_false_sharing())
+                {
                     hints.push(Hint::Note("false sharing".into()));
                 } else if access.hit && is_immediate {
                     hints.push(Hint::Note("hit".into()));
@@ -168,8 +242,14 @@ impl DiagramHints<Mesi> for Hints {
                 }
                 hints.push(Hint::Band(bus, None));
             }
-            Some(Note::Bus(BusNote { started: Some(start), .. })) => {
-                hints.push(Hint::Band(bus, Some(self.transaction_box(start.transaction, &start.line))));
+            Some(Note::Bus(BusNote {
+                started: Some(start),
+                ..
+            })) => {
+                hints.push(Hint::Band(
+                    bus,
+                    Some(self.transaction_box(start.transaction, &start.line)),
+                ));
             }
             Some(Note::Bus(BusNote { ended: Some(_), .. })) => hints.push(Hint::Band(bus, None)),
             _ if node == bus && cx.changes_band => hints.push(Hint::Band(bus, None)),
@@ -192,14 +272,26 @@ impl DiagramHints<Mesi> for Hints {
             self.received_line.clone_from(&message_line);
         }
         let line = match (cx.request(), cx.note()) {
-            (Some(request), _) => setup::requested_access(cx.ctx, request).map(|access| Rc::clone(&access.line.name)),
+            (Some(request), _) => {
+                setup::requested_access(cx.ctx, request).map(|access| Rc::clone(&access.line.name))
+            }
             (_, Some(Note::Changed(change))) => Some(Rc::clone(&change.line.name)),
             (_, Some(Note::Served(access))) => Some(Rc::clone(&access.line.name)),
-            _ if cx.record.kind == RecordKind::Send => message_line.or_else(|| self.received_line.clone()),
+            _ if cx.record.kind == RecordKind::Send => {
+                message_line.or_else(|| self.received_line.clone())
+            }
             _ => message_line,
         };
-        let is_shown = |line: &Rc<str>| cx.ctx.setup.shown_line.as_ref().is_none_or(|shown| shown.name == *line);
-        let Some(line) = line.filter(is_shown) else { return };
+        let is_shown = |line: &Rc<str>| {
+            cx.ctx
+                .setup
+                .shown_line
+                .as_ref()
+                .is_none_or(|shown| shown.name == *line)
+        };
+        let Some(line) = line.filter(is_shown) else {
+            return;
+        };
         let track = (cache, Rc::clone(&line));
         if !self.tracks.contains(&track) {
             // Snooping a line that the cache has never used does not earn it a track.
@@ -207,12 +299,20 @@ impl DiagramHints<Mesi> for Hints {
                 return;
             }
             self.tracks.insert(track);
-            hints.push(TrackHint::Declare(owner, Rc::clone(&line), Some(BandHint::new(Hue::Grey, &["I"]))));
+            hints.push(TrackHint::Declare(
+                owner,
+                Rc::clone(&line),
+                Some(BandHint::new(Hue::Grey, &["I"])),
+            ));
         }
         if let Some(Note::Changed(change)) = cx.note()
             && change.from != change.to
         {
-            hints.push(TrackHint::Band(owner, Rc::clone(&line), Some(track_band(change))));
+            hints.push(TrackHint::Band(
+                owner,
+                Rc::clone(&line),
+                Some(track_band(change)),
+            ));
         }
         hints.push(TrackHint::Subject(line));
     }

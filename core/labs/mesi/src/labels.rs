@@ -20,7 +20,13 @@ fn cache_json(ctx: &Ctx, cache: Option<NodeId>) -> String {
 pub(super) fn describe_message(ctx: &Ctx, message: &Message, data: &mut JsonObject) -> String {
     let by_address = ctx.setup.by_address();
     match message {
-        Message::Request { life: incarnation, serial, transaction, line, content } => {
+        Message::Request {
+            life: incarnation,
+            serial,
+            transaction,
+            line,
+            content,
+        } => {
             data.text("asks", transaction.name())
                 .text("line", &line.name)
                 .int("life", *incarnation)
@@ -30,8 +36,14 @@ pub(super) fn describe_message(ctx: &Ctx, message: &Message, data: &mut JsonObje
             }
             format!("{} {}", transaction.name(), short_name(&line.name))
         }
-        Message::Snoop { txn, transaction, line } => {
-            data.int("txn", *txn).text("snoop", transaction.name()).text("line", &line.name);
+        Message::Snoop {
+            txn,
+            transaction,
+            line,
+        } => {
+            data.int("txn", *txn)
+                .text("snoop", transaction.name())
+                .text("line", &line.name);
             format!("snoop {} {}", transaction.name(), short_name(&line.name))
         }
         Message::Update { txn, line, word } => {
@@ -41,7 +53,11 @@ pub(super) fn describe_message(ctx: &Ctx, message: &Message, data: &mut JsonObje
                 .raw("value", &word.to_json(by_address));
             format!("snoop BusUpd {}", short_name(&line.name))
         }
-        Message::Answer { txn, life: incarnation, answer } => {
+        Message::Answer {
+            txn,
+            life: incarnation,
+            answer,
+        } => {
             data.int("txn", *txn)
                 .int("life", *incarnation)
                 .text("had", answer.previous_state.letter())
@@ -60,23 +76,43 @@ pub(super) fn describe_message(ctx: &Ctx, message: &Message, data: &mut JsonObje
             }
             label
         }
-        Message::Grant { txn, life: incarnation, serial, transaction, line, content, shared, from } => {
-            data.int("txn", *txn).text("grants", transaction.name()).text("line", &line.name);
-            data.int("life", *incarnation).int("serial", *serial).bool("shared", *shared);
+        Message::Grant {
+            txn,
+            life: incarnation,
+            serial,
+            transaction,
+            line,
+            content,
+            shared,
+            from,
+        } => {
+            data.int("txn", *txn)
+                .text("grants", transaction.name())
+                .text("line", &line.name);
+            data.int("life", *incarnation)
+                .int("serial", *serial)
+                .bool("shared", *shared);
             let name = short_name(&line.name);
             if let Some(content) = content {
-                data.raw("from", &cache_json(ctx, *from)).raw("value", &content.to_json(by_address));
+                data.raw("from", &cache_json(ctx, *from))
+                    .raw("value", &content.to_json(by_address));
             }
             match transaction {
                 Transaction::BusRd | Transaction::BusRdX | Transaction::Rescue => {
-                    format!("{name} from {}", from.map_or("memory", |cache| ctx.name(cache)))
+                    format!(
+                        "{name} from {}",
+                        from.map_or("memory", |cache| ctx.name(cache))
+                    )
                 }
                 Transaction::BusUpgr => format!("{name} upgraded"),
                 Transaction::BusUpd => format!("{name} updated"),
                 Transaction::WriteBack | Transaction::BusWr => format!("{name} is in memory"),
             }
         }
-        Message::Done { txn, life: incarnation } => {
+        Message::Done {
+            txn,
+            life: incarnation,
+        } => {
             data.int("txn", *txn).int("life", *incarnation);
             "done".into()
         }
@@ -94,11 +130,18 @@ pub(super) fn snoop_response_label(answer: &SnoopResponse) -> String {
 }
 
 /// Writes a note's fields to `data` and returns its label.
-pub(super) fn describe_note(ctx: &Ctx, note: &Note, data: &mut JsonObject, quoting: Quoting) -> Option<String> {
+pub(super) fn describe_note(
+    ctx: &Ctx,
+    note: &Note,
+    data: &mut JsonObject,
+    quoting: Quoting,
+) -> Option<String> {
     match note {
         Note::Changed(change) => Some(describe_change(ctx, change, data)),
         Note::Doubt { line, txn, content } => {
-            data.text("line", &line.name).int("txn", *txn).bool("doubt", true);
+            data.text("line", &line.name)
+                .int("txn", *txn)
+                .bool("doubt", true);
             data.raw("value", &content.to_json(ctx.setup.by_address()));
             Some(format!("flush of {} may be lost", short_name(&line.name)))
         }
@@ -108,7 +151,8 @@ pub(super) fn describe_note(ctx: &Ctx, note: &Note, data: &mut JsonObject, quoti
             Some((*label).into())
         }
         Note::Waits { transaction, line } => {
-            data.text("asks", transaction.name()).text("waits_for", &line.name);
+            data.text("asks", transaction.name())
+                .text("waits_for", &line.name);
             None
         }
         Note::Bus(bus) => describe_bus_note(ctx, bus, data),
@@ -130,45 +174,92 @@ fn describe_change(ctx: &Ctx, change: &LineChange, data: &mut JsonObject) -> Str
         upgrade_replaced,
         ..
     } = change;
-    data.text("line", &line.name).text("from", from.letter()).text("to", to.letter()).text("why", cause.name());
+    data.text("line", &line.name)
+        .text("from", from.letter())
+        .text("to", to.letter())
+        .text("why", cause.name());
     data.raw("value", &after.to_json(ctx.setup.by_address()));
     if let Some(transaction) = transaction {
         data.text("asked", transaction.name());
     }
-    let mut label = format!("{} {}→{}", short_name(&line.name), from.letter(), to.letter());
+    let mut label = format!(
+        "{} {}→{}",
+        short_name(&line.name),
+        from.letter(),
+        to.letter()
+    );
     let mut add_flag = |name: &str, is_set: bool, suffix: &str| {
         if is_set {
             data.bool(name, true);
             label += suffix;
         }
     };
-    add_flag("updated", *cause == ChangeCause::Event(CacheEvent::BusUpd), ", updated");
+    add_flag(
+        "updated",
+        *cause == ChangeCause::Event(CacheEvent::BusUpd),
+        ", updated",
+    );
     add_flag("flush", *flushed, ", flushed");
     add_flag("supply", *supplied_dirty, ", supplied");
-    add_flag("write_back_cancelled", *write_back_cancelled, ", no write-back");
+    add_flag(
+        "write_back_cancelled",
+        *write_back_cancelled,
+        ", no write-back",
+    );
     add_flag("busrdx_instead", *upgrade_replaced, ", needs BusRdX");
     let crash = *cause == ChangeCause::Crash;
-    add_flag("lost", crash && *from == LineState::M && !change.in_doubt, ", latest value lost");
+    add_flag(
+        "lost",
+        crash && *from == LineState::M && !change.in_doubt,
+        ", latest value lost",
+    );
     add_flag("doubt", change.in_doubt, ", latest value may be lost");
-    add_flag("orphan", crash && *from == LineState::O && !change.in_doubt, ", no owner left");
+    add_flag(
+        "orphan",
+        crash && *from == LineState::O && !change.in_doubt,
+        ", no owner left",
+    );
     label
 }
 
-fn describe_access(ctx: &Ctx, served: &ServedAccess, data: &mut JsonObject, quoting: Quoting) -> String {
-    let ServedAccess { line, key, is_write: write, value, hit, source, .. } = served;
-    data.text("key", key).raw("value", value_json(value.as_ref())).bool("hit", *hit);
+fn describe_access(
+    ctx: &Ctx,
+    served: &ServedAccess,
+    data: &mut JsonObject,
+    quoting: Quoting,
+) -> String {
+    let ServedAccess {
+        line,
+        key,
+        is_write: write,
+        value,
+        hit,
+        source,
+        ..
+    } = served;
+    data.text("key", key)
+        .raw("value", value_json(value.as_ref()))
+        .bool("hit", *hit);
     if line.name != *key {
         data.text("line", &line.name);
     }
     data.text("access", if *write { "write" } else { "read" });
     if let Some(source) = source {
-        data.bool("shared", source.shared).text("from", source.supplier.map_or("memory", |cache| ctx.name(cache)));
+        data.bool("shared", source.shared).text(
+            "from",
+            source.supplier.map_or("memory", |cache| ctx.name(cache)),
+        );
     }
-    let is_false_sharing = served.coherence_miss.as_ref().is_some_and(CoherenceMiss::is_false_sharing);
+    let is_false_sharing = served
+        .coherence_miss
+        .as_ref()
+        .is_some_and(CoherenceMiss::is_false_sharing);
     if is_false_sharing {
         data.bool("false_sharing", true);
     }
-    let value_text = value.as_ref().map_or_else(|| "nothing".into(), |value| quoting.value(value, shorten));
+    let value_text = value
+        .as_ref()
+        .map_or_else(|| "nothing".into(), |value| quoting.value(value, shorten));
     let operator = if *write { ":=" } else { "=" };
     let outcome = match (hit, is_false_sharing) {
         (true, _) => "hit",
@@ -180,11 +271,19 @@ fn describe_access(ctx: &Ctx, served: &ServedAccess, data: &mut JsonObject, quot
 
 fn describe_bus_note(ctx: &Ctx, note: &BusNote, data: &mut JsonObject) -> Option<String> {
     if let Some(closed) = &note.ended {
-        data.raw("ends", &JsonObject::new().int("txn", closed.txn).text("line", &closed.line.name).end());
+        data.raw(
+            "ends",
+            &JsonObject::new()
+                .int("txn", closed.txn)
+                .text("line", &closed.line.name)
+                .end(),
+        );
     }
     if let Some(started) = &note.started {
         let mut o = JsonObject::new();
-        o.int("txn", started.txn).text("transaction", started.transaction.name()).text("line", &started.line.name);
+        o.int("txn", started.txn)
+            .text("transaction", started.transaction.name())
+            .text("line", &started.line.name);
         data.raw("begins", &o.text("by", ctx.name(started.requester)).end());
     }
     note.crashed_cache.map(|cache| {
@@ -207,9 +306,14 @@ fn describe_commit(ctx: &Ctx, commit: &CommitNote, data: &mut JsonObject) -> Str
         orphan_rescued,
         ..
     } = commit;
-    data.int("txn", *txn).text("bus", transaction.name()).text("line", &line.name).text("by", ctx.name(*requester));
+    data.int("txn", *txn)
+        .text("bus", transaction.name())
+        .text("line", &line.name)
+        .text("by", ctx.name(*requester));
     data.raw("memory", &memory.to_json(ctx.setup.by_address()));
-    data.raw("flushed", &cache_json(ctx, *flushed)).raw("from", &cache_json(ctx, *from)).bool("shared", *shared);
+    data.raw("flushed", &cache_json(ctx, *flushed))
+        .raw("from", &cache_json(ctx, *from))
+        .bool("shared", *shared);
     if let Some(word) = written_word {
         data.raw("wrote", &word.to_json(ctx.setup.by_address()));
     }
@@ -221,7 +325,13 @@ fn describe_commit(ctx: &Ctx, commit: &CommitNote, data: &mut JsonObject) -> Str
         Some(false) => ", latest value lost",
         None => "",
     };
-    format!("{} {} {} by {}{suffix}", txn, transaction.name(), short_name(&line.name), ctx.name(*requester))
+    format!(
+        "{} {} {} by {}{suffix}",
+        txn,
+        transaction.name(),
+        short_name(&line.name),
+        ctx.name(*requester)
+    )
 }
 
 /// A cache's counters, as JSON.
@@ -240,7 +350,10 @@ pub(super) fn metrics_json(protocol: CoherenceProtocol, stats: &CacheStats) -> S
 }
 
 /// The named transition counts of a protocol family.
-pub(super) fn named_transition_counts(protocol: CoherenceProtocol, stats: &CacheStats) -> Vec<(&'static str, u64)> {
+pub(super) fn named_transition_counts(
+    protocol: CoherenceProtocol,
+    stats: &CacheStats,
+) -> Vec<(&'static str, u64)> {
     use LineState::{E, F, I, M, O, S, V};
     let mut kinds = vec![
         ("i_to_e", I, E),
@@ -260,21 +373,32 @@ pub(super) fn named_transition_counts(protocol: CoherenceProtocol, stats: &Cache
         CoherenceProtocol::Moesi | CoherenceProtocol::Mosi => {
             kinds.extend([("m_to_o", M, O), ("o_to_m", O, M), ("o_to_i", O, I)])
         }
-        CoherenceProtocol::Mesif => {
-            kinds.extend([("i_to_f", I, F), ("f_to_m", F, M), ("f_to_s", F, S), ("f_to_i", F, I)])
-        }
+        CoherenceProtocol::Mesif => kinds.extend([
+            ("i_to_f", I, F),
+            ("f_to_m", F, M),
+            ("f_to_s", F, S),
+            ("f_to_i", F, I),
+        ]),
         CoherenceProtocol::Through | CoherenceProtocol::ThroughAllocate => {
             kinds = vec![("i_to_v", I, V), ("v_to_i", V, I)]
         }
     }
-    kinds.into_iter().map(|(name, from, to)| (name, stats.transition_counts[from as usize][to as usize])).collect()
+    kinds
+        .into_iter()
+        .map(|(name, from, to)| (name, stats.transition_counts[from as usize][to as usize]))
+        .collect()
 }
 
 /// Lists writes: `C2 wrote 0x1008, C3 wrote 0x1010`.
 pub(super) fn format_writes(ctx: &Ctx, written: &[(Rc<str>, NodeId)]) -> String {
-    let format_write =
-        |(key, requester): &(Rc<str>, NodeId)| format!("{} wrote {}", ctx.name(*requester), short_name(key));
-    let mut all: Vec<String> = written.iter().take(LISTED_WRITES_MAX).map(format_write).collect();
+    let format_write = |(key, requester): &(Rc<str>, NodeId)| {
+        format!("{} wrote {}", ctx.name(*requester), short_name(key))
+    };
+    let mut all: Vec<String> = written
+        .iter()
+        .take(LISTED_WRITES_MAX)
+        .map(format_write)
+        .collect();
     if written.len() > LISTED_WRITES_MAX {
         all.push(format!("and {} more", written.len() - LISTED_WRITES_MAX));
     }
@@ -282,10 +406,23 @@ pub(super) fn format_writes(ctx: &Ctx, written: &[(Rc<str>, NodeId)]) -> String 
 }
 
 /// A miss by false sharing, in a few words: `false sharing: C1 writes 0x1000, C2 wrote 0x1008`.
-pub(super) fn format_false_sharing(ctx: &Ctx, cache: NodeId, access: &Access, miss: &CoherenceMiss) -> String {
-    let verb = if access.value.is_some() { "writes" } else { "reads" };
+pub(super) fn format_false_sharing(
+    ctx: &Ctx,
+    cache: NodeId,
+    access: &Access,
+    miss: &CoherenceMiss,
+) -> String {
+    let verb = if access.value.is_some() {
+        "writes"
+    } else {
+        "reads"
+    };
     let writes_text = format_writes(ctx, &miss.written_words);
-    format!("false sharing: {} {verb} {}, {writes_text}", ctx.name(cache), short_name(&access.key))
+    format!(
+        "false sharing: {} {verb} {}, {writes_text}",
+        ctx.name(cache),
+        short_name(&access.key)
+    )
 }
 
 /// The caches' names, separated by commas.

@@ -1,35 +1,47 @@
-//! MESI caches on a snooping bus (Papamarcos & Patel 1984; Culler & Singh 1999, §5.3.2; transient states as in Sorin,
-//! Hill & Wood 2011, §7), and the variants MSI, MOSI, MOESI, MESIF, Firefly and write-through. [`lightcone_coherence`]
-//! defines the states, transition table and counters; this crate runs them as a message-passing protocol.
+//! MESI caches on a snooping bus (Papamarcos & Patel 1984; Culler & Singh 1999, §5.3.2; transient
+//! states as in Sorin, Hill & Wood 2011, §7), and the variants MSI, MOSI, MOESI, MESIF, Firefly and
+//! write-through. [`lightcone_coherence`] defines the states, transition table and counters; this
+//! crate runs them as a message-passing protocol.
 //!
-//! **Caches** serve one access at a time. A hit is served at once. A miss, or a write to a shared line, waits for a bus
-//! transaction. If the set is full, the least recently used line is evicted first, with a write-back if it is dirty.
+//! **Caches** serve one access at a time. A hit is served at once. A miss, or a write to a shared
+//! line, waits for a bus transaction. If the set is full, the least recently used line is evicted
+//! first, with a write-back if it is dirty.
 //!
-//! **The bus** serves one transaction at a time and queues further requests. All other caches snoop the transaction,
-//! apply the table and respond, with the data if they have it. Memory then stores any flushed line, and the requester
-//! gets its grant. The transaction ends when the requester confirms. A paused cache does not respond and so stalls the
-//! bus.
+//! **The bus** serves one transaction at a time and queues further requests. All other caches snoop
+//! the transaction, apply the table and respond, with the data if they have it. Memory then stores
+//! any flushed line, and the requester gets its grant. The transaction ends when the requester
+//! confirms. A paused cache does not respond and so stalls the bus.
 //!
-//! **Races.** The losing cache snoops the winner's transaction. A pending BusUpgr whose line is invalidated becomes a
-//! BusRdX, since the data is gone. A line awaiting its write-back is flushed like any modified line, and the write-back
-//! is cancelled. The snoop response reports both changes, so the bus always learns of them in time.
+//! **Races.** The losing cache snoops the winner's transaction. A pending BusUpgr whose line is
+//! invalidated becomes a BusRdX, since the data is gone. A line awaiting its write-back is flushed
+//! like any modified line, and the write-back is cancelled. The snoop response reports both
+//! changes, so the bus always learns of them in time.
 //!
-//! **Write-through.** A BusWr writes a word to memory, after which the cache updates its own copy. A write miss fetches
-//! the line first or, without allocation, not at all. If the line is invalidated while the BusWr waits, the word still
-//! goes to memory.
+//! **Write-through.** A BusWr writes a word to memory, after which the cache updates its own copy.
+//! A write miss fetches the line first or, without allocation, not at all. If the line is
+//! invalidated while the BusWr waits, the word still goes to memory.
 //!
-//! **Write-update (Firefly).** A BusUpd carries a word to all sharers and to memory. Each sharer sees the write when it
-//! snoops it, so until the transaction commits, one may read the new value while another still reads the old one.
+//! **Write-update (Firefly).** A BusUpd carries a word to all sharers and to memory. Each sharer
+//! sees the write when it snoops it, so until the transaction commits, one may read the new value
+//! while another still reads the old one.
 //!
-//! **Message loss** is handled by retries. Requests carry serial numbers; snoops and grants carry transaction numbers.
-//! A duplicate gets the same response again and an outdated message is ignored, so loss never produces two writers.
+//! **Message loss** is handled by retries. Requests carry serial numbers; snoops and grants carry
+//! transaction numbers. A duplicate gets the same response again and an outdated message is
+//! ignored, so loss never produces two writers.
 //!
-//! **Crashes.** A crashed cache loses its lines, including the latest value of a modified one. The trace reports that
-//! value as lost, or as in doubt during a write-back, which the bus may still complete. The bus detects a crash at
-//! once, as hardware would detect a dead board. It continues without that cache and recognises its old messages by
-//! their boot count (`life`). If a MOESI owner crashes, memory takes the line from a sharer (see [`bus`]). Memory and
-//! bus are durable: for them a crash is a pause during which incoming messages are lost.
-#![cfg_attr(not(test), deny(clippy::float_arithmetic, reason = "results must be the same on every platform"))]
+//! **Crashes.** A crashed cache loses its lines, including the latest value of a modified one. The
+//! trace reports that value as lost, or as in doubt during a write-back, which the bus may still
+//! complete. The bus detects a crash at once, as hardware would detect a dead board. It continues
+//! without that cache and recognises its old messages by their boot count (`life`). If a MOESI
+//! owner crashes, memory takes the line from a sharer (see [`bus`]). Memory and bus are durable:
+//! for them a crash is a pause during which incoming messages are lost.
+#![cfg_attr(
+    not(test),
+    deny(
+        clippy::float_arithmetic,
+        reason = "results must be the same on every platform"
+    )
+)]
 
 mod bus;
 mod cache;
@@ -60,8 +72,9 @@ use lightcone_coherence::{Counters, LineState, Transaction};
 use lightcone_lab_common::labels::Quoting;
 use lightcone_protocol::episodes::Narrator;
 use lightcone_protocol::{
-    BandFn, Capabilities, Context, CrashDetector, DiagramHints, Extensions, Input, InvalidValue, LabFor, Meter, Out,
-    PastSearch, Presentation, ProcessInfo, ProcessView, Protocol, RuleCheck, ScriptProfile, TracePrefix,
+    BandFn, Capabilities, Context, CrashDetector, DiagramHints, Extensions, Input, InvalidValue,
+    LabFor, Meter, Out, PastSearch, Presentation, ProcessInfo, ProcessView, Protocol, RuleCheck,
+    ScriptProfile, TracePrefix,
 };
 use lightcone_spec::{LabSpec, Sample, Value, Values};
 use lightcone_trace::explanation::{Explanation, Question};
@@ -79,8 +92,10 @@ use std::rc::Rc;
 pub struct Mesi;
 
 /// This lab's entry in the list of labs.
-pub static LAB: LabFor<Mesi> =
-    LabFor::with(Capabilities { memory_trace: Some(from_memory_trace::scenario_json), ..Capabilities::NONE });
+pub static LAB: LabFor<Mesi> = LabFor::with(Capabilities {
+    memory_trace: Some(from_memory_trace::scenario_json),
+    ..Capabilities::NONE
+});
 
 #[cfg(test)]
 fn parse(text: &str) -> Result<lightcone_scenario::Scenario, lightcone_base::json::InputError> {
@@ -135,7 +150,8 @@ impl CacheStats {
     /// Counts a coherence miss.
     fn count_coherence_miss(&mut self, miss: &note::CoherenceMiss) {
         self.coherence_misses.total += 1;
-        self.coherence_misses.true_sharing += u64::from(miss.sharing == Some(note::SharingKind::True));
+        self.coherence_misses.true_sharing +=
+            u64::from(miss.sharing == Some(note::SharingKind::True));
         self.coherence_misses.false_sharing += u64::from(miss.is_false_sharing());
     }
 }
@@ -219,9 +235,17 @@ pub enum Message {
         content: Option<LineContent>,
     },
     /// The bus announces a transaction to another cache.
-    Snoop { txn: Txn, transaction: Transaction, line: Line },
+    Snoop {
+        txn: Txn,
+        transaction: Transaction,
+        line: Line,
+    },
     /// The response to a snoop.
-    Answer { txn: Txn, life: u32, answer: SnoopResponse },
+    Answer {
+        txn: Txn,
+        life: u32,
+        answer: SnoopResponse,
+    },
     /// The bus completes a request.
     Grant {
         txn: Txn,
@@ -240,7 +264,11 @@ pub enum Message {
     /// The requester confirms the grant.
     Done { txn: Txn, life: u32 },
     /// The snoop of a BusUpd, which carries the written word.
-    Update { txn: Txn, line: Line, word: LineContent },
+    Update {
+        txn: Txn,
+        line: Line,
+        word: LineContent,
+    },
 }
 
 /// The timers of the caches and the bus.
@@ -293,7 +321,12 @@ impl Protocol for Mesi {
         setup::processes(setup)
     }
 
-    fn request(ctx: &Ctx, node: NodeId, operation: &str, args: Values<'_>) -> Result<Request, InvalidValue> {
+    fn request(
+        ctx: &Ctx,
+        node: NodeId,
+        operation: &str,
+        args: Values<'_>,
+    ) -> Result<Request, InvalidValue> {
         setup::parse_request(ctx, node, operation, args)
     }
 
@@ -302,7 +335,11 @@ impl Protocol for Mesi {
             return Disk::default();
         }
         let memory = Rc::new(ctx.setup.memory.iter().cloned().collect());
-        Disk { bus: Bus::new(&ctx.setup), memory, ..Disk::default() }
+        Disk {
+            bus: Bus::new(&ctx.setup),
+            memory,
+            ..Disk::default()
+        }
     }
 
     fn write(disk: &mut Disk, write: Write) {
@@ -310,7 +347,11 @@ impl Protocol for Mesi {
             DiskChange::Incarnation(incarnation) => disk.incarnation = incarnation,
             DiskChange::CacheStats(stats) => disk.cache_stats = *stats,
             DiskChange::Bus(bus) => (disk.bus, disk.bus_stats) = *bus,
-            DiskChange::Commit { bus, memory_update: change, log_entry } => {
+            DiskChange::Commit {
+                bus,
+                memory_update: change,
+                log_entry,
+            } => {
                 (disk.bus, disk.bus_stats) = *bus;
                 if disk.log.len() == bus::LOG_MAX {
                     disk.log.pop_front();
@@ -331,7 +372,14 @@ impl Protocol for Mesi {
         State(Some(Box::new(cache::boot(ctx, me, disk, out))))
     }
 
-    fn step(ctx: &Ctx, me: NodeId, state: &mut State, disk: &Disk, input: Input<'_, Self>, out: &mut Effects) {
+    fn step(
+        ctx: &Ctx,
+        me: NodeId,
+        state: &mut State,
+        disk: &Disk,
+        input: Input<'_, Self>,
+        out: &mut Effects,
+    ) {
         match &mut state.0 {
             Some(cache_state) => cache::step(ctx, me, cache_state, disk, input, out),
             None => bus::step(ctx, disk, input, out),
@@ -347,20 +395,33 @@ impl Protocol for Mesi {
 }
 
 fn lost_state(state: &State, unrecorded: &[&Note]) -> Vec<Note> {
-    state.0.as_ref().map(|cache_state| cache_state.lost_state(unrecorded)).unwrap_or_default()
+    state
+        .0
+        .as_ref()
+        .map(|cache_state| cache_state.lost_state(unrecorded))
+        .unwrap_or_default()
 }
 
 impl Presentation for Mesi {
     const SCRIPT_PROFILE: ScriptProfile = script::PROFILE;
 
     const EXTENSIONS: Extensions<Self> = Extensions {
-        crash_detector: Some(CrashDetector { node: Setup::bus, on_crash: bus::on_crash, lost_state }),
+        crash_detector: Some(CrashDetector {
+            node: Setup::bus,
+            on_crash: bus::on_crash,
+            lost_state,
+        }),
         initial_values: |setup| setup.initial_values().into_iter().collect(),
         table: Some(panels::access_table::access_table_until),
         ..Extensions::NONE
     };
 
-    fn random_argument(ctx: &Ctx, operation: &'static str, param: &'static str, bits: u64) -> Option<Value> {
+    fn random_argument(
+        ctx: &Ctx,
+        operation: &'static str,
+        param: &'static str,
+        bits: u64,
+    ) -> Option<Value> {
         setup::random_argument(ctx, operation, param, bits)
     }
 
@@ -386,7 +447,12 @@ impl Presentation for Mesi {
         script::message_payloads(message)
     }
 
-    fn describe_note(ctx: &Ctx, _kind: RecordKind, note: &Note, data: &mut JsonObject) -> Option<String> {
+    fn describe_note(
+        ctx: &Ctx,
+        _kind: RecordKind,
+        note: &Note,
+        data: &mut JsonObject,
+    ) -> Option<String> {
         labels::describe_note(ctx, note, data, Quoting::Off)
     }
 
@@ -394,7 +460,12 @@ impl Presentation for Mesi {
         labels::describe_note(ctx, note, &mut JsonObject::new(), Quoting::On)
     }
 
-    fn rule_for_event(ctx: &Ctx, _kind: RecordKind, node: NodeId, note: &Note) -> Option<(String, &'static str)> {
+    fn rule_for_event(
+        ctx: &Ctx,
+        _kind: RecordKind,
+        node: NodeId,
+        note: &Note,
+    ) -> Option<(String, &'static str)> {
         reasons::rule_for_event(ctx, node, note)
     }
 
@@ -448,7 +519,11 @@ impl Presentation for Mesi {
         Some(Box::new(meter::CacheMeter::new(ctx.setup.protocol())))
     }
 
-    fn metrics(ctx: &Ctx, processes: &[ProcessView<'_, Self>], now_us: u64) -> Vec<(&'static str, u64)> {
+    fn metrics(
+        ctx: &Ctx,
+        processes: &[ProcessView<'_, Self>],
+        now_us: u64,
+    ) -> Vec<(&'static str, u64)> {
         panels::metrics(ctx, processes, now_us)
     }
 

@@ -7,15 +7,16 @@ use std::cmp::Ordering;
 use std::hash::{Hash, Hasher};
 use std::rc::Rc;
 
-/// A line: its name and the set that it falls into. In key mode a line is a key; in address mode its name is its first
-/// address.
+/// A line: its name and the set that it falls into. In key mode a line is a key; in address mode
+/// its name is its first address.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, BorshSerialize)]
 pub struct Line {
     pub(super) name: Rc<str>,
     pub(super) set: usize,
 }
 
-/// Identifies a write by its cache and sequence number, so that rewriting the same value can be detected.
+/// Identifies a write by its cache and sequence number, so that rewriting the same value can be
+/// detected.
 #[derive(Clone, Copy, Debug, BorshSerialize)]
 pub(super) struct WriteId {
     pub(super) writer: NodeId,
@@ -28,10 +29,11 @@ impl WriteId {
     }
 }
 
-/// The write that produced a word; `None` for initial values and in checkers. It is used only to classify misses.
+/// The write that produced a word; `None` for initial values and in checkers. It is used only to
+/// classify misses.
 ///
-/// Equality, ordering and hashing ignore it: a processor cannot observe it, and its ever-growing numbers would make the
-/// state space infinite.
+/// Equality, ordering and hashing ignore it: a processor cannot observe it, and its ever-growing
+/// numbers would make the state space infinite.
 #[derive(Clone, Copy, Debug, Default, BorshSerialize)]
 struct WordSource(Option<WriteId>);
 
@@ -81,27 +83,50 @@ impl LineContent {
 
     /// Each key with its value as JSON.
     pub(super) fn values(&self) -> impl Iterator<Item = (Rc<str>, String)> {
-        self.0.iter().map(|word| (Rc::clone(&word.key), word.value.json().into()))
+        self.0
+            .iter()
+            .map(|word| (Rc::clone(&word.key), word.value.json().into()))
     }
 
     /// A copy with `key` set to `value`, without an origin.
     pub(super) fn with_value(&self, key: &Rc<str>, value: &Payload) -> LineContent {
-        self.with_word(Word { key: Rc::clone(key), value: value.clone(), source: WordSource(None) })
+        self.with_word(Word {
+            key: Rc::clone(key),
+            value: value.clone(),
+            source: WordSource(None),
+        })
     }
 
     /// A copy with `key` set to `value` by the write `write_id`.
-    pub(super) fn with_write(&self, key: &Rc<str>, value: &Payload, write_id: WriteId) -> LineContent {
-        self.with_word(Word { key: Rc::clone(key), value: value.clone(), source: WordSource(Some(write_id)) })
+    pub(super) fn with_write(
+        &self,
+        key: &Rc<str>,
+        value: &Payload,
+        write_id: WriteId,
+    ) -> LineContent {
+        self.with_word(Word {
+            key: Rc::clone(key),
+            value: value.clone(),
+            source: WordSource(Some(write_id)),
+        })
     }
 
     /// A copy updated with the words of `update`, which keep their origins.
     pub(super) fn overwritten_by(&self, update: &LineContent) -> LineContent {
-        update.0.iter().fold(self.clone(), |content, word| content.with_word(word.clone()))
+        update.0.iter().fold(self.clone(), |content, word| {
+            content.with_word(word.clone())
+        })
     }
 
     fn with_word(&self, word: Word) -> LineContent {
-        let mut words: Vec<Word> = self.0.iter().filter(|w| w.key != word.key).cloned().collect();
-        let index = words.partition_point(|w| (w.key.len(), &*w.key) < (word.key.len(), &*word.key));
+        let mut words: Vec<Word> = self
+            .0
+            .iter()
+            .filter(|w| w.key != word.key)
+            .cloned()
+            .collect();
+        let index =
+            words.partition_point(|w| (w.key.len(), &*w.key) < (word.key.len(), &*word.key));
         words.insert(index, word);
         LineContent(words.into())
     }
@@ -120,7 +145,11 @@ impl LineContent {
     /// The content as JSON: a single value in key mode, an object keyed by address in address mode.
     pub(super) fn to_json(&self, by_address: bool) -> String {
         if !by_address {
-            return self.0.first().map_or("null", |word| word.value.json()).into();
+            return self
+                .0
+                .first()
+                .map_or("null", |word| word.value.json())
+                .into();
         }
         let mut o = JsonObject::new();
         for word in self.0.iter() {
@@ -132,15 +161,25 @@ impl LineContent {
     /// The content formatted for display.
     pub(super) fn display_text(&self, by_address: bool) -> String {
         if !by_address {
-            return self.0.first().map_or_else(|| "–".into(), |word| word.value.display_text());
+            return self
+                .0
+                .first()
+                .map_or_else(|| "–".into(), |word| word.value.display_text());
         }
         let format_word = |word: &Word| format!("{}: {}", word.key, word.value.display_text());
-        self.0.iter().map(format_word).collect::<Vec<_>>().join(", ")
+        self.0
+            .iter()
+            .map(format_word)
+            .collect::<Vec<_>>()
+            .join(", ")
     }
 
     /// Total size of the values as JSON.
     pub(super) fn size_bytes(&self) -> u64 {
-        self.0.iter().map(|word| word.value.json().len() as u64).sum()
+        self.0
+            .iter()
+            .map(|word| word.value.json().len() as u64)
+            .sum()
     }
 }
 

@@ -1,6 +1,7 @@
 //! The metrics of all caches together.
 //!
-//! A cache's own counters advance with its input, so they include whatever a crash in mid-step cancels.
+//! A cache's own counters advance with its input, so they include whatever a crash in mid-step
+//! cancels.
 
 use crate::labels::named_transition_counts;
 use crate::note::{ChangeCause, LineChange, ServedAccess};
@@ -37,7 +38,11 @@ impl CacheMeter {
         let counters = &mut self.total.counters;
         counters.record_access(access.is_write, (!access.hit).then_some(DataSource::No));
         if let Some(source) = access.source {
-            counters.record_fetch(source.supplier.map_or(DataSource::Memory, |_| DataSource::Cache));
+            counters.record_fetch(
+                source
+                    .supplier
+                    .map_or(DataSource::Memory, |_| DataSource::Cache),
+            );
         }
         if let Some(transaction) = self.word_writes.remove(&cache) {
             counters.record_request(transaction);
@@ -48,18 +53,31 @@ impl CacheMeter {
     }
 
     fn count_change(&mut self, change: &LineChange) {
-        let ChangeCause::Event(event) = change.cause else { return };
+        let ChangeCause::Event(event) = change.cause else {
+            return;
+        };
         self.total.transition_counts[change.from as usize][change.to as usize] += 1;
         if change.transaction == Some(Transaction::WriteBack) {
             self.total.counters.record_request(Transaction::WriteBack);
-        } else if !matches!(event, CacheEvent::PrRd | CacheEvent::PrWr | CacheEvent::Evict) {
-            self.total.counters.record_snoop(change.from, change.to, change.flushed);
+        } else if !matches!(
+            event,
+            CacheEvent::PrRd | CacheEvent::PrWr | CacheEvent::Evict
+        ) {
+            self.total
+                .counters
+                .record_snoop(change.from, change.to, change.flushed);
         }
     }
 }
 
 impl Meter<Mesi> for CacheMeter {
-    fn observe(&mut self, cx: &CheckContext<'_, Mesi>, _id: RecordId, record: &Record, _samples: &mut Vec<Sample>) {
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, Mesi>,
+        _id: RecordId,
+        record: &Record,
+        _samples: &mut Vec<Sample>,
+    ) {
         match cx.history.note(record) {
             Some(Note::Served(access)) => self.count_access(record.node, access),
             Some(Note::Changed(change)) => self.count_change(change),
@@ -70,7 +88,8 @@ impl Meter<Mesi> for CacheMeter {
             _ if record.kind == RecordKind::Crash => drop(self.word_writes.remove(&record.node)),
             _ if record.kind == RecordKind::Send => {
                 for id in record.message..record.message + u32::from(record.count) {
-                    if let Message::Request { transaction, .. } = cx.history.messages.at(id as usize)
+                    if let Message::Request { transaction, .. } =
+                        cx.history.messages.at(id as usize)
                         && transaction.writes_word()
                     {
                         self.word_writes.insert(record.node, *transaction);
@@ -100,7 +119,13 @@ impl Meter<Mesi> for CacheMeter {
             ("writes", c.writes),
             ("write_hits", c.writes - c.write_misses),
             ("write_misses", c.write_misses),
-            ("hit_percent", percent(c.reads + c.writes - c.read_misses - c.write_misses, c.reads + c.writes)),
+            (
+                "hit_percent",
+                percent(
+                    c.reads + c.writes - c.read_misses - c.write_misses,
+                    c.reads + c.writes,
+                ),
+            ),
             ("write_backs", c.write_backs),
             ("cache_to_cache", c.cache_to_cache),
             ("memory_transactions", c.memory),

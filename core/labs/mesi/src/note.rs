@@ -104,7 +104,8 @@ pub(super) struct LineSource {
     pub(super) supplier: Option<NodeId>,
 }
 
-/// A coherence miss: another cache's write invalidated the line, and its old content was still in the slot.
+/// A coherence miss: another cache's write invalidated the line, and its old content was still in
+/// the slot.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, BorshSerialize)]
 pub(super) struct CoherenceMiss {
     /// The words written since, each with its writer. Writes lost in a crash do not count.
@@ -131,7 +132,10 @@ impl CoherenceMiss {
         } else {
             (!written.is_empty()).then_some(SharingKind::False)
         };
-        CoherenceMiss { written_words: written, sharing }
+        CoherenceMiss {
+            written_words: written,
+            sharing,
+        }
     }
 
     pub(super) fn is_false_sharing(&self) -> bool {

@@ -17,8 +17,8 @@ use lightcone_protocol::{ProcessView, TracePrefix};
 use lightcone_trace::NodeId;
 use lightcone_trace::explanation::Topic;
 use lightcone_trace::frame::{
-    ActiveTransaction, Band, BusPanelData, BusRequest, CachePanelData, CacheSet, CacheWay, Cell, Field,
-    FinishedTransaction, Highlight, MemoryLine, Panel, SelectableRow, state_tone,
+    ActiveTransaction, Band, BusPanelData, BusRequest, CachePanelData, CacheSet, CacheWay, Cell,
+    Field, FinishedTransaction, Highlight, MemoryLine, Panel, SelectableRow, state_tone,
 };
 use std::collections::{BTreeSet, VecDeque};
 use std::rc::Rc;
@@ -61,32 +61,68 @@ const fn phase_field_value(phase: BusPhase) -> &'static str {
 }
 
 pub(super) fn transaction_label(open: &OpenTransaction) -> String {
-    format!("{} {}", open.request.transaction.name(), shorten(&open.request.line.name))
+    format!(
+        "{} {}",
+        open.request.transaction.name(),
+        shorten(&open.request.line.name)
+    )
 }
 
 pub(super) fn fields(ctx: &Ctx, me: NodeId, process: &ProcessView<'_, Mesi>) -> Vec<Field> {
     if me == ctx.setup.bus() {
         let bus = &process.durable.bus;
-        let mut fields =
-            vec![Field::new("waiting", join_cache_names(ctx, bus.queue.iter().map(|request| request.requester)))];
+        let mut fields = vec![Field::new(
+            "waiting",
+            join_cache_names(ctx, bus.queue.iter().map(|request| request.requester)),
+        )];
         if let Some(open) = &bus.open {
             fields.insert(
                 0,
-                Field::new("serves", format!("{} by {}", transaction_label(open), ctx.name(open.request.requester))),
+                Field::new(
+                    "serves",
+                    format!(
+                        "{} by {}",
+                        transaction_label(open),
+                        ctx.name(open.request.requester)
+                    ),
+                ),
             );
             fields.push(Field::new("phase", phase_field_value(open.phase)));
         }
         return fields;
     }
-    let Some(cache_state) = cache_state_of(process) else { return Vec::new() };
+    let Some(cache_state) = cache_state_of(process) else {
+        return Vec::new();
+    };
     let line = |name: &Rc<str>, state: LineState| format!("{} {}", shorten(name), state.letter());
-    let lines: Vec<String> = cache_state.lines.valid_lines().map(|way| line(&way.key, way.state)).collect();
-    let mut fields = vec![Field::new("lines", if lines.is_empty() { "–".into() } else { lines.join(", ") })];
+    let lines: Vec<String> = cache_state
+        .lines
+        .valid_lines()
+        .map(|way| line(&way.key, way.state))
+        .collect();
+    let mut fields = vec![Field::new(
+        "lines",
+        if lines.is_empty() {
+            "–".into()
+        } else {
+            lines.join(", ")
+        },
+    )];
     if let Some(pending) = &cache_state.pending {
-        fields.push(Field::new("waits for", format!("{} {}", pending.transaction.name(), shorten(&pending.line.name))));
+        fields.push(Field::new(
+            "waits for",
+            format!(
+                "{} {}",
+                pending.transaction.name(),
+                shorten(&pending.line.name)
+            ),
+        ));
     }
     if !cache_state.queue.is_empty() {
-        fields.push(Field::new("pending", format!("{} more", cache_state.queue.len())));
+        fields.push(Field::new(
+            "pending",
+            format!("{} more", cache_state.queue.len()),
+        ));
     }
     fields
 }
@@ -95,30 +131,62 @@ pub(super) fn fields(ctx: &Ctx, me: NodeId, process: &ProcessView<'_, Mesi>) -> 
 pub(super) fn band(ctx: &Ctx, process: &ProcessView<'_, Mesi>) -> Option<Band> {
     let Some(cache_state) = cache_state_of(process) else {
         let open = process.durable.bus.open.as_ref()?;
-        let tone = if open.request.transaction == Transaction::BusRd { 0 } else { 1 };
+        let tone = if open.request.transaction == Transaction::BusRd {
+            0
+        } else {
+            1
+        };
         let subject = InlineString::new(&open.request.line.name);
-        return Some(Band { word: open.request.transaction.name(), about: subject, number: None, tone });
+        return Some(Band {
+            word: open.request.transaction.name(),
+            about: subject,
+            number: None,
+            tone,
+        });
     };
-    let line = ctx.setup.shown_line.as_ref().or(cache_state.last_line.as_ref())?;
+    let line = ctx
+        .setup
+        .shown_line
+        .as_ref()
+        .or(cache_state.last_line.as_ref())?;
     if let Some((waiting, name)) = cache_state.transient_state(ctx.setup.protocol())
         && waiting == line
     {
-        return Some(Band { word: name, about: InlineString::new(&line.name), number: None, tone: TRANSIENT_TONE });
+        return Some(Band {
+            word: name,
+            about: InlineString::new(&line.name),
+            number: None,
+            tone: TRANSIENT_TONE,
+        });
     }
     let state = state_in_cache(cache_state, line);
-    Some(Band { word: state.letter(), about: InlineString::new(&line.name), number: None, tone: state_tone(state) })
+    Some(Band {
+        word: state.letter(),
+        about: InlineString::new(&line.name),
+        number: None,
+        tone: state_tone(state),
+    })
 }
 
 fn state_in_cache(cache_state: &CacheState, line: &Line) -> LineState {
-    cache_state.lines.find(line.set, &line.name).map_or(LineState::I, |slot| cache_state.lines.at(slot).state)
+    cache_state
+        .lines
+        .find(line.set, &line.name)
+        .map_or(LineState::I, |slot| cache_state.lines.at(slot).state)
 }
 
 /// A line's state in a cache; `None` if the cache is down.
-pub(super) fn line_state(process: &ProcessView<'_, Mesi>, line: Option<&Line>) -> Option<LineState> {
+pub(super) fn line_state(
+    process: &ProcessView<'_, Mesi>,
+    line: Option<&Line>,
+) -> Option<LineState> {
     Some(state_in_cache(cache_state_of(process)?, line?))
 }
 
-pub(super) fn views(prefix: &TracePrefix<'_, Mesi>, processes: &[ProcessView<'_, Mesi>]) -> Vec<Panel> {
+pub(super) fn views(
+    prefix: &TracePrefix<'_, Mesi>,
+    processes: &[ProcessView<'_, Mesi>],
+) -> Vec<Panel> {
     let ctx = prefix.ctx;
     vec![
         caches_panel(ctx, processes),
@@ -131,39 +199,70 @@ pub(super) fn views(prefix: &TracePrefix<'_, Mesi>, processes: &[ProcessView<'_,
 
 /// A column for each counter would be too wide for a pane.
 fn transposed(panel: Panel) -> Panel {
-    let Panel::Table { title, says, columns, rows } = panel else { return panel };
-    let row = |(i, heading): (usize, String)| (heading, rows.iter().map(|(_, cells)| cells[i].clone()).collect());
+    let Panel::Table {
+        title,
+        says,
+        columns,
+        rows,
+    } = panel
+    else {
+        return panel;
+    };
+    let row = |(i, heading): (usize, String)| {
+        (
+            heading,
+            rows.iter().map(|(_, cells)| cells[i].clone()).collect(),
+        )
+    };
     let transposed_rows = columns.into_iter().enumerate().map(row).collect();
-    Panel::Table { title, says, columns: rows.iter().map(|(name, _)| name.clone()).collect(), rows: transposed_rows }
+    Panel::Table {
+        title,
+        says,
+        columns: rows.iter().map(|(name, _)| name.clone()).collect(),
+        rows: transposed_rows,
+    }
 }
 
 fn caches_panel(ctx: &Ctx, processes: &[ProcessView<'_, Mesi>]) -> Panel {
     let (caches, bus) = processes.split_at(ctx.setup.caches);
     let bus = bus[0].durable;
-    let pictures = caches.iter().enumerate().map(|(i, process)| cache_picture(ctx, i, process));
-    let memory = bus.memory.iter().take(MEMORY_LINES_MAX).map(|(name, content)| {
-        let newer = caches.iter().position(|process| {
-            let newer = |cache_state: &CacheState| {
-                cache_state.lines.valid_lines().any(|w| w.key == *name && w.state.is_dirty())
-            };
-            cache_state_of(process).is_some_and(newer)
+    let pictures = caches
+        .iter()
+        .enumerate()
+        .map(|(i, process)| cache_picture(ctx, i, process));
+    let memory = bus
+        .memory
+        .iter()
+        .take(MEMORY_LINES_MAX)
+        .map(|(name, content)| {
+            let newer = caches.iter().position(|process| {
+                let newer = |cache_state: &CacheState| {
+                    cache_state
+                        .lines
+                        .valid_lines()
+                        .any(|w| w.key == *name && w.state.is_dirty())
+                };
+                cache_state_of(process).is_some_and(newer)
+            });
+            let newer = newer.map(|cache| ctx.names[cache].clone());
+            MemoryLine {
+                line: shorten(name),
+                key: name.to_string(),
+                chosen: is_selected_line(ctx, name),
+                value: value_text(ctx, content),
+                newer,
+            }
         });
-        let newer = newer.map(|cache| ctx.names[cache].clone());
-        MemoryLine {
-            line: shorten(name),
-            key: name.to_string(),
-            chosen: is_selected_line(ctx, name),
-            value: value_text(ctx, content),
-            newer,
-        }
-    });
     Panel::Caches {
         title: "Caches".into(),
-        says: "Each line's state, value and LRU rank (how many lines in its set were used more recently). Dirty means \
-             that memory is stale."
+        says: "Each line's state, value and LRU rank (how many lines in its set were used more \
+               recently). Dirty means that memory is stale."
             .into(),
         caches: pictures.collect(),
-        bus: BusPanelData { log: finished_transactions(ctx, &bus.log), ..bus_picture(ctx, &bus.bus) },
+        bus: BusPanelData {
+            log: finished_transactions(ctx, &bus.log),
+            ..bus_picture(ctx, &bus.bus)
+        },
         memory: memory.collect(),
     }
 }
@@ -172,39 +271,77 @@ fn cache_picture(ctx: &Ctx, cache: usize, process: &ProcessView<'_, Mesi>) -> Ca
     let name = ctx.names[cache].clone();
     let sets_in_all = ctx.setup.sets as u32;
     let Some(cache_state) = cache_state_of(process) else {
-        return CachePanelData { name, sets_in_all, ..CachePanelData::default() };
+        return CachePanelData {
+            name,
+            sets_in_all,
+            ..CachePanelData::default()
+        };
     };
     let ways = ctx.setup.ways;
-    let used = cache_state.lines.sets().enumerate().filter(|(number, ways)| {
-        (sets_in_all as usize) <= SETS_MAX || *number == 0 || ways.iter().any(|way| !way.key.is_empty())
-    });
-    let set = |(number, slots): (usize, &[lightcone_coherence::CacheSlot<Rc<str>, LineContent>])| CacheSet {
+    let used = cache_state
+        .lines
+        .sets()
+        .enumerate()
+        .filter(|(number, ways)| {
+            (sets_in_all as usize) <= SETS_MAX
+                || *number == 0
+                || ways.iter().any(|way| !way.key.is_empty())
+        });
+    let set = |(number, slots): (
+        usize,
+        &[lightcone_coherence::CacheSlot<Rc<str>, LineContent>],
+    )| CacheSet {
         number: number as u32,
-        places: (0..slots.len()).map(|way| slot_picture(ctx, cache_state, number * ways + way, number)).collect(),
+        places: (0..slots.len())
+            .map(|way| slot_picture(ctx, cache_state, number * ways + way, number))
+            .collect(),
     };
-    let waits = cache_state.pending.as_ref().map(|p| format!("{} {}", p.transaction.name(), shorten(&p.line.name)));
+    let waits = cache_state
+        .pending
+        .as_ref()
+        .map(|p| format!("{} {}", p.transaction.name(), shorten(&p.line.name)));
     let access = |access: &super::Access| {
-        format!("{} {}", if access.value.is_some() { "write" } else { "read" }, shorten(&access.key))
+        format!(
+            "{} {}",
+            if access.value.is_some() {
+                "write"
+            } else {
+                "read"
+            },
+            shorten(&access.key)
+        )
     };
     CachePanelData {
         name,
         up: true,
         sets: used.take(SETS_MAX).map(set).collect(),
         sets_in_all,
-        why: waits.is_some().then_some(Topic::Waiting.about(cache as NodeId, 0)),
+        why: waits
+            .is_some()
+            .then_some(Topic::Waiting.about(cache as NodeId, 0)),
         waits,
-        queue: cache_state.queue.iter().take(QUEUE_MAX).map(|(_, a)| access(a)).collect(),
+        queue: cache_state
+            .queue
+            .iter()
+            .take(QUEUE_MAX)
+            .map(|(_, a)| access(a))
+            .collect(),
     }
 }
 
 fn slot_picture(ctx: &Ctx, cache_state: &CacheState, slot: usize, set: usize) -> CacheWay {
     let way = cache_state.lines.at(slot);
     if way.key.is_empty() {
-        return CacheWay { state: LineState::I.letter().into(), ..CacheWay::default() };
+        return CacheWay {
+            state: LineState::I.letter().into(),
+            ..CacheWay::default()
+        };
     }
     let is_this_line = |(line, _): &(&Line, &str)| line.set == set && line.name == way.key;
-    let waits =
-        cache_state.transient_state(ctx.setup.protocol()).filter(is_this_line).zip(cache_state.pending.as_ref());
+    let waits = cache_state
+        .transient_state(ctx.setup.protocol())
+        .filter(is_this_line)
+        .zip(cache_state.pending.as_ref());
     CacheWay {
         line: shorten(&way.key),
         key: way.key.to_string(),
@@ -217,34 +354,56 @@ fn slot_picture(ctx: &Ctx, cache_state: &CacheState, slot: usize, set: usize) ->
         waits: waits.map(|((_, name), pending)| format!("{name}, {}", pending.transaction.name())),
         shared_falsely: cache_state
             .false_sharing_lines
-            .get(&Line { name: Rc::clone(&way.key), set })
+            .get(&Line {
+                name: Rc::clone(&way.key),
+                set,
+            })
             .map(Rc::as_ref)
-            .map(|(cache, access, miss)| super::labels::format_false_sharing(ctx, *cache, access, miss)),
+            .map(|(cache, access, miss)| {
+                super::labels::format_false_sharing(ctx, *cache, access, miss)
+            }),
     }
 }
 
 /// Whether this is the line selected by the `show` setting.
 fn is_selected_line(ctx: &Ctx, name: &str) -> bool {
-    ctx.setup.shown_line.as_ref().is_some_and(|line| &*line.name == name)
+    ctx.setup
+        .shown_line
+        .as_ref()
+        .is_some_and(|line| &*line.name == name)
 }
 
 fn value_text(ctx: &Ctx, content: &LineContent) -> String {
-    lightcone_base::format::shorten(&content.display_text(ctx.setup.by_address()), VALUE_CHARS_MAX)
+    lightcone_base::format::shorten(
+        &content.display_text(ctx.setup.by_address()),
+        VALUE_CHARS_MAX,
+    )
 }
 
 fn bus_picture(ctx: &Ctx, bus: &Bus) -> BusPanelData {
     let active_transaction = |open: &OpenTransaction| {
         let response_row = |(i, answer): (usize, &Option<super::SnoopResponse>)| {
-            (ctx.names[i].clone(), answer.as_ref().map(snoop_response_label))
+            (
+                ctx.names[i].clone(),
+                answer.as_ref().map(snoop_response_label),
+            )
         };
-        let others = open.snoop_responses.iter().enumerate().filter(|(i, _)| *i != usize::from(open.request.requester));
+        let others = open
+            .snoop_responses
+            .iter()
+            .enumerate()
+            .filter(|(i, _)| *i != usize::from(open.request.requester));
         ActiveTransaction {
             txn: open.txn,
             what: open.request.transaction.name().into(),
             line: shorten(&open.request.line.name),
             by: ctx.name(open.request.requester).into(),
             phase: phase_label(open.phase).into(),
-            answers: if open.phase == BusPhase::Address { Vec::new() } else { others.map(response_row).collect() },
+            answers: if open.phase == BusPhase::Address {
+                Vec::new()
+            } else {
+                others.map(response_row).collect()
+            },
         }
     };
     let waiting = bus.queue.iter().map(|request| BusRequest {
@@ -253,11 +412,18 @@ fn bus_picture(ctx: &Ctx, bus: &Bus) -> BusPanelData {
         what: request.transaction.name().into(),
         line: shorten(&request.line.name),
     });
-    BusPanelData { now: bus.open.as_ref().map(active_transaction), queue: waiting.collect(), log: Vec::new() }
+    BusPanelData {
+        now: bus.open.as_ref().map(active_transaction),
+        queue: waiting.collect(),
+        log: Vec::new(),
+    }
 }
 
 /// Recent transactions, newest first.
-fn finished_transactions(ctx: &Ctx, log: &VecDeque<Rc<TransactionLogEntry>>) -> Vec<FinishedTransaction> {
+fn finished_transactions(
+    ctx: &Ctx,
+    log: &VecDeque<Rc<TransactionLogEntry>>,
+) -> Vec<FinishedTransaction> {
     let describe = |entry: &Rc<TransactionLogEntry>| {
         let data = match (entry.transaction, entry.supplier) {
             (Transaction::WriteBack | Transaction::BusWr, _) => "to memory".into(),
@@ -265,7 +431,9 @@ fn finished_transactions(ctx: &Ctx, log: &VecDeque<Rc<TransactionLogEntry>>) -> 
             (Transaction::Rescue, None) => "no copy left".into(),
             (Transaction::BusUpgr, None) => "no data".into(),
             (_, None) => "from memory".into(),
-            (_, Some(cache)) if entry.updated_memory => format!("from {}, also to memory", ctx.name(cache)),
+            (_, Some(cache)) if entry.updated_memory => {
+                format!("from {}, also to memory", ctx.name(cache))
+            }
             (_, Some(cache)) => format!("from {}", ctx.name(cache)),
         };
         FinishedTransaction {
@@ -285,27 +453,44 @@ fn states_panel(ctx: &Ctx, processes: &[ProcessView<'_, Mesi>]) -> Panel {
     let caches = &processes[..ctx.setup.caches];
     let lines_in_cache = |cache_state: &CacheState| {
         let all = cache_state.lines.sets().enumerate();
-        let line = |(set, way): (usize, &lightcone_coherence::CacheSlot<Rc<str>, LineContent>)| Line {
-            name: Rc::clone(&way.key),
-            set,
-        };
+        let line =
+            |(set, way): (usize, &lightcone_coherence::CacheSlot<Rc<str>, LineContent>)| Line {
+                name: Rc::clone(&way.key),
+                set,
+            };
         let ways = all.flat_map(|(set, ways)| ways.iter().map(move |way| (set, way)));
-        ways.filter(|(_, way)| !way.key.is_empty()).map(line).collect::<Vec<_>>()
+        ways.filter(|(_, way)| !way.key.is_empty())
+            .map(line)
+            .collect::<Vec<_>>()
     };
-    let lines: BTreeSet<Line> = caches.iter().filter_map(cache_state_of).flat_map(lines_in_cache).collect();
+    let lines: BTreeSet<Line> = caches
+        .iter()
+        .filter_map(cache_state_of)
+        .flat_map(lines_in_cache)
+        .collect();
     let cell = |cache: usize, line: &Line| {
-        let Some(cache_state) = cache_state_of(&caches[cache]) else { return Cell::marked("down", Highlight::Missing) };
-        match cache_state.transient_state(ctx.setup.protocol()).filter(|(waiting, _)| *waiting == line) {
-            Some((_, name)) => {
-                Cell::marked(name, Highlight::Held).with_question(Topic::Waiting.about(cache as NodeId, 0))
-            }
+        let Some(cache_state) = cache_state_of(&caches[cache]) else {
+            return Cell::marked("down", Highlight::Missing);
+        };
+        match cache_state
+            .transient_state(ctx.setup.protocol())
+            .filter(|(waiting, _)| *waiting == line)
+        {
+            Some((_, name)) => Cell::marked(name, Highlight::Held)
+                .with_question(Topic::Waiting.about(cache as NodeId, 0)),
             None => match state_in_cache(cache_state, line) {
                 LineState::I => {
-                    let slot = cache_state.lines.sets().flatten().position(|way| way.key == line.name);
+                    let slot = cache_state
+                        .lines
+                        .sets()
+                        .flatten()
+                        .position(|way| way.key == line.name);
                     Cell::marked("I", Highlight::Behind)
                         .with_question(slot.map(|slot| Topic::Lost.about(cache as NodeId, slot)))
                 }
-                state @ (LineState::M | LineState::O) => Cell::marked(state.letter(), Highlight::Own),
+                state @ (LineState::M | LineState::O) => {
+                    Cell::marked(state.letter(), Highlight::Own)
+                }
                 state => Cell::plain(state.letter()),
             },
         }
@@ -318,8 +503,8 @@ fn states_panel(ctx: &Ctx, processes: &[ProcessView<'_, Mesi>]) -> Panel {
     };
     Panel::Things {
         title: "States".into(),
-        says: "The state of each line in each cache. Dirty lines are emphasised, invalid ones are faded, and those \
-             waiting for the bus are marked."
+        says: "The state of each line in each cache. Dirty lines are emphasised, invalid ones are \
+               faded, and those waiting for the bus are marked."
             .into(),
         columns: ctx.names[..ctx.setup.caches].to_vec(),
         rows: lines.iter().take(MEMORY_LINES_MAX).map(row).collect(),
@@ -328,8 +513,18 @@ fn states_panel(ctx: &Ctx, processes: &[ProcessView<'_, Mesi>]) -> Panel {
 
 fn counters_panel(ctx: &Ctx, processes: &[ProcessView<'_, Mesi>]) -> Panel {
     let row = |(i, processes): (usize, &ProcessView<'_, Mesi>)| {
-        let values = processes.durable.cache_stats.counters.named_values_for(ctx.setup.protocol());
-        (ctx.names[i].clone(), values.iter().map(|(_, value)| Cell::plain(value.to_string())).collect())
+        let values = processes
+            .durable
+            .cache_stats
+            .counters
+            .named_values_for(ctx.setup.protocol());
+        (
+            ctx.names[i].clone(),
+            values
+                .iter()
+                .map(|(_, value)| Cell::plain(value.to_string()))
+                .collect(),
+        )
     };
     Panel::Table {
         title: "Counters".into(),
@@ -339,18 +534,38 @@ fn counters_panel(ctx: &Ctx, processes: &[ProcessView<'_, Mesi>]) -> Panel {
             .iter()
             .map(|(name, _)| Counters::heading(name).into())
             .collect(),
-        rows: processes[..ctx.setup.caches].iter().enumerate().map(row).collect(),
+        rows: processes[..ctx.setup.caches]
+            .iter()
+            .enumerate()
+            .map(row)
+            .collect(),
     }
 }
 
-pub(super) fn metrics(ctx: &Ctx, processes: &[ProcessView<'_, Mesi>], now_us: u64) -> Vec<(&'static str, u64)> {
+pub(super) fn metrics(
+    ctx: &Ctx,
+    processes: &[ProcessView<'_, Mesi>],
+    now_us: u64,
+) -> Vec<(&'static str, u64)> {
     let (caches, bus) = processes.split_at(ctx.setup.caches);
     let bus = bus[0].durable;
     let protocol = ctx.setup.protocol();
     // Include the elapsed time of the open transaction.
-    let open_us = bus.bus.open.as_ref().map_or(0, |open| now_us.saturating_sub(open.started_us));
+    let open_us = bus
+        .bus
+        .open
+        .as_ref()
+        .map_or(0, |open| now_us.saturating_sub(open.started_us));
     let busy_us = bus.bus_stats.busy_us + open_us;
-    let [bus_rd, bus_rdx, bus_upgr, write_back, bus_wr, rescue, bus_upd] = bus.bus_stats.transactions;
+    let [
+        bus_rd,
+        bus_rdx,
+        bus_upgr,
+        write_back,
+        bus_wr,
+        rescue,
+        bus_upd,
+    ] = bus.bus_stats.transactions;
     let lines = caches
         .iter()
         .filter_map(cache_state_of)
@@ -365,9 +580,18 @@ pub(super) fn metrics(ctx: &Ctx, processes: &[ProcessView<'_, Mesi>], now_us: u6
         ("bus_busy_us", busy_us),
         ("bus_busy_percent", percent(busy_us, now_us)),
         ("cache_lines", lines),
-        ("cache_places", (ctx.setup.caches * ctx.setup.sets * ctx.setup.ways) as u64),
+        (
+            "cache_places",
+            (ctx.setup.caches * ctx.setup.sets * ctx.setup.ways) as u64,
+        ),
         ("memory_lines", bus.memory.len() as u64),
-        ("memory_bytes", bus.memory.values().map(super::LineContent::size_bytes).sum()),
+        (
+            "memory_bytes",
+            bus.memory
+                .values()
+                .map(super::LineContent::size_bytes)
+                .sum(),
+        ),
     ];
     if protocol.writes_through() {
         metrics.push(("bus_wr", bus_wr));

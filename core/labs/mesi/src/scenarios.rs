@@ -1,4 +1,5 @@
-//! The built-in scenarios, in the order in which they are shown. Each is declared in `scenarios/ID.json`.
+//! The built-in scenarios, in the order in which they are shown. Each is declared in
+//! `scenarios/ID.json`.
 //!
 //! All but one use 2 ms links, so with default settings a fetch from memory takes 21 ms.
 
@@ -43,10 +44,25 @@ pub(crate) const SCREEN: ScreenHints = ScreenHints {
     table: "Accesses",
     request_heading: "Access the line",
     topics: &[
-        Topic { title: "Basics", scenarios: &["intro", "all-states", "what-e-saves", "eviction", "start-contents"] },
+        Topic {
+            title: "Basics",
+            scenarios: &[
+                "intro",
+                "all-states",
+                "what-e-saves",
+                "eviction",
+                "start-contents",
+            ],
+        },
         Topic {
             title: "Sharing",
-            scenarios: &["ping-pong", "false-sharing", "false-sharing-cured", "cache-service", "mix"],
+            scenarios: &[
+                "ping-pong",
+                "false-sharing",
+                "false-sharing-cured",
+                "cache-service",
+                "mix",
+            ],
         },
         Topic {
             title: "Races and failures",

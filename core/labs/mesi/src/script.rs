@@ -7,8 +7,18 @@ pub(super) const PROFILE: ScriptProfile = {
     let mut profile = ScriptProfile::DEFAULT;
     profile.size_settings = &["caches"];
     profile.delay_us = 2_000;
-    profile.message_names =
-        &["BusRd", "BusRdX", "BusUpgr", "BusUpd", "BusWr", "WriteBack", "Snoop", "SnoopReply", "Grant", "Done"];
+    profile.message_names = &[
+        "BusRd",
+        "BusRdX",
+        "BusUpgr",
+        "BusUpd",
+        "BusWr",
+        "WriteBack",
+        "Snoop",
+        "SnoopReply",
+        "Grant",
+        "Done",
+    ];
     profile.examples = &[
         include_str!("../scripts/four-states.lightcone"),
         include_str!("../scripts/eviction.lightcone"),

@@ -6,7 +6,8 @@ use super::line::{Line, LineContent};
 use super::{Access, Ctx, Request};
 use lightcone_base::json::{InputError, JsonValue, Payload};
 use lightcone_coherence::{
-    CacheGeometry, CoherenceConfig, CoherenceProtocol, LineState, config_from_names, parse_hex_address,
+    CacheGeometry, CoherenceConfig, CoherenceProtocol, LineState, config_from_names,
+    parse_hex_address,
 };
 use lightcone_lab_common::process_names;
 use lightcone_protocol::{InvalidValue, ProcessInfo};
@@ -30,8 +31,8 @@ const RANDOM_KEY_COUNT: u64 = 5;
 /// Share of random requests directed to the first key, to provoke races for one line.
 const HOT_KEY_PERCENT: u64 = 70;
 
-/// Number of distinct values that a mix writes, small enough for short labels. It is prime so that the value is
-/// independent of the decimal digits of `pick` that choose the access.
+/// Number of distinct values that a mix writes, small enough for short labels. It is prime so that
+/// the value is independent of the decimal digits of `pick` that choose the access.
 const DISTINCT_VALUES: u64 = 99_991;
 
 /// How the bus chooses among waiting caches.
@@ -87,7 +88,11 @@ pub(super) struct Switches {
 
 impl Switches {
     pub(super) fn any(self) -> bool {
-        self.no_invalidate || self.no_flush || self.exclusive_without_snoop || self.stale_upgrade || self.no_retry
+        self.no_invalidate
+            || self.no_flush
+            || self.exclusive_without_snoop
+            || self.stale_upgrade
+            || self.no_retry
     }
 }
 
@@ -95,7 +100,10 @@ impl Setup {
     /// Each key's initial value. Cache contents override memory, since they are at least as recent.
     pub(super) fn initial_values(&self) -> BTreeMap<Rc<str>, String> {
         let memory = self.memory.iter().map(|(_, content)| content);
-        memory.chain(self.contents.iter().flatten().map(|start| &start.content)).flat_map(LineContent::values).collect()
+        memory
+            .chain(self.contents.iter().flatten().map(|start| &start.content))
+            .flat_map(LineContent::values)
+            .collect()
     }
 
     pub(super) fn protocol(&self) -> CoherenceProtocol {
@@ -119,13 +127,24 @@ impl Setup {
                 return Err("the key must not be empty".into());
             }
             let name: Rc<str> = key.into();
-            return Ok((Line { name: Rc::clone(&name), set: 0 }, name));
+            return Ok((
+                Line {
+                    name: Rc::clone(&name),
+                    set: 0,
+                },
+                name,
+            ));
         };
         let Some(address) = parse_hex_address(key) else {
-            return Err(format!("expected a hexadecimal address such as 0x1040, found {key:?}"));
+            return Err(format!(
+                "expected a hexadecimal address such as 0x1040, found {key:?}"
+            ));
         };
         let number = geometry.line(address);
-        let line = Line { name: format_address(geometry.base_address(number)), set: geometry.set(number) };
+        let line = Line {
+            name: format_address(geometry.base_address(number)),
+            set: geometry.set(number),
+        };
         Ok((line, format_address(address)))
     }
 }
@@ -134,26 +153,44 @@ fn format_address(address: u64) -> Rc<str> {
     format!("{address:#x}").into()
 }
 
-pub(super) fn parse_setup(values: Values<'_>, broken: &[&'static str]) -> Result<Setup, InvalidValue> {
+pub(super) fn parse_setup(
+    values: Values<'_>,
+    broken: &[&'static str],
+) -> Result<Setup, InvalidValue> {
     let int = |name| values.int(name);
     let is_on = |name| broken.contains(&name);
     let geometry = match int("size") {
         0 => None,
         size => {
-            let field = if int("line").is_power_of_two() { "size" } else { "line" };
-            Some(CacheGeometry::new(size, int("ways"), int("line")).map_err(|message| (field, message))?)
+            let field = if int("line").is_power_of_two() {
+                "size"
+            } else {
+                "line"
+            };
+            Some(
+                CacheGeometry::new(size, int("ways"), int("line"))
+                    .map_err(|message| (field, message))?,
+            )
         }
     };
     let (sets, ways) = geometry.map_or((1, values.count("lines")), |g| (g.sets(), g.ways()));
     if sets * ways > SLOTS_MAX {
         return Err(InvalidValue::new(
             "size",
-            format!("a cache in this lab can have at most {SLOTS_MAX} lines, not {}", sets * ways),
+            format!(
+                "a cache in this lab can have at most {SLOTS_MAX} lines, not {}",
+                sets * ways
+            ),
         ));
     }
-    let (protocol, write, supplier) = (values.text("protocol"), values.text("write"), values.text("supplier"));
+    let (protocol, write, supplier) = (
+        values.text("protocol"),
+        values.text("write"),
+        values.text("supplier"),
+    );
     let rules = config_from_names(&protocol, &write, &supplier);
-    let rules = rules.map_err(|(field, message)| (["protocol", "write", "supplier"][field], message))?;
+    let rules =
+        rules.map_err(|(field, message)| (["protocol", "write", "supplier"][field], message))?;
     let mut setup = Setup {
         caches: values.count("caches"),
         coherence: rules,
@@ -182,17 +219,25 @@ pub(super) fn parse_setup(values: Values<'_>, broken: &[&'static str]) -> Result
     };
     let show = values.text("show");
     if !show.is_empty() {
-        setup.shown_line = Some(setup.locate_key(&show).map_err(|message| ("show", message))?.0);
+        setup.shown_line = Some(
+            setup
+                .locate_key(&show)
+                .map_err(|message| ("show", message))?
+                .0,
+        );
     }
-    setup.memory =
-        parse_memory(&setup, &values.json("memory")).map_err(|e| InvalidValue::from_input_error("memory", e))?;
+    setup.memory = parse_memory(&setup, &values.json("memory"))
+        .map_err(|e| InvalidValue::from_input_error("memory", e))?;
     setup.contents = contents::parse_contents(&setup, &values.json("contents"))
         .map_err(|e| InvalidValue::from_input_error("contents", e))?;
     Ok(setup)
 }
 
 /// What is in memory at the start: `{"user_1": "Ada"}`.
-fn parse_memory(setup: &Setup, payload: &Payload) -> Result<Vec<(Rc<str>, LineContent)>, InputError> {
+fn parse_memory(
+    setup: &Setup,
+    payload: &Payload,
+) -> Result<Vec<(Rc<str>, LineContent)>, InputError> {
     let doc = JsonValue::parse(payload.json())?;
     let mut object = doc.object()?;
     let keys = object.keys();
@@ -202,7 +247,9 @@ fn parse_memory(setup: &Setup, payload: &Payload) -> Result<Vec<(Rc<str>, LineCo
     let mut lines: BTreeMap<Rc<str>, LineContent> = BTreeMap::new();
     for key in keys {
         let value = object.need(&key)?.payload()?;
-        let (line, key) = setup.locate_key(&key).or_else(|message| doc.error(message))?;
+        let (line, key) = setup
+            .locate_key(&key)
+            .or_else(|message| doc.error(message))?;
         let content = lines.entry(line.name).or_default();
         *content = content.with_value(&key, &value);
     }
@@ -211,7 +258,12 @@ fn parse_memory(setup: &Setup, payload: &Payload) -> Result<Vec<(Rc<str>, LineCo
 
 pub(super) fn processes(setup: &Setup) -> Vec<ProcessInfo> {
     let caches = process_names::numbered("C", "cache", setup.caches);
-    caches.chain([ProcessInfo { name: "bus".into(), role: "bus" }]).collect()
+    caches
+        .chain([ProcessInfo {
+            name: "bus".into(),
+            role: "bus",
+        }])
+        .collect()
 }
 
 pub(super) fn parse_request(
@@ -221,7 +273,10 @@ pub(super) fn parse_request(
     args: Values<'_>,
 ) -> Result<Request, InvalidValue> {
     let access = |key: &str, value| {
-        let (line, key) = ctx.setup.locate_key(key).map_err(|message| ("key", message))?;
+        let (line, key) = ctx
+            .setup
+            .locate_key(key)
+            .map_err(|message| ("key", message))?;
         Ok(Request::Access(Rc::new(Access { line, key, value })))
     };
     match operation {
@@ -250,19 +305,33 @@ pub(super) fn requested_access(ctx: &Ctx, request: &RequestAction) -> Option<Rc<
 fn generate_access(ctx: &Ctx, node: NodeId, args: Values<'_>) -> (String, Option<Payload>) {
     let int = |name| args.int(name);
     let pick = int("pick");
-    let (write, shared) = (pick % 100 < int("write_percent"), pick / 100 % 100 < int("shared_percent"));
+    let (write, shared) = (
+        pick % 100 < int("write_percent"),
+        pick / 100 % 100 < int("shared_percent"),
+    );
     let key_index = pick / 10_000 % int("keys");
     let key = match (ctx.setup.by_address(), shared) {
         (true, true) => format!("{:#x}", SHARED_BASE + key_index * int("stride")),
-        (true, false) => format!("{:#x}", PRIVATE_BASE * (u64::from(node) + 1) + key_index * int("stride")),
+        (true, false) => format!(
+            "{:#x}",
+            PRIVATE_BASE * (u64::from(node) + 1) + key_index * int("stride")
+        ),
         (false, true) => format!("s{key_index}"),
         (false, false) => format!("{}_{key_index}", ctx.name(node)),
     };
     // Different picks almost always write different values, which exposes stale reads.
-    (key, write.then(|| Payload::from_text(&format!("v{:05}", pick % DISTINCT_VALUES))))
+    (
+        key,
+        write.then(|| Payload::from_text(&format!("v{:05}", pick % DISTINCT_VALUES))),
+    )
 }
 
-pub(super) fn random_argument(ctx: &Ctx, operation: &'static str, param: &'static str, bits: u64) -> Option<Value> {
+pub(super) fn random_argument(
+    ctx: &Ctx,
+    operation: &'static str,
+    param: &'static str,
+    bits: u64,
+) -> Option<Value> {
     match (operation, param) {
         ("access", "pick") => Some(Value::Int(bits >> 12)),
         (_, "key") if ctx.setup.by_address() => {
@@ -277,5 +346,9 @@ pub(super) fn random_argument(ctx: &Ctx, operation: &'static str, param: &'stati
 
 /// A random key index, biased towards 0.
 fn biased_key_index(bits: u64) -> u64 {
-    if bits % 100 < HOT_KEY_PERCENT { 0 } else { bits / 100 % RANDOM_KEY_COUNT }
+    if bits % 100 < HOT_KEY_PERCENT {
+        0
+    } else {
+        bits / 100 % RANDOM_KEY_COUNT
+    }
 }

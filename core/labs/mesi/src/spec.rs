@@ -6,8 +6,8 @@ use super::setup::{CACHES_MAX, CACHES_MIN};
 use super::workloads::WORKLOADS;
 use lightcone_coherence::{SIZE_BYTES_MAX, SUPPLIERS, WRITE_POLICIES};
 use lightcone_spec::{
-    DiagramStyle, ExerciseKind, ExerciseSettings, HttpKey, HttpRoute, HttpTarget, LabExercise, LabSpec, Operation,
-    Param, ParamType, Rule, Switch, TimerSpec,
+    DiagramStyle, ExerciseKind, ExerciseSettings, HttpKey, HttpRoute, HttpTarget, LabExercise,
+    LabSpec, Operation, Param, ParamType, Rule, Switch, TimerSpec,
 };
 
 /// Bus and memory latencies must be below the 3 s of quiet after which liveness is checked.
@@ -15,7 +15,12 @@ const LATENCY_US_MAX: u64 = 1_000_000;
 /// Keys must fit into a row header.
 const KEY_BYTES_MAX: usize = 100;
 
-const fn latency_param(name: &'static str, min_us: u64, default: &'static str, description: &'static str) -> Param {
+const fn latency_param(
+    name: &'static str,
+    min_us: u64,
+    default: &'static str,
+    description: &'static str,
+) -> Param {
     Param::millis(name, min_us..=LATENCY_US_MAX, default, description)
 }
 
@@ -23,105 +28,209 @@ pub(super) static SETUP: [Param; 16] = [
     Param::int("caches", CACHES_MIN..=CACHES_MAX, "3", "Number of caches."),
     Param::new(
         "protocol",
-        ParamType::Choice(&["mesi", "msi", "moesi", "mesif", "mosi", "msi-rdx", "firefly"]),
+        ParamType::Choice(&[
+            "mesi", "msi", "moesi", "mesif", "mosi", "msi-rdx", "firefly",
+        ]),
         "\"mesi\"",
-        "The coherence protocol. MSI has no E state. MOESI adds an owner (O) for dirty shared lines. MESIF adds a \
-         forwarder (F) that supplies clean shared lines. MOSI is MOESI without E. MSI-RdX is MSI without BusUpgr. \
-         Firefly updates other copies instead of invalidating them.",
+        "The coherence protocol. MSI has no E state. MOESI adds an owner (O) for dirty shared \
+         lines. MESIF adds a forwarder (F) that supplies clean shared lines. MOSI is MOESI \
+         without E. MSI-RdX is MSI without BusUpgr. Firefly updates other copies instead of \
+         invalidating them.",
     ),
     Param::new(
         "write",
         ParamType::Choice(&WRITE_POLICIES),
         "\"back\"",
-        "The write policy. Write-back updates memory only when necessary. Write-through updates it on every write and \
-         uses the states V and I; with allocation, a write miss also loads the line.",
+        "The write policy. Write-back updates memory only when necessary. Write-through updates \
+         it on every write and uses the states V and I; with allocation, a write miss also loads \
+         the line.",
     ),
     Param::new(
         "supplier",
         ParamType::Choice(&SUPPLIERS),
         "\"cache\"",
-        "Where a clean line comes from: another cache that has it (as in the Illinois protocol) or memory. A dirty \
-         line always comes from a cache.",
+        "Where a clean line comes from: another cache that has it (as in the Illinois protocol) \
+         or memory. A dirty line always comes from a cache.",
     ),
-    Param::int("lines", 1..=64, "4", "Lines per cache in key mode (fully associative)."),
-    Param::int("size", 0..=SIZE_BYTES_MAX, "0", "Cache size in bytes for address mode; 0 selects key mode."),
+    Param::int(
+        "lines",
+        1..=64,
+        "4",
+        "Lines per cache in key mode (fully associative).",
+    ),
+    Param::int(
+        "size",
+        0..=SIZE_BYTES_MAX,
+        "0",
+        "Cache size in bytes for address mode; 0 selects key mode.",
+    ),
     Param::int("ways", 1..=64, "2", "Lines per set in address mode."),
-    Param::int("line", 1..=4_096, "64", "Line size in bytes in address mode."),
-    latency_param("bus_ms", 0, "1", "How long the bus takes to select a request and broadcast its address."),
-    latency_param("memory_ms", 0, "10", "How long memory takes to read or write a line."),
-    latency_param("transfer_ms", 0, "2", "How long a cache-to-cache transfer takes."),
-    latency_param("retry_ms", 1_000, "200", "How long to wait for a reply before retrying. Up to 50% jitter is added."),
+    Param::int(
+        "line",
+        1..=4_096,
+        "64",
+        "Line size in bytes in address mode.",
+    ),
+    latency_param(
+        "bus_ms",
+        0,
+        "1",
+        "How long the bus takes to select a request and broadcast its address.",
+    ),
+    latency_param(
+        "memory_ms",
+        0,
+        "10",
+        "How long memory takes to read or write a line.",
+    ),
+    latency_param(
+        "transfer_ms",
+        0,
+        "2",
+        "How long a cache-to-cache transfer takes.",
+    ),
+    latency_param(
+        "retry_ms",
+        1_000,
+        "200",
+        "How long to wait for a reply before retrying. Up to 50% jitter is added.",
+    ),
     Param::new(
         "arbitration",
         ParamType::Choice(&["fifo", "round-robin", "fixed"]),
         "\"fifo\"",
-        "The order in which the bus serves caches: by arrival, round robin, or lowest number first.",
+        "The order in which the bus serves caches: by arrival, round robin, or lowest number \
+         first.",
     ),
     Param::new(
         "show",
-        ParamType::Text { max_bytes: KEY_BYTES_MAX },
+        ParamType::Text {
+            max_bytes: KEY_BYTES_MAX,
+        },
         "\"\"",
-        "The key shown in the lanes. If empty, each lane shows the key that its cache accessed last.",
+        "The key shown in the lanes. If empty, each lane shows the key that its cache accessed \
+         last.",
     ),
-    Param::new("memory", ParamType::Json, "{}", "Initial contents of memory, by key: {\"user_1\": \"Ada\"}."),
+    Param::new(
+        "memory",
+        ParamType::Json,
+        "{}",
+        "Initial contents of memory, by key: {\"user_1\": \"Ada\"}.",
+    ),
     Param::new(
         "contents",
         ParamType::Json,
         "{}",
-        "Initial contents of the caches: {\"C1\": {\"x\": {\"state\": \"M\", \"value\": 7}, \"y\": \"S\"}}. An omitted \
-         value is taken from memory or the line's owner. In the list form, [{\"key\": \"x\", \"state\": \"S\"}], the \
-         most recently used line comes last.",
+        "Initial contents of the caches: {\"C1\": {\"x\": {\"state\": \"M\", \"value\": 7}, \
+         \"y\": \"S\"}}. An omitted value is taken from memory or the line's owner. In the list \
+         form, [{\"key\": \"x\", \"state\": \"S\"}], the most recently used line comes last.",
     ),
 ];
 
-const KEY: Param =
-    Param::required("key", ParamType::Text { max_bytes: KEY_BYTES_MAX }, "The key, or a hexadecimal address.");
+const KEY: Param = Param::required(
+    "key",
+    ParamType::Text {
+        max_bytes: KEY_BYTES_MAX,
+    },
+    "The key, or a hexadecimal address.",
+);
 
 pub(super) static READ: [Param; 1] = [KEY];
-pub(super) static WRITE: [Param; 2] = [KEY, Param::required("value", ParamType::Json, "Any JSON value.")];
+pub(super) static WRITE: [Param; 2] = [
+    KEY,
+    Param::required("value", ParamType::Json, "Any JSON value."),
+];
 pub(super) static ACCESS: [Param; 5] = [
     Param::required(
         "pick",
-        ParamType::Int { min: 0, max: (1 << 53) - 1 },
-        "A number that determines the kind of access and its key. The load generator picks one at random for each access.",
+        ParamType::Int {
+            min: 0,
+            max: (1 << 53) - 1,
+        },
+        "A number that determines the kind of access and its key. The load generator picks one at \
+         random for each access.",
     ),
-    Param::int("write_percent", 0..=100, "30", "Percentage of accesses that are writes."),
+    Param::int(
+        "write_percent",
+        0..=100,
+        "30",
+        "Percentage of accesses that are writes.",
+    ),
     Param::int(
         "shared_percent",
         0..=100,
         "50",
         "Percentage of accesses that go to shared keys. The rest go to the cache's private keys.",
     ),
-    Param::int("keys", 1..=10_000, "4", "Number of shared keys, and of private keys per cache."),
+    Param::int(
+        "keys",
+        1..=10_000,
+        "4",
+        "Number of shared keys, and of private keys per cache.",
+    ),
     Param::int(
         "stride",
         1..=65_536,
         "64",
-        "Bytes between addresses in address mode. A stride smaller than a line causes false sharing.",
+        "Bytes between addresses in address mode. A stride smaller than a line causes false \
+         sharing.",
     ),
 ];
 
 static OPERATIONS: [Operation; 5] = [
-    Operation { name: "read", at: &["cache"], args: &READ, says: "Reads the value of a key." },
-    Operation { name: "write", at: &["cache"], args: &WRITE, says: "Writes a value to a key." },
+    Operation {
+        name: "read",
+        at: &["cache"],
+        args: &READ,
+        says: "Reads the value of a key.",
+    },
+    Operation {
+        name: "write",
+        at: &["cache"],
+        args: &WRITE,
+        says: "Writes a value to a key.",
+    },
     Operation {
         name: "access",
         at: &["cache"],
         args: &ACCESS,
-        says: "Makes a random access, for workloads that mix reads and writes to shared and private keys.",
+        says: "Makes a random access, for workloads that mix reads and writes to shared and \
+               private keys.",
     },
-    Operation { name: "status", at: &["cache"], args: &[], says: "Lists the cache's lines." },
-    Operation { name: "metrics", at: &["cache"], args: &[], says: "Shows the cache's counters." },
+    Operation {
+        name: "status",
+        at: &["cache"],
+        args: &[],
+        says: "Lists the cache's lines.",
+    },
+    Operation {
+        name: "metrics",
+        at: &["cache"],
+        args: &[],
+        says: "Shows the cache's counters.",
+    },
 ];
 
 const fn route(method: &'static str, path: &'static str, operation: &'static str) -> HttpRoute {
     let performer = HttpTarget::Asked;
-    HttpRoute { method, path, at: &["cache"], operation, asked: None, performer, query: &[], body: &[] }
+    HttpRoute {
+        method,
+        path,
+        at: &["cache"],
+        operation,
+        asked: None,
+        performer,
+        query: &[],
+        body: &[],
+    }
 }
 
 static HTTP: [HttpRoute; 5] = [
     route("GET", "/read/{key}", "read"),
-    HttpRoute { body: &[HttpKey::required("value")], ..route("POST", "/write/{key}", "write") },
+    HttpRoute {
+        body: &[HttpKey::required("value")],
+        ..route("POST", "/write/{key}", "write")
+    },
     route("GET", "/status", "status"),
     route("GET", "/metrics", "metrics"),
     route("GET", "/", "status"),
@@ -130,19 +239,20 @@ static HTTP: [HttpRoute; 5] = [
 static RULES: [Rule; 4] = [
     Rule::safety(
         "single-writer",
-        "While a cache holds a line in M or E, no other cache has a copy. At most one cache holds it in O, and at most \
-         one in F.",
+        "While a cache holds a line in M or E, no other cache has a copy. At most one cache holds \
+         it in O, and at most one in F.",
         "Sorin, Hill & Wood 2011, §2.4 (single-writer, multiple-reader)",
     ),
     Rule::safety(
         "clean-equals-memory",
-        "Between transactions on a line, copies in S, E, F or V match memory. If a cache holds the line in O, copies \
-         in S match that cache's copy instead.",
+        "Between transactions on a line, copies in S, E, F or V match memory. If a cache holds \
+         the line in O, copies in S match that cache's copy instead.",
         "Papamarcos & Patel 1984, §3; Culler & Singh 1999, §5.3.2; Sweazey & Smith 1986, §3",
     ),
     Rule::safety(
         "read-last-write",
-        "A read returns the last value written, in bus order, unless that value was lost when a cache crashed.",
+        "A read returns the last value written, in bus order, unless that value was lost when a \
+         cache crashed.",
         "Sorin, Hill & Wood 2011, §2.4 (data-value invariant)",
     ),
     Rule::liveness(
@@ -156,13 +266,15 @@ static SWITCHES: [Switch; 5] = [
     Switch::safety(
         "no-invalidate",
         "single-writer",
-        "A cache that snoops another cache's write keeps its old copy instead of invalidating or updating it.",
+        "A cache that snoops another cache's write keeps its old copy instead of invalidating or \
+         updating it.",
         "broken-no-invalidate",
     ),
     Switch::safety(
         "no-flush",
         "clean-equals-memory",
-        "A cache that snoops a request for its modified line changes state without flushing the line.",
+        "A cache that snoops a request for its modified line changes state without flushing the \
+         line.",
         "broken-no-flush",
     ),
     Switch::safety(
@@ -177,7 +289,12 @@ static SWITCHES: [Switch; 5] = [
         "A pending BusUpgr is not changed to a BusRdX when its line is invalidated.",
         "broken-upgrade",
     ),
-    Switch::liveness("no-retry", "stuck", "Lost messages are never resent.", "broken-no-retry"),
+    Switch::liveness(
+        "no-retry",
+        "stuck",
+        "Lost messages are never resent.",
+        "broken-no-retry",
+    ),
 ];
 
 static TIMERS: [TimerSpec; 2] = [
@@ -186,14 +303,18 @@ static TIMERS: [TimerSpec; 2] = [
         "No reply has arrived in time. A message may have been lost, so the request is sent again.",
         "this bus can lose messages",
     ),
-    TimerSpec::new("turn", "The bus has finished its current phase: arbitration or data transfer.", "the bus settings"),
+    TimerSpec::new(
+        "turn",
+        "The bus has finished its current phase: arbitration or data transfer.",
+        "the bus settings",
+    ),
 ];
 
 pub(super) static SPEC: LabSpec = LabSpec {
     id: "mesi",
     title: "MESI caches",
-    says: "Caches on a snooping bus stay coherent by marking each line as modified, exclusive, shared or invalid. Also \
-         covers MSI, MOSI, MOESI, MESIF, Firefly and write-through.",
+    says: "Caches on a snooping bus stay coherent by marking each line as modified, exclusive, \
+           shared or invalid. Also covers MSI, MOSI, MOESI, MESIF, Firefly and write-through.",
     setup: &SETUP,
     operations: &OPERATIONS,
     rules: &RULES,
@@ -210,10 +331,14 @@ pub(super) static SPEC: LabSpec = LabSpec {
     exercises: ExerciseSettings {
         own: &[LabExercise {
             kind: ExerciseKind::States,
-            rules: "Caches on a shared bus use MESI to keep a line coherent. Each copy is modified (M), exclusive (E), \
-                 shared (S) or invalid (I). Initially no cache has the line. Each access completes before the next one \
-                 starts.",
-            needs: &[("protocol", "\"mesi\""), ("write", "\"back\""), ("contents", "{}")],
+            rules: "Caches on a shared bus use MESI to keep a line coherent. Each copy is \
+                    modified (M), exclusive (E), shared (S) or invalid (I). Initially no cache \
+                    has the line. Each access completes before the next one starts.",
+            needs: &[
+                ("protocol", "\"mesi\""),
+                ("write", "\"back\""),
+                ("contents", "{}"),
+            ],
             setup: &[],
             turns: &[
                 ("read", r#"{"key":"x"}"#),

@@ -10,7 +10,8 @@ use crate::recorded_verdict::{extend_fingerprint, initial_fingerprint};
 use crate::setup::{ProgramLab, Settings};
 use crate::spec::{LINEARIZABLE, NO_ERRORS};
 use lightcone_protocol::{
-    BrokenAssumption, CheckContext, Context, ProcessView, RuleViolation, RuleViolations, StateCheck, UncheckedRule,
+    BrokenAssumption, CheckContext, Context, ProcessView, RuleViolation, RuleViolations,
+    StateCheck, UncheckedRule,
 };
 use lightcone_python_rpc::{Call, Environment, Failure, RuleVerdict, SavedProcess};
 use lightcone_spec::{ProgramError, Rule, RuleKind};
@@ -19,13 +20,17 @@ use std::collections::BTreeMap;
 
 pub(crate) fn stored_process<'a>(process: &ProcessView<'a, Python>) -> StoredProcess<'a> {
     let memory = process.state.and_then(|state| state.memory.as_ref());
-    StoredProcess { is_up: memory.is_some(), memory: memory.unwrap_or(&process.durable.contents) }
+    StoredProcess {
+        is_up: memory.is_some(),
+        memory: memory.unwrap_or(&process.durable.contents),
+    }
 }
 
 /// Checks all rules of a program.
 #[derive(Clone, Default)]
 pub(crate) struct ProgramRuleCheck {
-    /// The rules that were violated or have failed. Evaluating them again could take seconds for each event.
+    /// The rules that were violated or have failed. Evaluating them again could take seconds for
+    /// each event.
     finished_rules: Vec<&'static str>,
     latest_record: RecordId,
     /// The time of the latest record.
@@ -39,7 +44,8 @@ pub(crate) struct ProgramRuleCheck {
     /// Whether a process has done anything but start.
     has_events: bool,
     linearizability: LinearizabilityCheck,
-    /// Waits for the end of its step, so that the program's own rules, which say more about the cause, come first.
+    /// Waits for the end of its step, so that the program's own rules, which say more about the
+    /// cause, come first.
     not_linearizable: Option<RuleViolation>,
     observer: Observer,
     faults: FaultCheck,
@@ -64,22 +70,55 @@ impl StateCheck<Python> for ProgramRuleCheck {
         self.now_us = record.at_us;
         self.observer.observe(cx, record);
         // A tests file's `FAULTS` says what to add to its scenarios, which may well have others.
-        if cx.ctx.setup.lab.tests.is_none() && self.broken_assumptions.iter().all(|assumption| !assumption.is_fault) {
+        if cx.ctx.setup.lab.tests.is_none()
+            && self
+                .broken_assumptions
+                .iter()
+                .all(|assumption| !assumption.is_fault)
+        {
             self.broken_assumptions.extend(self.faults.observe(cx, id));
         }
-        let Settings { lab, environment, .. } = &cx.ctx.setup;
+        let Settings {
+            lab, environment, ..
+        } = &cx.ctx.setup;
         if lab.recorded_verdict.is_some() {
-            let initial = || initial_fingerprint(&lab.source.text, &environment.settings, &environment.broken);
-            self.fingerprint = Some(extend_fingerprint(self.fingerprint.unwrap_or_else(initial), record));
+            let initial = || {
+                initial_fingerprint(&lab.source.text, &environment.settings, &environment.broken)
+            };
+            self.fingerprint = Some(extend_fingerprint(
+                self.fingerprint.unwrap_or_else(initial),
+                record,
+            ));
         }
-        if matches!(record.kind, RecordKind::State | RecordKind::Deliver | RecordKind::Reply) && record.at_us > 0 {
+        if matches!(
+            record.kind,
+            RecordKind::State | RecordKind::Deliver | RecordKind::Reply
+        ) && record.at_us > 0
+        {
             self.last_changes.insert(record.node, id);
         }
-        self.has_events |= note.is_some() && !matches!(record.kind, RecordKind::Boot | RecordKind::Restart);
-        if let Some((line, NoteContent::Error(error))) = note.map(|note| (note.line, &note.content)) {
-            let explain = format!("{} failed on line {line}: {error}", cx.ctx.name(record.node));
-            let earlier = self.not_linearizable.take().map(|violation| (LINEARIZABLE, violation));
-            return [(NO_ERRORS, RuleViolation { explain, events: vec![id] })].into_iter().chain(earlier).collect();
+        self.has_events |=
+            note.is_some() && !matches!(record.kind, RecordKind::Boot | RecordKind::Restart);
+        if let Some((line, NoteContent::Error(error))) = note.map(|note| (note.line, &note.content))
+        {
+            let explain = format!(
+                "{} failed on line {line}: {error}",
+                cx.ctx.name(record.node)
+            );
+            let earlier = self
+                .not_linearizable
+                .take()
+                .map(|violation| (LINEARIZABLE, violation));
+            return [(
+                NO_ERRORS,
+                RuleViolation {
+                    explain,
+                    events: vec![id],
+                },
+            )]
+            .into_iter()
+            .chain(earlier)
+            .collect();
         }
         let has_changed = record.kind == RecordKind::Crash || note.is_some_and(|note| note.is_last);
         let all_started = processes.iter().all(|process| process.durable.starts > 0);
@@ -89,32 +128,65 @@ impl StateCheck<Python> for ProgramRuleCheck {
             findings = self.evaluate(cx.ctx, processes, Some(record.node));
             findings.extend(self.evaluate_assumptions(cx.ctx, processes));
         }
-        self.not_linearizable = self.linearizability.observe(cx, id).or(self.not_linearizable.take());
-        findings.extend(self.not_linearizable.take_if(|_| has_changed).map(|violation| (LINEARIZABLE, violation)));
+        self.not_linearizable = self
+            .linearizability
+            .observe(cx, id)
+            .or(self.not_linearizable.take());
+        findings.extend(
+            self.not_linearizable
+                .take_if(|_| has_changed)
+                .map(|violation| (LINEARIZABLE, violation)),
+        );
         findings
     }
 
-    fn settled(&mut self, cx: &CheckContext<'_, Python>, processes: &[ProcessView<'_, Python>]) -> RuleViolations {
+    fn settled(
+        &mut self,
+        cx: &CheckContext<'_, Python>,
+        processes: &[ProcessView<'_, Python>],
+    ) -> RuleViolations {
         let mut findings = self.evaluate(cx.ctx, processes, None);
-        findings.extend(self.linearizability.check_all(cx.ctx).map(|violation| (LINEARIZABLE, violation)));
+        findings.extend(
+            self.linearizability
+                .check_all(cx.ctx)
+                .map(|violation| (LINEARIZABLE, violation)),
+        );
         findings
     }
 
     fn unchecked(&self, ctx: &Context<Python>) -> Vec<UncheckedRule> {
-        let ProgramLab { description, spec, recorded_verdict, .. } = ctx.setup.lab;
+        let ProgramLab {
+            description,
+            spec,
+            recorded_verdict,
+            ..
+        } = ctx.setup.lab;
         let reason = |rule: &Rule| {
-            if recorded_verdict.is_some_and(|verdict| verdict.rule == rule.name && rule.name != NO_ERRORS) {
+            if recorded_verdict
+                .is_some_and(|verdict| verdict.rule == rule.name && rule.name != NO_ERRORS)
+            {
                 Some("the tests are hidden, and only the graded run has a verdict".into())
             } else if !self.has_evaluated || !(self.has_events || description.has_start) {
                 Some("no handler has run".into())
             } else if rule.name == LINEARIZABLE && description.history.is_some() {
-                let waiting = self.not_linearizable.as_ref().map(|_| "the current step has not ended".into());
+                let waiting = self
+                    .not_linearizable
+                    .as_ref()
+                    .map(|_| "the current step has not ended".into());
                 waiting.or_else(|| self.linearizability.unchecked_reason(ctx))
             } else {
                 self.skipped.get(rule.name).cloned()
             }
         };
-        spec.rules.iter().filter_map(|rule| Some(UncheckedRule { rule: rule.name, reason: reason(rule)? })).collect()
+        spec.rules
+            .iter()
+            .filter_map(|rule| {
+                Some(UncheckedRule {
+                    rule: rule.name,
+                    reason: reason(rule)?,
+                })
+            })
+            .collect()
     }
 
     fn broken_assumptions(&self) -> &[BrokenAssumption] {
@@ -131,62 +203,131 @@ impl ProgramRuleCheck {
         actor: Option<NodeId>,
     ) -> RuleViolations {
         let lab = &ctx.setup.lab;
-        let kind = if actor.is_some() { RuleKind::Safety } else { RuleKind::Liveness };
+        let kind = if actor.is_some() {
+            RuleKind::Safety
+        } else {
+            RuleKind::Liveness
+        };
         if let Some(verdict) = lab.recorded_verdict {
-            let is_due = Some(verdict.fingerprint) == self.fingerprint && verdict.is_liveness == actor.is_none();
-            let events = verdict.events.iter().copied().filter(|id| *id <= self.latest_record).collect();
-            let violation = RuleViolation { explain: verdict.explain.clone(), events };
-            return Vec::from_iter(lab.spec.rule(&verdict.rule).filter(|_| is_due).map(|rule| (rule.name, violation)));
+            let is_due = Some(verdict.fingerprint) == self.fingerprint
+                && verdict.is_liveness == actor.is_none();
+            let events = verdict
+                .events
+                .iter()
+                .copied()
+                .filter(|id| *id <= self.latest_record)
+                .collect();
+            let violation = RuleViolation {
+                explain: verdict.explain.clone(),
+                events,
+            };
+            return Vec::from_iter(
+                lab.spec
+                    .rule(&verdict.rule)
+                    .filter(|_| is_due)
+                    .map(|rule| (rule.name, violation)),
+            );
         }
-        let program_rules = &lab.spec.rules[..lab.description.safety.len() + lab.description.liveness.len()];
+        let program_rules =
+            &lab.spec.rules[..lab.description.safety.len() + lab.description.liveness.len()];
         let is_due = |rule: &Rule| rule.sort == kind && !self.finished_rules.contains(&rule.name);
-        let (indices, mut rules): (Vec<u32>, Vec<&Rule>) = (0..).zip(program_rules).filter(|(_, r)| is_due(r)).unzip();
+        let (indices, mut rules): (Vec<u32>, Vec<&Rule>) =
+            (0..).zip(program_rules).filter(|(_, r)| is_due(r)).unzip();
         if rules.is_empty() {
             return Vec::new();
         }
         let saved = match self.processes_for_rules(ctx, processes) {
             Ok(saved) => saved,
             Err(explain) => {
-                self.finished_rules.extend(rules.iter().map(|rule| rule.name));
-                self.skipped.extend(rules.iter().map(|rule| (rule.name, "the variables could not be read".into())));
-                return vec![(NO_ERRORS, RuleViolation { explain, events: vec![self.latest_record] })];
+                self.finished_rules
+                    .extend(rules.iter().map(|rule| rule.name));
+                self.skipped.extend(
+                    rules
+                        .iter()
+                        .map(|rule| (rule.name, "the variables could not be read".into())),
+                );
+                return vec![(
+                    NO_ERRORS,
+                    RuleViolation {
+                        explain,
+                        events: vec![self.latest_record],
+                    },
+                )];
             }
         };
-        let verdicts = self.call_rules(ctx, indices, processes, saved).unwrap_or_else(|failure| {
-            // The interpreter broke down, so no rule has a verdict. The last one that starts before the line is to blame.
-            let lines =
-                lab.description.safety.iter().chain(&lab.description.liveness).map(|rule| (rule.line, &rule.name));
-            let due = lines.filter(|(line, name)| *line <= failure.line && rules.iter().any(|rule| rule.name == *name));
-            let culprit = due.max().and_then(|(_, name)| rules.iter().position(|rule| rule.name == name)).unwrap_or(0);
-            self.skipped.extend(rules.iter().map(|rule| (rule.name, "the interpreter broke down".into())));
-            rules = vec![rules[culprit]];
-            vec![RuleVerdict::Failed(failure)]
-        });
+        let verdicts = self
+            .call_rules(ctx, indices, processes, saved)
+            .unwrap_or_else(|failure| {
+                // The interpreter broke down, so no rule has a verdict. The last one that starts
+                // before the line is to blame.
+                let lines = lab
+                    .description
+                    .safety
+                    .iter()
+                    .chain(&lab.description.liveness)
+                    .map(|rule| (rule.line, &rule.name));
+                let due = lines.filter(|(line, name)| {
+                    *line <= failure.line && rules.iter().any(|rule| rule.name == *name)
+                });
+                let culprit = due
+                    .max()
+                    .and_then(|(_, name)| rules.iter().position(|rule| rule.name == name))
+                    .unwrap_or(0);
+                self.skipped.extend(
+                    rules
+                        .iter()
+                        .map(|rule| (rule.name, "the interpreter broke down".into())),
+                );
+                rules = vec![rules[culprit]];
+                vec![RuleVerdict::Failed(failure)]
+            });
         let mut findings = Vec::new();
         for (rule, verdict) in rules.into_iter().zip(verdicts) {
             let (name, explain) = match verdict {
                 RuleVerdict::Holds => continue,
                 RuleVerdict::Skipped(id) => {
-                    let process =
-                        lab.processes.iter().position(|process| process.name == id).map_or(&id, |i| &ctx.names[i]);
-                    self.skipped.entry(rule.name).or_insert_with(|| format!("it was skipped while {process} was down"));
+                    let process = lab
+                        .processes
+                        .iter()
+                        .position(|process| process.name == id)
+                        .map_or(&id, |i| &ctx.names[i]);
+                    self.skipped
+                        .entry(rule.name)
+                        .or_insert_with(|| format!("it was skipped while {process} was down"));
                     continue;
                 }
                 RuleVerdict::Violated(Some(sentence)) => (rule.name, sentence),
                 RuleVerdict::Violated(None) => {
-                    let when =
-                        actor.map_or("at the end".into(), |node| format!("after this event at {}", ctx.name(node)));
-                    (rule.name, format!("“{}” is false {when}.", rule.says.trim_end_matches('.')))
+                    let when = actor.map_or("at the end".into(), |node| {
+                        format!("after this event at {}", ctx.name(node))
+                    });
+                    (
+                        rule.name,
+                        format!("“{}” is false {when}.", rule.says.trim_end_matches('.')),
+                    )
                 }
                 RuleVerdict::Failed(Failure { line, error }) => {
-                    let line = if lab.tests.is_some() { format!("{line} of the tests") } else { line.to_string() };
-                    self.skipped.insert(rule.name, format!("it failed on line {line}"));
-                    (NO_ERRORS, format!("{}{line}: {error}", failed_rule_prefix(rule.name)))
+                    let line = if lab.tests.is_some() {
+                        format!("{line} of the tests")
+                    } else {
+                        line.to_string()
+                    };
+                    self.skipped
+                        .insert(rule.name, format!("it failed on line {line}"));
+                    (
+                        NO_ERRORS,
+                        format!("{}{line}: {error}", failed_rule_prefix(rule.name)),
+                    )
                 }
             };
             self.finished_rules.push(rule.name);
-            findings
-                .push((name, RuleViolation { events: self.blamed_records(ctx, processes, actor, &explain), explain }));
+            findings.push((
+                name,
+                RuleViolation {
+                    events: self.blamed_records(ctx, processes, actor, &explain),
+                    explain,
+                },
+            ));
         }
         findings
     }
@@ -203,21 +344,42 @@ impl ProgramRuleCheck {
         }
         let first = (description.safety.len() + description.liveness.len()) as u32;
         let indices = (first..).take(description.assumptions.len()).collect();
-        let verdicts = self.call_rules(ctx, indices, processes, self.processes_for_rules(ctx, processes).ok()?);
+        let verdicts = self.call_rules(
+            ctx,
+            indices,
+            processes,
+            self.processes_for_rules(ctx, processes).ok()?,
+        );
         let verdicts = verdicts.unwrap_or_else(|failure| vec![RuleVerdict::Failed(failure)]);
         let help = ctx.setup.lab.spec.program?.assumptions;
-        for ((assumption, help), verdict) in description.assumptions.iter().zip(help).zip(verdicts) {
-            self.are_assumptions_finished = matches!(verdict, RuleVerdict::Violated(_) | RuleVerdict::Failed(_));
+        for ((assumption, help), verdict) in description.assumptions.iter().zip(help).zip(verdicts)
+        {
+            self.are_assumptions_finished =
+                matches!(verdict, RuleVerdict::Violated(_) | RuleVerdict::Failed(_));
             match verdict {
                 RuleVerdict::Holds | RuleVerdict::Skipped(_) => {}
                 RuleVerdict::Violated(cause) => {
                     let cause = cause.unwrap_or_default();
-                    self.broken_assumptions.push(broken_assumption(self.latest_record, help, &cause, false));
+                    self.broken_assumptions.push(broken_assumption(
+                        self.latest_record,
+                        help,
+                        &cause,
+                        false,
+                    ));
                     break;
                 }
                 RuleVerdict::Failed(Failure { line, error }) => {
-                    let explain = format!("The assumption {} failed on line {line}: {error}", assumption.name);
-                    return Some((NO_ERRORS, RuleViolation { explain, events: vec![self.latest_record] }));
+                    let explain = format!(
+                        "The assumption {} failed on line {line}: {error}",
+                        assumption.name
+                    );
+                    return Some((
+                        NO_ERRORS,
+                        RuleViolation {
+                            explain,
+                            events: vec![self.latest_record],
+                        },
+                    ));
                 }
             }
         }
@@ -226,7 +388,10 @@ impl ProgramRuleCheck {
 
     /// Leaving out a time that nothing reads lets the cache answer for events that change nothing.
     fn environment(&self, ctx: &Context<Python>, reads_time: bool) -> Environment {
-        Environment { now_us: if reads_time { self.now_us } else { 0 }, ..ctx.setup.environment.clone() }
+        Environment {
+            now_us: if reads_time { self.now_us } else { 0 },
+            ..ctx.setup.environment.clone()
+        }
     }
 
     /// The rules of a tests file get copies without code. The error is a sentence.
@@ -241,10 +406,19 @@ impl ProgramRuleCheck {
         }
         let environment = self.environment(ctx, lab.source.text.contains("property"));
         let export = |(node, process): (NodeId, StoredProcess<'_>)| {
-            let call = Call::Export { environment: environment.clone(), node, process: process.reference() };
-            ctx.setup.call(&call, process.memory).map_err(|Failure { line, error }| {
-                format!("Copying {}'s variables failed on line {line}: {error}", ctx.name(node))
-            })
+            let call = Call::Export {
+                environment: environment.clone(),
+                node,
+                process: process.reference(),
+            };
+            ctx.setup
+                .call(&call, process.memory)
+                .map_err(|Failure { line, error }| {
+                    format!(
+                        "Copying {}'s variables failed on line {line}: {error}",
+                        ctx.name(node)
+                    )
+                })
         };
         (0..).zip(saved).map(export).collect()
     }
@@ -256,20 +430,42 @@ impl ProgramRuleCheck {
         views: &[ProcessView<'_, Python>],
         processes: Vec<SavedProcess>,
     ) -> Result<Vec<RuleVerdict>, Failure> {
-        let ProgramLab { source, tests, description, .. } = ctx.setup.lab;
-        let imports_time = |text: &str| text.lines().any(|line| line.contains("import ") && line.contains("time"));
+        let ProgramLab {
+            source,
+            tests,
+            description,
+            ..
+        } = ctx.setup.lab;
+        let imports_time = |text: &str| {
+            text.lines()
+                .any(|line| line.contains("import ") && line.contains("time"))
+        };
         let reads_clock = description.observes("now") || description.observes("clock");
         let reads_time = tests.is_none_or(|tests| reads_clock || imports_time(&tests.text));
-        let (environment, observations) = (self.environment(ctx, reads_time), self.observer.observations(description));
-        let memories = Vec::from_iter(views.iter().filter(|_| tests.is_none()).map(|view| stored_process(view).memory));
+        let (environment, observations) = (
+            self.environment(ctx, reads_time),
+            self.observer.observations(description),
+        );
+        let memories = Vec::from_iter(
+            views
+                .iter()
+                .filter(|_| tests.is_none())
+                .map(|view| stored_process(view).memory),
+        );
         tests.unwrap_or(source).call(
-            &Call::Check { environment, rules, processes, observations },
+            &Call::Check {
+                environment,
+                rules,
+                processes,
+                observations,
+            },
             &memories,
             &ctx.setup.interrupt,
         )
     }
 
-    /// The latest marks of the processes that the report names or that are in the actor's state, and the latest record.
+    /// The latest marks of the processes that the report names or that are in the actor's state,
+    /// and the latest record.
     fn blamed_records(
         &self,
         ctx: &Context<Python>,
@@ -279,12 +475,25 @@ impl ProgramRuleCheck {
     ) -> Vec<RecordId> {
         let band = |node: NodeId| processes[usize::from(node)].state?.band;
         let is_named = |node| {
-            report.split(|c: char| !c.is_alphanumeric() && !"#_-".contains(c)).any(|word| word == ctx.name(node))
+            report
+                .split(|c: char| !c.is_alphanumeric() && !"#_-".contains(c))
+                .any(|word| word == ctx.name(node))
         };
-        let others = || self.last_changes.iter().filter(|(node, _)| Some(**node) != actor);
-        let mut events: Vec<RecordId> = others().filter(|(node, _)| is_named(**node)).map(|(_, id)| *id).collect();
+        let others = || {
+            self.last_changes
+                .iter()
+                .filter(|(node, _)| Some(**node) != actor)
+        };
+        let mut events: Vec<RecordId> = others()
+            .filter(|(node, _)| is_named(**node))
+            .map(|(_, id)| *id)
+            .collect();
         if let Some(actor_band) = actor.and_then(band).filter(|_| events.is_empty()) {
-            events.extend(others().filter(|(node, _)| band(**node) == Some(actor_band)).map(|(_, id)| *id));
+            events.extend(
+                others()
+                    .filter(|(node, _)| band(**node) == Some(actor_band))
+                    .map(|(_, id)| *id),
+            );
         }
         if actor.is_some() || events.is_empty() {
             events.push(self.latest_record);
@@ -303,5 +512,8 @@ pub(crate) fn failed_rule_prefix(rule: &str) -> String {
 /// The line and Python's message in the report of a violation of [`NO_ERRORS`].
 pub fn parse_error_report(report: &str) -> Option<ProgramError> {
     let (line, message) = report.split_once(" failed on line ")?.1.split_once(": ")?;
-    Some(ProgramError { line: line.parse().ok()?, message: message.into() })
+    Some(ProgramError {
+        line: line.parse().ok()?,
+        message: message.into(),
+    })
 }

@@ -50,7 +50,9 @@ pub(crate) const CRASH_STOP: &str = "crash-stop";
 
 impl Description {
     pub(crate) fn tolerates(&self, fault: &str) -> bool {
-        self.faults.as_ref().is_none_or(|faults| faults.iter().any(|listed| listed == fault))
+        self.faults
+            .as_ref()
+            .is_none_or(|faults| faults.iter().any(|listed| listed == fault))
     }
 
     pub(crate) fn is_crash_stop(&self) -> bool {
@@ -121,7 +123,8 @@ pub(crate) struct Operation {
     pub(crate) help: String,
     pub(crate) roles: Vec<String>,
     pub(crate) parameters: Vec<Parameter>,
-    /// Whether it sends any local message of anysystem. Then scenarios may add operations and parameters.
+    /// Whether it sends any local message of anysystem. Then scenarios may add operations and
+    /// parameters.
     #[serde(default)]
     pub(crate) is_catch_all: bool,
 }
@@ -133,7 +136,8 @@ pub(crate) struct Parameter {
     pub(crate) default: Option<String>,
     /// The values that the program's scenarios pass, as JSON.
     pub(crate) examples: Vec<String>,
-    /// Values that fit the way in which an anysystem program uses it, as JSON. They stand in for missing examples.
+    /// Values that fit the way in which an anysystem program uses it, as JSON. They stand in for
+    /// missing examples.
     #[serde(default)]
     pub(crate) guesses: Vec<String>,
 }

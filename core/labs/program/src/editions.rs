@@ -1,7 +1,7 @@
 //! Every released text of the gallery's programs.
 //!
-//! Answers and search states contain their program, so a hash would do for them. But a guide only names its program, and
-//! may depend on any of its variables and events.
+//! Answers and search states contain their program, so a hash would do for them. But a guide only
+//! names its program, and may depend on any of its variables and events.
 
 use crate::{LAB, python};
 use lightcone_base::json::quote;
@@ -49,19 +49,32 @@ pub struct Edition {
 impl Edition {
     pub(crate) fn all() -> impl Iterator<Item = Edition> {
         let latest = python().examples.iter().map(|example| {
-            let earlier_count = EARLIER.iter().filter(|edition| edition.id == example.id).count();
-            Edition { id: example.id, number: earlier_count + 1 }
+            let earlier_count = EARLIER
+                .iter()
+                .filter(|edition| edition.id == example.id)
+                .count();
+            Edition {
+                id: example.id,
+                number: earlier_count + 1,
+            }
         });
         latest.chain(EARLIER.iter().copied())
     }
 
     pub(crate) fn source(self) -> &'static str {
-        EARLIER.iter().position(|edition| *edition == self).map_or_else(|| self.example().source, earlier_source)
+        EARLIER
+            .iter()
+            .position(|edition| *edition == self)
+            .map_or_else(|| self.example().source, earlier_source)
     }
 
     /// The gallery's current version of this program.
     pub fn example(self) -> &'static ExampleProgram {
-        python().examples.iter().find(|example| example.id == self.id).expect("a released program stays in the gallery")
+        python()
+            .examples
+            .iter()
+            .find(|example| example.id == self.id)
+            .expect("a released program stays in the gallery")
     }
 
     /// The edition with an id such as `program/paxos@1`.
@@ -71,13 +84,19 @@ impl Edition {
 
     /// The edition that a scenario runs, unless it is under tests.
     pub fn of(scenario: &Scenario) -> Option<Edition> {
-        let program = scenario.lab.spec().program.filter(|program| program.tests.is_none())?;
+        let program = scenario
+            .lab
+            .spec()
+            .program
+            .filter(|program| program.tests.is_none())?;
         Edition::all().find(|edition| edition.source() == program.source)
     }
 
     /// Another edition of the same program, by its exact text. This runs nothing.
     pub fn other_with_source(self, source: &str) -> Option<Edition> {
-        Edition::all().find(|other| other.id == self.id && other.number != self.number && other.source() == source)
+        Edition::all().find(|other| {
+            other.id == self.id && other.number != self.number && other.source() == source
+        })
     }
 
     /// The edition that this one replaced.
@@ -90,14 +109,17 @@ impl Edition {
         (python().load)(self.source(), None).ok()
     }
 
-    /// What a reference to `scenario` meant in this edition. `None` if the scenario must have spelt its program out.
+    /// What a reference to `scenario` meant in this edition. `None` if the scenario must have spelt
+    /// its program out.
     pub fn counterpart(self, scenario: &Scenario) -> Option<Scenario> {
         let json = match scenario.builtin() {
             Some(builtin) => self.lab()?.spec().scenario(builtin.id)?.json().into(),
             // A scenario without a program runs the first example.
-            None if self.id == python().examples[0].id => {
-                scenario.to_json_line().replacen(&quote(Edition::of(scenario)?.source()), &quote(self.source()), 1)
-            }
+            None if self.id == python().examples[0].id => scenario.to_json_line().replacen(
+                &quote(Edition::of(scenario)?.source()),
+                &quote(self.source()),
+                1,
+            ),
             None => return None,
         };
         Scenario::parse(&json, &[&LAB]).ok()

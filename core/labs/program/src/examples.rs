@@ -27,7 +27,9 @@ const TITLE_CHARS_MAX: usize = 40;
 
 /// Splits a summary such as "Bully: elects a leader." into the title and the rest.
 pub(crate) fn split_title(summary: &str) -> Option<(&str, &str)> {
-    summary.split_once(": ").filter(|(title, _)| title.chars().count() <= TITLE_CHARS_MAX)
+    summary
+        .split_once(": ")
+        .filter(|(title, _)| title.chars().count() <= TITLE_CHARS_MAX)
 }
 
 /// The smallest program that does something.
@@ -44,21 +46,33 @@ pub struct Summary {
 
 /// The docstring at the start of a program, and the rest.
 pub(crate) fn split_docstring(source: &str) -> (&str, &str) {
-    source.trim_start().strip_prefix("\"\"\"").and_then(|rest| rest.split_once("\"\"\"")).unwrap_or(("", source))
+    source
+        .trim_start()
+        .strip_prefix("\"\"\"")
+        .and_then(|rest| rest.split_once("\"\"\""))
+        .unwrap_or(("", source))
 }
 
 /// Reads a program's docstring without running the program.
 pub fn summary(source: &str) -> Summary {
     let paragraphs = split_docstring(source).0.split("\n\n");
-    let mut paragraphs = paragraphs.map(|text| text.split_whitespace().collect::<Vec<_>>().join(" "));
+    let mut paragraphs =
+        paragraphs.map(|text| text.split_whitespace().collect::<Vec<_>>().join(" "));
     let first = paragraphs.next().unwrap_or_default();
     let (title, description) = split_title(&first).unwrap_or(("Untitled", &first));
     let mut letters = description.chars();
-    let description = letters.next().into_iter().flat_map(char::to_uppercase).chain(letters).collect();
+    let description = letters
+        .next()
+        .into_iter()
+        .flat_map(char::to_uppercase)
+        .chain(letters)
+        .collect();
     Summary {
         title: title.into(),
         says: description,
-        cost: paragraphs.find(|text| text.starts_with("Messages:")).unwrap_or_default(),
+        cost: paragraphs
+            .find(|text| text.starts_with("Messages:"))
+            .unwrap_or_default(),
     }
 }
 
@@ -76,12 +90,17 @@ pub fn original_of(source: &str) -> Option<&'static str> {
     example_with_title(source).map(|example| example.source)
 }
 
-/// What a search of the gallery looks through: the docstring, which also names the authors and variants.
+/// What a search of the gallery looks through: the docstring, which also names the authors and
+/// variants.
 pub fn searchable_text(source: &str) -> &str {
     split_docstring(source).0
 }
 
 /// A name for a program's file.
 pub fn file_name(source: &str) -> String {
-    summary(source).title.to_lowercase().replace(|c: char| !c.is_alphanumeric(), "_") + ".py"
+    summary(source)
+        .title
+        .to_lowercase()
+        .replace(|c: char| !c.is_alphanumeric(), "_")
+        + ".py"
 }

@@ -1,8 +1,10 @@
-//! The help beside the editor. It is the reference part of `docs/programs.md`, so that both say the same.
+//! The help beside the editor. It is the reference part of `docs/programs.md`, so that both say the
+//! same.
 
 const MANUAL: &str = include_str!("../../../../docs/programs.md");
 
-/// Declares the built-in names for users' own editors. The page's editor takes its completions from it.
+/// Declares the built-in names for users' own editors. The page's editor takes its completions from
+/// it.
 pub const STUB_FILE: &str = include_str!("lightcone.pyi");
 pub const STUB_FILE_NAME: &str = "lightcone.pyi";
 
@@ -27,6 +29,15 @@ fn parse_entry(text: &'static str) -> Option<HelpEntry> {
 
 /// The entries under their headings.
 pub fn sections() -> Vec<(&'static str, Vec<HelpEntry>)> {
-    let sections = MANUAL.split("\n## ").filter_map(|section| section.split_once("\n### "));
-    sections.map(|(title, entries)| (title.trim(), entries.split("\n### ").filter_map(parse_entry).collect())).collect()
+    let sections = MANUAL
+        .split("\n## ")
+        .filter_map(|section| section.split_once("\n### "));
+    sections
+        .map(|(title, entries)| {
+            (
+                title.trim(),
+                entries.split("\n### ").filter_map(parse_entry).collect(),
+            )
+        })
+        .collect()
 }

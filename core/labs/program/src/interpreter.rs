@@ -1,7 +1,7 @@
 //! Calls the Python interpreter and remembers its answers.
 //!
-//! A call's bytes determine its result. Remembering the answers makes seeking and minimising cheap, and lets a replay
-//! skip a handler that once ran into a limit.
+//! A call's bytes determine its result. Remembering the answers makes seeking and minimising cheap,
+//! and lets a replay skip a handler that once ran into a limit.
 
 use crate::memory::Memory;
 use borsh::BorshDeserialize;
@@ -30,8 +30,9 @@ pub fn install(interpreter: Interpreter) {
 
 static SHOULD_YIELD: OnceLock<fn() -> bool> = OnceLock::new();
 
-/// Sets a function that is asked after each call of the interpreter. While it returns true, runs end their seeks early
-/// with [`InterruptionKind::Yielded`], so that an application with one thread stays responsive.
+/// Sets a function that is asked after each call of the interpreter. While it returns true, runs
+/// end their seeks early with [`InterruptionKind::Yielded`], so that an application with one thread
+/// stays responsive.
 pub fn install_yield_check(should_yield: fn() -> bool) {
     SHOULD_YIELD.get_or_init(|| should_yield);
 }
@@ -69,9 +70,17 @@ impl AnswerCache {
 }
 
 fn call_interpreter(request: &[u8]) -> Vec<u8> {
-    let answer = match INTERPRETER.get().filter(|interpreter| (interpreter.is_available)()) {
-        Some(interpreter) => (interpreter.call)(request).ok_or_else(|| Failure::interpreter_crash(1)),
-        None => Err(Failure { line: 1, error: "the Python interpreter is not available".into() }),
+    let answer = match INTERPRETER
+        .get()
+        .filter(|interpreter| (interpreter.is_available)())
+    {
+        Some(interpreter) => {
+            (interpreter.call)(request).ok_or_else(|| Failure::interpreter_crash(1))
+        }
+        None => Err(Failure {
+            line: 1,
+            error: "the Python interpreter is not available".into(),
+        }),
     };
     answer.unwrap_or_else(|failure| encode(&Response::<()>::Failed(failure)))
 }
@@ -90,10 +99,19 @@ fn into_result<T>(answer: Response<T>, interrupt: &Interrupt) -> Result<T, Failu
             let kind = match stop {
                 StopReason::Pending => InterruptionKind::Pending,
                 StopReason::NotStarted => InterruptionKind::NotStarted,
-                StopReason::OperationTime | StopReason::CallTime | StopReason::Memory => InterruptionKind::Stopped,
+                StopReason::OperationTime | StopReason::CallTime | StopReason::Memory => {
+                    InterruptionKind::Stopped
+                }
             };
-            interrupt.raise(Interruption { kind, line, message: stop.describe(line) });
-            Err(Failure { line: line.max(1), error: stop.describe(line) })
+            interrupt.raise(Interruption {
+                kind,
+                line,
+                message: stop.describe(line),
+            });
+            Err(Failure {
+                line: line.max(1),
+                error: stop.describe(line),
+            })
         }
     }
 }
@@ -101,16 +119,23 @@ fn into_result<T>(answer: Response<T>, interrupt: &Interrupt) -> Result<T, Failu
 impl ProgramSource {
     pub(crate) fn new(text: &str, role: Role) -> ProgramSource {
         static NEXT_ID: AtomicU32 = AtomicU32::new(0);
-        ProgramSource { id: NEXT_ID.fetch_add(1, Ordering::Relaxed), text: text.into(), role }
+        ProgramSource {
+            id: NEXT_ID.fetch_add(1, Ordering::Relaxed),
+            text: text.into(),
+            role,
+        }
     }
 
     /// Loads the program into this thread's interpreter and returns its description.
     pub(crate) fn load(&self) -> Result<String, Failure> {
-        // The page waits for a slow module by showing it in the editor, which is no place for a tests file.
-        // The gallery's modules always finish, however busy the machine is.
+        // The page waits for a slow module by showing it in the editor, which is no place for a
+        // tests file. The gallery's modules always finish, however busy the machine is.
         let is_from_gallery = crate::Edition::all().any(|edition| edition.source() == self.text);
         let can_wait = !self.is_tests() && !is_from_gallery;
-        into_result(decode_answer(&self.send_load(can_wait)), &Interrupt::default())
+        into_result(
+            decode_answer(&self.send_load(can_wait)),
+            &Interrupt::default(),
+        )
     }
 
     fn is_tests(&self) -> bool {
@@ -118,13 +143,22 @@ impl ProgramSource {
     }
 
     fn encode_request(&self, call: &Call, can_wait: bool) -> Vec<u8> {
-        encode(&Request { program: self.id, call, is_tests: self.is_tests(), can_wait })
+        encode(&Request {
+            program: self.id,
+            call,
+            is_tests: self.is_tests(),
+            can_wait,
+        })
     }
 
     fn send_load(&self, can_wait: bool) -> Vec<u8> {
-        call_interpreter(
-            &self.encode_request(&Call::Load { source: self.text.clone(), role: self.role.clone() }, can_wait),
-        )
+        call_interpreter(&self.encode_request(
+            &Call::Load {
+                source: self.text.clone(),
+                role: self.role.clone(),
+            },
+            can_wait,
+        ))
     }
 
     fn send<T: BorshDeserialize>(
@@ -142,7 +176,8 @@ impl ProgramSource {
         Ok((bytes, answer))
     }
 
-    /// `memories` are those that the call refers to. They are only sent if the interpreter asks for them.
+    /// `memories` are those that the call refers to. They are only sent if the interpreter asks for
+    /// them.
     pub(crate) fn call<T: BorshDeserialize>(
         &self,
         call: &Call,
@@ -151,20 +186,36 @@ impl ProgramSource {
     ) -> Result<T, Failure> {
         let request = self.encode_request(call, interrupt.is_enabled());
         let key = Request::cache_key(&request);
-        if let Some(cached) = CACHE.with_borrow(|cache| cache.answers.get(key).map(|answer| decode_answer(answer))) {
+        if let Some(cached) =
+            CACHE.with_borrow(|cache| cache.answers.get(key).map(|answer| decode_answer(answer)))
+        {
             return into_result(cached, interrupt);
         }
         let (mut bytes, mut answer) = self.send(&request, interrupt)?;
         if matches!(answer, Response::MemoryNeeded) {
             let mut complete = call.clone();
-            complete.memories_mut().into_iter().zip(memories).for_each(|(sent, own)| sent.pickle = Some(own.pickle()));
-            (bytes, answer) = self.send(&self.encode_request(&complete, interrupt.is_enabled()), interrupt)?;
+            complete
+                .memories_mut()
+                .into_iter()
+                .zip(memories)
+                .for_each(|(sent, own)| sent.pickle = Some(own.pickle()));
+            (bytes, answer) = self.send(
+                &self.encode_request(&complete, interrupt.is_enabled()),
+                interrupt,
+            )?;
         }
         if !matches!(answer, Response::Stopped(stop, _) if !stop.is_final()) {
             CACHE.with_borrow_mut(|cache| cache.insert(key, &bytes));
         }
-        if SHOULD_YIELD.get().is_some_and(|should_yield| should_yield()) {
-            interrupt.raise(Interruption { kind: InterruptionKind::Yielded, line: 0, message: "Still running".into() });
+        if SHOULD_YIELD
+            .get()
+            .is_some_and(|should_yield| should_yield())
+        {
+            interrupt.raise(Interruption {
+                kind: InterruptionKind::Yielded,
+                line: 0,
+                message: "Still running".into(),
+            });
         }
         into_result(answer, interrupt)
     }

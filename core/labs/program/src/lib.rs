@@ -1,8 +1,8 @@
 //! Protocols that users write in Python.
 //!
-//! Each program becomes a lab of its own (`load`), with a specification built from its description (`spec`). Its
-//! handlers (`protocol`) and rules (`checks`) run in an interpreter that the application provides with [`install`], so
-//! that nothing else has to compile or download one.
+//! Each program becomes a lab of its own (`load`), with a specification built from its description
+//! (`spec`). Its handlers (`protocol`) and rules (`checks`) run in an interpreter that the
+//! application provides with [`install`], so that nothing else has to compile or download one.
 
 mod assumptions;
 mod checks;

@@ -1,7 +1,8 @@
 //! Turns a program into a lab.
 //!
-//! Labs and their specifications are `&'static`, which keeps the labs written in Rust simple. So each distinct program is leaked
-//! once. That costs a few times the size of its source, and the page keeps earlier versions as branches anyway.
+//! Labs and their specifications are `&'static`, which keeps the labs written in Rust simple. So
+//! each distinct program is leaked once. That costs a few times the size of its source, and the
+//! page keeps earlier versions as branches anyway.
 
 use crate::clocks::{CLOCKS_SETTING, parse_clocks};
 use crate::description::{self, Description};
@@ -14,7 +15,9 @@ use crate::{examples, script, spec, tests_file};
 use lightcone_base::format::with_thousands;
 use lightcone_base::json::{InputError, JsonObject};
 use lightcone_protocol::erased::DynProtocol;
-use lightcone_protocol::{Capabilities, Context, Interrupt, InvalidValue, Lab, Language, ScriptProfile};
+use lightcone_protocol::{
+    Capabilities, Context, Interrupt, InvalidValue, Lab, Language, ScriptProfile,
+};
 use lightcone_python_rpc::{Clock, Environment, Role};
 use lightcone_scenario::{ONE_PER_CLASS, Scenario};
 use lightcone_spec::{DisabledScenario, LabSpec, ProgramError, Setup, Value};
@@ -53,95 +56,190 @@ fn leak<T>(value: T) -> &'static T {
 
 /// The program behind a lab that [`PYTHON`] has loaded.
 pub(crate) fn loaded_program(lab: &dyn Lab) -> Option<&'static LoadedProgram> {
-    lock(&LOADED).iter().copied().rfind(|entry| std::ptr::eq(entry.lab.spec, lab.spec()))
+    lock(&LOADED)
+        .iter()
+        .copied()
+        .rfind(|entry| std::ptr::eq(entry.lab.spec, lab.spec()))
 }
 
-fn load(text: &str, processes: Option<&str>, tests: Option<&str>) -> Result<&'static dyn Lab, ProgramError> {
+fn load(
+    text: &str,
+    processes: Option<&str>,
+    tests: Option<&str>,
+) -> Result<&'static dyn Lab, ProgramError> {
     let matches = |entry: &&LoadedProgram| {
         let program = entry.lab.spec.program.expect("a loaded lab has a program");
         // Tests choose the processes themselves.
-        let has_processes = tests.is_some() || [entry.processes.as_deref(), program.processes].contains(&processes);
+        let has_processes =
+            tests.is_some() || [entry.processes.as_deref(), program.processes].contains(&processes);
         program.source == text && program.tests == tests && has_processes
     };
     let cached = lock(&LOADED).iter().copied().rfind(matches);
     let entry = cached.map_or_else(|| load_new(text, processes, tests), Ok)?;
     // The file's scenarios may name the processes that an earlier release guessed.
-    let is_guessed = processes.is_none() && tests.is_none() && entry.lab.description.anysystem.is_some();
+    let is_guessed =
+        processes.is_none() && tests.is_none() && entry.lab.description.anysystem.is_some();
     if is_guessed
         && !entry.unusable_scenarios.is_empty()
         && let Ok(lab) = load(text, Some(ONE_PER_CLASS), None)
-        && lab.spec().program.is_some_and(|program| program.disabled_scenarios.is_empty())
+        && lab
+            .spec()
+            .program
+            .is_some_and(|program| program.disabled_scenarios.is_empty())
     {
         return Ok(lab);
     }
-    entry.error.get().map_or(Ok(&entry.lab), |error| Err(error.clone()))
+    entry
+        .error
+        .get()
+        .map_or(Ok(&entry.lab), |error| Err(error.clone()))
 }
 
 /// Runs a file's module.
-pub(crate) fn describe(text: &str, role: Role) -> Result<(ProgramSource, Description), ProgramError> {
+pub(crate) fn describe(
+    text: &str,
+    role: Role,
+) -> Result<(ProgramSource, Description), ProgramError> {
     if text.len() > SOURCE_BYTES_MAX {
-        let [size, limit] = [text.len(), SOURCE_BYTES_MAX].map(|bytes| with_thousands(bytes as u64));
+        let [size, limit] =
+            [text.len(), SOURCE_BYTES_MAX].map(|bytes| with_thousands(bytes as u64));
         return Err(ProgramError {
             line: 1,
             message: format!("the program has {size} bytes, but the limit is {limit}"),
         });
     }
     let source = ProgramSource::new(text, role);
-    let json = source.load().map_err(|failure| ProgramError { line: failure.line, message: failure.error })?;
-    let too_large = |_| ProgramError { line: 1, message: "the program's settings and scenarios exceed 4 MB".into() };
+    let json = source.load().map_err(|failure| ProgramError {
+        line: failure.line,
+        message: failure.error,
+    })?;
+    let too_large = |_| ProgramError {
+        line: 1,
+        message: "the program's settings and scenarios exceed 4 MB".into(),
+    };
     Ok((source, serde_json::from_str(&json).map_err(too_large)?))
 }
 
-fn load_new(text: &str, processes: Option<&str>, tests: Option<&str>) -> Result<&'static LoadedProgram, ProgramError> {
+fn load_new(
+    text: &str,
+    processes: Option<&str>,
+    tests: Option<&str>,
+) -> Result<&'static LoadedProgram, ProgramError> {
     let processes = processes.map(String::from);
     let (source, tests, description) = match tests {
-        Some(tests) => {
-            tests_file::describe_with_tests(text, tests).map(|(source, tests, both)| (source, Some(tests), both))?
-        }
-        None => describe(text, Role::Standalone { processes: processes.clone() })
-            .map(|(source, own)| (source, None, own))?,
+        Some(tests) => tests_file::describe_with_tests(text, tests)
+            .map(|(source, tests, both)| (source, Some(tests), both))?,
+        None => describe(
+            text,
+            Role::Standalone {
+                processes: processes.clone(),
+            },
+        )
+        .map(|(source, own)| (source, None, own))?,
     };
     let (source, tests, description) = (leak(source), tests.map(leak), leak(description));
-    let recorded = description.tests.as_ref().and_then(|tests| tests.recorded_verdict.as_deref());
-    let recorded_verdict = recorded.and_then(|json| serde_json::from_str(json).ok()).map(leak);
+    let recorded = description
+        .tests
+        .as_ref()
+        .and_then(|tests| tests.recorded_verdict.as_deref());
+    let recorded_verdict = recorded
+        .and_then(|json| serde_json::from_str(json).ok())
+        .map(leak);
     let register = |scenarios: &[&'static description::Scenario], unusable_scenarios, disabled| {
-        let spec = leak(spec::build_spec(source, tests, recorded_verdict, description, scenarios, disabled));
-        let lab = ProgramLab { source, tests, recorded_verdict, description, processes: &description.processes, spec };
-        let entry =
-            leak(LoadedProgram { lab, processes: processes.clone(), error: OnceLock::new(), unusable_scenarios });
+        let spec = leak(spec::build_spec(
+            source,
+            tests,
+            recorded_verdict,
+            description,
+            scenarios,
+            disabled,
+        ));
+        let lab = ProgramLab {
+            source,
+            tests,
+            recorded_verdict,
+            description,
+            processes: &description.processes,
+            spec,
+        };
+        let entry = leak(LoadedProgram {
+            lab,
+            processes: processes.clone(),
+            error: OnceLock::new(),
+            unusable_scenarios,
+        });
         lock(&LOADED).push(entry);
         entry
     };
     // Parsing a scenario looks its program up, so the entry has to be listed first.
-    let entry = register(&Vec::from_iter(&description.scenarios), Vec::new(), Vec::new());
+    let entry = register(
+        &Vec::from_iter(&description.scenarios),
+        Vec::new(),
+        Vec::new(),
+    );
     if let Err(problem) = entry.lab.default_clocks(&description.processes) {
-        let line = tests.unwrap_or(source).text.lines().position(|line| line.starts_with("CLOCKS")).unwrap_or(0);
-        let error = ProgramError { line: line as u32 + 1, message: format!("ValueError: CLOCKS: {problem}") };
-        entry.error.get_or_init(|| if tests.is_some() { tests_file::in_tests(&error) } else { error });
+        let line = tests
+            .unwrap_or(source)
+            .text
+            .lines()
+            .position(|line| line.starts_with("CLOCKS"))
+            .unwrap_or(0);
+        let error = ProgramError {
+            line: line as u32 + 1,
+            message: format!("ValueError: CLOCKS: {problem}"),
+        };
+        entry.error.get_or_init(|| {
+            if tests.is_some() {
+                tests_file::in_tests(&error)
+            } else {
+                error
+            }
+        });
         return Ok(entry);
     }
     let (mut usable, mut unusable, mut disabled) = (Vec::new(), Vec::new(), Vec::new());
     for (builtin, scenario) in entry.lab.spec.scenarios.iter().zip(&description.scenarios) {
         let error = match Scenario::parse(&builtin.json(), &[&entry.lab]) {
-            Err(error) if let Some(reason) = tests_file::missing_part(&error, scenario, description) => {
+            Err(error)
+                if let Some(reason) = tests_file::missing_part(&error, scenario, description) =>
+            {
                 unusable.push((builtin.id, reason));
                 continue;
             }
-            // The other scenarios may still work with fewer processes. In a tests file, it is the lecturer's mistake.
+            // The other scenarios may still work with fewer processes. In a tests file, it is the
+            // lecturer's mistake.
             Err(error) if tests.is_none() && error.what.starts_with("there is no process") => {
-                let error = ProgramError { line: locate_error(scenario, &error).line, message: error.what };
-                let scenario = DisabledScenario { id: builtin.id, error };
+                let error = ProgramError {
+                    line: locate_error(scenario, &error).line,
+                    message: error.what,
+                };
+                let scenario = DisabledScenario {
+                    id: builtin.id,
+                    error,
+                };
                 unusable.push((builtin.id, scenario.to_string()));
                 disabled.push(scenario);
                 continue;
             }
             Err(error) => Some(locate_error(scenario, &error)),
-            Ok(_) => scenario.test.violated_rules.iter().find(|rule| entry.lab.spec.rule(rule).is_none()).map(|rule| {
-                ProgramError { line: scenario.line, message: format!("ValueError: there is no rule {rule:?}") }
-            }),
+            Ok(_) => scenario
+                .test
+                .violated_rules
+                .iter()
+                .find(|rule| entry.lab.spec.rule(rule).is_none())
+                .map(|rule| ProgramError {
+                    line: scenario.line,
+                    message: format!("ValueError: there is no rule {rule:?}"),
+                }),
         };
         if let Some(error) = error {
-            entry.error.get_or_init(|| if tests.is_some() { tests_file::in_tests(&error) } else { error });
+            entry.error.get_or_init(|| {
+                if tests.is_some() {
+                    tests_file::in_tests(&error)
+                } else {
+                    error
+                }
+            });
             return Ok(entry);
         }
         usable.push(scenario);
@@ -157,21 +255,45 @@ fn load_new(text: &str, processes: Option<&str>, tests: Option<&str>) -> Result<
 
 /// The number of the action that an error is about.
 pub(crate) fn action_index(error: &InputError) -> Option<usize> {
-    error.path.strip_prefix("$.acts[")?.split_once(']')?.0.parse().ok()
+    error
+        .path
+        .strip_prefix("$.acts[")?
+        .split_once(']')?
+        .0
+        .parse()
+        .ok()
 }
 
 /// Finds the line that produced the invalid part of a scenario.
 fn locate_error(scenario: &description::Scenario, error: &InputError) -> ProgramError {
-    let line = action_index(error).and_then(|action| scenario.lines.get(action)).unwrap_or(&scenario.line);
-    let field = error.path.rsplit('.').next().filter(|_| !error.what.contains(" no "));
-    let message = format!("ValueError: {}{}", field.map_or(String::new(), |field| format!("{field}: ")), error.what);
-    ProgramError { line: *line, message }
+    let line = action_index(error)
+        .and_then(|action| scenario.lines.get(action))
+        .unwrap_or(&scenario.line);
+    let field = error
+        .path
+        .rsplit('.')
+        .next()
+        .filter(|_| !error.what.contains(" no "));
+    let message = format!(
+        "ValueError: {}{}",
+        field.map_or(String::new(), |field| format!("{field}: ")),
+        error.what
+    );
+    ProgramError {
+        line: *line,
+        message,
+    }
 }
 
 impl ProgramLab {
-    /// The JSON of a built-in setting, if the setup gives it and the program has no setting of that name.
+    /// The JSON of a built-in setting, if the setup gives it and the program has no setting of that
+    /// name.
     fn built_in_setting<'a>(&self, setup: &'a Setup, name: &str) -> Option<&'a str> {
-        match setup.fields.explicit_value(name).filter(|_| !self.description.has_setting(name))? {
+        match setup
+            .fields
+            .explicit_value(name)
+            .filter(|_| !self.description.has_setting(name))?
+        {
             Value::Json(payload) => Some(payload.json()),
             _ => None,
         }
@@ -180,13 +302,19 @@ impl ProgramLab {
     /// `CLOCKS` may name processes that a setting has removed.
     fn default_clocks(&self, processes: &[description::Process]) -> Result<Vec<Clock>, String> {
         let json = self.description.default_clocks.as_deref();
-        json.map_or(Ok(Vec::new()), |json| parse_clocks(json, processes, &self.description.processes))
+        json.map_or(Ok(Vec::new()), |json| {
+            parse_clocks(json, processes, &self.description.processes)
+        })
     }
 
     /// What the program can read of a setup, which excludes the display setting.
     pub(crate) fn environment(&self, setup: &Setup) -> Result<Environment, InvalidValue> {
         let mut settings = JsonObject::new();
-        setup.fields.write(&self.spec.setup[..self.description.settings.len()], &[], &mut settings);
+        setup.fields.write(
+            &self.spec.setup[..self.description.settings.len()],
+            &[],
+            &mut settings,
+        );
         let clocks = match self.built_in_setting(setup, CLOCKS_SETTING.name) {
             Some(json) => parse_clocks(json, self.processes, self.processes),
             None => self.default_clocks(self.processes),
@@ -206,18 +334,33 @@ impl Lab for ProgramLab {
     }
 
     fn machine(&self, setup: &Setup) -> Result<Box<dyn DynProtocol>, InvalidValue> {
-        let band_variable = match self.spec.shows.and_then(|_| setup.fields.explicit_value(BAND_SETTING.name)) {
+        let band_variable = match self
+            .spec
+            .shows
+            .and_then(|_| setup.fields.explicit_value(BAND_SETTING.name))
+        {
             Some(Value::Text(name)) if !["", "state"].contains(&&**name) => Some(name.to_string()),
             _ => None,
         };
-        let lab = self.built_in_setting(setup, PROCESSES_SETTING.name).map_or(Ok(*self), |json| resized(self, json))?;
+        let lab = self
+            .built_in_setting(setup, PROCESSES_SETTING.name)
+            .map_or(Ok(*self), |json| resized(self, json))?;
         let (environment, interrupt) = (lab.environment(setup)?, Interrupt::default());
-        Ok(Context::<Python>::new(Settings { lab, environment, interrupt, band_variable }).into_machine(self.spec))
+        Ok(Context::<Python>::new(Settings {
+            lab,
+            environment,
+            interrupt,
+            band_variable,
+        })
+        .into_machine(self.spec))
     }
 
     fn capabilities(&self) -> &Capabilities {
         match self.description.history {
-            Some(_) => &Capabilities { history: true, ..Capabilities::NONE },
+            Some(_) => &Capabilities {
+                history: true,
+                ..Capabilities::NONE
+            },
             None => &Capabilities::NONE,
         }
     }

@@ -4,7 +4,8 @@ use lightcone_python_rpc::{self as rpc, MemoryUpdate, Pickle};
 use std::cell::RefCell;
 use std::rc::Rc;
 
-/// A pickle. An event usually just extends it, so its earlier versions in snapshots share the same buffer.
+/// A pickle. An event usually just extends it, so its earlier versions in snapshots share the same
+/// buffer.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Memory {
     buffer: Rc<RefCell<Vec<u8>>>,
@@ -14,9 +15,22 @@ pub(crate) struct Memory {
 }
 
 impl Memory {
-    pub(crate) fn updated(&self, MemoryUpdate { fingerprint, revision, is_patch, bytes }: MemoryUpdate) -> Memory {
+    pub(crate) fn updated(
+        &self,
+        MemoryUpdate {
+            fingerprint,
+            revision,
+            is_patch,
+            bytes,
+        }: MemoryUpdate,
+    ) -> Memory {
         if !is_patch {
-            return Memory { length: bytes.len(), buffer: Rc::new(bytes.into()), fingerprint, revision };
+            return Memory {
+                length: bytes.len(),
+                buffer: Rc::new(bytes.into()),
+                fingerprint,
+                revision,
+            };
         }
         let mut own = self.buffer.borrow_mut();
         let buffer = if own.len() == self.length {
@@ -28,7 +42,12 @@ impl Memory {
         } else {
             Rc::new([&own[..self.length], &bytes].concat().into())
         };
-        Memory { buffer, length: self.length + bytes.len(), fingerprint, revision }
+        Memory {
+            buffer,
+            length: self.length + bytes.len(),
+            fingerprint,
+            revision,
+        }
     }
 
     pub(crate) fn pickle(&self) -> Pickle {
@@ -37,7 +56,10 @@ impl Memory {
 
     /// How a call names it.
     pub(crate) fn reference(&self) -> rpc::Memory {
-        rpc::Memory { fingerprint: self.fingerprint, pickle: None }
+        rpc::Memory {
+            fingerprint: self.fingerprint,
+            pickle: None,
+        }
     }
 }
 
@@ -51,7 +73,10 @@ pub(crate) struct StoredProcess<'a> {
 
 impl StoredProcess<'_> {
     pub(crate) fn reference(self) -> rpc::SavedProcess {
-        rpc::SavedProcess { is_up: self.is_up, memory: self.memory.reference() }
+        rpc::SavedProcess {
+            is_up: self.is_up,
+            memory: self.memory.reference(),
+        }
     }
 }
 
@@ -62,12 +87,24 @@ mod tests {
     #[test]
     fn versions_and_branches_keep_their_own_bytes() {
         let extend = |memory: &Memory, text: &str| {
-            memory.updated(MemoryUpdate { fingerprint: 0, revision: 0, is_patch: true, bytes: text.into() })
+            memory.updated(MemoryUpdate {
+                fingerprint: 0,
+                revision: 0,
+                is_patch: true,
+                bytes: text.into(),
+            })
         };
         let first = extend(&Memory::default(), "a");
-        let (second, replayed, branch) = (extend(&first, "bc"), extend(&first, "b"), extend(&first, "x"));
+        let (second, replayed, branch) = (
+            extend(&first, "bc"),
+            extend(&first, "b"),
+            extend(&first, "x"),
+        );
         let (third, other) = (extend(&second, "d"), extend(&replayed, "y"));
         let pickles = [&first, &second, &replayed, &branch, &third, &other].map(Memory::pickle);
-        assert_eq!(pickles, ["a", "abc", "ab", "ax", "abcd", "aby"].map(str::as_bytes));
+        assert_eq!(
+            pickles,
+            ["a", "abc", "ab", "ax", "abcd", "aby"].map(str::as_bytes)
+        );
     }
 }

@@ -17,7 +17,8 @@ pub(crate) struct Note {
     /// The input, if it is a request and a rule looks at requests.
     #[borsh(skip)]
     pub(crate) request: Option<Rc<Request>>,
-    /// On an input, the memory after its handler, if the program has a cut. The diagram looks for the cut in it.
+    /// On an input, the memory after its handler, if the program has a cut. The diagram looks for
+    /// the cut in it.
     #[borsh(skip)]
     pub(crate) memory: Option<Box<Memory>>,
 }
@@ -32,7 +33,14 @@ pub(crate) enum NoteContent {
 }
 
 pub(crate) fn new_note(line: u32, content: NoteContent) -> Note {
-    Note { line, content, is_last: false, is_progress: false, request: None, memory: None }
+    Note {
+        line,
+        content,
+        is_last: false,
+        is_progress: false,
+        request: None,
+        memory: None,
+    }
 }
 
 #[derive(Clone, Debug)]

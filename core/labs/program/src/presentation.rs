@@ -8,7 +8,8 @@ use crate::{crash_points, debugger, panels, reasons, script, views};
 use lightcone_base::json::{JsonObject, Payload, quote};
 use lightcone_base::random::in_range;
 use lightcone_protocol::{
-    BandFn, Context, Debugger, DiagramHints, DynamicRole, Extensions, Presentation, ProcessView, TracePrefix,
+    BandFn, Context, Debugger, DiagramHints, DynamicRole, Extensions, Presentation, ProcessView,
+    TracePrefix,
 };
 use lightcone_spec::Value;
 use lightcone_trace::frame::{Field, Panel, RingDetails};
@@ -16,7 +17,16 @@ use lightcone_trace::{NodeId, RecordKind};
 use std::rc::Rc;
 
 /// Parameters with these names get a process in random requests.
-const PROCESS_PARAMETERS: [&str; 8] = ["to", "dest", "destination", "node", "peer", "process", "receiver", "target"];
+const PROCESS_PARAMETERS: [&str; 8] = [
+    "to",
+    "dest",
+    "destination",
+    "node",
+    "peer",
+    "process",
+    "receiver",
+    "target",
+];
 
 fn names_process(param: &str, source: &str) -> bool {
     PROCESS_PARAMETERS.contains(&param) || source.contains(&format!("send({param},"))
@@ -29,13 +39,20 @@ impl Presentation for Python {
         state_check: Some(|| Box::new(ProgramRuleCheck::default())),
         source_line: |note| Some(note.line),
         interrupt: |settings| Some(&settings.interrupt),
-        debugger: Some(Debugger { variables: debugger::variables, trace_last_handler: debugger::trace_last_handler }),
+        debugger: Some(Debugger {
+            variables: debugger::variables,
+            trace_last_handler: debugger::trace_last_handler,
+        }),
         ..Extensions::NONE
     };
 
     const BAND: Option<BandFn<Self>> = Some(|_, _, processes| processes.state?.band);
 
-    fn describe_message(_ctx: &Context<Self>, message: &Rc<Message>, data: &mut JsonObject) -> String {
+    fn describe_message(
+        _ctx: &Context<Self>,
+        message: &Rc<Message>,
+        data: &mut JsonObject,
+    ) -> String {
         let mut fields = JsonObject::new();
         for (name, json) in &message.fields {
             fields.raw(name, json);
@@ -56,11 +73,23 @@ impl Presentation for Python {
         script::message_payloads(message)
     }
 
-    fn processes_in_role(_ctx: &Context<Self>, processes: &[ProcessView<'_, Self>], role: DynamicRole) -> Vec<NodeId> {
-        (0..).zip(processes).filter_map(|(node, process)| (process.state?.role == Some(role)).then_some(node)).collect()
+    fn processes_in_role(
+        _ctx: &Context<Self>,
+        processes: &[ProcessView<'_, Self>],
+        role: DynamicRole,
+    ) -> Vec<NodeId> {
+        (0..)
+            .zip(processes)
+            .filter_map(|(node, process)| (process.state?.role == Some(role)).then_some(node))
+            .collect()
     }
 
-    fn describe_note(ctx: &Context<Self>, kind: RecordKind, note: &Note, data: &mut JsonObject) -> Option<String> {
+    fn describe_note(
+        ctx: &Context<Self>,
+        kind: RecordKind,
+        note: &Note,
+        data: &mut JsonObject,
+    ) -> Option<String> {
         let description = ctx.setup.lab.description;
         data.int("line", note.line);
         Some(match (&note.content, kind) {
@@ -94,14 +123,21 @@ impl Presentation for Python {
         reasons::rule_for_event(ctx, kind, node, note)
     }
 
-    fn can_lose_effects(ctx: &Context<Self>, process: &ProcessView<'_, Self>, pending: &[RecordKind]) -> bool {
+    fn can_lose_effects(
+        ctx: &Context<Self>,
+        process: &ProcessView<'_, Self>,
+        pending: &[RecordKind],
+    ) -> bool {
         crash_points::can_lose_effects(ctx, process, pending)
     }
 
-    /// Only where marks depend on it, so that other saved runs and older feedback keep their traces.
+    /// Only where marks depend on it, so that other saved runs and older feedback keep their
+    /// traces.
     fn settles_despite_annotations(ctx: &Context<Self>) -> bool {
         let lab = &ctx.setup.lab;
-        lab.recorded_verdict.map_or(lab.tests.is_some(), |verdict| verdict.settles_despite_annotations)
+        lab.recorded_verdict.map_or(lab.tests.is_some(), |verdict| {
+            verdict.settles_despite_annotations
+        })
     }
 
     fn fields(ctx: &Context<Self>, _me: NodeId, process: &ProcessView<'_, Self>) -> Vec<Field> {
@@ -117,10 +153,17 @@ impl Presentation for Python {
     }
 
     fn views(prefix: &TracePrefix<'_, Self>, processes: &[ProcessView<'_, Self>]) -> Vec<Panel> {
-        views::panels(prefix, processes).into_iter().chain(panels::views(prefix, processes)).collect()
+        views::panels(prefix, processes)
+            .into_iter()
+            .chain(panels::views(prefix, processes))
+            .collect()
     }
 
-    fn ring_details(prefix: &TracePrefix<'_, Self>, processes: &[ProcessView<'_, Self>], title: &str) -> RingDetails {
+    fn ring_details(
+        prefix: &TracePrefix<'_, Self>,
+        processes: &[ProcessView<'_, Self>],
+        title: &str,
+    ) -> RingDetails {
         views::ring_details(prefix, processes, title).unwrap_or_default()
     }
 
@@ -128,12 +171,34 @@ impl Presentation for Python {
         debugger::handler_findings(ctx, process)
     }
 
-    /// Picks among the values that the program itself uses, since nothing else says what a parameter accepts.
-    fn random_argument(ctx: &Context<Self>, operation: &'static str, param: &'static str, bits: u64) -> Option<Value> {
-        let operation = ctx.setup.lab.description.operations.iter().find(|known| known.name == operation)?;
-        let parameter = operation.parameters.iter().find(|known| known.name == param)?;
-        let examples = if parameter.examples.is_empty() { &parameter.guesses } else { &parameter.examples };
-        let default = parameter.default.iter().filter(|json| *json != "null" || examples.is_empty());
+    /// Picks among the values that the program itself uses, since nothing else says what a
+    /// parameter accepts.
+    fn random_argument(
+        ctx: &Context<Self>,
+        operation: &'static str,
+        param: &'static str,
+        bits: u64,
+    ) -> Option<Value> {
+        let operation = ctx
+            .setup
+            .lab
+            .description
+            .operations
+            .iter()
+            .find(|known| known.name == operation)?;
+        let parameter = operation
+            .parameters
+            .iter()
+            .find(|known| known.name == param)?;
+        let examples = if parameter.examples.is_empty() {
+            &parameter.guesses
+        } else {
+            &parameter.examples
+        };
+        let default = parameter
+            .default
+            .iter()
+            .filter(|json| *json != "null" || examples.is_empty());
         let mut values: Vec<String> = examples.iter().chain(default).cloned().collect();
         if let Some("true" | "false") = parameter.default.as_deref() {
             return Some(Value::Bool(bits & 1 == 1));
@@ -142,6 +207,8 @@ impl Presentation for Python {
         } else if values.is_empty() {
             values.extend((1..=9).map(|number: u8| number.to_string()));
         }
-        Payload::from_json(&values[in_range(bits, 0, values.len() as u64 - 1) as usize]).ok().map(Value::Json)
+        Payload::from_json(&values[in_range(bits, 0, values.len() as u64 - 1) as usize])
+            .ok()
+            .map(Value::Json)
     }
 }

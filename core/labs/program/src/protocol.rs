@@ -7,15 +7,20 @@ use crate::setup::{Settings, no_program_error};
 use crate::spec::{OTHER_TIMER, SPEC, intern};
 use crate::{debugger, labels, script, views};
 use borsh::BorshSerialize;
-use lightcone_protocol::{Context, DynamicRole, EffectKind, Input, InvalidValue, Out, ProcessInfo, Protocol};
-use lightcone_python_rpc::{self as rpc, Call, DiskUpdate, Effect, Environment, Failure, HandlerResult, Pickle};
+use lightcone_protocol::{
+    Context, DynamicRole, EffectKind, Input, InvalidValue, Out, ProcessInfo, Protocol,
+};
+use lightcone_python_rpc::{
+    self as rpc, Call, DiskUpdate, Effect, Environment, Failure, HandlerResult, Pickle,
+};
 use lightcone_spec::{LabSpec, Values};
 use lightcone_trace::frame::Band;
 use lightcone_trace::{NodeId, RecordId};
 use std::collections::VecDeque;
 use std::rc::Rc;
 
-/// Messages and timers of one process per second of virtual time. More means that they multiply without end.
+/// Messages and timers of one process per second of virtual time. More means that they multiply
+/// without end.
 const RATE_MAX: usize = 50_000;
 /// Timers that one process has running.
 const TIMERS_MAX: usize = 10_000;
@@ -52,8 +57,8 @@ struct EffectRate {
 pub(crate) struct Disk {
     pub(crate) contents: Memory,
     pub(crate) starts: u32,
-    /// The latest [`Call::Step`] and the memory before it, for the debugger. It is kept here so that it outlasts an
-    /// exception.
+    /// The latest [`Call::Step`] and the memory before it, for the debugger. It is kept here so
+    /// that it outlasts an exception.
     pub(crate) last_step: Option<Rc<(Call, Memory)>>,
 }
 
@@ -105,11 +110,24 @@ impl Protocol for Python {
 
     fn processes(setup: &Settings) -> Vec<ProcessInfo> {
         let processes = setup.lab.processes.iter();
-        processes.map(|process| ProcessInfo { name: process.name.clone(), role: &process.role }).collect()
+        processes
+            .map(|process| ProcessInfo {
+                name: process.name.clone(),
+                role: &process.role,
+            })
+            .collect()
     }
 
-    fn request(ctx: &Context<Self>, _node: NodeId, operation: &str, args: Values<'_>) -> Result<Request, InvalidValue> {
-        Ok(Request { operation: operation.into(), args: args.given_json(&ctx.names) })
+    fn request(
+        ctx: &Context<Self>,
+        _node: NodeId,
+        operation: &str,
+        args: Values<'_>,
+    ) -> Result<Request, InvalidValue> {
+        Ok(Request {
+            operation: operation.into(),
+            args: args.given_json(&ctx.names),
+        })
     }
 
     fn format(_ctx: &Context<Self>, _me: NodeId) -> Disk {
@@ -122,12 +140,18 @@ impl Protocol for Python {
 
     fn boot(ctx: &Context<Self>, me: NodeId, disk: &Disk, out: &mut Out<Self>) -> State {
         let mut state = State::default();
-        let disk = Disk { starts: disk.starts + 1, ..disk.clone() };
-        HandlerCall { ctx, me, state: &mut state, origin: None, out }.run(
-            rpc::Input::Start,
-            NoteContent::Nothing,
-            disk,
-        );
+        let disk = Disk {
+            starts: disk.starts + 1,
+            ..disk.clone()
+        };
+        HandlerCall {
+            ctx,
+            me,
+            state: &mut state,
+            origin: None,
+            out,
+        }
+        .run(rpc::Input::Start, NoteContent::Nothing, disk);
         state
     }
 
@@ -142,13 +166,38 @@ impl Protocol for Python {
         let (input, content, origin) = match input {
             Input::Message { from, message } => {
                 let (kind, fields) = (message.kind.into(), message.pickle.clone());
-                (rpc::Input::Message { from, kind, fields, line: message.line }, NoteContent::Nothing, message.origin)
+                (
+                    rpc::Input::Message {
+                        from,
+                        kind,
+                        fields,
+                        line: message.line,
+                    },
+                    NoteContent::Nothing,
+                    message.origin,
+                )
             }
             Input::Timeout(timer) => {
-                let Some(running) = state.timers.get_mut(timer.slot).and_then(Option::take) else { return };
-                let RunningTimer { name, fields, origin } = &*running;
-                let label = NoteContent::Label(format!("{} timeout", labels::format_call(name, &fields.json)));
-                (rpc::Input::Timeout { name: name.clone(), fields: fields.pickle.clone() }, label, *origin)
+                let Some(running) = state.timers.get_mut(timer.slot).and_then(Option::take) else {
+                    return;
+                };
+                let RunningTimer {
+                    name,
+                    fields,
+                    origin,
+                } = &*running;
+                let label = NoteContent::Label(format!(
+                    "{} timeout",
+                    labels::format_call(name, &fields.json)
+                ));
+                (
+                    rpc::Input::Timeout {
+                        name: name.clone(),
+                        fields: fields.pickle.clone(),
+                    },
+                    label,
+                    *origin,
+                )
             }
             Input::Request { id, request } => {
                 if state.pending_requests.len() == PENDING_REQUESTS_MAX {
@@ -156,11 +205,29 @@ impl Protocol for Python {
                 }
                 state.pending_requests.push_back(id);
                 let Request { operation, args } = request.clone();
-                let label = NoteContent::Label(labels::format_call(&operation, &labels::json_entries(&args)));
-                (rpc::Input::Request { id, operation, args }, label, Some(id))
+                let label = NoteContent::Label(labels::format_call(
+                    &operation,
+                    &labels::json_entries(&args),
+                ));
+                (
+                    rpc::Input::Request {
+                        id,
+                        operation,
+                        args,
+                    },
+                    label,
+                    Some(id),
+                )
             }
         };
-        HandlerCall { ctx, me, state, origin, out }.run(input, content, disk.clone());
+        HandlerCall {
+            ctx,
+            me,
+            state,
+            origin,
+            out,
+        }
+        .run(input, content, disk.clone());
     }
 
     fn timer_name(timer: Timer) -> &'static str {
@@ -185,30 +252,46 @@ struct HandlerCall<'a> {
 
 impl HandlerCall<'_> {
     fn run(mut self, input: rpc::Input, content: NoteContent, mut disk: Disk) {
-        let Settings { lab, environment, .. } = &self.ctx.setup;
+        let Settings {
+            lab, environment, ..
+        } = &self.ctx.setup;
         let is_routine = matches!(&input, rpc::Input::Message { kind: name, .. } | rpc::Input::Timeout { name, .. }
             if lab.description.routine.contains(name));
         let request = match &input {
-            rpc::Input::Request { operation, args, .. }
-                if lab.description.history.is_some() || needs_events(lab.description) =>
-            {
-                Some(Rc::new(Request { operation: operation.clone(), args: args.clone() }))
+            rpc::Input::Request {
+                operation, args, ..
+            } if lab.description.history.is_some() || needs_events(lab.description) => {
+                Some(Rc::new(Request {
+                    operation: operation.clone(),
+                    args: args.clone(),
+                }))
             }
             _ => None,
         };
         let is_start = matches!(input, rpc::Input::Start);
-        let before = self.state.memory.take().unwrap_or_else(|| disk.contents.clone());
+        let before = self
+            .state
+            .memory
+            .take()
+            .unwrap_or_else(|| disk.contents.clone());
         self.state.steps += 1;
         let step = Call::Step(rpc::Step {
-            environment: Environment { now_us: self.out.now_us(), ..environment.clone() },
+            environment: Environment {
+                now_us: self.out.now_us(),
+                ..environment.clone()
+            },
             node: self.me,
             random: self.out.random(self.me, disk.starts, self.state.steps),
             input,
             memory: before.reference(),
             revision: before.revision,
         });
-        let failed =
-            |e: Failure| HandlerResult { line: e.line, effects: vec![], disk: DiskUpdate::Unchanged, memory: Err(e) };
+        let failed = |e: Failure| HandlerResult {
+            line: e.line,
+            effects: vec![],
+            disk: DiskUpdate::Unchanged,
+            memory: Err(e),
+        };
         let result = self.ctx.setup.call(&step, &before).unwrap_or_else(failed);
         let memory = result.memory.map(|update| before.updated(update));
         match (result.disk, &memory) {
@@ -217,21 +300,37 @@ impl HandlerCall<'_> {
             _ => {}
         }
         let applied = result.effects.into_iter().try_for_each(|(line, effect)| {
-            self.apply_effect(line, effect).map_err(|error| Failure { line, error: error.into() })
+            self.apply_effect(line, effect).map_err(|error| Failure {
+                line,
+                error: error.into(),
+            })
         });
-        let mut first = Note { request, ..new_note(result.line, content) };
+        let mut first = Note {
+            request,
+            ..new_note(result.line, content)
+        };
         match applied.and(memory) {
             Ok(memory) => {
-                first.is_progress = !is_routine && (is_start || memory.fingerprint != before.fingerprint);
+                first.is_progress =
+                    !is_routine && (is_start || memory.fingerprint != before.fingerprint);
                 if let Some(name) = &self.ctx.setup.band_variable {
                     self.state.band = debugger::variable_band(&self.ctx.setup, name, &memory);
                 }
-                first.memory = views::cut_views(lab.description).next().map(|_| Box::new(memory.clone()));
+                first.memory = views::cut_views(lab.description)
+                    .next()
+                    .map(|_| Box::new(memory.clone()));
                 self.state.memory = Some(memory);
             }
-            Err(Failure { line, error }) => self.out.crash(new_note(line, NoteContent::Error(error))),
+            Err(Failure { line, error }) => {
+                self.out.crash(new_note(line, NoteContent::Error(error)))
+            }
         }
-        let last = self.out.effects.iter_mut().rev().find_map(|effect| effect.note.as_mut());
+        let last = self
+            .out
+            .effects
+            .iter_mut()
+            .rev()
+            .find_map(|effect| effect.note.as_mut());
         last.unwrap_or(&mut first).is_last = true;
         disk.last_step = Some(Rc::new((step, before)));
         self.out.annotate_input(Some(first), Some(disk));
@@ -242,17 +341,38 @@ impl HandlerCall<'_> {
             Effect::Send { to, kind, fields } => {
                 self.check_rate_limit(to.len())?;
                 let (kind, origin) = (intern(&kind), self.origin);
-                let message = Rc::new(Message { kind, fields: fields.json, line, pickle: fields.pickle, origin });
-                to.into_iter().for_each(|to| self.send(to, Rc::clone(&message)));
+                let message = Rc::new(Message {
+                    kind,
+                    fields: fields.json,
+                    line,
+                    pickle: fields.pickle,
+                    origin,
+                });
+                to.into_iter()
+                    .for_each(|to| self.send(to, Rc::clone(&message)));
             }
-            Effect::Timer { name, fields, min_us, max_us, restart } => {
+            Effect::Timer {
+                name,
+                fields,
+                min_us,
+                max_us,
+                restart,
+            } => {
                 self.check_rate_limit(1)?;
                 let running = self.find_timer_slot(&name, &fields);
                 if restart || running.is_none() {
                     let slot = running.map_or_else(|| self.allocate_timer_slot(), Ok)?;
                     let clock = self.ctx.setup.environment.clock(self.me);
-                    self.out.arm(self.timer(&name, slot), clock.duration_us(min_us), clock.duration_us(max_us));
-                    self.state.timers[slot] = Some(Rc::new(RunningTimer { name, fields, origin: self.origin }));
+                    self.out.arm(
+                        self.timer(&name, slot),
+                        clock.duration_us(min_us),
+                        clock.duration_us(max_us),
+                    );
+                    self.state.timers[slot] = Some(Rc::new(RunningTimer {
+                        name,
+                        fields,
+                        origin: self.origin,
+                    }));
                 }
             }
             Effect::Cancel { name, fields } => {
@@ -261,16 +381,29 @@ impl HandlerCall<'_> {
                     self.state.timers[slot] = None;
                 }
             }
-            Effect::Deliver { value } => self.out.deliver(new_note(line, NoteContent::Value(value)), None),
+            Effect::Deliver { value } => self
+                .out
+                .deliver(new_note(line, NoteContent::Value(value)), None),
             Effect::Reply { value, request } => {
                 let pending = &mut self.state.pending_requests;
-                let named = request.or(self.origin).and_then(|id| pending.binary_search(&id).ok());
-                match named.or(request.is_none().then_some(0)).and_then(|index| pending.remove(index)) {
-                    Some(id) => self.out.reply(id, new_note(line, NoteContent::Value(value))),
-                    None => self.out.deliver(new_note(line, NoteContent::Value(value)), None),
+                let named = request
+                    .or(self.origin)
+                    .and_then(|id| pending.binary_search(&id).ok());
+                match named
+                    .or(request.is_none().then_some(0))
+                    .and_then(|index| pending.remove(index))
+                {
+                    Some(id) => self
+                        .out
+                        .reply(id, new_note(line, NoteContent::Value(value))),
+                    None => self
+                        .out
+                        .deliver(new_note(line, NoteContent::Value(value)), None),
                 }
             }
-            Effect::Print { text } => self.out.local(new_note(line, NoteContent::Label(text)), None),
+            Effect::Print { text } => self
+                .out
+                .local(new_note(line, NoteContent::Label(text)), None),
             Effect::State { value } => {
                 self.state.role = script::role_of_state(&value);
                 self.state.band = labels::state_band(self.ctx.setup.lab.description, &value);
@@ -282,7 +415,12 @@ impl HandlerCall<'_> {
 
     /// Consecutive sends are one event, and only the first can have a note.
     fn send(&mut self, to: NodeId, message: Rc<Message>) {
-        if self.out.effects.back().is_some_and(|effect| matches!(effect.what, EffectKind::Send { .. })) {
+        if self
+            .out
+            .effects
+            .back()
+            .is_some_and(|effect| matches!(effect.what, EffectKind::Send { .. }))
+        {
             self.out.send(to, message);
         } else {
             let note = new_note(message.line, NoteContent::Nothing);
@@ -297,25 +435,48 @@ impl HandlerCall<'_> {
         }
         rate.count += added;
         if rate.count > RATE_MAX {
-            return Err("RuntimeError: a process is limited to 50,000 messages and timers per simulated second");
+            return Err(
+                "RuntimeError: a process is limited to 50,000 messages and timers per simulated \
+                 second",
+            );
         }
         Ok(())
     }
 
     fn find_timer_slot(&self, name: &str, fields: &rpc::KeywordArgs) -> Option<usize> {
         let is_same = |timer: &RunningTimer| timer.name == name && timer.fields.json == fields.json;
-        self.state.timers.iter().position(|timer| timer.as_deref().is_some_and(is_same))
+        self.state
+            .timers
+            .iter()
+            .position(|timer| timer.as_deref().is_some_and(is_same))
     }
 
     fn allocate_timer_slot(&mut self) -> Result<usize, &'static str> {
         let timers = &mut self.state.timers;
-        let slot = timers.iter().position(Option::is_none).unwrap_or(timers.len());
+        let slot = timers
+            .iter()
+            .position(Option::is_none)
+            .unwrap_or(timers.len());
         timers.resize(timers.len().max(slot + 1), None);
-        if slot < TIMERS_MAX { Ok(slot) } else { Err("RuntimeError: a process is limited to 10,000 running timers") }
+        if slot < TIMERS_MAX {
+            Ok(slot)
+        } else {
+            Err("RuntimeError: a process is limited to 10,000 running timers")
+        }
     }
 
     fn timer(&self, name: &str, slot: usize) -> Timer {
-        let listed = self.ctx.setup.lab.spec.timers.iter().find(|timer| timer.name == name);
-        Timer { name: listed.map_or(OTHER_TIMER, |timer| timer.name), slot }
+        let listed = self
+            .ctx
+            .setup
+            .lab
+            .spec
+            .timers
+            .iter()
+            .find(|timer| timer.name == name);
+        Timer {
+            name: listed.map_or(OTHER_TIMER, |timer| timer.name),
+            slot,
+        }
     }
 }

@@ -13,8 +13,24 @@ pub(crate) fn rule_for_event(
     node: NodeId,
     note: &Note,
 ) -> Option<(String, &'static str)> {
-    let code = ctx.setup.lab.source.text.lines().nth((note.line as usize).checked_sub(1)?)?.trim();
-    let verb = if kind == RecordKind::Crash { "failed on" } else { "runs" };
-    let sentence = format!("{} {verb} line {}: {}", ctx.name(node), note.line, shorten(code, VALUE_CHARS_MAX));
+    let code = ctx
+        .setup
+        .lab
+        .source
+        .text
+        .lines()
+        .nth((note.line as usize).checked_sub(1)?)?
+        .trim();
+    let verb = if kind == RecordKind::Crash {
+        "failed on"
+    } else {
+        "runs"
+    };
+    let sentence = format!(
+        "{} {verb} line {}: {}",
+        ctx.name(node),
+        note.line,
+        shorten(code, VALUE_CHARS_MAX)
+    );
     Some((sentence, ""))
 }

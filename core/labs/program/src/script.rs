@@ -11,22 +11,38 @@ use lightcone_spec::{Delay, LinkChange, LinkSettings};
 pub(crate) fn profile(lab: &ProgramLab) -> ScriptProfile {
     let mut profile = ScriptProfile::DEFAULT;
     let description = lab.description;
-    let is_count = description.default_processes.as_ref().is_some_and(|json| json.parse::<u32>().is_ok());
+    let is_count = description
+        .default_processes
+        .as_ref()
+        .is_some_and(|json| json.parse::<u32>().is_ok());
     if !is_count || description.has_setting(PROCESSES_SETTING.name) {
         profile.size_settings = &[];
     }
-    let fixed = LinkSettings { delay: Delay::Constant(profile.delay_us), ..LinkSettings::default() };
+    let fixed = LinkSettings {
+        delay: Delay::Constant(profile.delay_us),
+        ..LinkSettings::default()
+    };
     let network = declared_network(lab).map_or(fixed, |declared| declared.apply(fixed));
     profile.delay_us = network.delay.mean_us();
     // `FAULTS` states what the algorithm needs. Without it, the network is the only hint.
-    profile.needs_fifo = if description.faults.is_some() { !description.tolerates("reordering") } else { network.fifo };
+    profile.needs_fifo = if description.faults.is_some() {
+        !description.tolerates("reordering")
+    } else {
+        network.fifo
+    };
     profile.message_names = lab.spec.sorts;
     profile
 }
 
 /// The network of the first scenario, which includes `NETWORK`.
 fn declared_network(lab: &ProgramLab) -> Option<LinkChange> {
-    let (_, json) = lab.description.scenarios.first()?.file.iter().find(|(key, _)| key == "network")?;
+    let (_, json) = lab
+        .description
+        .scenarios
+        .first()?
+        .file
+        .iter()
+        .find(|(key, _)| key == "network")?;
     let mut object = JsonValue::parse(json).ok()?.object().ok()?;
     LinkChange::take(&mut object, false).ok()
 }
@@ -39,7 +55,8 @@ pub(crate) fn message_payloads(message: &Message) -> Vec<String> {
     message.fields.iter().flat_map(texts).collect()
 }
 
-/// The role that a value of `self.state` names. `holding` names none: multicast protocols use it for held-back messages.
+/// The role that a value of `self.state` names. `holding` names none: multicast protocols use it
+/// for held-back messages.
 pub(crate) fn role_of_state(json: &str) -> Option<DynamicRole> {
     match format_value(json).to_lowercase().as_str() {
         "leader" | "coordinator" | "primary" => Some(DynamicRole::Leader),

@@ -33,11 +33,18 @@ pub(crate) struct Settings {
 }
 
 impl Settings {
-    pub(crate) fn call<T: BorshDeserialize>(&self, call: &Call, memory: &Memory) -> Result<T, Failure> {
+    pub(crate) fn call<T: BorshDeserialize>(
+        &self,
+        call: &Call,
+        memory: &Memory,
+    ) -> Result<T, Failure> {
         self.lab.source.call(call, &[memory], &self.interrupt)
     }
 }
 
 pub(crate) fn no_program_error() -> InvalidValue {
-    InvalidValue::new(lightcone_scenario::PROGRAM_KEY, "a program has to be loaded first")
+    InvalidValue::new(
+        lightcone_scenario::PROGRAM_KEY,
+        "a program has to be loaded first",
+    )
 }

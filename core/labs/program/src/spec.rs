@@ -13,8 +13,8 @@ use lightcone_base::json::{JsonObject, JsonValue, quote};
 use lightcone_lab_common::former_names::FORMER_NAMES;
 use lightcone_scenario::{FORMAT, PROGRAM_KEY, TESTS_KEY, UNTIL_US_DEFAULT};
 use lightcone_spec::{
-    BuiltinScenario, DiagramStyle, DisabledScenario, LabSpec, LegacyName, Operation, Param, ParamType, Program, Rule,
-    RuleKind, ScreenHints, Switch, TIME_US_MAX, TimerSpec,
+    BuiltinScenario, DiagramStyle, DisabledScenario, LabSpec, LegacyName, Operation, Param,
+    ParamType, Program, Rule, RuleKind, ScreenHints, Switch, TIME_US_MAX, TimerSpec,
 };
 use std::collections::BTreeSet;
 use std::sync::{Mutex, PoisonError};
@@ -24,7 +24,10 @@ pub(crate) static SPEC: LabSpec = LabSpec {
     id: "program",
     title: "Your own protocol",
     says: "Write a protocol in Python, or change one of the classic algorithms, and watch it run.",
-    screen: ScreenHints { panes: [VARIABLES_VIEW, OUTPUT_VIEW], ..ScreenHints::NONE },
+    screen: ScreenHints {
+        panes: [VARIABLES_VIEW, OUTPUT_VIEW],
+        ..ScreenHints::NONE
+    },
     ..LabSpec::EMPTY
 };
 
@@ -65,7 +68,11 @@ fn leak_names(names: &'static [String]) -> &'static [&'static str] {
 }
 
 fn non_empty_or(text: &'static str, fallback: &str) -> &'static str {
-    if text.is_empty() { intern(fallback) } else { text }
+    if text.is_empty() {
+        intern(fallback)
+    } else {
+        text
+    }
 }
 
 /// The specification with the given scenarios, which are some of the description's.
@@ -77,23 +84,42 @@ pub(crate) fn build_spec(
     scenarios: &[&'static description::Scenario],
     disabled_scenarios: Vec<DisabledScenario>,
 ) -> LabSpec {
-    let requested = description.scenarios.iter().flat_map(|scenario| &scenario.operations).map(String::as_str);
+    let requested = description
+        .scenarios
+        .iter()
+        .flat_map(|scenario| &scenario.operations)
+        .map(String::as_str);
     let anysystem = description.anysystem.as_ref();
-    let classes = anysystem.into_iter().flat_map(|anysystem| &anysystem.classes);
+    let classes = anysystem
+        .into_iter()
+        .flat_map(|anysystem| &anysystem.classes);
     let program = Program {
         source: &source.text,
         processes: anysystem.map(|anysystem| anysystem.processes.as_str()),
-        classes: leak_slice(classes.map(|class| (class.name.as_str(), leak_names(&class.constructor_parameters)))),
+        classes: leak_slice(classes.map(|class| {
+            (
+                class.name.as_str(),
+                leak_names(&class.constructor_parameters),
+            )
+        })),
         tests: tests.map(|tests| tests.text.as_str()),
-        requested_operations: description.has_scenarios.then(|| leak_slice(BTreeSet::from_iter(requested))),
+        requested_operations: description
+            .has_scenarios
+            .then(|| leak_slice(BTreeSet::from_iter(requested))),
         has_messages_first: description.has_messages_first,
         is_crash_stop: description.is_crash_stop(),
         assumptions: leak_slice(
-            description.assumptions.iter().map(|rule| non_empty_or(&rule.help, &rule.name.replace('-', " "))),
+            description
+                .assumptions
+                .iter()
+                .map(|rule| non_empty_or(&rule.help, &rule.name.replace('-', " "))),
         ),
         disabled_scenarios: disabled_scenarios.leak(),
     };
-    let (rules, routine) = (build_rules(description, recorded_verdict), leak_names(&description.routine));
+    let (rules, routine) = (
+        build_rules(description, recorded_verdict),
+        leak_names(&description.routine),
+    );
     let help = non_empty_or(&description.help, "A protocol written in Python.");
     LabSpec {
         title: examples::split_title(help).map_or(SPEC.title, |(title, _)| title),
@@ -102,13 +128,26 @@ pub(crate) fn build_spec(
         shows: Some(BAND_SETTING.name).filter(|name| !description.has_setting(name)),
         operations: leak_slice(description.operations.iter().map(build_operation)),
         switches: leak_slice(
-            description.switches.iter().map(|switch| build_switch(&switch.name, &switch.help, scenarios, rules)),
+            description
+                .switches
+                .iter()
+                .map(|switch| build_switch(&switch.name, &switch.help, scenarios, rules)),
         ),
-        scenarios: leak_slice(scenarios.iter().map(|scenario| build_scenario(scenario, program, help))),
+        scenarios: leak_slice(
+            scenarios
+                .iter()
+                .map(|scenario| build_scenario(scenario, program, help)),
+        ),
         timers: build_timers(description),
         sorts: leak_names(&description.kinds),
         faults: description.faults.as_ref().map(|faults| {
-            leak_slice(faults.iter().map(|fault| if fault == CRASH_STOP { "crash" } else { fault.as_str() }))
+            leak_slice(faults.iter().map(|fault| {
+                if fault == CRASH_STOP {
+                    "crash"
+                } else {
+                    fault.as_str()
+                }
+            }))
         }),
         diagram: DiagramStyle {
             label_marks: true,
@@ -117,7 +156,10 @@ pub(crate) fn build_spec(
             routine_timers: routine,
             ..DiagramStyle::PLAIN
         },
-        screen: ScreenHints { panes: pane_titles(description), ..SPEC.screen },
+        screen: ScreenHints {
+            panes: pane_titles(description),
+            ..SPEC.screen
+        },
         former: former_names(&source.text),
         program: Some(program),
         rules,
@@ -125,11 +167,15 @@ pub(crate) fn build_spec(
     }
 }
 
-/// The rows for all labs, and those of the gallery's program with the same title, such as `program/paxos`.
+/// The rows for all labs, and those of the gallery's program with the same title, such as
+/// `program/paxos`.
 fn former_names(source: &str) -> &'static [LegacyName] {
-    let example = examples::example_with_title(source).map(|example| format!("{}/{}", SPEC.id, example.id));
+    let example =
+        examples::example_with_title(source).map(|example| format!("{}/{}", SPEC.id, example.id));
     leak_slice(FORMER_NAMES.iter().filter_map(|row| match *row {
-        LegacyName::Phrase(lab, current, former) if lab.is_empty() || Some(lab) == example.as_deref() => {
+        LegacyName::Phrase(lab, current, former)
+            if lab.is_empty() || Some(lab) == example.as_deref() =>
+        {
             Some(LegacyName::Phrase("", current, former))
         }
         _ => None,
@@ -139,34 +185,64 @@ fn former_names(source: &str) -> &'static [LegacyName] {
 /// The program's own settings come first. Each hides the built-in one of its name.
 fn build_settings(description: &'static Description) -> &'static [Param] {
     let with_default = |param: Param, json| build_param(param.name, Some(json), param.says);
-    let processes = description.default_processes.as_deref().map(|json| with_default(PROCESSES_SETTING, json));
-    let clocks =
-        description.default_clocks.as_deref().map_or(CLOCKS_SETTING, |json| with_default(CLOCKS_SETTING, json));
+    let processes = description
+        .default_processes
+        .as_deref()
+        .map(|json| with_default(PROCESSES_SETTING, json));
+    let clocks = description
+        .default_clocks
+        .as_deref()
+        .map_or(CLOCKS_SETTING, |json| with_default(CLOCKS_SETTING, json));
     let built_in = processes.into_iter().chain([clocks, BAND_SETTING]);
-    let own = description.settings.iter().map(|description::Setting { name, default, help }| {
-        let help = match help.trim_end_matches('.') {
-            "" => "A setting defined by the program.",
-            comment => intern(&format!("{}.", capitalised(comment))),
-        };
-        build_param(name, Some(default), help)
-    });
+    let own = description.settings.iter().map(
+        |description::Setting {
+             name,
+             default,
+             help,
+         }| {
+            let help = match help.trim_end_matches('.') {
+                "" => "A setting defined by the program.",
+                comment => intern(&format!("{}.", capitalised(comment))),
+            };
+            build_param(name, Some(default), help)
+        },
+    );
     leak_slice(own.chain(built_in.filter(|param| !description.has_setting(param.name))))
 }
 
 /// Python does not restrict types, so everything but a flag takes any value.
 fn build_param(name: &'static str, default: Option<&'static str>, help: &'static str) -> Param {
-    let param_type = if matches!(default, Some("true" | "false")) { ParamType::Bool } else { ParamType::Json };
-    // Defaults are only displayed: the interpreter has the real ones, which may exceed the size of a payload.
+    let param_type = if matches!(default, Some("true" | "false")) {
+        ParamType::Bool
+    } else {
+        ParamType::Json
+    };
+    // Defaults are only displayed: the interpreter has the real ones, which may exceed the size of
+    // a payload.
     let fits = |json| JsonValue::parse(json).and_then(|doc| doc.payload()).is_ok();
     Param {
-        name, takes: param_type, default: default.map(|json| if fits(json) { json } else { "\"…\"" }), says: help
+        name,
+        takes: param_type,
+        default: default.map(|json| if fits(json) { json } else { "\"…\"" }),
+        says: help,
     }
 }
 
 fn build_operation(operation: &'static description::Operation) -> Operation {
-    let description::Operation { name, help, roles, parameters, .. } = operation;
-    let args =
-        parameters.iter().map(|p| build_param(&p.name, p.default.as_deref(), "A number, a text or any JSON value."));
+    let description::Operation {
+        name,
+        help,
+        roles,
+        parameters,
+        ..
+    } = operation;
+    let args = parameters.iter().map(|p| {
+        build_param(
+            &p.name,
+            p.default.as_deref(),
+            "A number, a text or any JSON value.",
+        )
+    });
     Operation {
         name,
         at: leak_names(roles),
@@ -179,7 +255,10 @@ fn build_rules(
     description: &'static Description,
     recorded_verdict: Option<&'static RecordedVerdict>,
 ) -> &'static [Rule] {
-    let kinds = [(RuleKind::Safety, &description.safety), (RuleKind::Liveness, &description.liveness)];
+    let kinds = [
+        (RuleKind::Safety, &description.safety),
+        (RuleKind::Liveness, &description.liveness),
+    ];
     let declared = kinds.into_iter().flat_map(|(kind, rules)| {
         rules.iter().map(move |rule| Rule {
             name: &rule.name,
@@ -188,16 +267,35 @@ fn build_rules(
             source: intern(&format!("line {}", rule.line)),
         })
     });
-    let is_name_free = description.safety.iter().chain(&description.liveness).all(|rule| rule.name != LINEARIZABLE);
+    let is_name_free = description
+        .safety
+        .iter()
+        .chain(&description.liveness)
+        .all(|rule| rule.name != LINEARIZABLE);
     let help = "Each operation takes effect at one instant between its request and its reply.";
     let linearizable = Rule::safety(LINEARIZABLE, help, "Herlihy and Wing 1990");
     // The interpreter knows the program's own rules by their indices, so they come first.
-    let rules = declared.chain((description.history.is_some() && is_name_free).then_some(linearizable));
-    let mut rules =
-        Vec::from_iter(rules.chain([Rule::safety(NO_ERRORS, "No handler or rule raises an exception.", "Python")]));
-    if let Some(verdict) = recorded_verdict.filter(|verdict| rules.iter().all(|rule| rule.name != verdict.rule)) {
-        let sort = if verdict.is_liveness { RuleKind::Liveness } else { RuleKind::Safety };
-        rules.push(Rule { name: &verdict.rule, sort, says: &verdict.help, source: "hidden tests" });
+    let rules =
+        declared.chain((description.history.is_some() && is_name_free).then_some(linearizable));
+    let mut rules = Vec::from_iter(rules.chain([Rule::safety(
+        NO_ERRORS,
+        "No handler or rule raises an exception.",
+        "Python",
+    )]));
+    if let Some(verdict) =
+        recorded_verdict.filter(|verdict| rules.iter().all(|rule| rule.name != verdict.rule))
+    {
+        let sort = if verdict.is_liveness {
+            RuleKind::Liveness
+        } else {
+            RuleKind::Safety
+        };
+        rules.push(Rule {
+            name: &verdict.rule,
+            sort,
+            says: &verdict.help,
+            source: "hidden tests",
+        });
     }
     rules.leak()
 }
@@ -209,27 +307,55 @@ fn build_switch(
     rules: &[Rule],
 ) -> Switch {
     let demonstrated = scenarios.iter().find_map(|scenario| {
-        let switch = scenario.switches.iter().find(|switch| switch.name == name)?;
-        let rule = rules.iter().find(|rule| rule.name == switch.violated_rule)?;
-        Some(Switch { name, rule: rule.name, sort: rule.sort, says: help, scenario: &scenario.id })
+        let switch = scenario
+            .switches
+            .iter()
+            .find(|switch| switch.name == name)?;
+        let rule = rules
+            .iter()
+            .find(|rule| rule.name == switch.violated_rule)?;
+        Some(Switch {
+            name,
+            rule: rule.name,
+            sort: rule.sort,
+            says: help,
+            scenario: &scenario.id,
+        })
     });
     demonstrated.unwrap_or(Switch::safety(name, "", help, ""))
 }
 
 fn build_timers(description: &'static Description) -> &'static [TimerSpec] {
-    let declared = description.timers.iter().map(|timer| (timer.name.as_str(), timer.help.as_str()));
-    let other = declared.clone().all(|(name, _)| name != OTHER_TIMER).then_some((OTHER_TIMER, ""));
-    leak_slice(
-        declared.chain(other).map(|(name, help)| {
-            TimerSpec::new(name, non_empty_or(help, "One of the program's timers expires."), "timer")
-        }),
-    )
+    let declared = description
+        .timers
+        .iter()
+        .map(|timer| (timer.name.as_str(), timer.help.as_str()));
+    let other = declared
+        .clone()
+        .all(|(name, _)| name != OTHER_TIMER)
+        .then_some((OTHER_TIMER, ""));
+    leak_slice(declared.chain(other).map(|(name, help)| {
+        TimerSpec::new(
+            name,
+            non_empty_or(help, "One of the program's timers expires."),
+            "timer",
+        )
+    }))
 }
 
-fn build_scenario(scenario: &'static description::Scenario, program: Program, fallback: &str) -> BuiltinScenario {
+fn build_scenario(
+    scenario: &'static description::Scenario,
+    program: Program,
+    fallback: &str,
+) -> BuiltinScenario {
     let mut setup = JsonObject::new();
-    setup.text(PROGRAM_KEY, program.source).raw("settings", &scenario.settings);
-    setup.list("broken", scenario.switches.iter().map(|switch| quote(&switch.name)));
+    setup
+        .text(PROGRAM_KEY, program.source)
+        .raw("settings", &scenario.settings);
+    setup.list(
+        "broken",
+        scenario.switches.iter().map(|switch| quote(&switch.name)),
+    );
     if let Some(processes) = program.processes {
         setup.raw("processes", processes);
     }
@@ -237,15 +363,26 @@ fn build_scenario(scenario: &'static description::Scenario, program: Program, fa
         setup.text(TESTS_KEY, tests);
     }
     let mut file = JsonObject::new();
-    file.text("format", FORMAT).text("lab", SPEC.id).raw("setup", &setup.end());
+    file.text("format", FORMAT)
+        .text("lab", SPEC.id)
+        .raw("setup", &setup.end());
     let mut stop_us = UNTIL_US_DEFAULT;
     for (key, value) in &scenario.file {
         file.raw(key, value);
         if key == "until_ms" {
-            stop_us = JsonValue::parse(value).and_then(|doc| doc.millis(0, TIME_US_MAX)).unwrap_or(stop_us);
+            stop_us = JsonValue::parse(value)
+                .and_then(|doc| doc.millis(0, TIME_US_MAX))
+                .unwrap_or(stop_us);
         }
     }
-    let builtin =
-        BuiltinScenario::new(&scenario.id, stop_us, file.end().leak(), non_empty_or(&scenario.help, fallback));
-    scenario.steps.as_ref().map_or(builtin, |steps| builtin.with_steps(steps))
+    let builtin = BuiltinScenario::new(
+        &scenario.id,
+        stop_us,
+        file.end().leak(),
+        non_empty_or(&scenario.help, fallback),
+    );
+    scenario
+        .steps
+        .as_ref()
+        .map_or(builtin, |steps| builtin.with_steps(steps))
 }

@@ -26,7 +26,10 @@ use lightcone_spec::{BuiltinScenario, ProgramError};
 use lightcone_trace::RecordKind;
 
 fn load(source: &str) -> Result<&'static dyn Lab, ProgramError> {
-    install(Interpreter { is_available: || true, call: interruptions::interruptible_call });
+    install(Interpreter {
+        is_available: || true,
+        call: interruptions::interruptible_call,
+    });
     install_yield_check(interruptions::should_yield);
     (PYTHON.load)(source, None)
 }
@@ -36,7 +39,12 @@ fn parse(builtin: &BuiltinScenario) -> Scenario {
 }
 
 fn first_scenario(source: &str) -> Scenario {
-    parse(&load(source).unwrap_or_else(|error| panic!("{error}\n{source}")).spec().scenarios[0])
+    parse(
+        &load(source)
+            .unwrap_or_else(|error| panic!("{error}\n{source}"))
+            .spec()
+            .scenarios[0],
+    )
 }
 
 fn run(source: &str) -> Run {
@@ -44,15 +52,23 @@ fn run(source: &str) -> Run {
 }
 
 fn record_ids(run: &Run, kind: RecordKind) -> Vec<u32> {
-    (0..run.trace().len()).filter(|id| run.trace().record(*id).kind == kind).collect()
+    (0..run.trace().len())
+        .filter(|id| run.trace().record(*id).kind == kind)
+        .collect()
 }
 
 fn labels(run: &Run, kind: RecordKind) -> Vec<String> {
-    record_ids(run, kind).into_iter().map(|id| run.label(id)).collect()
+    record_ids(run, kind)
+        .into_iter()
+        .map(|id| run.label(id))
+        .collect()
 }
 
 fn violation_reports(run: &Run) -> Vec<String> {
-    run.violations().into_iter().map(|violation| format!("{}: {}", violation.rule, violation.explain)).collect()
+    run.violations()
+        .into_iter()
+        .map(|violation| format!("{}: {}", violation.rule, violation.explain))
+        .collect()
 }
 
 /// What a program prints. It must not violate a rule.

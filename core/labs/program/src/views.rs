@@ -1,5 +1,5 @@
-//! The tables, rings and cuts that a program describes. They are evaluated only for display, so a call that is stopped
-//! never interrupts the run.
+//! The tables, rings and cuts that a program describes. They are evaluated only for display, so a
+//! call that is stopped never interrupts the run.
 
 use crate::checks::stored_process;
 use crate::description::{Description, View, ViewKind};
@@ -54,11 +54,15 @@ struct RingPoint {
 
 /// The tables and rings, with their indices among all views.
 fn panel_views(description: &Description) -> impl Iterator<Item = (u32, &View)> {
-    (0..).zip(&description.views).filter(|(_, view)| view.kind != ViewKind::Cut)
+    (0..)
+        .zip(&description.views)
+        .filter(|(_, view)| view.kind != ViewKind::Cut)
 }
 
 pub(crate) fn cut_views(description: &Description) -> impl Iterator<Item = (u32, &View)> {
-    (0..).zip(&description.views).filter(|(_, view)| view.kind == ViewKind::Cut)
+    (0..)
+        .zip(&description.views)
+        .filter(|(_, view)| view.kind == ViewKind::Cut)
 }
 
 pub(crate) fn pane_titles(description: &Description) -> [&str; 2] {
@@ -96,36 +100,77 @@ fn messages_json(prefix: &TracePrefix<'_, Python>) -> String {
         }
         json.text("sender", &processes[usize::from(route.from)].name);
         json.text("receiver", &processes[usize::from(route.to)].name);
-        json.text("kind", message.kind).raw("fields", &fields.end()).raw("sent", &millis_text(sent_us));
-        json.raw("received", &arrivals.get(&id).map_or("null".into(), |us| millis_text(*us))).end()
+        json.text("kind", message.kind)
+            .raw("fields", &fields.end())
+            .raw("sent", &millis_text(sent_us));
+        json.raw(
+            "received",
+            &arrivals
+                .get(&id)
+                .map_or("null".into(), |us| millis_text(*us)),
+        )
+        .end()
     };
-    format!("[{}]", Vec::from_iter(sent.iter().take(MESSAGES_MAX).rev().map(describe)).join(","))
+    format!(
+        "[{}]",
+        Vec::from_iter(sent.iter().take(MESSAGES_MAX).rev().map(describe)).join(",")
+    )
 }
 
-fn content(prefix: &TracePrefix<'_, Python>, processes: &[ProcessView<'_, Python>], index: u32) -> Content {
-    let only_sentence = |sentence| Content { sentence, ..Content::default() };
+fn content(
+    prefix: &TracePrefix<'_, Python>,
+    processes: &[ProcessView<'_, Python>],
+    index: u32,
+) -> Content {
+    let only_sentence = |sentence| Content {
+        sentence,
+        ..Content::default()
+    };
     if processes.iter().any(|process| process.durable.starts == 0) {
         return only_sentence("Not all processes have started yet.".into());
     }
-    let (settings, stored) = (&prefix.ctx.setup, Vec::from_iter(processes.iter().map(stored_process)));
+    let (settings, stored) = (
+        &prefix.ctx.setup,
+        Vec::from_iter(processes.iter().map(stored_process)),
+    );
     let view = &settings.lab.description.views[index as usize];
-    let now_us = prefix.recent().next_back().map_or(0, |(_, record, _)| record.at_us);
+    let now_us = prefix
+        .recent()
+        .next_back()
+        .map_or(0, |(_, record, _)| record.at_us);
     let call = Call::View {
-        environment: Environment { now_us, ..settings.environment.clone() },
+        environment: Environment {
+            now_us,
+            ..settings.environment.clone()
+        },
         view: index,
         processes: stored.iter().map(|process| process.reference()).collect(),
-        messages: if view.reads_messages { messages_json(prefix) } else { "[]".into() },
+        messages: if view.reads_messages {
+            messages_json(prefix)
+        } else {
+            "[]".into()
+        },
     };
     let memories = Vec::from_iter(stored.iter().map(|process| process.memory));
-    match settings.lab.source.call::<String>(&call, &memories, &Interrupt::default()) {
-        Ok(json) => serde_json::from_str(&json).unwrap_or_else(|_| only_sentence("This view is too large.".into())),
+    match settings
+        .lab
+        .source
+        .call::<String>(&call, &memories, &Interrupt::default())
+    {
+        Ok(json) => serde_json::from_str(&json)
+            .unwrap_or_else(|_| only_sentence("This view is too large.".into())),
         Err(failure) => only_sentence(describe_failure(view, &failure)),
     }
 }
 
 /// Replaces a process's id with the name that the user has given it.
 fn with_display_name(ctx: &Context<Python>, text: String) -> String {
-    let node = ctx.setup.lab.processes.iter().position(|process| process.name == text);
+    let node = ctx
+        .setup
+        .lab
+        .processes
+        .iter()
+        .position(|process| process.name == text);
     node.map_or(text, |node| ctx.names[node].clone())
 }
 
@@ -137,15 +182,36 @@ fn table_panel(ctx: &Context<Python>, view: &View, table: Table, conclusion: Str
             None => Chip::text(with_display_name(ctx, text)),
         }]
     };
-    let rows = table.rows.into_iter().map(|row| ChipRow::new(row.into_iter().enumerate().map(cell).collect()));
-    let columns = table.columns.into_iter().map(|column| with_display_name(ctx, column)).collect();
-    Panel::Chips { title: view.title.clone(), says: view.caption.clone(), columns, rows: rows.collect(), conclusion }
+    let rows = table
+        .rows
+        .into_iter()
+        .map(|row| ChipRow::new(row.into_iter().enumerate().map(cell).collect()));
+    let columns = table
+        .columns
+        .into_iter()
+        .map(|column| with_display_name(ctx, column))
+        .collect();
+    Panel::Chips {
+        title: view.title.clone(),
+        says: view.caption.clone(),
+        columns,
+        rows: rows.collect(),
+        conclusion,
+    }
 }
 
 fn ring_panel(ctx: &Context<Python>, view: &View, Ring { nodes, keys, .. }: Ring) -> Panel {
     let key = |RingPoint { name, at }| {
-        let owner = (0..).zip(nodes.iter().map(|node| node.at)).min_by_key(|(_, point)| point.wrapping_sub(at));
-        RingKey { label: name, at, walk: Vec::from_iter(owner), says: String::new(), mark: Highlight::Plain }
+        let owner = (0..)
+            .zip(nodes.iter().map(|node| node.at))
+            .min_by_key(|(_, point)| point.wrapping_sub(at));
+        RingKey {
+            label: name,
+            at,
+            walk: Vec::from_iter(owner),
+            says: String::new(),
+            mark: Highlight::Plain,
+        }
     };
     let keys = keys.into_iter().map(key).collect();
     let member = |RingPoint { name, at }| RingMember {
@@ -154,15 +220,30 @@ fn ring_panel(ctx: &Context<Python>, view: &View, Ring { nodes, keys, .. }: Ring
         ..RingMember::default()
     };
     let members = nodes.into_iter().map(member).collect();
-    Panel::Ring { title: view.title.clone(), says: view.caption.clone(), members, keys, moves: Vec::new() }
+    Panel::Ring {
+        title: view.title.clone(),
+        says: view.caption.clone(),
+        members,
+        keys,
+        moves: Vec::new(),
+    }
 }
 
-pub(crate) fn panels(prefix: &TracePrefix<'_, Python>, processes: &[ProcessView<'_, Python>]) -> Vec<Panel> {
+pub(crate) fn panels(
+    prefix: &TracePrefix<'_, Python>,
+    processes: &[ProcessView<'_, Python>],
+) -> Vec<Panel> {
     let panel = |(index, view)| match content(prefix, processes, index) {
-        Content { ring: Some(ring), .. } => ring_panel(prefix.ctx, view, ring),
-        Content { table, sentence, .. } => table_panel(prefix.ctx, view, table, sentence),
+        Content {
+            ring: Some(ring), ..
+        } => ring_panel(prefix.ctx, view, ring),
+        Content {
+            table, sentence, ..
+        } => table_panel(prefix.ctx, view, table, sentence),
     };
-    panel_views(prefix.ctx.setup.lab.description).map(panel).collect()
+    panel_views(prefix.ctx.setup.lab.description)
+        .map(panel)
+        .collect()
 }
 
 pub(crate) fn ring_details(
@@ -170,7 +251,8 @@ pub(crate) fn ring_details(
     processes: &[ProcessView<'_, Python>],
     title: &str,
 ) -> Option<RingDetails> {
-    let (index, _) = panel_views(prefix.ctx.setup.lab.description).find(|(_, view)| view.title == title)?;
+    let (index, _) =
+        panel_views(prefix.ctx.setup.lab.description).find(|(_, view)| view.title == title)?;
     let Content { ring, sentence, .. } = content(prefix, processes, index);
     let (ring, mut details) = (ring?, RingDetails::default());
     (details.size, details.conclusion) = (ring.size, sentence);
@@ -181,15 +263,29 @@ pub(crate) fn ring_details(
 
 /// Asks each cut that has not reached the record's lane whether its handler has passed it.
 pub(crate) fn extend_cuts(cx: &HintContext<'_, Python>, cuts: &mut [CutHint]) {
-    let Some(memory) = cx.note().and_then(|note| note.memory.as_deref()) else { return };
+    let Some(memory) = cx.note().and_then(|note| note.memory.as_deref()) else {
+        return;
+    };
     let (settings, node) = (&cx.ctx.setup, cx.record.node);
     for ((index, view), cut) in cut_views(settings.lab.description).zip(cuts) {
         if cut.error.is_some() || cut.first_outside.contains_key(&node) {
             continue;
         }
-        let environment = Environment { now_us: cx.record.at_us, ..settings.environment.clone() };
-        let call = Call::Cut { environment, view: index, node, memory: memory.reference() };
-        match settings.lab.source.call::<bool>(&call, &[memory], &Interrupt::default()) {
+        let environment = Environment {
+            now_us: cx.record.at_us,
+            ..settings.environment.clone()
+        };
+        let call = Call::Cut {
+            environment,
+            view: index,
+            node,
+            memory: memory.reference(),
+        };
+        match settings
+            .lab
+            .source
+            .call::<bool>(&call, &[memory], &Interrupt::default())
+        {
             Ok(is_past) => cut.first_outside.extend(is_past.then_some((node, cx.id))),
             Err(failure) => cut.error = Some(describe_failure(view, &failure)),
         }

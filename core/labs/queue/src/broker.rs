@@ -41,7 +41,11 @@ use std::rc::Rc;
 pub(super) use store::SharedStore;
 /// Starts from what is on disk.
 pub(super) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk, out: &mut Effects) -> Broker {
-    let cx = StepContext { ctx, me, now_us: out.now_us() };
+    let cx = StepContext {
+        ctx,
+        me,
+        now_us: out.now_us(),
+    };
     let mut broker = Broker {
         membership: disk.membership.clone(),
         rings: Rc::new(Rings::from_table(ctx, &disk.membership)),
@@ -69,7 +73,8 @@ pub(super) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk, out: &mut Effects) -> Bro
     }
     for (name, log) in &disk.log {
         let queue_state = broker.queue_mut(cx, name);
-        log.values().for_each(|item| queue_state.insert_or_merge(item));
+        log.values()
+            .for_each(|item| queue_state.insert_or_merge(item));
     }
     for (name, ids) in &disk.committed {
         broker.queue_mut(cx, name).committed.clone_from(ids);
@@ -86,67 +91,128 @@ pub(super) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk, out: &mut Effects) -> Bro
         membership::send_heartbeats(cx, &broker, out);
     }
     // Arming the timer here keeps the sends before and after it in separate events.
-    out.arm(Timer::Heartbeat, ctx.setup.heartbeat_us, ctx.setup.heartbeat_us);
+    out.arm(
+        Timer::Heartbeat,
+        ctx.setup.heartbeat_us,
+        ctx.setup.heartbeat_us,
+    );
     broker.update_placement(cx, out);
     broker.finish_step(cx, out);
     broker
 }
 
-pub(super) fn step(ctx: &Ctx, me: NodeId, broker: &mut Broker, input: Input<'_, Queue>, out: &mut Effects) {
-    let cx = StepContext { ctx, me, now_us: out.now_us() };
+pub(super) fn step(
+    ctx: &Ctx,
+    me: NodeId,
+    broker: &mut Broker,
+    input: Input<'_, Queue>,
+    out: &mut Effects,
+) {
+    let cx = StepContext {
+        ctx,
+        me,
+        now_us: out.now_us(),
+    };
     match input {
         Input::Message { from, message } => on_message(cx, broker, from, message, out),
         Input::Timeout(Timer::Heartbeat) => membership::on_heartbeat_timer(cx, broker, out),
         Input::Timeout(Timer::Disk) => completion::on_written(cx, broker, out),
         Input::Timeout(Timer::Visibility) => visibility::on_visibility_timeout(cx, broker, out),
         Input::Timeout(Timer::Delay) => visibility::on_delay_timeout(cx, broker, out),
-        Input::Request { id, request: Request::Status } => membership::on_status(cx, broker, id, out),
-        Input::Request { id, request: Request::Join } => membership::on_join(cx, broker, id, out),
-        Input::Request { id, request: Request::Leave } => membership::on_leave(cx, broker, id, out),
+        Input::Request {
+            id,
+            request: Request::Status,
+        } => membership::on_status(cx, broker, id, out),
+        Input::Request {
+            id,
+            request: Request::Join,
+        } => membership::on_join(cx, broker, id, out),
+        Input::Request {
+            id,
+            request: Request::Leave,
+        } => membership::on_leave(cx, broker, id, out),
         Input::Timeout(_) | Input::Request { .. } => {
-            unreachable!("broker {} has no client timers and takes no client operations", ctx.name(me))
+            unreachable!(
+                "broker {} has no client timers and takes no client operations",
+                ctx.name(me)
+            )
         }
     }
     broker.finish_step(cx, out);
 }
 
-fn on_message(cx: StepContext<'_, Queue>, broker: &mut Broker, from: NodeId, message: &Message, out: &mut Effects) {
+fn on_message(
+    cx: StepContext<'_, Queue>,
+    broker: &mut Broker,
+    from: NodeId,
+    message: &Message,
+    out: &mut Effects,
+) {
     broker.note_alive(cx, from, out);
     let is_from_store = cx.ctx.setup.store() == Some(from);
     match message {
         Message::Ask { n, ask: request } => {
-            broker.input_note =
-                Some(owner::on_client_request(cx, broker, RequestId { client: from, number: *n }, request, 0, out))
-        }
-        Message::Route { client, n, ask: request, hops } => {
             broker.input_note = Some(owner::on_client_request(
                 cx,
                 broker,
-                RequestId { client: *client, number: *n },
+                RequestId {
+                    client: from,
+                    number: *n,
+                },
+                request,
+                0,
+                out,
+            ))
+        }
+        Message::Route {
+            client,
+            n,
+            ask: request,
+            hops,
+        } => {
+            broker.input_note = Some(owner::on_client_request(
+                cx,
+                broker,
+                RequestId {
+                    client: *client,
+                    number: *n,
+                },
                 request,
                 *hops,
                 out,
             ));
         }
         Message::Heartbeat { .. } => membership::on_heartbeat(cx, broker, from, message, out),
-        Message::Copy { queue, items } if is_from_store => completion::on_fetched(cx, broker, queue, items, out),
+        Message::Copy { queue, items } if is_from_store => {
+            completion::on_fetched(cx, broker, queue, items, out)
+        }
         Message::Copy { queue, items } => replication::on_copy(cx, broker, from, queue, items, out),
         Message::Offer { queue, ids } => replication::on_offer(cx, broker, from, queue, ids, out),
-        Message::Stored { queue, has: stored, .. } if is_from_store => {
-            completion::on_stored_remote(cx, broker, queue, stored, out)
-        }
+        Message::Stored {
+            queue, has: stored, ..
+        } if is_from_store => completion::on_stored_remote(cx, broker, queue, stored, out),
         Message::Stored { .. } => replication::on_stored(cx, broker, from, message, out),
-        Message::Mark { queue, id, delivery } => replication::on_delivery_mark(broker, queue, *id, *delivery),
-        Message::Marked { queue, id, receipt } => owner::on_delivery_recorded(cx, broker, queue, *id, *receipt, out),
+        Message::Mark {
+            queue,
+            id,
+            delivery,
+        } => replication::on_delivery_mark(broker, queue, *id, *delivery),
+        Message::Marked { queue, id, receipt } => {
+            owner::on_delivery_recorded(cx, broker, queue, *id, *receipt, out)
+        }
         Message::Commit { queue, ids } => commit::on_commit(cx, broker, queue, ids),
         Message::Answer { .. } | Message::Fetch { .. } => {
-            unreachable!("answers go to clients and fetches to the store, not to broker {}", cx.ctx.name(cx.me))
+            unreachable!(
+                "answers go to clients and fetches to the store, not to broker {}",
+                cx.ctx.name(cx.me)
+            )
         }
     }
 }
 
 impl Broker {
-    /// Ends every step: makes pending transitions, arms timers, and attaches the note and writes to the input.
+    /// Ends every step: makes pending transitions, arms timers, and attaches the note and writes to
+    /// the input.
     fn finish_step(&mut self, cx: StepContext<'_, Queue>, out: &mut Effects) {
         membership::advance_membership(cx, self, out);
         commit::commit_replicated(cx, self, out);
@@ -154,6 +220,9 @@ impl Broker {
         self.begin_write(cx, out);
         visibility::arm_timers(cx, self, out);
         let writes = std::mem::take(&mut self.input_writes);
-        out.annotate_input(self.input_note.take(), (!writes.is_empty()).then_some(Write(writes)));
+        out.annotate_input(
+            self.input_note.take(),
+            (!writes.is_empty()).then_some(Write(writes)),
+        );
     }
 }

@@ -1,7 +1,8 @@
 //! Checkers for the lab's rules, each with its own state.
 //!
-//! Disk contents, processed messages and answered producers are derived from the trace alone, independently of what the
-//! brokers believe. Only the liveness check inspects the processes' state.
+//! Disk contents, processed messages and answered producers are derived from the trace alone,
+//! independently of what the brokers believe. Only the liveness check inspects the processes'
+//! state.
 
 mod liveness;
 mod message_locations;
@@ -33,7 +34,11 @@ fn sent_messages<'a>(
     record: &Record,
 ) -> impl Iterator<Item = (u32, &'a Message)> + use<'a> {
     let all = watch.history.messages;
-    let sent = if record.kind == RecordKind::Send { u32::from(record.count) } else { 0 };
+    let sent = if record.kind == RecordKind::Send {
+        u32::from(record.count)
+    } else {
+        0
+    };
     (record.message..record.message.saturating_add(sent)).map(move |id| (id, all.at(id as usize)))
 }
 
@@ -44,7 +49,12 @@ struct NothingLost {
 }
 
 impl Check<Queue> for NothingLost {
-    fn observe(&mut self, watch: &CheckContext<'_, Queue>, id: RecordId, record: &Record) -> Option<RuleViolation> {
+    fn observe(
+        &mut self,
+        watch: &CheckContext<'_, Queue>,
+        id: RecordId,
+        record: &Record,
+    ) -> Option<RuleViolation> {
         self.locations.observe(watch, id, record);
         match record.kind {
             // Only these records can lose a message.
@@ -53,10 +63,16 @@ impl Check<Queue> for NothingLost {
             _ => return None,
         }
         let down = self.locations.brokers_down(watch.ctx);
-        self.locations.unprocessed.iter().find_map(|(message, reply_record)| {
-            let explain = self.explain_loss(watch.ctx, *message, &down)?;
-            Some(RuleViolation { explain, events: vec![*reply_record, id] })
-        })
+        self.locations
+            .unprocessed
+            .iter()
+            .find_map(|(message, reply_record)| {
+                let explain = self.explain_loss(watch.ctx, *message, &down)?;
+                Some(RuleViolation {
+                    explain,
+                    events: vec![*reply_record, id],
+                })
+            })
     }
 
     fn settled(
@@ -64,13 +80,20 @@ impl Check<Queue> for NothingLost {
         watch: &CheckContext<'_, Queue>,
         _: &[lightcone_protocol::ProcessView<'_, Queue>],
     ) -> Option<RuleViolation> {
-        let (message, reply_record) =
-            self.locations.unprocessed.iter().find(|(id, _)| self.locations.disks_holding(**id).is_empty())?;
+        let (message, reply_record) = self
+            .locations
+            .unprocessed
+            .iter()
+            .find(|(id, _)| self.locations.disks_holding(**id).is_empty())?;
         let explain = format!(
-            "{} is lost: it was confirmed to its producer but never processed, and it is not on any disk.",
+            "{} is lost: it was confirmed to its producer but never processed, and it is not on \
+             any disk.",
             id_text(watch.ctx, *message)
         );
-        Some(RuleViolation { explain, events: vec![*reply_record] })
+        Some(RuleViolation {
+            explain,
+            events: vec![*reply_record],
+        })
     }
 }
 
@@ -84,21 +107,30 @@ impl NothingLost {
                 return None;
             }
             return Some(format!(
-                "{name} is lost: it was confirmed to its producer but never processed, and it is now neither on a disk \
-                 nor in transit."
+                "{name} is lost: it was confirmed to its producer but never processed, and it is \
+                 now neither on a disk nor in transit."
             ));
         }
         let setup = &ctx.setup;
-        let must_be_available = setup.acks_all && !setup.shared_storage && down.len() < setup.min_replicas;
-        if !must_be_available || down.is_empty() || !disks.iter().all(|holder| down.contains(holder)) {
+        let must_be_available =
+            setup.acks_all && !setup.shared_storage && down.len() < setup.min_replicas;
+        if !must_be_available
+            || down.is_empty()
+            || !disks.iter().all(|holder| down.contains(holder))
+        {
             return None;
         }
         let holders: Vec<&str> = disks.iter().map(|holder| ctx.name(*holder)).collect();
         Some(format!(
-            "{name} was confirmed to its producer and has not been processed, but it is unavailable. It should be on \
-             {} disks so that it stays available with {} down, but every broker that stores it ({}) is down.",
+            "{name} was confirmed to its producer and has not been processed, but it is \
+             unavailable. It should be on {} disks so that it stays available with {} down, but \
+             every broker that stores it ({}) is down.",
             setup.min_replicas,
-            if down.len() == 1 { "one broker".into() } else { format!("{} brokers", down.len()) },
+            if down.len() == 1 {
+                "one broker".into()
+            } else {
+                format!("{} brokers", down.len())
+            },
             holders.join(", ")
         ))
     }
@@ -111,26 +143,50 @@ struct NothingUnexpected {
 }
 
 impl Check<Queue> for NothingUnexpected {
-    fn observe(&mut self, watch: &CheckContext<'_, Queue>, id: RecordId, record: &Record) -> Option<RuleViolation> {
+    fn observe(
+        &mut self,
+        watch: &CheckContext<'_, Queue>,
+        id: RecordId,
+        record: &Record,
+    ) -> Option<RuleViolation> {
         self.locations.observe(watch, id, record);
-        let Some(Note::Processed { id: message, queue, body, .. }) = watch.history.note(record) else { return None };
+        let Some(Note::Processed {
+            id: message,
+            queue,
+            body,
+            ..
+        }) = watch.history.note(record)
+        else {
+            return None;
+        };
         let (name, consumer) = (id_text(watch.ctx, *message), watch.ctx.name(record.node));
         let explain = match self.locations.produced.get(message) {
             Some(produced) if produced.body == *body => return None,
             Some(produced) => {
                 format!(
-                    "{consumer} processed {name} from {queue} with the body {}, but the producer sent {}.",
+                    "{consumer} processed {name} from {queue} with the body {}, but the producer \
+                     sent {}.",
                     body.json(),
                     produced.body.json(),
                     queue = quote_name(queue)
                 )
             }
             None => {
-                format!("{consumer} processed {name} from {queue}, but no producer sent it.", queue = quote_name(queue))
+                format!(
+                    "{consumer} processed {name} from {queue}, but no producer sent it.",
+                    queue = quote_name(queue)
+                )
             }
         };
-        let produced = self.locations.produced.get(message).map(|produced| produced.sent_in);
-        Some(RuleViolation { explain, events: produced.into_iter().chain([id]).collect() })
+        let produced = self
+            .locations
+            .produced
+            .get(message)
+            .map(|produced| produced.sent_in);
+        Some(RuleViolation {
+            explain,
+            events: produced.into_iter().chain([id]).collect(),
+        })
     }
 }
 
@@ -153,19 +209,33 @@ struct AckOwnDelivery {
 }
 
 impl Check<Queue> for AckOwnDelivery {
-    fn observe(&mut self, watch: &CheckContext<'_, Queue>, id: RecordId, record: &Record) -> Option<RuleViolation> {
+    fn observe(
+        &mut self,
+        watch: &CheckContext<'_, Queue>,
+        id: RecordId,
+        record: &Record,
+    ) -> Option<RuleViolation> {
         for (_, message) in sent_messages(watch, record) {
-            if let Message::Answer { answer: BrokerReply::Delivered { item, delivery, .. }, .. } = message {
-                self.issued_receipts.entry(delivery.receipt).or_insert(IssuedReceipt {
-                    message: item.id,
-                    count: delivery.count,
-                    consumer: delivery.consumer,
-                    sent_in: id,
-                });
-                self.latest_receipts.insert((record.node, item.id), delivery.receipt);
+            if let Message::Answer {
+                answer: BrokerReply::Delivered { item, delivery, .. },
+                ..
+            } = message
+            {
+                self.issued_receipts
+                    .entry(delivery.receipt)
+                    .or_insert(IssuedReceipt {
+                        message: item.id,
+                        count: delivery.count,
+                        consumer: delivery.consumer,
+                        sent_in: id,
+                    });
+                self.latest_receipts
+                    .insert((record.node, item.id), delivery.receipt);
             }
         }
-        let Some(Note::Moved(moved)) = watch.history.note(record) else { return None };
+        let Some(Note::Moved(moved)) = watch.history.note(record) else {
+            return None;
+        };
         if moved.to != DeliveryState::Acked || moved.reason != MoveReason::Acknowledged {
             return None;
         }
@@ -173,25 +243,38 @@ impl Check<Queue> for AckOwnDelivery {
         let (name, broker) = (id_text(ctx, moved.id), ctx.name(record.node));
         let receipt = receipt_text(ctx, delivery.receipt);
         let issued = self.issued_receipts.get(&delivery.receipt);
-        let Some(IssuedReceipt { count, .. }) =
-            issued.filter(|issued| issued.message == moved.id && issued.consumer == delivery.consumer)
+        let Some(IssuedReceipt { count, .. }) = issued
+            .filter(|issued| issued.message == moved.id && issued.consumer == delivery.consumer)
         else {
             let explain = format!(
-                "{broker} accepted an acknowledgement of {name} with receipt {receipt}, which was not issued for \
-                     that message and consumer."
+                "{broker} accepted an acknowledgement of {name} with receipt {receipt}, which was \
+                 not issued for that message and consumer."
             );
-            return Some(RuleViolation { explain, events: vec![id] });
+            return Some(RuleViolation {
+                explain,
+                events: vec![id],
+            });
         };
         // Compare the counts, since the receipt may be from a later delivery by another broker.
         let last = self.latest_receipts.get(&(record.node, moved.id))?;
-        let IssuedReceipt { count: later_count, sent_in: record_id, .. } =
-            self.issued_receipts.get(last).filter(|later| later.count > *count)?;
+        let IssuedReceipt {
+            count: later_count,
+            sent_in: record_id,
+            ..
+        } = self
+            .issued_receipts
+            .get(last)
+            .filter(|later| later.count > *count)?;
         let explain = format!(
-            "{broker} accepted an acknowledgement of {name} with the stale receipt {receipt} from delivery {count}, \
-             although it had already made delivery {later_count} with receipt {}.",
+            "{broker} accepted an acknowledgement of {name} with the stale receipt {receipt} from \
+             delivery {count}, although it had already made delivery {later_count} with receipt \
+             {}.",
             receipt_text(ctx, *last)
         );
-        Some(RuleViolation { explain, events: vec![*record_id, id] })
+        Some(RuleViolation {
+            explain,
+            events: vec![*record_id, id],
+        })
     }
 }
 
@@ -202,14 +285,23 @@ struct ReplicasDistinct {
 }
 
 impl Check<Queue> for ReplicasDistinct {
-    fn observe(&mut self, watch: &CheckContext<'_, Queue>, id: RecordId, record: &Record) -> Option<RuleViolation> {
+    fn observe(
+        &mut self,
+        watch: &CheckContext<'_, Queue>,
+        id: RecordId,
+        record: &Record,
+    ) -> Option<RuleViolation> {
         self.locations.observe(watch, id, record);
         let setup = &watch.ctx.setup;
         if record.kind != RecordKind::Reply || !setup.acks_all || setup.shared_storage {
             return None;
         }
-        let Some(Note::Replied(replied)) = watch.history.note(record) else { return None };
-        let ReplyNote::Produced { id: message, .. } = &**replied else { return None };
+        let Some(Note::Replied(replied)) = watch.history.note(record) else {
+            return None;
+        };
+        let ReplyNote::Produced { id: message, .. } = &**replied else {
+            return None;
+        };
         let ctx = watch.ctx;
         let disks = self
             .locations
@@ -220,15 +312,25 @@ impl Check<Queue> for ReplicasDistinct {
         if disks.len() >= setup.min_replicas || self.locations.processed.contains_key(message) {
             return None;
         }
-        let location_text =
-            if disks.is_empty() { "not on any disk".into() } else { format!("stored only on {}", disks.join(", ")) };
+        let location_text = if disks.is_empty() {
+            "not on any disk".into()
+        } else {
+            format!("stored only on {}", disks.join(", "))
+        };
         let explain = format!(
             "{} was confirmed to its producer, but it is {location_text}. The {} is {}.",
             id_text(ctx, *message),
-            if setup.min_replicas < setup.replicas { "minimum number of replicas" } else { "replication factor" },
+            if setup.min_replicas < setup.replicas {
+                "minimum number of replicas"
+            } else {
+                "replication factor"
+            },
             setup.min_replicas
         );
-        Some(RuleViolation { explain, events: vec![id] })
+        Some(RuleViolation {
+            explain,
+            events: vec![id],
+        })
     }
 }
 

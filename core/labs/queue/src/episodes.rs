@@ -1,6 +1,7 @@
 //! The queue's episodes: clients' requests, expired deliveries, and changes of owners and replicas.
 //!
-//! A request that a fault, a repair or a takeover interrupts continues in a new episode, so steps stay in order of time.
+//! A request that a fault, a repair or a takeover interrupts continues in a new episode, so steps
+//! stay in order of time.
 
 mod facts;
 mod rebalancing;
@@ -11,7 +12,9 @@ mod wording;
 use crate::{Ctx, Id, Message, Note, Queue, Receipt};
 use facts::{Client, Job, JobFacts, JobId};
 use lightcone_protocol::CheckContext;
-use lightcone_protocol::episodes::{EpisodeId, EpisodeKind, EpisodeLog, EpisodeMap, Narrator, Wording};
+use lightcone_protocol::episodes::{
+    EpisodeId, EpisodeKind, EpisodeLog, EpisodeMap, Narrator, Wording,
+};
 use lightcone_trace::{Action, MessageId, NodeId, Record, RecordId, RecordKind};
 use rebalancing::{BrokerView, Ownership, Rebalancing};
 use std::collections::{BTreeMap, BTreeSet};
@@ -24,7 +27,8 @@ static CONSUME: EpisodeKind = EpisodeKind::new("poll", "polls").folded_after(2);
 static DELIVERY: EpisodeKind = EpisodeKind::new("delivery", "deliveries");
 static REDELIVERY: EpisodeKind = EpisodeKind::new("redelivery", "redeliveries").headline();
 static ACK: EpisodeKind = EpisodeKind::new("ack", "acks").folded_after(2);
-static CONTROL: EpisodeKind = EpisodeKind::new("control request", "control requests").folded_after(2);
+static CONTROL: EpisodeKind =
+    EpisodeKind::new("control request", "control requests").folded_after(2);
 static EXPIRY: EpisodeKind = EpisodeKind::new("timeout", "timeouts").folded_after(2);
 static DELAY: EpisodeKind = EpisodeKind::new("delay", "delays").folded_after(2);
 static DEAD_LETTER: EpisodeKind = EpisodeKind::new("dead letter", "dead letters").headline();
@@ -79,7 +83,9 @@ impl Event<'_> {
 
     fn unassigned_timeout(&self) -> Option<RecordId> {
         let is_timeout = |cause| self.cx.history.trace.record(cause).kind == RecordKind::Timeout;
-        Some(self.record.cause).filter(|&cause| cause < self.id && self.log.owner(cause).is_none() && is_timeout(cause))
+        Some(self.record.cause).filter(|&cause| {
+            cause < self.id && self.log.owner(cause).is_none() && is_timeout(cause)
+        })
     }
 
     fn sent(&self) -> std::ops::Range<MessageId> {
@@ -90,37 +96,66 @@ impl Event<'_> {
 impl QueueNarrator {
     pub(crate) fn new(ctx: &Ctx) -> QueueNarrator {
         let (processes, ring) = (ctx.processes(), ctx.setup.initial_ring());
-        let (clients, brokers) = (vec![Client::default(); processes], vec![BrokerView::default(); processes]);
+        let (clients, brokers) = (
+            vec![Client::default(); processes],
+            vec![BrokerView::default(); processes],
+        );
         let with_owner = |queue: Rc<str>| {
             let owner = ring.owner(ring.position(&queue))?;
-            Some((queue, Ownership { serving: vec![owner], latest: owner }))
+            Some((
+                queue,
+                Ownership {
+                    serving: vec![owner],
+                    latest: owner,
+                },
+            ))
         };
         let queues = ctx.setup.given_queues().filter_map(with_owner).collect();
         let members = (0..ctx.setup.initial_members as NodeId).collect();
-        QueueNarrator { clients, brokers, queues, members, ..QueueNarrator::default() }
+        QueueNarrator {
+            clients,
+            brokers,
+            queues,
+            members,
+            ..QueueNarrator::default()
+        }
     }
 
     fn job_of_request(&self, client: NodeId, number: u32) -> Option<JobId> {
-        *self.clients[usize::from(client)].jobs_by_number.get(number as usize)?
+        *self.clients[usize::from(client)]
+            .jobs_by_number
+            .get(number as usize)?
     }
 
     fn producing_job(&self, id: Id) -> Option<JobId> {
         self.job_of_request(id.producer, id.n)
     }
 
-    /// Begins an episode that is told as an effect of the latest fault, if no request has come between them.
+    /// Begins an episode that is told as an effect of the latest fault, if no request has come
+    /// between them.
     fn begin_sequel(&self, event: &mut Event<'_>, kind: &'static EpisodeKind) -> EpisodeId {
-        let episode = event.log.begin(kind, event.unassigned_timeout().unwrap_or(event.id));
-        if let Some(action) = event.log.current_action().filter(|action| self.effects.contains_key(action)) {
+        let episode = event
+            .log
+            .begin(kind, event.unassigned_timeout().unwrap_or(event.id));
+        if let Some(action) = event
+            .log
+            .current_action()
+            .filter(|action| self.effects.contains_key(action))
+        {
             event.log.join(episode, action);
         }
         episode
     }
 
     fn observe_action(&mut self, event: &mut Event<'_>) {
-        let (record, Some(episode)) = (event.record, event.log.owner(event.id)) else { return };
+        let (record, Some(episode)) = (event.record, event.log.owner(event.id)) else {
+            return;
+        };
         if matches!(record.kind, RecordKind::Refused | RecordKind::Violation)
-            || matches!(event.cx.history.action(record), Some(Action::Workload(_) | Action::Request(_)))
+            || matches!(
+                event.cx.history.action(record),
+                Some(Action::Workload(_) | Action::Request(_))
+            )
         {
             return;
         }
@@ -135,7 +170,12 @@ impl QueueNarrator {
 
 impl Narrator<Queue> for QueueNarrator {
     fn observe(&mut self, cx: &Cx<'_>, id: RecordId, record: &Record, log: &mut EpisodeLog) {
-        let event = &mut Event { cx, id, record, log };
+        let event = &mut Event {
+            cx,
+            id,
+            record,
+            log,
+        };
         if event.is_action(id) {
             return self.observe_action(event);
         }
@@ -143,11 +183,16 @@ impl Narrator<Queue> for QueueNarrator {
             RecordKind::Timeout => {}
             RecordKind::Request => self.observe_request(event),
             RecordKind::Send => self.observe_send(event),
-            _ if matches!(cx.history.message(record), Some(Message::Heartbeat { .. })) => event.log.assign(id, None),
+            _ if matches!(cx.history.message(record), Some(Message::Heartbeat { .. })) => {
+                event.log.assign(id, None)
+            }
             RecordKind::Receive => self.observe_receive(event),
             RecordKind::Drop => self.observe_loss(event),
             _ => match cx.history.note(record) {
-                Some(Note::Saved(saved)) => saved.items.iter().for_each(|item| self.observe_write(event, item)),
+                Some(Note::Saved(saved)) => saved
+                    .items
+                    .iter()
+                    .for_each(|item| self.observe_write(event, item)),
                 Some(Note::Moved(transition)) => self.observe_transition(event, transition),
                 Some(note) if usize::from(record.node) < cx.ctx.setup.brokers.count() => {
                     self.observe_broker(event, note)
@@ -161,21 +206,37 @@ impl Narrator<Queue> for QueueNarrator {
     fn describe(&self, cx: &Cx<'_>, log: &EpisodeLog, episode: EpisodeId) -> Wording {
         match (self.job_facts.get(episode), self.rebalancings.get(&episode)) {
             (Some(facts), _) => self.describe_job(cx, log.episode(episode), facts),
-            (_, Some(rebalancing)) => self.describe_rebalancing(cx, log.episode(episode), rebalancing),
+            (_, Some(rebalancing)) => {
+                self.describe_rebalancing(cx, log.episode(episode), rebalancing)
+            }
             _ => Wording::default(),
         }
     }
 
-    fn describe_repetition(&self, cx: &Cx<'_>, log: &EpisodeLog, episodes: &[EpisodeId]) -> Option<Wording> {
+    fn describe_repetition(
+        &self,
+        cx: &Cx<'_>,
+        log: &EpisodeLog,
+        episodes: &[EpisodeId],
+    ) -> Option<Wording> {
         self.summarise(cx, log, episodes)
     }
 
-    fn describe_effect(&self, _cx: &Cx<'_>, _log: &EpisodeLog, action: EpisodeId, has_sequel: bool) -> Option<String> {
+    fn describe_effect(
+        &self,
+        _cx: &Cx<'_>,
+        _log: &EpisodeLog,
+        action: EpisodeId,
+        has_sequel: bool,
+    ) -> Option<String> {
         self.effects.get(&action)?.text(has_sequel)
     }
 
     fn name_message(&self, cx: &Cx<'_>, message: MessageId) -> Option<String> {
-        Some(format!("the {}", wording::message_noun(cx.history.messages.at(message as usize))))
+        Some(format!(
+            "the {}",
+            wording::message_noun(cx.history.messages.at(message as usize))
+        ))
     }
 
     fn outcome(&self, cx: &Cx<'_>, log: &EpisodeLog) -> String {

@@ -1,4 +1,5 @@
-//! Hints for the diagram: a broker has a track for each queue, whose band follows the message that it has handled last.
+//! Hints for the diagram: a broker has a track for each queue, whose band follows the message that
+//! it has handled last.
 
 use super::note::{DeliveryState, MoveReason, RequestResult, TransitionNote};
 use super::stored_message::{Id, MessagePhase, StoredMessage};
@@ -54,7 +55,8 @@ struct Track {
     message_band: Option<BandHint>,
 }
 
-/// A role stands for the whole run, so "owner" and "replica" are used only while one queue stays on the same brokers.
+/// A role stands for the whole run, so "owner" and "replica" are used only while one queue stays on
+/// the same brokers.
 #[derive(Clone, Default)]
 enum Roles {
     #[default]
@@ -66,7 +68,10 @@ enum Roles {
 }
 
 fn has_tracks(cx: &Cx<'_>) -> bool {
-    matches!(cx.ctx.roles.get(usize::from(cx.record.node)), Some(&"broker" | &"store"))
+    matches!(
+        cx.ctx.roles.get(usize::from(cx.record.node)),
+        Some(&"broker" | &"store")
+    )
 }
 
 /// The queue that a record is about.
@@ -93,9 +98,10 @@ const UPDATES: &str = "later updates to replicas";
 
 fn request_hint(request: &ClientRequest) -> MessageHint {
     match request {
-        ClientRequest::Produce { body, .. } => {
-            MessageHint::new(Hue::Blue).saying(&[&format!("produce {}", shorten(&body.display_text())), "produce"])
-        }
+        ClientRequest::Produce { body, .. } => MessageHint::new(Hue::Blue).saying(&[
+            &format!("produce {}", shorten(&body.display_text())),
+            "produce",
+        ]),
         ClientRequest::Consume { .. } => MessageHint::new(Hue::Black).saying(&["consume"]),
         ClientRequest::Ack { .. } => MessageHint::new(Hue::Green).saying(&["ack"]),
         ClientRequest::Call { .. } => MessageHint::new(Hue::Purple),
@@ -104,12 +110,17 @@ fn request_hint(request: &ClientRequest) -> MessageHint {
 
 impl Hints {
     fn name(&self, ctx: &Ctx, id: Id) -> String {
-        self.bodies.get(&id).cloned().unwrap_or_else(|| labels::id_text(ctx, id))
+        self.bodies
+            .get(&id)
+            .cloned()
+            .unwrap_or_else(|| labels::id_text(ctx, id))
     }
 
     fn learn(&mut self, item: &StoredMessage) {
         if let Some(body) = &item.body {
-            self.bodies.entry(item.id).or_insert_with(|| shorten(&body.display_text()));
+            self.bodies
+                .entry(item.id)
+                .or_insert_with(|| shorten(&body.display_text()));
         }
     }
 
@@ -129,19 +140,29 @@ impl Hints {
                 BrokerReply::Produced | BrokerReply::Empty | BrokerReply::Called(..) => minor,
             },
             Message::Heartbeat { .. } => minor.hidden_as("heartbeats"),
-            Message::Copy { items, .. } if items.iter().any(|item| item.phase == MessagePhase::Live) => {
+            Message::Copy { items, .. }
+                if items.iter().any(|item| item.phase == MessagePhase::Live) =>
+            {
                 MessageHint::new(Hue::Blue).saying(&["copy"])
             }
             Message::Stored { has: stored, .. }
-                if stored.iter().any(|(_, stage)| stage.phase == MessagePhase::Live) =>
+                if stored
+                    .iter()
+                    .any(|(_, stage)| stage.phase == MessagePhase::Live) =>
             {
                 let answers_offer = matches!(cx.trigger(), Some((_, Message::Offer { .. })));
-                if answers_offer { minor.hidden_as(UPDATES) } else { minor.saying(&["stored"]) }
+                if answers_offer {
+                    minor.hidden_as(UPDATES)
+                } else {
+                    minor.saying(&["stored"])
+                }
             }
             Message::Offer { .. } => minor.hidden_as(UPDATES),
             Message::Fetch { .. } => MessageHint::new(Hue::Teal).faint(),
             Message::Copy { .. } | Message::Stored { .. } => minor.hidden_as(UPDATES),
-            Message::Mark { .. } | Message::Marked { .. } | Message::Commit { .. } => minor.hidden_as(UPDATES),
+            Message::Mark { .. } | Message::Marked { .. } | Message::Commit { .. } => {
+                minor.hidden_as(UPDATES)
+            }
         }
     }
 
@@ -149,9 +170,14 @@ impl Hints {
         let name = self.name(ctx, transition.id);
         let (hue, state, word) = match transition.to {
             DeliveryState::Ready => (Hue::Blue, "ready".to_string(), "Ready"),
-            DeliveryState::InFlight if transition.reason == MoveReason::Delivered => {
-                (Hue::Amber, format!("invisible for up to {} ms", millis_text(ctx.setup.visibility_us)), "Invisible")
-            }
+            DeliveryState::InFlight if transition.reason == MoveReason::Delivered => (
+                Hue::Amber,
+                format!(
+                    "invisible for up to {} ms",
+                    millis_text(ctx.setup.visibility_us)
+                ),
+                "Invisible",
+            ),
             DeliveryState::InFlight => (Hue::Amber, "invisible".into(), "Invisible"),
             DeliveryState::Acked if transition.reason == MoveReason::RemovedOnDelivery => {
                 (Hue::Grey, "deleted".into(), "Deleted")
@@ -164,7 +190,13 @@ impl Hints {
         let with_queue = format!("{}: {sentence}", short_name(&transition.queue));
         BandHint::new(
             hue,
-            &[&format!("Owns {with_queue}"), &with_queue, &sentence, &format!("{name}: {}", word.to_lowercase()), word],
+            &[
+                &format!("Owns {with_queue}"),
+                &with_queue,
+                &sentence,
+                &format!("{name}: {}", word.to_lowercase()),
+                word,
+            ],
         )
     }
 
@@ -172,7 +204,12 @@ impl Hints {
         if !self.changed_queues.contains(queue) {
             self.changed_queues.push(Rc::clone(queue));
         }
-        self.brokers.entry(node).or_default().tracks.entry(Rc::clone(queue)).or_default()
+        self.brokers
+            .entry(node)
+            .or_default()
+            .tracks
+            .entry(Rc::clone(queue))
+            .or_default()
     }
 
     fn track(&self, node: NodeId, queue: &str) -> Option<&Track> {
@@ -180,12 +217,20 @@ impl Hints {
     }
 
     fn set_owner(&mut self, node: NodeId, queue: &Rc<str>, is_owner: bool, hints: &mut Vec<Hint>) {
-        if self.track(node, queue).is_some_and(|track| track.is_owner == is_owner) {
+        if self
+            .track(node, queue)
+            .is_some_and(|track| track.is_owner == is_owner)
+        {
             return;
         }
         let track = self.change_track(node, queue);
         (track.is_owner, track.message_band) = (is_owner, None);
-        if is_owner && self.owners.insert(Rc::clone(queue), node).is_some_and(|previous| previous != node) {
+        if is_owner
+            && self
+                .owners
+                .insert(Rc::clone(queue), node)
+                .is_some_and(|previous| previous != node)
+        {
             self.has_owner_changed = true;
             hints.push(Hint::Callout("Becomes owner".into()));
         }
@@ -194,12 +239,20 @@ impl Hints {
     fn update_tracks(&mut self, cx: &Cx<'_>, hints: &mut Vec<Hint>) {
         let node = cx.record.node;
         match cx.note() {
-            Some(Note::Asked(asked)) if !matches!(asked.result, RequestResult::Forwarded | RequestResult::Dropped) => {
+            Some(Note::Asked(asked))
+                if !matches!(
+                    asked.result,
+                    RequestResult::Forwarded | RequestResult::Dropped
+                ) =>
+            {
                 self.set_owner(node, asked.request.queue(), true, hints);
             }
-            Some(Note::Serves { queue, from_now, .. }) => self.set_owner(node, queue, *from_now, hints),
+            Some(Note::Serves {
+                queue, from_now, ..
+            }) => self.set_owner(node, queue, *from_now, hints),
             Some(Note::Moved(transition)) => {
-                self.change_track(node, &transition.queue).message_band = Some(self.state_band(cx.ctx, transition));
+                self.change_track(node, &transition.queue).message_band =
+                    Some(self.state_band(cx.ctx, transition));
                 if transition.reason == MoveReason::Expired {
                     hints.push(Hint::Callout("Timeout".into()));
                 }
@@ -218,7 +271,10 @@ impl Hints {
                     }
                 }
             }
-            Some(Note::Dropped(queue, ids)) => self.change_track(node, queue).copies.retain(|id| !ids.contains(id)),
+            Some(Note::Dropped(queue, ids)) => self
+                .change_track(node, queue)
+                .copies
+                .retain(|id| !ids.contains(id)),
             _ => {}
         }
     }
@@ -235,33 +291,69 @@ impl Hints {
         }
         lane.status = status;
         // Tracks that are added later replace the lane's band, so the status needs one now.
-        if let Some(queue) = self.owners.keys().next().filter(|_| lane.tracks.is_empty() && lane.status.is_some()) {
+        if let Some(queue) = self
+            .owners
+            .keys()
+            .next()
+            .filter(|_| lane.tracks.is_empty() && lane.status.is_some())
+        {
             lane.tracks.insert(Rc::clone(queue), Track::default());
         }
-        lane.tracks.values_mut().for_each(|track| track.is_owner &= !is_crash);
+        lane.tracks
+            .values_mut()
+            .for_each(|track| track.is_owner &= !is_crash);
         self.changed_queues = lane.tracks.keys().cloned().collect();
         true
     }
 
     /// A broker's band where it has no tracks: what it owns, once there are several queues.
     fn lane_band(&self, cx: &Cx<'_>) -> Option<BandHint> {
-        let lane = self.brokers.get(&cx.record.node).filter(|_| cx.record.kind != RecordKind::Crash)?;
+        let lane = self
+            .brokers
+            .get(&cx.record.node)
+            .filter(|_| cx.record.kind != RecordKind::Crash)?;
         if self.owners.len() < 2 || lane.status.is_some() {
             return self.track_band(cx, self.changed_queues.last().map_or("", |queue| queue));
         }
-        let owned = || lane.tracks.iter().filter(|(_, track)| track.is_owner).map(|(queue, _)| queue);
+        let owned = || {
+            lane.tracks
+                .iter()
+                .filter(|(_, track)| track.is_owner)
+                .map(|(queue, _)| queue)
+        };
         let count = Some(owned().count()).filter(|count| *count > 0)?;
-        let names = (count <= NAMED_QUEUES_MAX)
-            .then(|| format!("Owns {}", join_with_and(owned().map(|queue| short_name(queue)))));
-        let counted = [format!("Owns {}", pluralize(count as u64, "queue", "queues")), "Owner".into()];
-        Some(BandHint { wordings: names.into_iter().chain(counted).collect(), hue: Hue::Teal, ..BandHint::default() })
+        let names = (count <= NAMED_QUEUES_MAX).then(|| {
+            format!(
+                "Owns {}",
+                join_with_and(owned().map(|queue| short_name(queue)))
+            )
+        });
+        let counted = [
+            format!("Owns {}", pluralize(count as u64, "queue", "queues")),
+            "Owner".into(),
+        ];
+        Some(BandHint {
+            wordings: names.into_iter().chain(counted).collect(),
+            hue: Hue::Teal,
+            ..BandHint::default()
+        })
     }
 
     fn track_band(&self, cx: &Cx<'_>, queue: &str) -> Option<BandHint> {
-        let lane = self.brokers.get(&cx.record.node).filter(|_| cx.record.kind != RecordKind::Crash)?;
-        let Some(track) = lane.tracks.get(queue).filter(|_| lane.status.is_none()) else { return lane.status.clone() };
+        let lane = self
+            .brokers
+            .get(&cx.record.node)
+            .filter(|_| cx.record.kind != RecordKind::Crash)?;
+        let Some(track) = lane.tracks.get(queue).filter(|_| lane.status.is_none()) else {
+            return lane.status.clone();
+        };
         if track.is_owner {
-            let idle = || BandHint::new(Hue::Teal, &[&format!("Owns {}", short_name(queue)), "Owner"]);
+            let idle = || {
+                BandHint::new(
+                    Hue::Teal,
+                    &[&format!("Owns {}", short_name(queue)), "Owner"],
+                )
+            };
             return Some(track.message_band.clone().unwrap_or_else(idle));
         }
         let name = self.name(cx.ctx, *track.copies.first()?);
@@ -270,11 +362,20 @@ impl Hints {
         Some(match track.copies.len() {
             1 => {
                 let text = format!("Has a copy of {name}");
-                BandHint::new(Hue::Grey, &[&with_queue(&text), &text, "Has a copy", "Copy"])
+                BandHint::new(
+                    Hue::Grey,
+                    &[&with_queue(&text), &text, "Has a copy", "Copy"],
+                )
             }
             count => {
-                let (long, short) = (format!("Has copies of {count} messages"), format!("{count} copies"));
-                BandHint::new(Hue::Grey, &[&with_queue(&long), &with_queue(&short), &short])
+                let (long, short) = (
+                    format!("Has copies of {count} messages"),
+                    format!("{count} copies"),
+                );
+                BandHint::new(
+                    Hue::Grey,
+                    &[&with_queue(&long), &with_queue(&short), &short],
+                )
             }
         })
     }
@@ -283,8 +384,15 @@ impl Hints {
         let node = cx.record.node;
         match band.map(|band| band.word) {
             Some("processing") => {
-                let name = self.received.get(&node).map(|id| self.name(cx.ctx, *id)).unwrap_or_default();
-                Some(BandHint::new(Hue::Green, &[&format!("Works on {name}"), "Works"]))
+                let name = self
+                    .received
+                    .get(&node)
+                    .map(|id| self.name(cx.ctx, *id))
+                    .unwrap_or_default();
+                Some(BandHint::new(
+                    Hue::Green,
+                    &[&format!("Works on {name}"), "Works"],
+                ))
             }
             Some(word @ ("catching up" | "joining" | "leaving")) => {
                 Some(BandHint::new(Hue::Purple, &[&capitalised(word)]))
@@ -294,31 +402,55 @@ impl Hints {
         }
     }
 
-    /// Names the brokers of the first queue that accepts a message, and puts its owner beside the clients.
+    /// Names the brokers of the first queue that accepts a message, and puts its owner beside the
+    /// clients.
     fn assign_roles(&mut self, cx: &Cx<'_>, hints: &mut Vec<Hint>) {
-        if cx.record.kind == RecordKind::Boot && cx.ctx.roles[usize::from(cx.record.node)] != "store" {
-            hints.push(Hint::Role(cx.record.node, cx.ctx.roles[usize::from(cx.record.node)]));
+        if cx.record.kind == RecordKind::Boot
+            && cx.ctx.roles[usize::from(cx.record.node)] != "store"
+        {
+            hints.push(Hint::Role(
+                cx.record.node,
+                cx.ctx.roles[usize::from(cx.record.node)],
+            ));
         }
         if let Some(Note::Asked(request)) = cx.note()
             && let (Some(owner), RequestResult::Accepted, Roles::Unassigned) =
                 (request.owner, request.result, &self.roles)
         {
             let has_replicas = !cx.ctx.setup.shared_storage && !cx.ctx.setup.broken.no_replication;
-            self.roles = Roles::Assigned { replicas: request.replicas.clone() };
+            self.roles = Roles::Assigned {
+                replicas: request.replicas.clone(),
+            };
             hints.extend(
-                request.replicas.iter().filter(|_| has_replicas).map(|&replica| Hint::Role(replica, "replica")),
+                request
+                    .replicas
+                    .iter()
+                    .filter(|_| has_replicas)
+                    .map(|&replica| Hint::Role(replica, "replica")),
             );
             hints.push(Hint::Role(owner, "owner"));
             let mut brokers: Vec<NodeId> = (0..cx.ctx.setup.brokers.count() as NodeId).collect();
             brokers.sort_by_key(|broker| (*broker == owner, request.replicas.contains(broker)));
             hints.push(Hint::Order(brokers));
         }
-        let Roles::Assigned { replicas } = &self.roles else { return };
+        let Roles::Assigned { replicas } = &self.roles else {
+            return;
+        };
         let brokers = 0..cx.ctx.setup.brokers.count() as NodeId;
         let has_other_role = |(node, lane): (&NodeId, &BrokerLane)| {
-            lane.tracks.values().any(|track| !track.copies.is_empty() && !replicas.contains(node))
+            lane.tracks
+                .values()
+                .any(|track| !track.copies.is_empty() && !replicas.contains(node))
         };
-        let gives_up = matches!(cx.note(), Some(Note::Serves { from_now: false, .. } | Note::Dropped(..)));
+        let gives_up = matches!(
+            cx.note(),
+            Some(
+                Note::Serves {
+                    from_now: false,
+                    ..
+                } | Note::Dropped(..)
+            )
+        );
         if gives_up
             || self.has_owner_changed
             || self.owners.len() > 1
@@ -332,21 +464,46 @@ impl Hints {
 
 impl DiagramHints<Queue> for Hints {
     fn for_run(&self, _ctx: &Ctx) -> RunHints {
-        RunHints { faint_meaning: "", ..RunHints::default() }
+        RunHints {
+            faint_meaning: "",
+            ..RunHints::default()
+        }
     }
 
     fn observe(&mut self, cx: &Cx<'_>, hints: &mut Vec<Hint>) {
         let node = cx.record.node;
-        if let Some(Message::Answer { answer: BrokerReply::Delivered { item, .. }, .. }) = cx.received() {
+        if let Some(Message::Answer {
+            answer: BrokerReply::Delivered { item, .. },
+            ..
+        }) = cx.received()
+        {
             self.received.insert(node, item.id);
         }
         for (id, message) in cx.sent() {
             // A broker may deliver something else than was produced, if its disk is corrupt.
-            if let Message::Answer { answer: BrokerReply::Delivered { item, .. }, .. } = message {
-                self.bodies.extend(item.body.as_ref().map(|body| (item.id, shorten(&body.display_text()))));
+            if let Message::Answer {
+                answer: BrokerReply::Delivered { item, .. },
+                ..
+            } = message
+            {
+                self.bodies.extend(
+                    item.body
+                        .as_ref()
+                        .map(|body| (item.id, shorten(&body.display_text()))),
+                );
             }
-            if let Message::Ask { n, ask: ClientRequest::Produce { body, .. } } = message {
-                self.bodies.insert(Id { producer: node, n: *n }, shorten(&body.display_text()));
+            if let Message::Ask {
+                n,
+                ask: ClientRequest::Produce { body, .. },
+            } = message
+            {
+                self.bodies.insert(
+                    Id {
+                        producer: node,
+                        n: *n,
+                    },
+                    shorten(&body.display_text()),
+                );
             }
             hints.push(Hint::Message(id, self.message(cx, message)));
         }
@@ -357,7 +514,8 @@ impl DiagramHints<Queue> for Hints {
             hints.push(Hint::Callout("Fails".into()));
         }
         if has_tracks(cx) {
-            let may_change = cx.changes_band || matches!(cx.record.kind, RecordKind::Crash | RecordKind::Restart);
+            let may_change = cx.changes_band
+                || matches!(cx.record.kind, RecordKind::Crash | RecordKind::Restart);
             if may_change && self.update_status(cx) || !self.changed_queues.is_empty() {
                 hints.push(Hint::Band(node, self.lane_band(cx)));
             }
@@ -375,11 +533,18 @@ impl DiagramHints<Queue> for Hints {
             return hints.push(TrackHint::Withdraw);
         }
         let lane = self.brokers.entry(node).or_default();
-        let initial =
-            if lane.initial_status == lane.status { lane.initial_status.clone() } else { lane.initial_status.take() };
+        let initial = if lane.initial_status == lane.status {
+            lane.initial_status.clone()
+        } else {
+            lane.initial_status.take()
+        };
         for queue in &self.changed_queues {
             hints.push(TrackHint::Declare(owner, Rc::clone(queue), initial.clone()));
-            hints.push(TrackHint::Band(owner, Rc::clone(queue), self.track_band(cx, queue)));
+            hints.push(TrackHint::Band(
+                owner,
+                Rc::clone(queue),
+                self.track_band(cx, queue),
+            ));
         }
         hints.extend(queue_of(cx).cloned().map(TrackHint::Subject));
     }

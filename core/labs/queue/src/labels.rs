@@ -4,7 +4,8 @@ pub(super) mod control;
 
 use super::members::{MemberStatus, MembershipTable};
 use super::note::{
-    BootNote, PhaseCounts, QueueStatus, ReplyNote, RequestNote, RequestResult, SaveNote, StatusNote, TransitionNote,
+    BootNote, PhaseCounts, QueueStatus, ReplyNote, RequestNote, RequestResult, SaveNote,
+    StatusNote, TransitionNote,
 };
 use super::stored_message::{Delivery, Id, MessagePhase, Receipt, Schedule, StoredMessage};
 use super::{BrokerReply, ClientRequest, Ctx, Message, Note, RefusalReason};
@@ -18,7 +19,10 @@ const LISTED_IDS_MAX: usize = 3;
 
 fn number_in_role(ctx: &Ctx, node: NodeId) -> usize {
     let node = usize::from(node);
-    ctx.roles[..=node].iter().filter(|role| **role == ctx.roles[node]).count()
+    ctx.roles[..=node]
+        .iter()
+        .filter(|role| **role == ctx.roles[node])
+        .count()
 }
 
 /// A message id: `p1-3`. Requests quote ids and receipts, so the user's names do not change them.
@@ -39,7 +43,11 @@ fn names_json(ctx: &Ctx, nodes: impl IntoIterator<Item = NodeId>) -> String {
 fn format_ids(ctx: &Ctx, ids: &[Id]) -> String {
     match ids.len() {
         0 => "nothing".into(),
-        1..=LISTED_IDS_MAX => ids.iter().map(|id| id_text(ctx, *id)).collect::<Vec<_>>().join(", "),
+        1..=LISTED_IDS_MAX => ids
+            .iter()
+            .map(|id| id_text(ctx, *id))
+            .collect::<Vec<_>>()
+            .join(", "),
         n => format!("{n} messages"),
     }
 }
@@ -72,7 +80,9 @@ fn table_json(ctx: &Ctx, table: &MembershipTable) -> String {
 
 fn item_json(ctx: &Ctx, item: &StoredMessage) -> String {
     let mut o = JsonObject::new();
-    o.text("message_id", &id_text(ctx, item.id)).text("queue", &item.queue).text("phase", item.phase.name());
+    o.text("message_id", &id_text(ctx, item.id))
+        .text("queue", &item.queue)
+        .text("phase", item.phase.name());
     o.int("receive_count", item.receive_count()).end()
 }
 
@@ -92,14 +102,26 @@ pub(super) fn message_kind(message: &Message) -> &'static str {
 }
 
 /// Label and `data` of a message.
-pub(super) fn describe_message(ctx: &Ctx, message: &Message, data: &mut JsonObject, quoting: Quoting) -> String {
+pub(super) fn describe_message(
+    ctx: &Ctx,
+    message: &Message,
+    data: &mut JsonObject,
+    quoting: Quoting,
+) -> String {
     match message {
         Message::Ask { n, ask: request } => {
             data.int("n", *n);
             describe_request(ctx, request, data, quoting)
         }
-        Message::Route { client, n, ask: request, hops } => {
-            data.text("client", ctx.name(*client)).int("n", *n).int("hops", *hops);
+        Message::Route {
+            client,
+            n,
+            ask: request,
+            hops,
+        } => {
+            data.text("client", ctx.name(*client))
+                .int("n", *n)
+                .int("hops", *hops);
             let label = describe_request(ctx, request, data, quoting);
             format!("{}: {label}", ctx.name(*client))
         }
@@ -107,22 +129,41 @@ pub(super) fn describe_message(ctx: &Ctx, message: &Message, data: &mut JsonObje
             data.int("n", *n);
             describe_broker_reply(ctx, answer, data, quoting)
         }
-        Message::Heartbeat { table, life: incarnation, serves, caught_up, .. } => {
-            data.raw("table", &table_json(ctx, table)).int("life", *incarnation);
+        Message::Heartbeat {
+            table,
+            life: incarnation,
+            serves,
+            caught_up,
+            ..
+        } => {
+            data.raw("table", &table_json(ctx, table))
+                .int("life", *incarnation);
             data.bool("serves", *serves).bool("caught_up", *caught_up);
-            if *serves { "heartbeat".into() } else { "heartbeat, not serving".into() }
+            if *serves {
+                "heartbeat".into()
+            } else {
+                "heartbeat, not serving".into()
+            }
         }
         Message::Copy { queue, items, .. } => {
-            data.text("queue", queue).list("messages", items.iter().map(|item| item_json(ctx, item)));
+            data.text("queue", queue)
+                .list("messages", items.iter().map(|item| item_json(ctx, item)));
             let ids: Vec<Id> = items.iter().map(|item| item.id).collect();
             format!("{} {}", copy_label_prefix(items), format_ids(ctx, &ids))
         }
         Message::Offer { queue, ids, .. } => {
             let ids: Vec<Id> = ids.iter().map(|(id, _)| *id).collect();
-            data.text("queue", queue).list("messages", ids.iter().map(|id| quote(&id_text(ctx, *id))));
+            data.text("queue", queue)
+                .list("messages", ids.iter().map(|id| quote(&id_text(ctx, *id))));
             format!("have {}?", format_ids(ctx, &ids))
         }
-        Message::Stored { queue, has: stored, lacks: missing, safe, .. } => {
+        Message::Stored {
+            queue,
+            has: stored,
+            lacks: missing,
+            safe,
+            ..
+        } => {
             let names = |ids: &[Id]| list(ids.iter().map(|id| quote(&id_text(ctx, *id))));
             let ids: Vec<Id> = stored.iter().map(|(id, _)| *id).collect();
             data.text("queue", queue)
@@ -135,13 +176,19 @@ pub(super) fn describe_message(ctx: &Ctx, message: &Message, data: &mut JsonObje
                 (stored, missing) => format!("has {stored}, lacks {missing}"),
             }
         }
-        Message::Mark { queue, id, delivery } => {
-            data.text("queue", queue).text("message_id", &id_text(ctx, *id));
+        Message::Mark {
+            queue,
+            id,
+            delivery,
+        } => {
+            data.text("queue", queue)
+                .text("message_id", &id_text(ctx, *id));
             write_delivery_data(ctx, *delivery, data);
             format!("{} delivered", id_text(ctx, *id))
         }
         Message::Commit { queue, ids } => {
-            data.text("queue", queue).list("committed", ids.iter().map(|id| quote(&id_text(ctx, *id))));
+            data.text("queue", queue)
+                .list("committed", ids.iter().map(|id| quote(&id_text(ctx, *id))));
             format!("commit {}", format_ids(ctx, ids))
         }
         Message::Fetch { queue } => {
@@ -149,7 +196,8 @@ pub(super) fn describe_message(ctx: &Ctx, message: &Message, data: &mut JsonObje
             format!("fetch {}", short_name(queue))
         }
         Message::Marked { queue, id, receipt } => {
-            data.text("queue", queue).text("message_id", &id_text(ctx, *id));
+            data.text("queue", queue)
+                .text("message_id", &id_text(ctx, *id));
             data.text("receipt", &receipt_text(ctx, *receipt));
             format!("{} recorded", id_text(ctx, *id))
         }
@@ -157,17 +205,28 @@ pub(super) fn describe_message(ctx: &Ctx, message: &Message, data: &mut JsonObje
 }
 
 fn write_delivery_data(ctx: &Ctx, delivery: Delivery, data: &mut JsonObject) {
-    data.int("receive_count", delivery.count).text("receipt", &receipt_text(ctx, delivery.receipt));
+    data.int("receive_count", delivery.count)
+        .text("receipt", &receipt_text(ctx, delivery.receipt));
     data.text("consumer", ctx.name(delivery.consumer));
 }
 
-fn describe_request(ctx: &Ctx, request: &ClientRequest, data: &mut JsonObject, quoting: Quoting) -> String {
+fn describe_request(
+    ctx: &Ctx,
+    request: &ClientRequest,
+    data: &mut JsonObject,
+    quoting: Quoting,
+) -> String {
     data.text("queue", request.queue());
     match request {
         ClientRequest::Call { queue, call } => control::describe_call(ctx, queue, *call, data),
-        ClientRequest::Produce { queue, body, schedule } => {
+        ClientRequest::Produce {
+            queue,
+            body,
+            schedule,
+        } => {
             if *schedule != Schedule::default() {
-                data.raw("delay_ms", &millis_text(schedule.delay_us)).int("priority", schedule.priority);
+                data.raw("delay_ms", &millis_text(schedule.delay_us))
+                    .int("priority", schedule.priority);
             }
             data.text("ask", "produce").raw("message", body.json());
             format!("{} ← {}", short_name(queue), quoting.value(body, shorten))
@@ -177,27 +236,54 @@ fn describe_request(ctx: &Ctx, request: &ClientRequest, data: &mut JsonObject, q
             format!("consume {}", short_name(queue))
         }
         ClientRequest::Ack { id, receipt, .. } => {
-            data.text("ask", "ack").text("message_id", &id_text(ctx, *id));
+            data.text("ask", "ack")
+                .text("message_id", &id_text(ctx, *id));
             data.text("receipt", &receipt_text(ctx, *receipt));
-            format!("ack {} ({})", id_text(ctx, *id), receipt_text(ctx, *receipt))
+            format!(
+                "ack {} ({})",
+                id_text(ctx, *id),
+                receipt_text(ctx, *receipt)
+            )
         }
     }
 }
 
-fn describe_broker_reply(ctx: &Ctx, answer: &BrokerReply, data: &mut JsonObject, quoting: Quoting) -> String {
+fn describe_broker_reply(
+    ctx: &Ctx,
+    answer: &BrokerReply,
+    data: &mut JsonObject,
+    quoting: Quoting,
+) -> String {
     match answer {
         BrokerReply::Produced => {
             data.bool("ok", true);
             "confirmed".into()
         }
-        BrokerReply::Delivered { item, delivery, visibility_us, depth, lag } => {
-            data.text("queue", &item.queue).text("message_id", &id_text(ctx, item.id));
-            data.raw("message", item.body.as_ref().map_or("null", |body| body.json()));
+        BrokerReply::Delivered {
+            item,
+            delivery,
+            visibility_us,
+            depth,
+            lag,
+        } => {
+            data.text("queue", &item.queue)
+                .text("message_id", &id_text(ctx, item.id));
+            data.raw(
+                "message",
+                item.body.as_ref().map_or("null", |body| body.json()),
+            );
             write_delivery_data(ctx, *delivery, data);
             data.raw("visibility_ms", &millis_text(*visibility_us));
             data.int("depth", *depth).int("lag", *lag);
-            let text = item.body.as_ref().map_or_else(String::new, |body| quoting.value(body, shorten));
-            let times = if delivery.count > 1 { format!(" (no. {})", delivery.count) } else { String::new() };
+            let text = item
+                .body
+                .as_ref()
+                .map_or_else(String::new, |body| quoting.value(body, shorten));
+            let times = if delivery.count > 1 {
+                format!(" (no. {})", delivery.count)
+            } else {
+                String::new()
+            };
             format!("{} {text}{times}", id_text(ctx, item.id))
         }
         BrokerReply::Called(verb, result) => control::describe_result(ctx, *verb, result, data),
@@ -241,21 +327,40 @@ pub(super) fn describe_note(
         }
         Note::Saved(saved) => Some(describe_save(ctx, saved, data)),
         Note::Dropped(queue, ids) => {
-            data.text("queue", queue).list("dropped", ids.iter().map(|id| quote(&id_text(ctx, *id))));
+            data.text("queue", queue)
+                .list("dropped", ids.iter().map(|id| quote(&id_text(ctx, *id))));
             Some(format!("deletes {}", format_ids(ctx, ids)))
         }
         Note::Moved(transition) => Some(describe_transition(ctx, transition, data)),
-        Note::Serves { queue, from_now, ready, in_flight, instead: new_owner } => {
-            data.text("queue", queue).bool("serves", *from_now).int("ready", *ready).int("in_flight", *in_flight);
+        Note::Serves {
+            queue,
+            from_now,
+            ready,
+            in_flight,
+            instead: new_owner,
+        } => {
+            data.text("queue", queue)
+                .bool("serves", *from_now)
+                .int("ready", *ready)
+                .int("in_flight", *in_flight);
             if let Some(new_owner) = new_owner {
                 data.text("instead", ctx.name(*new_owner));
             }
-            let verb = if *from_now { "serves" } else { "no longer serves" };
+            let verb = if *from_now {
+                "serves"
+            } else {
+                "no longer serves"
+            };
             Some(format!("{verb} {}", short_name(queue)))
         }
         Note::Stands(status_note) => Some(describe_status(ctx, status_note, data)),
         Note::Replied(reply) => Some(describe_reply(ctx, reply, data, quoting)),
-        Note::Came { latency_us, late, levels: depth_and_lag, count } => {
+        Note::Came {
+            latency_us,
+            late,
+            levels: depth_and_lag,
+            count,
+        } => {
             data.bool("late", *late).int("receive_count", *count);
             if let Some(us) = latency_us {
                 data.int("latency_us", *us);
@@ -265,8 +370,15 @@ pub(super) fn describe_note(
             }
             None
         }
-        Note::Processed { id, queue, body, times } => {
-            data.text("processed", &id_text(ctx, *id)).text("queue", queue).raw("message", body.json());
+        Note::Processed {
+            id,
+            queue,
+            body,
+            times,
+        } => {
+            data.text("processed", &id_text(ctx, *id))
+                .text("queue", queue)
+                .raw("message", body.json());
             let suffix = if *times > 1 { " again" } else { "" };
             Some(format!("processed {}{suffix}", id_text(ctx, *id)))
         }
@@ -275,7 +387,8 @@ pub(super) fn describe_note(
             Some(format!("fails to process {}", id_text(ctx, *id)))
         }
         Note::AckAnswered { id, result } => {
-            data.text("message_id", &id_text(ctx, *id)).bool("ok", result.is_ok());
+            data.text("message_id", &id_text(ctx, *id))
+                .bool("ok", result.is_ok());
             None
         }
         Note::Nothing => None,
@@ -290,10 +403,14 @@ fn write_boot_data(booted: &BootNote, data: &mut JsonObject) {
         torn_accepted,
         balance_percent,
     } = booted;
-    data.int("life", *incarnation).int("live", *live).int("dead", *dead).int("acked", *acked);
+    data.int("life", *incarnation)
+        .int("live", *live)
+        .int("dead", *dead)
+        .int("acked", *acked);
     data.int("balance_percent", *balance_percent);
     if *torn > 0 {
-        data.int("half_written", *torn).bool("taken_for_whole", *torn_accepted);
+        data.int("half_written", *torn)
+            .bool("taken_for_whole", *torn_accepted);
     }
 }
 
@@ -320,18 +437,36 @@ fn write_request_data(ctx: &Ctx, request_note: &RequestNote, data: &mut JsonObje
     if let Some(owner) = request_note.owner {
         data.text("owner", ctx.name(owner));
     }
-    data.raw("replicas", &names_json(ctx, request_note.replicas.iter().copied()));
+    data.raw(
+        "replicas",
+        &names_json(ctx, request_note.replicas.iter().copied()),
+    );
 }
 
 fn describe_save(ctx: &Ctx, saved: &SaveNote, data: &mut JsonObject) -> String {
-    data.list("stored", saved.items.iter().map(|item| item_json(ctx, item)));
-    let parts =
-        [(MessagePhase::Live, "on disk"), (MessagePhase::Dead, "dead on disk"), (MessagePhase::Acked, "acked on disk")];
+    data.list(
+        "stored",
+        saved.items.iter().map(|item| item_json(ctx, item)),
+    );
+    let parts = [
+        (MessagePhase::Live, "on disk"),
+        (MessagePhase::Dead, "dead on disk"),
+        (MessagePhase::Acked, "acked on disk"),
+    ];
     let part = |(phase, word): (MessagePhase, &str)| {
-        let ids: Vec<Id> = saved.items.iter().filter(|i| i.phase == phase).map(|i| i.id).collect();
+        let ids: Vec<Id> = saved
+            .items
+            .iter()
+            .filter(|i| i.phase == phase)
+            .map(|i| i.id)
+            .collect();
         (!ids.is_empty()).then(|| format!("{word}: {}", format_ids(ctx, &ids)))
     };
-    parts.into_iter().filter_map(part).collect::<Vec<_>>().join("; ")
+    parts
+        .into_iter()
+        .filter_map(part)
+        .collect::<Vec<_>>()
+        .join("; ")
 }
 
 /// The first word of a `Copy` label.
@@ -346,20 +481,30 @@ fn copy_label_prefix(items: &[StoredMessage]) -> &'static str {
 
 fn describe_transition(ctx: &Ctx, transition: &TransitionNote, data: &mut JsonObject) -> String {
     let id = id_text(ctx, transition.id);
-    data.text("message_id", &id).text("queue", &transition.queue).text("to", transition.to.name());
-    data.int("receive_count", transition.receive_count).text("because", transition.reason.name());
+    data.text("message_id", &id)
+        .text("queue", &transition.queue)
+        .text("to", transition.to.name());
+    data.int("receive_count", transition.receive_count)
+        .text("because", transition.reason.name());
     if let Some(delivery) = transition.delivery {
-        data.text("receipt", &receipt_text(ctx, delivery.receipt)).text("consumer", ctx.name(delivery.consumer));
+        data.text("receipt", &receipt_text(ctx, delivery.receipt))
+            .text("consumer", ctx.name(delivery.consumer));
     }
     format!("{id} {}", transition.to.name().replace('-', " "))
 }
 
 fn describe_status(ctx: &Ctx, status_note: &StatusNote, data: &mut JsonObject) -> String {
-    data.text("standing", status_note.status.name()).bool("serves", status_note.is_serving);
-    data.raw("suspects", &names_json(ctx, status_note.suspects.iter().copied()));
-    data.raw("table", &table_json(ctx, &status_note.table)).int("balance_percent", status_note.balance_percent);
+    data.text("standing", status_note.status.name())
+        .bool("serves", status_note.is_serving);
+    data.raw(
+        "suspects",
+        &names_json(ctx, status_note.suspects.iter().copied()),
+    );
+    data.raw("table", &table_json(ctx, &status_note.table))
+        .int("balance_percent", status_note.balance_percent);
     if let Some(movement) = status_note.ring_movement {
-        data.int("moved_ppm", movement.actual_ppm).int("ideal_ppm", movement.ideal_ppm);
+        data.int("moved_ppm", movement.actual_ppm)
+            .int("ideal_ppm", movement.ideal_ppm);
     }
     let suspects: Vec<&str> = status_note.suspects.iter().map(|b| ctx.name(*b)).collect();
     let mut label = if status_note.table_changed {
@@ -379,8 +524,16 @@ fn describe_status(ctx: &Ctx, status_note: &StatusNote, data: &mut JsonObject) -
 /// Lists members, joining brokers and leaving brokers: `ring b1 b2 +b4 −b3`.
 pub(super) fn ring_text(ctx: &Ctx, table: &MembershipTable) -> String {
     let mut text = "ring".to_string();
-    for (sign, status) in [("", MemberStatus::Member), ("+", MemberStatus::Joining), ("−", MemberStatus::Leaving)] {
-        let all = table.entries().iter().enumerate().filter(|(_, entry)| entry.standing == status);
+    for (sign, status) in [
+        ("", MemberStatus::Member),
+        ("+", MemberStatus::Joining),
+        ("−", MemberStatus::Leaving),
+    ] {
+        let all = table
+            .entries()
+            .iter()
+            .enumerate()
+            .filter(|(_, entry)| entry.standing == status);
         text.extend(all.map(|(i, _)| format!(" {sign}{}", ctx.names[i])));
     }
     text
@@ -389,57 +542,118 @@ pub(super) fn ring_text(ctx: &Ctx, table: &MembershipTable) -> String {
 fn describe_reply(ctx: &Ctx, reply: &ReplyNote, data: &mut JsonObject, quoting: Quoting) -> String {
     match reply {
         ReplyNote::Produced { queue, id } => {
-            data.text("queue", queue).text("message_id", &id_text(ctx, *id)).bool("ok", true);
+            data.text("queue", queue)
+                .text("message_id", &id_text(ctx, *id))
+                .bool("ok", true);
             format!("{} confirmed", id_text(ctx, *id))
         }
         ReplyNote::Consumed { queue, got: None } => {
             data.text("queue", queue).bool("empty", true);
             format!("{} is empty", short_name(queue))
         }
-        ReplyNote::Consumed { queue, got: Some((item, delivery)) } => {
-            data.text("queue", queue).text("message_id", &id_text(ctx, item.id));
-            data.raw("message", item.body.as_ref().map_or("null", |body| body.json()));
-            data.int("receive_count", delivery.count).text("receipt", &receipt_text(ctx, delivery.receipt));
-            let text = item.body.as_ref().map_or_else(String::new, |body| quoting.value(body, shorten));
+        ReplyNote::Consumed {
+            queue,
+            got: Some((item, delivery)),
+        } => {
+            data.text("queue", queue)
+                .text("message_id", &id_text(ctx, item.id));
+            data.raw(
+                "message",
+                item.body.as_ref().map_or("null", |body| body.json()),
+            );
+            data.int("receive_count", delivery.count)
+                .text("receipt", &receipt_text(ctx, delivery.receipt));
+            let text = item
+                .body
+                .as_ref()
+                .map_or_else(String::new, |body| quoting.value(body, shorten));
             format!("{} {text}", id_text(ctx, item.id))
         }
         ReplyNote::Drained { queue, count } => {
-            data.text("queue", queue).bool("empty", true).int("count", *count);
+            data.text("queue", queue)
+                .bool("empty", true)
+                .int("count", *count);
             format!("{} drained, {count} consumed", short_name(queue))
         }
-        ReplyNote::Acked { id, receipt, result } => {
+        ReplyNote::Acked {
+            id,
+            receipt,
+            result,
+        } => {
             data.text("message_id", &id_text(ctx, *id));
             let receipt = receipt.map_or_else(|| "null".into(), |r| quote(&receipt_text(ctx, r)));
             data.raw("receipt", &receipt).bool("ok", result.is_ok());
             if let Err(refusal) = result {
                 data.text("reason", refusal_text(*refusal));
             }
-            format!("{} {}", id_text(ctx, *id), if result.is_ok() { "acked" } else { "ack refused" })
+            format!(
+                "{} {}",
+                id_text(ctx, *id),
+                if result.is_ok() {
+                    "acked"
+                } else {
+                    "ack refused"
+                }
+            )
         }
         ReplyNote::Called(call, result) => {
             control::write_delivery_data(ctx, *call, data);
             control::describe_result(ctx, call.verb, result, data)
         }
         ReplyNote::NotReceived => {
-            data.bool("ok", false).text("reason", "this consumer has not received it");
+            data.bool("ok", false)
+                .text("reason", "this consumer has not received it");
             "no such delivery".into()
         }
-        ReplyNote::Status { standing: status, serves, members, suspects, queues } => {
+        ReplyNote::Status {
+            standing: status,
+            serves,
+            members,
+            suspects,
+            queues,
+        } => {
             data.text("standing", status.name()).bool("serves", *serves);
             data.raw("members", &names_json(ctx, members.iter().copied()));
             data.raw("suspects", &names_json(ctx, suspects.iter().copied()));
             let mut all = JsonObject::new();
-            for QueueStatus { name, owner, live, in_flight, dead, acked } in queues {
+            for QueueStatus {
+                name,
+                owner,
+                live,
+                in_flight,
+                dead,
+                acked,
+            } in queues
+            {
                 let mut o = JsonObject::new();
-                o.raw("owner", &owner.map_or_else(|| "null".into(), |b| quote(ctx.name(b))));
-                o.int("live", *live).int("in_flight", *in_flight).int("dead", *dead).int("acked", *acked);
+                o.raw(
+                    "owner",
+                    &owner.map_or_else(|| "null".into(), |b| quote(ctx.name(b))),
+                );
+                o.int("live", *live)
+                    .int("in_flight", *in_flight)
+                    .int("dead", *dead)
+                    .int("acked", *acked);
                 all.raw(name, &o.end());
             }
             data.raw("queues", &all.end());
-            format!("{}, {}", status.name(), pluralize(queues.len() as u64, "queue", "queues"))
+            format!(
+                "{}, {}",
+                status.name(),
+                pluralize(queues.len() as u64, "queue", "queues")
+            )
         }
-        ReplyNote::Moved { ok, standing: status, says: description, items, .. } => {
-            data.bool("ok", *ok).text("standing", status.name()).text("says", description).int("messages", *items);
+        ReplyNote::Moved {
+            ok,
+            standing: status,
+            says: description,
+            items,
+            ..
+        } => {
+            data.bool("ok", *ok)
+                .text("standing", status.name())
+                .text("says", description)
+                .int("messages", *items);
             format!("{}: {description}", status.name())
         }
     }

@@ -1,45 +1,59 @@
 //! A message queue on a consistent-hash ring, with at-least-once delivery.
 //!
-//! **The ring** ([`ring`]; Karger et al. 1997, DeCandia et al. 2007 §4.2). Each broker has many points on a circle, and
-//! a queue's name is hashed to a position on it. Walking from there, the first serving broker owns the queue and the
-//! first R distinct live brokers store its messages. Any broker accepts a request and routes it to the owner.
+//! **The ring** ([`ring`]; Karger et al. 1997, DeCandia et al. 2007 §4.2). Each broker has many
+//! points on a circle, and a queue's name is hashed to a position on it. Walking from there, the
+//! first serving broker owns the queue and the first R distinct live brokers store its messages.
+//! Any broker accepts a request and routes it to the owner.
 //!
-//! **Produce.** The owner logs the message, copies it to the replicas, and answers the producer once it is on R disks
-//! (`acks: all`) or on the owner's (`acks: leader`). A write takes time, and a crash before its `persist` loses it. A
-//! producer that gets no answer retries at another broker with the same id, by which brokers detect duplicates.
+//! **Produce.** The owner logs the message, copies it to the replicas, and answers the producer
+//! once it is on R disks (`acks: all`) or on the owner's (`acks: leader`). A write takes time, and
+//! a crash before its `persist` loses it. A producer that gets no answer retries at another broker
+//! with the same id, by which brokers detect duplicates.
 //!
-//! **Commit.** A `min_replicas` above 0 acts as Kafka's `min.insync.replicas`. A message is committed once every
-//! unsuspected replica has it, and at least that many; consumers see only committed messages. With fewer unsuspected
-//! replicas and `acks: all`, the owner refuses new messages.
+//! **Commit.** A `min_replicas` above 0 acts as Kafka's `min.insync.replicas`. A message is
+//! committed once every unsuspected replica has it, and at least that many; consumers see only
+//! committed messages. With fewer unsuspected replicas and `acks: all`, the owner refuses new
+//! messages.
 //!
-//! **Consume.** The owner delivers the oldest ready message with a receipt and hides it for `visibility_ms`. An
-//! acknowledgement with the latest receipt turns the message into a tombstone on all replicas (after the timeout, see
-//! `late_ack`). An unacknowledged message becomes visible again, and after `max_receives` deliveries it goes to the
-//! dead-letter queue. This is *at-least-once* delivery as in AMQP 0-9-1 and SQS: a message may arrive twice, so
-//! consumers must be idempotent.
+//! **Consume.** The owner delivers the oldest ready message with a receipt and hides it for
+//! `visibility_ms`. An acknowledgement with the latest receipt turns the message into a tombstone
+//! on all replicas (after the timeout, see `late_ack`). An unacknowledged message becomes visible
+//! again, and after `max_receives` deliveries it goes to the dead-letter queue. This is
+//! *at-least-once* delivery as in AMQP 0-9-1 and SQS: a message may arrive twice, so consumers must
+//! be idempotent.
 //!
-//! **Scheduling.** A message may have a delay and a priority. Its consumer may return it (`nack`) or restart its
-//! visibility timeout (`extend`). Only the owner's memory holds these two changes, so a new owner starts an ordinary
-//! timeout instead. `redrive` makes dead letters ready again, with the same id and `max_receives` more attempts.
+//! **Scheduling.** A message may have a delay and a priority. Its consumer may return it (`nack`)
+//! or restart its visibility timeout (`extend`). Only the owner's memory holds these two changes,
+//! so a new owner starts an ordinary timeout instead. `redrive` makes dead letters ready again,
+//! with the same id and `max_receives` more attempts.
 //!
-//! **Failures.** Brokers send heartbeats and suspect a peer that is silent for `suspect_ms`. The next broker on the
-//! ring takes over with the messages it has and replicates them to its successor. A restarted broker does not serve
-//! until its peers confirm that it has caught up. Both sides of a partition keep serving, so duplicates are possible
-//! but nothing is lost. A side with fewer than `min_replicas` brokers (by default R) cannot answer a producer.
+//! **Failures.** Brokers send heartbeats and suspect a peer that is silent for `suspect_ms`. The
+//! next broker on the ring takes over with the messages it has and replicates them to its
+//! successor. A restarted broker does not serve until its peers confirm that it has caught up. Both
+//! sides of a partition keep serving, so duplicates are possible but nothing is lost. A side with
+//! fewer than `min_replicas` brokers (by default R) cannot answer a producer.
 //!
-//! **Membership.** A table has one entry per broker, which only that broker changes ([`members`]). A joining broker
-//! receives its copies before it becomes a member; a leaving one serves until it has handed everything over. A broker
-//! deletes a copy only if it is not a replica of the queue and the owner, using the same table, confirms that all R
-//! replicas have the message on disk. This is safe: in the newest table under which a copy was deleted, all R replicas
-//! still have the message.
+//! **Membership.** A table has one entry per broker, which only that broker changes ([`members`]).
+//! A joining broker receives its copies before it becomes a member; a leaving one serves until it
+//! has handed everything over. A broker deletes a copy only if it is not a replica of the queue and
+//! the owner, using the same table, confirms that all R replicas have the message on disk. This is
+//! safe: in the newest table under which a copy was deleted, all R replicas still have the message.
 //!
-//! **Storage** is `replicated`, as above, or `shared`: all brokers use one durable store, as in services backed by
-//! Redis. There is then no handover, and everything depends on the store. The store records a delivery before the
-//! consumer gets the message, so a new owner never accepts the receipt of an earlier delivery.
+//! **Storage** is `replicated`, as above, or `shared`: all brokers use one durable store, as in
+//! services backed by Redis. There is then no handover, and everything depends on the store. The
+//! store records a delivery before the consumer gets the message, so a new owner never accepts the
+//! receipt of an earlier delivery.
 //!
-//! Differences from production systems: queues are not split into partitions, tombstones (a few bytes each) are kept
-//! forever, and delivery counts are replicated asynchronously, so a new owner may miss a delivery.
-#![cfg_attr(not(test), deny(clippy::float_arithmetic, reason = "results must be the same on every platform"))]
+//! Differences from production systems: queues are not split into partitions, tombstones (a few
+//! bytes each) are kept forever, and delivery counts are replicated asynchronously, so a new owner
+//! may miss a delivery.
+#![cfg_attr(
+    not(test),
+    deny(
+        clippy::float_arithmetic,
+        reason = "results must be the same on every platform"
+    )
+)]
 
 mod broker;
 mod checks;
@@ -71,8 +85,9 @@ use lightcone_base::json::{JsonObject, Payload};
 use lightcone_lab_common::labels::Quoting;
 use lightcone_protocol::episodes::Narrator;
 use lightcone_protocol::{
-    BandFn, Capabilities, Context, DiagramHints, Input, InvalidValue, LabFor, Meter, Out, PastSearch, Presentation,
-    ProcessInfo, ProcessView, Protocol, RuleCheck, ScriptProfile, Situation, TimingAdvice, TracePrefix,
+    BandFn, Capabilities, Context, DiagramHints, Input, InvalidValue, LabFor, Meter, Out,
+    PastSearch, Presentation, ProcessInfo, ProcessView, Protocol, RuleCheck, ScriptProfile,
+    Situation, TimingAdvice, TracePrefix,
 };
 use lightcone_spec::{LabSpec, LinkSettings, Sample, Value, Values};
 use lightcone_trace::explanation::{Explanation, Question};
@@ -85,14 +100,19 @@ pub use setup::Setup;
 use spec::SPEC;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
-pub use stored_message::{Delivery, Id, MessagePhase, MessageStage, Receipt, Schedule, StoredMessage};
+pub use stored_message::{
+    Delivery, Id, MessagePhase, MessageStage, Receipt, Schedule, StoredMessage,
+};
 
 /// The message queue lab.
 #[derive(Clone, Copy, Debug)]
 pub struct Queue;
 
 /// This lab's entry in the list of labs.
-pub static LAB: LabFor<Queue> = LabFor::with(Capabilities { history: true, ..Capabilities::NONE });
+pub static LAB: LabFor<Queue> = LabFor::with(Capabilities {
+    history: true,
+    ..Capabilities::NONE
+});
 
 type Ctx = Context<Queue>;
 type Effects = Out<Queue>;
@@ -270,9 +290,15 @@ pub enum Message {
         of_life: u32,
     },
     /// Messages for the receiver to keep.
-    Copy { queue: Rc<str>, items: Rc<[StoredMessage]> },
+    Copy {
+        queue: Rc<str>,
+        items: Rc<[StoredMessage]>,
+    },
     /// Asks which of these messages the receiver has.
-    Offer { queue: Rc<str>, ids: Rc<[(Id, MessageStage)]> },
+    Offer {
+        queue: Rc<str>,
+        ids: Rc<[(Id, MessageStage)]>,
+    },
     /// The reply to `Copy` or `Offer`.
     Stored {
         queue: Rc<str>,
@@ -285,11 +311,19 @@ pub enum Message {
         table: MembershipTable,
     },
     /// Reports a delivery to a replica or the shared store.
-    Mark { queue: Rc<str>, id: Id, delivery: Delivery },
+    Mark {
+        queue: Rc<str>,
+        id: Id,
+        delivery: Delivery,
+    },
     /// Asks the shared store for a whole queue.
     Fetch { queue: Rc<str> },
     /// The shared store's confirmation that a `Mark` is on disk.
-    Marked { queue: Rc<str>, id: Id, receipt: Receipt },
+    Marked {
+        queue: Rc<str>,
+        id: Id,
+        receipt: Receipt,
+    },
     /// Tells a replica that messages are committed, so that it can deliver them after a takeover.
     Commit { queue: Rc<str>, ids: Rc<[Id]> },
 }
@@ -313,7 +347,8 @@ pub enum Timer {
     Resend,
 }
 
-/// A user's request. The optional `NodeId` is the broker to try first. `Status`, `Join` and `Leave` go to brokers.
+/// A user's request. The optional `NodeId` is the broker to try first. `Status`, `Join` and `Leave`
+/// go to brokers.
 #[derive(Clone, Debug)]
 pub enum Request {
     /// Producer: put a message into the named queue.
@@ -352,7 +387,12 @@ impl Protocol for Queue {
         setup::processes(setup)
     }
 
-    fn request(ctx: &Ctx, _node: NodeId, operation: &str, args: Values<'_>) -> Result<Request, InvalidValue> {
+    fn request(
+        ctx: &Ctx,
+        _node: NodeId,
+        operation: &str,
+        args: Values<'_>,
+    ) -> Result<Request, InvalidValue> {
         setup::parse_request(ctx, operation, args)
     }
 
@@ -382,7 +422,14 @@ impl Protocol for Queue {
         })
     }
 
-    fn step(ctx: &Ctx, me: NodeId, state: &mut State, _disk: &Disk, input: Input<'_, Self>, out: &mut Effects) {
+    fn step(
+        ctx: &Ctx,
+        me: NodeId,
+        state: &mut State,
+        _disk: &Disk,
+        input: Input<'_, Self>,
+        out: &mut Effects,
+    ) {
         match &mut state.0 {
             Process::Broker(broker) => broker::step(ctx, me, broker, input, out),
             Process::Store(store) => broker::store::step(ctx, store, input, out),
@@ -418,7 +465,8 @@ impl Disk {
             DiskChange::Membership(table) => self.membership = table,
             DiskChange::WriteStarted(item) => self.unfinished_writes.push(item),
             DiskChange::Saved(items) => {
-                self.unfinished_writes.retain(|torn| !items.iter().any(|item| item.id == torn.id));
+                self.unfinished_writes
+                    .retain(|torn| !items.iter().any(|item| item.id == torn.id));
                 items.iter().for_each(|item| self.save(item));
             }
             DiskChange::DeliveryMark(queue, id, delivery) => {
@@ -428,7 +476,9 @@ impl Disk {
                     item.last = item.last.max(Some(delivery));
                 }
             }
-            DiskChange::Committed(queue, ids) => self.committed.entry(queue).or_default().extend(ids.iter()),
+            DiskChange::Committed(queue, ids) => {
+                self.committed.entry(queue).or_default().extend(ids.iter())
+            }
             DiskChange::Delivered => self.delivery_count += 1,
             DiskChange::Dropped(queue, ids) => {
                 if let Some(log) = self.log.get_mut(&queue) {
@@ -436,14 +486,18 @@ impl Disk {
                 }
                 self.log.retain(|_, log| !log.is_empty());
             }
-            DiskChange::RequestNumber(n) => self.last_request_number = self.last_request_number.max(n),
+            DiskChange::RequestNumber(n) => {
+                self.last_request_number = self.last_request_number.max(n)
+            }
             DiskChange::Processed(id) => *self.processed.entry(id).or_default() += 1,
         }
     }
 
     fn save(&mut self, item: &StoredMessage) {
         let log = self.log.entry(Rc::clone(&item.queue)).or_default();
-        log.entry(item.id).and_modify(|existing| existing.merge(item)).or_insert_with(|| item.clone());
+        log.entry(item.id)
+            .and_modify(|existing| existing.merge(item))
+            .or_insert_with(|| item.clone());
     }
 }
 
@@ -455,7 +509,12 @@ impl Presentation for Queue {
     }
 
     fn quoted_label(ctx: &Ctx, message: &Message) -> Option<String> {
-        Some(labels::describe_message(ctx, message, &mut JsonObject::new(), Quoting::On))
+        Some(labels::describe_message(
+            ctx,
+            message,
+            &mut JsonObject::new(),
+            Quoting::On,
+        ))
     }
 
     fn message_kind(message: &Message) -> &'static str {
@@ -470,7 +529,12 @@ impl Presentation for Queue {
         script::message_payloads(message)
     }
 
-    fn describe_note(ctx: &Ctx, kind: RecordKind, note: &Note, data: &mut JsonObject) -> Option<String> {
+    fn describe_note(
+        ctx: &Ctx,
+        kind: RecordKind,
+        note: &Note,
+        data: &mut JsonObject,
+    ) -> Option<String> {
         labels::describe_note(ctx, kind, note, data, Quoting::Off)
     }
 
@@ -478,7 +542,12 @@ impl Presentation for Queue {
         labels::describe_note(ctx, kind, note, &mut JsonObject::new(), Quoting::On)
     }
 
-    fn rule_for_event(ctx: &Ctx, kind: RecordKind, node: NodeId, note: &Note) -> Option<(String, &'static str)> {
+    fn rule_for_event(
+        ctx: &Ctx,
+        kind: RecordKind,
+        node: NodeId,
+        note: &Note,
+    ) -> Option<(String, &'static str)> {
         reasons::rule_for_event(ctx, kind, node, note)
     }
 
@@ -513,7 +582,10 @@ impl Presentation for Queue {
     }
 
     fn is_timeout(timer: Timer) -> bool {
-        !matches!(timer, Timer::Heartbeat | Timer::Disk | Timer::Work | Timer::Delay)
+        !matches!(
+            timer,
+            Timer::Heartbeat | Timer::Disk | Timer::Work | Timer::Delay
+        )
     }
 
     fn diagram_hints(_ctx: &Ctx) -> Option<Box<dyn DiagramHints<Self>>> {
@@ -528,7 +600,11 @@ impl Presentation for Queue {
         panels::released::panels(ctx, processes)
     }
 
-    fn ring_details(prefix: &TracePrefix<'_, Self>, processes: &[ProcessView<'_, Self>], _title: &str) -> RingDetails {
+    fn ring_details(
+        prefix: &TracePrefix<'_, Self>,
+        processes: &[ProcessView<'_, Self>],
+        _title: &str,
+    ) -> RingDetails {
         panels::ring::details(prefix.ctx, processes)
     }
 
@@ -540,11 +616,20 @@ impl Presentation for Queue {
         Some(Box::new(panels::charts::QueueMeter::default()))
     }
 
-    fn metrics(ctx: &Ctx, processes: &[ProcessView<'_, Self>], now_us: u64) -> Vec<(&'static str, u64)> {
+    fn metrics(
+        ctx: &Ctx,
+        processes: &[ProcessView<'_, Self>],
+        now_us: u64,
+    ) -> Vec<(&'static str, u64)> {
         panels::charts::metrics(ctx, processes, now_us)
     }
 
-    fn random_argument(ctx: &Ctx, operation: &'static str, param: &'static str, bits: u64) -> Option<Value> {
+    fn random_argument(
+        ctx: &Ctx,
+        operation: &'static str,
+        param: &'static str,
+        bits: u64,
+    ) -> Option<Value> {
         setup::random_argument(ctx, operation, param, bits)
     }
 
@@ -553,7 +638,11 @@ impl Presentation for Queue {
     }
 
     fn setup_warnings(ctx: &Ctx) -> Vec<String> {
-        ctx.setup.positions.as_ref().map(|positions| positions.warnings.clone()).unwrap_or_default()
+        ctx.setup
+            .positions
+            .as_ref()
+            .map(|positions| positions.warnings.clone())
+            .unwrap_or_default()
     }
 
     fn timing_advice(ctx: &Ctx, link: LinkSettings) -> Option<TimingAdvice> {
@@ -564,5 +653,11 @@ impl Presentation for Queue {
         checks::all_checks(ctx)
     }
 
-    lightcone_protocol::former_hooks!(rule_for_event, explain_event, explain_panel_item, timing_advice, checks);
+    lightcone_protocol::former_hooks!(
+        rule_for_event,
+        explain_event,
+        explain_panel_item,
+        timing_advice,
+        checks
+    );
 }

@@ -73,7 +73,9 @@ impl Note {
     /// The event's label, if it is a milestone.
     pub(super) const fn milestone(&self) -> Option<&'static str> {
         match self {
-            Note::Moved(transition) if matches!(transition.to, DeliveryState::Dead) => Some("dead letter"),
+            Note::Moved(transition) if matches!(transition.to, DeliveryState::Dead) => {
+                Some("dead letter")
+            }
             Note::Moved(transition) if matches!(transition.reason, MoveReason::Expired) => {
                 Some("visibility timeout expired")
             }
@@ -92,7 +94,11 @@ pub(super) struct PhaseCounts {
 
 impl PhaseCounts {
     pub(super) fn of<'a>(items: impl Iterator<Item = &'a StoredMessage>) -> PhaseCounts {
-        let mut counts = PhaseCounts { live: 0, dead: 0, acked: 0 };
+        let mut counts = PhaseCounts {
+            live: 0,
+            dead: 0,
+            acked: 0,
+        };
         for item in items {
             match item.phase {
                 MessagePhase::Live => counts.live += 1,

@@ -19,29 +19,59 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 /// All messages of a queue, merged across all disks.
-pub(super) fn merged_messages(processes: &[ProcessView<'_, Queue>], queue: &Rc<str>) -> BTreeMap<Id, StoredMessage> {
+pub(super) fn merged_messages(
+    processes: &[ProcessView<'_, Queue>],
+    queue: &Rc<str>,
+) -> BTreeMap<Id, StoredMessage> {
     let mut all: BTreeMap<Id, StoredMessage> = BTreeMap::new();
-    for item in processes.iter().filter_map(|process| process.durable.log.get(queue)).flat_map(BTreeMap::values) {
-        all.entry(item.id).and_modify(|known| known.merge(item)).or_insert_with(|| item.clone());
+    for item in processes
+        .iter()
+        .filter_map(|process| process.durable.log.get(queue))
+        .flat_map(BTreeMap::values)
+    {
+        all.entry(item.id)
+            .and_modify(|known| known.merge(item))
+            .or_insert_with(|| item.clone());
     }
     all
 }
 
 /// The newest membership table on any disk.
-fn newest_membership<'a>(ctx: &Ctx, processes: &'a [ProcessView<'_, Queue>]) -> &'a MembershipTable {
-    let tables = processes[..ctx.setup.brokers.count()].iter().map(|process| &process.durable.membership);
+fn newest_membership<'a>(
+    ctx: &Ctx,
+    processes: &'a [ProcessView<'_, Queue>],
+) -> &'a MembershipTable {
+    let tables = processes[..ctx.setup.brokers.count()]
+        .iter()
+        .map(|process| &process.durable.membership);
     tables
-        .max_by_key(|table| table.entries().iter().map(|entry| entry.version).sum::<u32>())
+        .max_by_key(|table| {
+            table
+                .entries()
+                .iter()
+                .map(|entry| entry.version)
+                .sum::<u32>()
+        })
         .expect("the setup requires at least one broker")
 }
 
 fn names_or_dash(ctx: &Ctx, nodes: impl IntoIterator<Item = NodeId>) -> String {
     let names: Vec<&str> = nodes.into_iter().map(|node| ctx.name(node)).collect();
-    if names.is_empty() { "–".into() } else { names.join(", ") }
+    if names.is_empty() {
+        "–".into()
+    } else {
+        names.join(", ")
+    }
 }
 
 fn live_count_on_disk(process: &ProcessView<'_, Queue>) -> usize {
-    process.durable.log.values().flat_map(BTreeMap::values).filter(|item| item.phase == MessagePhase::Live).count()
+    process
+        .durable
+        .log
+        .values()
+        .flat_map(BTreeMap::values)
+        .filter(|item| item.phase == MessagePhase::Live)
+        .count()
 }
 
 pub(super) fn fields(ctx: &Ctx, me: NodeId, process: &ProcessView<'_, Queue>) -> Vec<Field> {
@@ -54,10 +84,21 @@ pub(super) fn fields(ctx: &Ctx, me: NodeId, process: &ProcessView<'_, Queue>) ->
                 .filter(|queue_state| queue_state.owner_state.is_some())
                 .map(|queue_state| shorten(&queue_state.name));
             let served: Vec<String> = served.collect();
-            let suspects = ctx.setup.brokers.all_except(me).filter(|b| broker.peers[usize::from(*b)].suspected);
+            let suspects = ctx
+                .setup
+                .brokers
+                .all_except(me)
+                .filter(|b| broker.peers[usize::from(*b)].suspected);
             vec![
                 Field::new("status", broker.membership.status(me).name()),
-                Field::new("serves", if served.is_empty() { "–".into() } else { served.join(", ") }),
+                Field::new(
+                    "serves",
+                    if served.is_empty() {
+                        "–".into()
+                    } else {
+                        served.join(", ")
+                    },
+                ),
                 on_disk(),
                 Field::new("suspects", names_or_dash(ctx, suspects)),
             ]
@@ -65,22 +106,47 @@ pub(super) fn fields(ctx: &Ctx, me: NodeId, process: &ProcessView<'_, Queue>) ->
         Some(Process::Producer(producer)) => {
             let mut fields = vec![Field::new("broker", ctx.name(producer.broker.server))];
             if let Some(active_job) = &producer.active_job {
-                let id = id_text(ctx, Id { producer: me, n: active_job.request_number });
-                fields.push(Field::new("waits for", format!("{id} in {}", shorten(&active_job.queue))));
+                let id = id_text(
+                    ctx,
+                    Id {
+                        producer: me,
+                        n: active_job.request_number,
+                    },
+                );
+                fields.push(Field::new(
+                    "waits for",
+                    format!("{id} in {}", shorten(&active_job.queue)),
+                ));
             }
-            fields.push(Field::new("pending", format!("{} more", producer.jobs.len())));
+            fields.push(Field::new(
+                "pending",
+                format!("{} more", producer.jobs.len()),
+            ));
             fields
         }
         Some(Process::Consumer(consumer)) => {
             let mut fields = vec![Field::new("broker", ctx.name(consumer.broker.server))];
-            let activity = consumer.active_job.as_ref().map(|active_job| match &active_job.phase {
-                consumer::JobPhase::Requesting(queue) => format!("asks for {}", shorten(queue)),
-                consumer::JobPhase::Processing(item) => format!("works on {}", id_text(ctx, item.id)),
-                consumer::JobPhase::Acknowledging(id, ..) => format!("acknowledges {}", id_text(ctx, *id)),
-            });
+            let activity = consumer
+                .active_job
+                .as_ref()
+                .map(|active_job| match &active_job.phase {
+                    consumer::JobPhase::Requesting(queue) => format!("asks for {}", shorten(queue)),
+                    consumer::JobPhase::Processing(item) => {
+                        format!("works on {}", id_text(ctx, item.id))
+                    }
+                    consumer::JobPhase::Acknowledging(id, ..) => {
+                        format!("acknowledges {}", id_text(ctx, *id))
+                    }
+                });
             fields.extend(activity.map(|activity| Field::new("activity", activity)));
-            fields.push(Field::new("processed", process.durable.processed.values().sum::<u32>().to_string()));
-            fields.push(Field::new("pending", format!("{} more", consumer.jobs.len())));
+            fields.push(Field::new(
+                "processed",
+                process.durable.processed.values().sum::<u32>().to_string(),
+            ));
+            fields.push(Field::new(
+                "pending",
+                format!("{} more", consumer.jobs.len()),
+            ));
             fields
         }
         Some(Process::Store(_)) => vec![on_disk()],
@@ -91,7 +157,14 @@ pub(super) fn fields(ctx: &Ctx, me: NodeId, process: &ProcessView<'_, Queue>) ->
 
 /// A lane's band: a broker's status or a client's activity.
 pub(super) fn band(_ctx: &Ctx, me: NodeId, process: &ProcessView<'_, Queue>) -> Option<Band> {
-    let band = |word, number, tone| Some(Band { word, number, tone, ..Band::default() });
+    let band = |word, number, tone| {
+        Some(Band {
+            word,
+            number,
+            tone,
+            ..Band::default()
+        })
+    };
     match &process.state?.0 {
         Process::Broker(broker) => match broker.membership.status(me) {
             _ if !broker.is_serving => band("catching up", None, 4),
@@ -99,12 +172,22 @@ pub(super) fn band(_ctx: &Ctx, me: NodeId, process: &ProcessView<'_, Queue>) -> 
             MemberStatus::Leaving => band("leaving", None, 3),
             MemberStatus::Out => band("out", None, 0),
             MemberStatus::Member => {
-                let served_count =
-                    broker.queues.values().filter(|queue_state| queue_state.owner_state.is_some()).count() as u32;
-                if served_count == 0 { None } else { band("serves", Some(served_count), 2) }
+                let served_count = broker
+                    .queues
+                    .values()
+                    .filter(|queue_state| queue_state.owner_state.is_some())
+                    .count() as u32;
+                if served_count == 0 {
+                    None
+                } else {
+                    band("serves", Some(served_count), 2)
+                }
             }
         },
-        Process::Producer(producer) => producer.active_job.as_ref().and_then(|_| band("waiting", None, 1)),
+        Process::Producer(producer) => producer
+            .active_job
+            .as_ref()
+            .and_then(|_| band("waiting", None, 1)),
         Process::Consumer(consumer) => match consumer.active_job.as_ref()?.phase {
             consumer::JobPhase::Processing(_) => band("processing", None, 2),
             consumer::JobPhase::Acknowledging(..) => band("acknowledging", None, 5),
@@ -118,11 +201,18 @@ pub(super) fn band(_ctx: &Ctx, me: NodeId, process: &ProcessView<'_, Queue>) -> 
 pub(super) fn badges(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> Vec<(NodeId, Vec<Badge>)> {
     let brokers = &processes[..ctx.setup.brokers.count()];
     let producer_badges = |(me, processes): (usize, &ProcessView<'_, Queue>)| {
-        let Some(Process::Producer(producer)) = processes.state.map(|state| &state.0) else { return None };
+        let Some(Process::Producer(producer)) = processes.state.map(|state| &state.0) else {
+            return None;
+        };
         let (active_job, me) = (producer.active_job.as_ref()?, me as NodeId);
-        let id = Id { producer: me, n: active_job.request_number };
-        let queue_states =
-            brokers.iter().filter_map(as_broker).filter_map(|broker| broker.queues.get(&active_job.queue));
+        let id = Id {
+            producer: me,
+            n: active_job.request_number,
+        };
+        let queue_states = brokers
+            .iter()
+            .filter_map(as_broker)
+            .filter_map(|broker| broker.queues.get(&active_job.queue));
         let targets = queue_states
             .filter(|queue_state| queue_state.owner_state.is_some())
             .map(|queue_state| &queue_state.target_replicas)
@@ -133,16 +223,31 @@ pub(super) fn badges(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> Vec<(No
                 .log
                 .get(&active_job.queue)
                 .is_some_and(|log| log.contains_key(&id));
-            let sign = if has_copy { BadgeStatus::Have } else { BadgeStatus::Open };
+            let sign = if has_copy {
+                BadgeStatus::Have
+            } else {
+                BadgeStatus::Open
+            };
             let name = ctx.name(*broker).to_string();
-            Badge { sign, says: format!("{} on {name}'s disk", id_text(ctx, id)), name }
+            Badge {
+                sign,
+                says: format!("{} on {name}'s disk", id_text(ctx, id)),
+                name,
+            }
         };
         Some((me, targets.iter().map(sign).collect()))
     };
-    processes.iter().enumerate().filter_map(producer_badges).collect()
+    processes
+        .iter()
+        .enumerate()
+        .filter_map(producer_badges)
+        .collect()
 }
 
-pub(super) fn views(prefix: &TracePrefix<'_, Queue>, processes: &[ProcessView<'_, Queue>]) -> Vec<Panel> {
+pub(super) fn views(
+    prefix: &TracePrefix<'_, Queue>,
+    processes: &[ProcessView<'_, Queue>],
+) -> Vec<Panel> {
     let ctx = prefix.ctx;
     let mut panels = vec![ring::view(ctx, processes)];
     panels.extend(ring::positions_panel(ctx, processes));

@@ -1,4 +1,5 @@
-//! The built-in scenarios, in the order in which they are shown. Each is declared in `scenarios/ID.json`.
+//! The built-in scenarios, in the order in which they are shown. Each is declared in
+//! `scenarios/ID.json`.
 
 use lightcone_spec::{BuiltinScenario, ScreenHints, Topic, builtin_scenarios};
 
@@ -46,10 +47,23 @@ pub(crate) const SCREEN: ScreenHints = ScreenHints {
     topics: &[
         Topic {
             title: "Basics",
-            scenarios: &["intro", "happy-path", "consumer-crash", "consumer-crash-after", "late-ack", "poison"],
+            scenarios: &[
+                "intro",
+                "happy-path",
+                "consumer-crash",
+                "consumer-crash-after",
+                "late-ack",
+                "poison",
+            ],
         },
-        Topic { title: "Controlling delivery", scenarios: &["nack", "extend", "schedule", "redrive"] },
-        Topic { title: "The ring", scenarios: &["join", "leave", "one-point", "many-points", "load"] },
+        Topic {
+            title: "Controlling delivery",
+            scenarios: &["nack", "extend", "schedule", "redrive"],
+        },
+        Topic {
+            title: "The ring",
+            scenarios: &["join", "leave", "one-point", "many-points", "load"],
+        },
         Topic {
             title: "Replication and failures",
             scenarios: &[

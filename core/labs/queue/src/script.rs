@@ -68,12 +68,15 @@ pub(super) fn message_name(message: &Message) -> &'static str {
 pub(super) fn message_payloads(message: &Message) -> Vec<String> {
     match message {
         Message::Ask { ask, .. } | Message::Route { ask, .. } => match ask {
-            ClientRequest::Produce { queue, body, .. } => vec![body.display_text(), queue.to_string()],
+            ClientRequest::Produce { queue, body, .. } => {
+                vec![body.display_text(), queue.to_string()]
+            }
             _ => vec![ask.queue().to_string()],
         },
-        Message::Answer { answer: BrokerReply::Delivered { item, .. }, .. } => {
-            bodies_and_queue(std::slice::from_ref(item), &item.queue)
-        }
+        Message::Answer {
+            answer: BrokerReply::Delivered { item, .. },
+            ..
+        } => bodies_and_queue(std::slice::from_ref(item), &item.queue),
         Message::Copy { queue, items } => bodies_and_queue(items, queue),
         Message::Offer { queue, .. }
         | Message::Stored { queue, .. }
@@ -86,6 +89,8 @@ pub(super) fn message_payloads(message: &Message) -> Vec<String> {
 }
 
 fn bodies_and_queue(items: &[StoredMessage], queue: &str) -> Vec<String> {
-    let bodies = items.iter().filter_map(|item| Some(item.body.as_ref()?.display_text()));
+    let bodies = items
+        .iter()
+        .filter_map(|item| Some(item.body.as_ref()?.display_text()));
     bodies.chain([queue.into()]).collect()
 }

@@ -75,38 +75,59 @@ impl Setup {
         if let Some(positions) = &self.positions {
             return Ring::with_positions(positions, brokers);
         }
-        let names: Vec<_> = brokers.map(|broker| (broker, broker_name(broker))).collect();
-        Ring::new(0, self.virtual_nodes, names.iter().map(|(broker, name)| (*broker, name.as_str())))
+        let names: Vec<_> = brokers
+            .map(|broker| (broker, broker_name(broker)))
+            .collect();
+        Ring::new(
+            0,
+            self.virtual_nodes,
+            names.iter().map(|(broker, name)| (*broker, name.as_str())),
+        )
     }
 
     pub(super) fn initial_ring(&self) -> Ring {
         self.ring(0..self.initial_members as NodeId)
     }
 
-    /// The queues with a given position. They exist from the start, so that they have owners without any message.
+    /// The queues with a given position. They exist from the start, so that they have owners
+    /// without any message.
     pub(super) fn given_queues(&self) -> impl Iterator<Item = Rc<str>> {
-        self.positions.iter().flat_map(|positions| positions.given_queues()).map(Rc::from)
+        self.positions
+            .iter()
+            .flat_map(|positions| positions.given_queues())
+            .map(Rc::from)
     }
 
-    /// What follows a queue's name on a ring of a given size, such as ` (77)`. Empty if the name says it already.
+    /// What follows a queue's name on a ring of a given size, such as ` (77)`. Empty if the name
+    /// says it already.
     pub(super) fn position_suffix(&self, queue: &str) -> String {
-        let position = self.positions.as_ref().map(|positions| positions.of_queue(queue).to_string());
-        position.filter(|position| position != queue).map(|position| format!(" ({position})")).unwrap_or_default()
+        let position = self
+            .positions
+            .as_ref()
+            .map(|positions| positions.of_queue(queue).to_string());
+        position
+            .filter(|position| position != queue)
+            .map(|position| format!(" ({position})"))
+            .unwrap_or_default()
     }
 
     /// The shared store's number: the last process.
     pub(super) fn store(&self) -> Option<NodeId> {
-        self.shared_storage.then(|| (self.brokers.count() + self.producers + self.consumers) as NodeId)
+        self.shared_storage
+            .then(|| (self.brokers.count() + self.producers + self.consumers) as NodeId)
     }
 
-    /// Whether the shared store must record a delivery before the consumer gets it. Not needed with `ack-on-delivery`,
-    /// which never redelivers.
+    /// Whether the shared store must record a delivery before the consumer gets it. Not needed with
+    /// `ack-on-delivery`, which never redelivers.
     pub(super) fn records_delivery_first(&self) -> bool {
         self.shared_storage && !self.broken.ack_on_delivery
     }
 }
 
-pub(super) fn parse_setup(values: Values<'_>, broken: &[&'static str]) -> Result<Setup, InvalidValue> {
+pub(super) fn parse_setup(
+    values: Values<'_>,
+    broken: &[&'static str],
+) -> Result<Setup, InvalidValue> {
     let is_on = |name| broken.contains(&name);
     let brokers = values.count("brokers");
     let members = match values.count("members") {
@@ -156,20 +177,32 @@ pub(super) fn parse_setup(values: Values<'_>, broken: &[&'static str]) -> Result
         },
     };
     if members > brokers {
-        return Err(InvalidValue::new("members", format!("members must not exceed the number of brokers ({brokers})")));
+        return Err(InvalidValue::new(
+            "members",
+            format!("members must not exceed the number of brokers ({brokers})"),
+        ));
     }
     if members < setup.replicas {
-        let message =
-            format!("{} replicas need at least as many members, or producers would never get a reply", setup.replicas);
-        return Err(InvalidValue::new(values.first_given(["members", "replicas"]), message));
+        let message = format!(
+            "{} replicas need at least as many members, or producers would never get a reply",
+            setup.replicas
+        );
+        return Err(InvalidValue::new(
+            values.first_given(["members", "replicas"]),
+            message,
+        ));
     }
     if setup.min_replicas > replicas {
         let message = format!("min_replicas must not exceed the number of replicas ({replicas})");
         return Err(InvalidValue::new("min_replicas", message));
     }
     if setup.suspect_us <= setup.heartbeat_us {
-        let message = "suspect_ms must be longer than heartbeat_ms, or brokers would be suspected between heartbeats";
-        return Err(InvalidValue::new(values.first_given(["suspect_ms", "heartbeat_ms"]), message));
+        let message = "suspect_ms must be longer than heartbeat_ms, or brokers would be suspected \
+                       between heartbeats";
+        return Err(InvalidValue::new(
+            values.first_given(["suspect_ms", "heartbeat_ms"]),
+            message,
+        ));
     }
     Ok(setup)
 }
@@ -178,16 +211,38 @@ pub(super) fn processes(setup: &Setup) -> Vec<ProcessInfo> {
     let brokers = process_names::numbered("b", "broker", setup.brokers.count());
     let producers = process_names::numbered("p", "producer", setup.producers);
     let consumers = process_names::numbered("w", "consumer", setup.consumers);
-    let store = setup.shared_storage.then(|| ProcessInfo { name: "store".into(), role: "store" });
-    brokers.chain(producers).chain(consumers).chain(store).collect()
+    let store = setup.shared_storage.then(|| ProcessInfo {
+        name: "store".into(),
+        role: "store",
+    });
+    brokers
+        .chain(producers)
+        .chain(consumers)
+        .chain(store)
+        .collect()
 }
 
-pub(super) fn parse_request(ctx: &Ctx, operation: &str, args: Values<'_>) -> Result<Request, InvalidValue> {
+pub(super) fn parse_request(
+    ctx: &Ctx,
+    operation: &str,
+    args: Values<'_>,
+) -> Result<Request, InvalidValue> {
     let queue = || Rc::from(args.text("queue"));
     let via = args.node_or_none("via");
-    let schedule = || Schedule { delay_us: args.int("delay_ms"), priority: args.int("priority") as u8 };
-    let subject = || parse_delivery(ctx, args).map(|(id, receipt)| ControlTarget::Delivery(id, receipt));
-    let call = |verb, subject, hide_us| Request::Call(ControlRequest { verb, subject, hide_us, via });
+    let schedule = || Schedule {
+        delay_us: args.int("delay_ms"),
+        priority: args.int("priority") as u8,
+    };
+    let subject =
+        || parse_delivery(ctx, args).map(|(id, receipt)| ControlTarget::Delivery(id, receipt));
+    let call = |verb, subject, hide_us| {
+        Request::Call(ControlRequest {
+            verb,
+            subject,
+            hide_us,
+            via,
+        })
+    };
     Ok(match operation {
         "produce" => Request::Produce(queue(), args.json("message"), schedule(), via),
         "consume" => Request::Consume(queue(), via),
@@ -204,43 +259,66 @@ pub(super) fn parse_request(ctx: &Ctx, operation: &str, args: Values<'_>) -> Res
     })
 }
 
-fn parse_delivery(ctx: &Ctx, args: Values<'_>) -> Result<(Option<Id>, Option<Receipt>), InvalidValue> {
+fn parse_delivery(
+    ctx: &Ctx,
+    args: Values<'_>,
+) -> Result<(Option<Id>, Option<Receipt>), InvalidValue> {
     let text = args.text("message_id");
     let id = (!text.is_empty())
         .then(|| parse_message_id(ctx, &text))
         .transpose()
         .map_err(|message| ("message_id", message))?;
-    Ok((id, parse_receipt(ctx, &args.json("receipt")).map_err(|message| ("receipt", message))?))
+    Ok((
+        id,
+        parse_receipt(ctx, &args.json("receipt")).map_err(|message| ("receipt", message))?,
+    ))
 }
 
 /// Parses a name such as `p1-3`: a process with the given role and a positive number.
 fn parse_numbered_name(ctx: &Ctx, text: &str, role: &str) -> Option<(NodeId, u32)> {
     let (name, n) = text.rsplit_once('-')?;
-    let node = ctx.names.iter().position(|candidate| candidate == name).filter(|&i| ctx.roles[i] == role)?;
+    let node = ctx
+        .names
+        .iter()
+        .position(|candidate| candidate == name)
+        .filter(|&i| ctx.roles[i] == role)?;
     let n: u32 = n.parse().ok().filter(|n| *n > 0)?;
     Some((node as NodeId, n))
 }
 
 fn parse_message_id(ctx: &Ctx, text: &str) -> Result<Id, String> {
     let found = parse_numbered_name(ctx, text, "producer").map(|(producer, n)| Id { producer, n });
-    found.ok_or_else(|| "expected a message id (producer and sequence number) such as \"p1-3\"".into())
+    found.ok_or_else(|| {
+        "expected a message id (producer and sequence number) such as \"p1-3\"".into()
+    })
 }
 
 fn parse_receipt(ctx: &Ctx, payload: &Payload) -> Result<Option<Receipt>, String> {
     if payload.json() == "null" {
         return Ok(None);
     }
-    let found =
-        parse_numbered_name(ctx, &payload.display_text(), "broker").map(|(broker, n)| Some(Receipt { broker, n }));
+    let found = parse_numbered_name(ctx, &payload.display_text(), "broker")
+        .map(|(broker, n)| Some(Receipt { broker, n }));
     found.ok_or_else(|| "expected a receipt (broker and delivery number) such as \"b1-7\"".into())
 }
 
-pub(super) fn random_argument(ctx: &Ctx, operation: &'static str, param: &'static str, bits: u64) -> Option<Value> {
+pub(super) fn random_argument(
+    ctx: &Ctx,
+    operation: &'static str,
+    param: &'static str,
+    bits: u64,
+) -> Option<Value> {
     match param {
-        "queue" => Some(Value::Text(RANDOM_QUEUE_NAMES[(bits % RANDOM_QUEUE_NAMES.len() as u64) as usize].into())),
+        "queue" => Some(Value::Text(
+            RANDOM_QUEUE_NAMES[(bits % RANDOM_QUEUE_NAMES.len() as u64) as usize].into(),
+        )),
         "message_id" if operation == "ack" => {
             let producer = ctx.roles.iter().position(|role| *role == "producer")?;
-            Some(Value::Text(format!("{}-{}", ctx.names[producer], 1 + bits % RANDOM_ID_MAX)))
+            Some(Value::Text(format!(
+                "{}-{}",
+                ctx.names[producer],
+                1 + bits % RANDOM_ID_MAX
+            )))
         }
         "via" => Some(Value::Text("any".into())),
         _ => None,

@@ -8,7 +8,11 @@ use lightcone_trace::NodeId;
 
 pub(super) fn situations(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> Vec<Situation> {
     let says = "A broker copies its share of the data and joins the ring.";
-    vec![Situation { name: "Add broker", says, how: add_broker(ctx, processes) }]
+    vec![Situation {
+        name: "Add broker",
+        says,
+        how: add_broker(ctx, processes),
+    }]
 }
 
 /// A run's processes are fixed, so without a spare broker it needs one more.
@@ -27,9 +31,19 @@ fn add_broker(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> SituationSetup
         None => {
             // The number of brokers caps the replicas, which must not outgrow the initial members.
             let replicas = (setup.replicas == count).then_some(("replicas", count));
-            let settings = replicas.into_iter().chain([("members", setup.initial_members), ("brokers", count + 1)]);
-            (settings.map(|(name, value)| (name, value.to_string())).collect(), count as NodeId)
+            let settings = replicas
+                .into_iter()
+                .chain([("members", setup.initial_members), ("brokers", count + 1)]);
+            (
+                settings
+                    .map(|(name, value)| (name, value.to_string()))
+                    .collect(),
+                count as NodeId,
+            )
         }
     };
-    SituationSetup::Command { settings, line: format!("{} join", broker_name(broker)) }
+    SituationSetup::Command {
+        settings,
+        line: format!("{} join", broker_name(broker)),
+    }
 }

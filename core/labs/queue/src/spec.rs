@@ -2,7 +2,8 @@
 
 use super::scenarios::SCENARIOS;
 use lightcone_spec::{
-    DiagramStyle, HttpKey, HttpRoute, HttpTarget, LabSpec, Operation, Param, ParamType, Rule, Switch, TimerSpec,
+    DiagramStyle, HttpKey, HttpRoute, HttpTarget, LabSpec, Operation, Param, ParamType, Rule,
+    Switch, TimerSpec,
 };
 
 /// More brokers would be hard to tell apart on the ring.
@@ -36,15 +37,30 @@ pub(super) static SETUP: [Param; 20] = [
     Param::int("brokers", 1..=BROKERS_MAX, "3", "Number of brokers."),
     Param::int("producers", 1..=CLIENTS_MAX, "1", "Number of producers."),
     Param::int("consumers", 1..=CLIENTS_MAX, "2", "Number of consumers."),
-    Param::int("members", 0..=BROKERS_MAX, "0", "Number of brokers initially on the ring; 0 means all."),
-    Param::int("virtual_nodes", 1..=VIRTUAL_NODES_MAX, "64", "Number of points per broker on the ring."),
-    Param::int("replicas", 1..=BROKERS_MAX, "2", "Copies of each message, at most one per broker."),
+    Param::int(
+        "members",
+        0..=BROKERS_MAX,
+        "0",
+        "Number of brokers initially on the ring; 0 means all.",
+    ),
+    Param::int(
+        "virtual_nodes",
+        1..=VIRTUAL_NODES_MAX,
+        "64",
+        "Number of points per broker on the ring.",
+    ),
+    Param::int(
+        "replicas",
+        1..=BROKERS_MAX,
+        "2",
+        "Copies of each message, at most one per broker.",
+    ),
     Param::new(
         "acks",
         ParamType::Choice(&["all", "leader"]),
         "\"all\"",
-        "When the producer gets its reply: once all replicas have the message on disk, or once the owner (leader) has \
-         it.",
+        "When the producer gets its reply: once all replicas have the message on disk, or once \
+         the owner (leader) has it.",
     ),
     Param::new(
         "storage",
@@ -52,25 +68,60 @@ pub(super) static SETUP: [Param; 20] = [
         "\"replicated\"",
         "Whether each broker has its own disk or all brokers share one durable store.",
     ),
-    millis_param("visibility_ms", 1_000, TIMEOUT_US_MAX, "300", "How long a delivered message is invisible to others."),
+    millis_param(
+        "visibility_ms",
+        1_000,
+        TIMEOUT_US_MAX,
+        "300",
+        "How long a delivered message is invisible to others.",
+    ),
     Param::int(
         "max_receives",
         0..=1_000,
         "3",
         "Number of deliveries before a message moves to the dead-letter queue; 0 means no limit.",
     ),
-    millis_param("process_ms", 0, TIMEOUT_US_MAX, "40", "How long a consumer takes to process a message."),
-    Param::new("auto_ack", ParamType::Bool, "true", "Consumers automatically acknowledge processed messages."),
+    millis_param(
+        "process_ms",
+        0,
+        TIMEOUT_US_MAX,
+        "40",
+        "How long a consumer takes to process a message.",
+    ),
+    Param::new(
+        "auto_ack",
+        ParamType::Bool,
+        "true",
+        "Consumers automatically acknowledge processed messages.",
+    ),
     Param::new(
         "late_ack",
         ParamType::Choice(&["accept", "refuse"]),
         "\"accept\"",
-        "How to handle an acknowledgement that has the latest receipt but arrives after the visibility timeout. \
-         Standard SQS queues accept it; FIFO queues refuse it.",
+        "How to handle an acknowledgement that has the latest receipt but arrives after the \
+         visibility timeout. Standard SQS queues accept it; FIFO queues refuse it.",
     ),
-    millis_param("disk_ms", 1, PERIOD_US_MAX, "5", "How long a write to disk takes."),
-    millis_param("heartbeat_ms", 1_000, PERIOD_US_MAX, "100", "Interval between a broker's heartbeats."),
-    millis_param("suspect_ms", 2_000, SUSPECT_US_MAX, "350", "How long a broker can be silent before it is suspected."),
+    millis_param(
+        "disk_ms",
+        1,
+        PERIOD_US_MAX,
+        "5",
+        "How long a write to disk takes.",
+    ),
+    millis_param(
+        "heartbeat_ms",
+        1_000,
+        PERIOD_US_MAX,
+        "100",
+        "Interval between a broker's heartbeats.",
+    ),
+    millis_param(
+        "suspect_ms",
+        2_000,
+        SUSPECT_US_MAX,
+        "350",
+        "How long a broker can be silent before it is suspected.",
+    ),
     millis_param(
         "retry_ms",
         1_000,
@@ -82,39 +133,59 @@ pub(super) static SETUP: [Param; 20] = [
         "min_replicas",
         0..=BROKERS_MAX,
         "0",
-        "Kafka's min.insync.replicas: with fewer unsuspected replicas, new messages are not delivered, and with acks set \
-         to “all” they are refused. With 0, only the confirmation waits, for all replicas.",
+        "Kafka's min.insync.replicas: with fewer unsuspected replicas, new messages are not \
+         delivered, and with acks set to “all” they are refused. With 0, only the confirmation \
+         waits, for all replicas.",
     ),
     Param::int(
         "ring_size",
         0..=RING_SIZE_MAX,
         "0",
-        "Number of positions on the ring of an exercise, such as 360; 0 means a full-size ring. With a size, a broker \
-         has one point unless it is given several, and a queue named 77 is at position 77.",
+        "Number of positions on the ring of an exercise, such as 360; 0 means a full-size ring. \
+         With a size, a broker has one point unless it is given several, and a queue named 77 is \
+         at position 77.",
     ),
     Param::new(
         "positions",
         ParamType::Json,
         "{}",
-        "Positions of brokers and queues, such as {\"b1\": [10, 200], \"b2\": 120, \"orders\": 77}. Set the ring size \
-         first.",
+        "Positions of brokers and queues, such as {\"b1\": [10, 200], \"b2\": 120, \"orders\": \
+         77}. Set the ring size first.",
     ),
 ];
 
-const QUEUE: Param = Param::new("queue", ParamType::Text { max_bytes: NAME_BYTES_MAX }, "\"orders\"", "The queue.");
+const QUEUE: Param = Param::new(
+    "queue",
+    ParamType::Text {
+        max_bytes: NAME_BYTES_MAX,
+    },
+    "\"orders\"",
+    "The queue.",
+);
 
 const VIA: Param = Param::new(
     "via",
-    ParamType::NodeOr { roles: &["broker"], words: &["any"] },
+    ParamType::NodeOr {
+        roles: &["broker"],
+        words: &["any"],
+    },
     "\"any\"",
     "The broker to contact first; “any” means the one the client last used.",
 );
 
-const DELAY: Param = millis_param("delay_ms", 0, TIMEOUT_US_MAX, "0", "How long until the message can be delivered.");
+const DELAY: Param = millis_param(
+    "delay_ms",
+    0,
+    TIMEOUT_US_MAX,
+    "0",
+    "How long until the message can be delivered.",
+);
 
 const MESSAGE_ID: Param = Param::new(
     "message_id",
-    ParamType::Text { max_bytes: NAME_BYTES_MAX },
+    ParamType::Text {
+        max_bytes: NAME_BYTES_MAX,
+    },
     "\"\"",
     "The message id, such as \"p1-3\". Not needed with a receipt.",
 );
@@ -132,11 +203,17 @@ pub(super) static PRODUCE: [Param; 5] = [
         "message",
         ParamType::Json,
         "\"hello\"",
-        "The message body: any JSON value. Consumers cannot process an object with \"poison\": true.",
+        "The message body: any JSON value. Consumers cannot process an object with \"poison\": \
+         true.",
     ),
     VIA,
     DELAY,
-    Param::int("priority", 0..=9, "0", "Ready messages with a higher priority are delivered first."),
+    Param::int(
+        "priority",
+        0..=9,
+        "0",
+        "Ready messages with a higher priority are delivered first.",
+    ),
 ];
 pub(super) static CONSUME: [Param; 2] = [QUEUE, VIA];
 pub(super) static ACK: [Param; 3] = [MESSAGE_ID, RECEIPT, VIA];
@@ -144,7 +221,13 @@ static NACK: [Param; 4] = [MESSAGE_ID, RECEIPT, DELAY, VIA];
 static EXTEND: [Param; 4] = [
     MESSAGE_ID,
     RECEIPT,
-    millis_param("visibility_ms", 1_000, TIMEOUT_US_MAX, "600", "The new visibility timeout, measured from now."),
+    millis_param(
+        "visibility_ms",
+        1_000,
+        TIMEOUT_US_MAX,
+        "600",
+        "The new visibility timeout, measured from now.",
+    ),
     VIA,
 ];
 
@@ -161,16 +244,36 @@ static OPERATIONS: [Operation; 11] = [
         args: &CONSUME,
         says: "Receives a message, processes it and acknowledges it.",
     },
-    Operation { name: "drain", at: &["consumer"], args: &CONSUME, says: "Consumes messages until no more are ready." },
+    Operation {
+        name: "drain",
+        at: &["consumer"],
+        args: &CONSUME,
+        says: "Consumes messages until no more are ready.",
+    },
     Operation {
         name: "ack",
         at: &["consumer"],
         args: &ACK,
         says: "Acknowledges a processed message, by default the last one received.",
     },
-    Operation { name: "status", at: &["broker"], args: &[], says: "Shows the state of the broker and its queues." },
-    Operation { name: "join", at: &["broker"], args: &[], says: "Copies its share of the data, then joins the ring." },
-    Operation { name: "leave", at: &["broker"], args: &[], says: "Hands over its data, then leaves the ring." },
+    Operation {
+        name: "status",
+        at: &["broker"],
+        args: &[],
+        says: "Shows the state of the broker and its queues.",
+    },
+    Operation {
+        name: "join",
+        at: &["broker"],
+        args: &[],
+        says: "Copies its share of the data, then joins the ring.",
+    },
+    Operation {
+        name: "leave",
+        at: &["broker"],
+        args: &[],
+        says: "Hands over its data, then leaves the ring.",
+    },
     Operation {
         name: "nack",
         at: &["consumer"],
@@ -183,7 +286,12 @@ static OPERATIONS: [Operation; 11] = [
         args: &EXTEND,
         says: "Restarts the visibility timeout of a message, by default the last one received.",
     },
-    Operation { name: "dead_letters", at: &["consumer"], args: &CONSUME, says: "Lists a queue's dead letters." },
+    Operation {
+        name: "dead_letters",
+        at: &["consumer"],
+        args: &CONSUME,
+        says: "Lists a queue's dead letters.",
+    },
     Operation {
         name: "redrive",
         at: &["consumer"],
@@ -193,9 +301,23 @@ static OPERATIONS: [Operation; 11] = [
 ];
 
 /// An HTTP request that a client performs, trying the addressed broker first.
-const fn client_route(path: &'static str, operation: &'static str, role: &'static str, key: &'static str) -> HttpRoute {
+const fn client_route(
+    path: &'static str,
+    operation: &'static str,
+    role: &'static str,
+    key: &'static str,
+) -> HttpRoute {
     let performer = HttpTarget::Client { role, key };
-    HttpRoute { method: "POST", path, at: &["broker"], operation, asked: Some("via"), performer, query: &[], body: &[] }
+    HttpRoute {
+        method: "POST",
+        path,
+        at: &["broker"],
+        operation,
+        asked: Some("via"),
+        performer,
+        query: &[],
+        body: &[],
+    }
 }
 
 /// An HTTP request that the broker answers itself.
@@ -223,21 +345,43 @@ static HTTP: [HttpRoute; 11] = [
         ],
         ..client_route("/produce", "produce", "producer", "producer_id")
     },
-    HttpRoute { body: &[HttpKey::required("queue")], ..client_route("/consume", "consume", "consumer", "consumer_id") },
     HttpRoute {
-        body: &[HttpKey::optional("message_id"), HttpKey::optional("receipt")],
+        body: &[HttpKey::required("queue")],
+        ..client_route("/consume", "consume", "consumer", "consumer_id")
+    },
+    HttpRoute {
+        body: &[
+            HttpKey::optional("message_id"),
+            HttpKey::optional("receipt"),
+        ],
         ..client_route("/ack", "ack", "consumer", "consumer_id")
     },
-    HttpRoute { method: "POST", operation: "join", ..status_route("/join") },
-    HttpRoute { method: "POST", operation: "leave", ..status_route("/leave") },
+    HttpRoute {
+        method: "POST",
+        operation: "join",
+        ..status_route("/join")
+    },
+    HttpRoute {
+        method: "POST",
+        operation: "leave",
+        ..status_route("/leave")
+    },
     status_route("/status"),
     status_route("/"),
     HttpRoute {
-        body: &[HttpKey::optional("message_id"), HttpKey::optional("receipt"), HttpKey::optional("delay_ms")],
+        body: &[
+            HttpKey::optional("message_id"),
+            HttpKey::optional("receipt"),
+            HttpKey::optional("delay_ms"),
+        ],
         ..client_route("/nack", "nack", "consumer", "consumer_id")
     },
     HttpRoute {
-        body: &[HttpKey::optional("message_id"), HttpKey::optional("receipt"), HttpKey::optional("visibility_ms")],
+        body: &[
+            HttpKey::optional("message_id"),
+            HttpKey::optional("receipt"),
+            HttpKey::optional("visibility_ms"),
+        ],
         ..client_route("/extend", "extend", "consumer", "consumer_id")
     },
     HttpRoute {
@@ -245,7 +389,10 @@ static HTTP: [HttpRoute; 11] = [
         query: &[HttpKey::required("queue")],
         ..client_route("/dead_letters", "dead_letters", "consumer", "consumer_id")
     },
-    HttpRoute { body: &[HttpKey::required("queue")], ..client_route("/redrive", "redrive", "consumer", "consumer_id") },
+    HttpRoute {
+        body: &[HttpKey::required("queue")],
+        ..client_route("/redrive", "redrive", "consumer", "consumer_id")
+    },
 ];
 
 const TOTAL_QUEUE_SOURCE: &str = "Kingsbury 2014, Jepsen: total-queue";
@@ -253,8 +400,8 @@ const TOTAL_QUEUE_SOURCE: &str = "Kingsbury 2014, Jepsen: total-queue";
 static RULES: [Rule; 6] = [
     Rule::safety(
         "nothing-lost",
-        "A message confirmed to its producer stays on disk until it is processed. With acks `all` and a minimum of R \
-         replicas, it also stays available while at most R−1 brokers are down.",
+        "A message confirmed to its producer stays on disk until it is processed. With acks `all` \
+         and a minimum of R replicas, it also stays available while at most R−1 brokers are down.",
         TOTAL_QUEUE_SOURCE,
     ),
     Rule::safety(
@@ -264,26 +411,27 @@ static RULES: [Rule; 6] = [
     ),
     Rule::safety(
         "ack-own-delivery",
-        "A broker accepts an acknowledgement only for its latest delivery of the message, and only from the consumer \
-         that received it.",
+        "A broker accepts an acknowledgement only for its latest delivery of the message, and \
+         only from the consumer that received it.",
         "Amazon SQS, receipt handles",
     ),
     Rule::safety(
         "replicas-distinct",
-        "With acks `all` and a minimum of R replicas, a message confirmed to its producer is on the disks of R \
-         different brokers, unless it has already been processed.",
+        "With acks `all` and a minimum of R replicas, a message confirmed to its producer is on \
+         the disks of R different brokers, unless it has already been processed.",
         "DeCandia et al. 2007, §4.3",
     ),
     Rule::liveness(
         "stuck",
-        "Once all faults are over and the system is idle, every message is ready at its queue's owner, acknowledged or \
-         dead-lettered. It is stored on all its replicas and nowhere else, and no client is waiting for a reply.",
+        "Once all faults are over and the system is idle, every message is ready at its queue's \
+         owner, acknowledged or dead-lettered. It is stored on all its replicas and nowhere else, \
+         and no client is waiting for a reply.",
         "DeCandia et al. 2007, §4.7",
     ),
     Rule::safety(
         "stays-invisible",
-        "A queue's owner keeps a message invisible for the promised time. The latest receipt is needed to change that \
-         time.",
+        "A queue's owner keeps a message invisible for the promised time. The latest receipt is \
+         needed to change that time.",
         "Amazon SQS, visibility timeout",
     ),
 ];
@@ -316,7 +464,8 @@ static SWITCHES: [Switch; 10] = [
     Switch::safety(
         "points-not-brokers",
         "replicas-distinct",
-        "Replicas are placed at the next R points on the ring, even if several belong to the same broker.",
+        "Replicas are placed at the next R points on the ring, even if several belong to the same \
+         broker.",
         "broken-points",
     ),
     Switch::safety(
@@ -354,8 +503,8 @@ static SWITCHES: [Switch; 10] = [
 static TIMERS: [TimerSpec; 7] = [
     TimerSpec::new(
         "heartbeat",
-        "The broker sends heartbeats, checks which brokers have been silent for too long, and retries unanswered \
-         requests.",
+        "The broker sends heartbeats, checks which brokers have been silent for too long, and \
+         retries unanswered requests.",
         "failure detection by heartbeats",
     ),
     TimerSpec::new(
@@ -365,22 +514,27 @@ static TIMERS: [TimerSpec; 7] = [
     ),
     TimerSpec::new(
         "visibility",
-        "No acknowledgement arrived within the visibility timeout. The message may or may not have been processed, so \
-         it becomes ready again, unless it has reached the delivery limit.",
+        "No acknowledgement arrived within the visibility timeout. The message may or may not \
+         have been processed, so it becomes ready again, unless it has reached the delivery limit.",
         "at-least-once delivery",
     ),
     TimerSpec::new(
         "retry",
-        "No reply has arrived. The client cannot tell whether the request or the reply was lost, so it retries.",
+        "No reply has arrived. The client cannot tell whether the request or the reply was lost, \
+         so it retries.",
         "at-least-once delivery",
     ),
     TimerSpec::new(
         "work",
-        "The consumer has finished processing and can now acknowledge the message. If it had crashed earlier, the \
-         message would have been redelivered.",
+        "The consumer has finished processing and can now acknowledge the message. If it had \
+         crashed earlier, the message would have been redelivered.",
         "at-least-once delivery",
     ),
-    TimerSpec::new("delay", "A message's delay has ended, so it can now be delivered.", "Amazon SQS, message timers"),
+    TimerSpec::new(
+        "delay",
+        "A message's delay has ended, so it can now be delivered.",
+        "Amazon SQS, message timers",
+    ),
     TimerSpec::new(
         "resend",
         "No reply has arrived, so the consumer sends its request again.",
@@ -391,8 +545,8 @@ static TIMERS: [TimerSpec; 7] = [
 pub(super) static SPEC: LabSpec = LabSpec {
     id: "queue",
     title: "Message queue on a ring",
-    says: "Brokers on a consistent-hash ring store message queues, deliver each message at least once, and hand over \
-         data when they join or leave.",
+    says: "Brokers on a consistent-hash ring store message queues, deliver each message at least \
+           once, and hand over data when they join or leave.",
     setup: &SETUP,
     operations: &OPERATIONS,
     rules: &RULES,
@@ -408,7 +562,17 @@ pub(super) static SPEC: LabSpec = LabSpec {
         operations: &["produce", "consume"],
         ..lightcone_spec::ExerciseSettings::DEFAULT
     },
-    sorts: &["request", "routed", "answer", "copy", "stored", "mark", "fetch", "offer", "heartbeat"],
+    sorts: &[
+        "request",
+        "routed",
+        "answer",
+        "copy",
+        "stored",
+        "mark",
+        "fetch",
+        "offer",
+        "heartbeat",
+    ],
     diagram: DiagramStyle {
         compress_time: true,
         routine: &["heartbeat"],

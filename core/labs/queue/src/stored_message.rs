@@ -22,14 +22,17 @@ pub struct Receipt {
 }
 
 /// The phase of a message's life cycle. Only a redrive moves it back: see [`MessageStage`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, BorshSerialize, strum::IntoStaticStr)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, BorshSerialize, strum::IntoStaticStr,
+)]
 #[strum(const_into_str, serialize_all = "kebab-case")]
 pub enum MessagePhase {
     /// To be delivered, or delivered and not acknowledged.
     Live,
     /// In the dead-letter queue: delivered too often without an acknowledgement.
     Dead,
-    /// The body is deleted. The id remains as a tombstone, so that a stale copy cannot revive the message.
+    /// The body is deleted. The id remains as a tombstone, so that a stale copy cannot revive the
+    /// message.
     Acked,
 }
 
@@ -40,7 +43,8 @@ impl MessagePhase {
     }
 }
 
-/// How far a message has progressed. It only advances, so the newer of two copies is the one with the later stage.
+/// How far a message has progressed. It only advances, so the newer of two copies is the one with
+/// the later stage.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, BorshSerialize)]
 pub struct MessageStage {
     /// Compared first, so that no redrive revives an acknowledged message.
@@ -59,12 +63,17 @@ pub struct Schedule {
     pub priority: u8,
 }
 
-/// Leaves a default value out of the trace hash, so that an option does not affect runs that do not use it.
+/// Leaves a default value out of the trace hash, so that an option does not affect runs that do not
+/// use it.
 pub(crate) fn unless_default<T: BorshSerialize + Default + PartialEq>(
     value: &T,
     out: &mut impl borsh::io::Write,
 ) -> borsh::io::Result<()> {
-    if *value == T::default() { Ok(()) } else { value.serialize(out) }
+    if *value == T::default() {
+        Ok(())
+    } else {
+        value.serialize(out)
+    }
 }
 
 /// The last delivery of a message.
@@ -107,11 +116,15 @@ impl StoredMessage {
     }
 
     pub fn stage(&self) -> MessageStage {
-        MessageStage { acked: self.phase == MessagePhase::Acked, redriven_at: self.redriven_at, phase: self.phase }
+        MessageStage {
+            acked: self.phase == MessagePhase::Acked,
+            redriven_at: self.redriven_at,
+            phase: self.phase,
+        }
     }
 
-    /// Merges another copy into this one. The later stage wins, then the later delivery, so the order of merges does
-    /// not matter.
+    /// Merges another copy into this one. The later stage wins, then the later delivery, so the
+    /// order of merges does not matter.
     pub fn merge(&mut self, other: &StoredMessage) {
         if other.stage() > self.stage() {
             self.redriven_at = other.redriven_at;
@@ -127,6 +140,12 @@ impl StoredMessage {
 
     /// The tombstone left when the delivery `delivery` is acknowledged.
     pub fn to_tombstone(&self, delivery: Option<Delivery>) -> StoredMessage {
-        StoredMessage { phase: MessagePhase::Acked, body: None, last: delivery, redriven_at: 0, ..self.clone() }
+        StoredMessage {
+            phase: MessagePhase::Acked,
+            body: None,
+            last: delivery,
+            redriven_at: 0,
+            ..self.clone()
+        }
     }
 }

@@ -1,7 +1,7 @@
 //! Checks for the lab's rules. Each keeps its own state.
 //!
-//! The checks are incremental. They reconstruct logs from disk writes, and locks from the effects of applied entries.
-//! Log matching and leader completeness also run a periodic full check.
+//! The checks are incremental. They reconstruct logs from disk writes, and locks from the effects
+//! of applied entries. Log matching and leader completeness also run a periodic full check.
 
 mod client_view;
 mod elections;
@@ -20,11 +20,14 @@ use membership::{MembershipCheck, MembershipRule};
 
 /// Initial number of records between full checks.
 const FULL_CHECK_INTERVAL: RecordId = 1_000;
-/// Number of full checks before the interval starts doubling. Full checks get slower as the logs grow.
+/// Number of full checks before the interval starts doubling. Full checks get slower as the logs
+/// grow.
 const FULL_CHECKS_BEFORE_BACKOFF: RecordId = 16;
 
 fn is_full_check_due(id: RecordId) -> bool {
-    let doublings = (id / (FULL_CHECK_INTERVAL * FULL_CHECKS_BEFORE_BACKOFF)).checked_ilog2().map_or(0, |n| n + 1);
+    let doublings = (id / (FULL_CHECK_INTERVAL * FULL_CHECKS_BEFORE_BACKOFF))
+        .checked_ilog2()
+        .map_or(0, |n| n + 1);
     id.is_multiple_of(FULL_CHECK_INTERVAL << doublings)
 }
 
@@ -35,7 +38,10 @@ pub(super) fn rule_checks(ctx: &Ctx) -> Vec<RuleCheck<RaftLock>> {
         RuleCheck::new("leader-append-only", logs::LeaderAppendOnly::new(ctx)),
         RuleCheck::new("log-matching", logs::LogMatching::new(ctx)),
         RuleCheck::new("leader-completeness", logs::LeaderCompleteness::new(ctx)),
-        RuleCheck::new("state-machine-safety", SamePrefix::new(logs::applied_effects, logs::describe_mismatch)),
+        RuleCheck::new(
+            "state-machine-safety",
+            SamePrefix::new(logs::applied_effects, logs::describe_mismatch),
+        ),
         RuleCheck::new("one-vote", elections::OneVotePerTerm::default()),
         RuleCheck::new("term-monotonic", elections::TermMonotonic::new(servers)),
         RuleCheck::new("commit-current-term", logs::CommitCurrentTerm::new(ctx)),
@@ -50,15 +56,33 @@ pub(super) fn rule_checks(ctx: &Ctx) -> Vec<RuleCheck<RaftLock>> {
         RuleCheck::new("news", client_view::ClientsAgree::default()),
         RuleCheck::new("stuck", liveness::NotStuck),
         RuleCheck::new("no-orphan-lock", liveness::NoOrphanLock),
-        RuleCheck::new("majorities-overlap", MembershipCheck::new(MembershipRule::MajoritiesOverlap)),
-        RuleCheck::new("one-change", MembershipCheck::new(MembershipRule::OneChange)),
-        RuleCheck::new("change-current-term", MembershipCheck::new(MembershipRule::ChangeInCurrentTerm)),
-        RuleCheck::new("voter-caught-up", MembershipCheck::new(MembershipRule::VoterCaughtUp)),
-        RuleCheck::new("commit-quorum", MembershipCheck::new(MembershipRule::CommitQuorum)),
+        RuleCheck::new(
+            "majorities-overlap",
+            MembershipCheck::new(MembershipRule::MajoritiesOverlap),
+        ),
+        RuleCheck::new(
+            "one-change",
+            MembershipCheck::new(MembershipRule::OneChange),
+        ),
+        RuleCheck::new(
+            "change-current-term",
+            MembershipCheck::new(MembershipRule::ChangeInCurrentTerm),
+        ),
+        RuleCheck::new(
+            "voter-caught-up",
+            MembershipCheck::new(MembershipRule::VoterCaughtUp),
+        ),
+        RuleCheck::new(
+            "commit-quorum",
+            MembershipCheck::new(MembershipRule::CommitQuorum),
+        ),
     ]
 }
 
-fn persist_note<'a>(cx: &'a CheckContext<'_, RaftLock>, record: &Record) -> Option<&'a PersistNote> {
+fn persist_note<'a>(
+    cx: &'a CheckContext<'_, RaftLock>,
+    record: &Record,
+) -> Option<&'a PersistNote> {
     match cx.history.note(record) {
         Some(Note::Saved(saved)) => Some(saved),
         _ => None,
@@ -72,7 +96,10 @@ fn status_note<'a>(cx: &'a CheckContext<'_, RaftLock>, record: &Record) -> Optio
     }
 }
 
-fn applied_entry<'a>(cx: &'a CheckContext<'_, RaftLock>, record: &Record) -> Option<&'a AppliedEntry> {
+fn applied_entry<'a>(
+    cx: &'a CheckContext<'_, RaftLock>,
+    record: &Record,
+) -> Option<&'a AppliedEntry> {
     if record.kind != RecordKind::Deliver {
         return None;
     }
@@ -89,7 +116,11 @@ struct AppliedCursor {
 }
 
 impl AppliedCursor {
-    fn advance<'a>(&mut self, cx: &'a CheckContext<'_, RaftLock>, record: &Record) -> Option<&'a AppliedEntry> {
+    fn advance<'a>(
+        &mut self,
+        cx: &'a CheckContext<'_, RaftLock>,
+        record: &Record,
+    ) -> Option<&'a AppliedEntry> {
         let applied = applied_entry(cx, record)?;
         if applied.index <= self.index {
             return None;
@@ -100,5 +131,10 @@ impl AppliedCursor {
 }
 
 fn effect_text(ctx: &Ctx, effect: &LockEffect) -> String {
-    format!("{} {} {}", ctx.name(effect.client), effect.kind.name(), effect.resource)
+    format!(
+        "{} {} {}",
+        ctx.name(effect.client),
+        effect.kind.name(),
+        effect.resource
+    )
 }

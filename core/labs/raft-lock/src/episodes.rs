@@ -1,4 +1,5 @@
-//! Sorts records into elections, requests, catch-ups and other episodes. [`wording`] turns them into sentences.
+//! Sorts records into elections, requests, catch-ups and other episodes. [`wording`] turns them
+//! into sentences.
 
 mod cluster;
 mod elections;
@@ -11,7 +12,9 @@ use crate::{Config, Ctx, Message, Note, RaftLock, Role, Term};
 use cluster::{ActionEffect, CatchUp, ServerRequest};
 use elections::{Election, StepDown};
 use lightcone_protocol::CheckContext;
-use lightcone_protocol::episodes::{EpisodeId, EpisodeKind, EpisodeLog, EpisodeMap, Narrator, Wording};
+use lightcone_protocol::episodes::{
+    EpisodeId, EpisodeKind, EpisodeLog, EpisodeMap, Narrator, Wording,
+};
 use lightcone_trace::frame::Status;
 use lightcone_trace::{MessageId, NONE, NodeId, Record, RecordId, RecordKind};
 use requests::{ClientState, Operation};
@@ -53,7 +56,8 @@ pub(super) struct RaftNarrator {
     /// The latest election that could reach a majority, and the latest that was won.
     last_election: Option<EpisodeId>,
     last_win: Option<EpisodeId>,
-    /// The input of the current step, and the episode that its remaining effects go to instead of the input's.
+    /// The input of the current step, and the episode that its remaining effects go to instead of
+    /// the input's.
     input: RecordId,
     effects_owner: Option<EpisodeId>,
 }
@@ -106,12 +110,18 @@ impl RaftNarrator {
     /// The voters that can answer a server, including itself.
     fn reachable_voters(&self, log: &EpisodeLog, node: NodeId) -> u16 {
         let faults = log.faults();
-        let can_answer = |peer: &NodeId| faults.status(node) == Status::Up && faults.obstacle(*peer, node).is_none();
-        servers_in(self.server(node).config.all_voters()).filter(can_answer).fold(0, |mask, peer| mask | 1 << peer)
+        let can_answer = |peer: &NodeId| {
+            faults.status(node) == Status::Up && faults.obstacle(*peer, node).is_none()
+        };
+        servers_in(self.server(node).config.all_voters())
+            .filter(can_answer)
+            .fold(0, |mask, peer| mask | 1 << peer)
     }
 
     fn reaches_majority(&self, log: &EpisodeLog, node: NodeId) -> bool {
-        self.server(node).config.is_quorum(self.reachable_voters(log, node))
+        self.server(node)
+            .config
+            .is_quorum(self.reachable_voters(log, node))
     }
 }
 
@@ -129,7 +139,9 @@ impl<'b> Observer<'_, 'b> {
     }
 
     fn begins_episode(&self, id: RecordId) -> bool {
-        self.log.owner(id).is_some_and(|episode| self.first_of(episode) == id)
+        self.log
+            .owner(id)
+            .is_some_and(|episode| self.first_of(episode) == id)
     }
 
     /// Moves a record, unless it is the first of its episode, as an action is.
@@ -139,7 +151,8 @@ impl<'b> Observer<'_, 'b> {
         }
     }
 
-    /// Begins an episode at the step's input or, if that is needed elsewhere, at the current record.
+    /// Begins an episode at the step's input or, if that is needed elsewhere, at the current
+    /// record.
     fn begin_at_input(&mut self, kind: &'static EpisodeKind) -> EpisodeId {
         let input = self.state.input;
         let is_free = !self.begins_episode(input) && self.at(input).kind == RecordKind::Timeout;
@@ -154,16 +167,22 @@ impl<'b> Observer<'_, 'b> {
 
     /// Joins an episode to the latest action or election.
     fn join_latest_cause(&mut self, episode: EpisodeId) {
-        self.log.episode_mut(episode).joined_to = self.log.current_action().max(self.state.last_election);
+        self.log.episode_mut(episode).joined_to =
+            self.log.current_action().max(self.state.last_election);
     }
 
     /// For the receipt of a server's reply: the `send` record of the message that it answers.
     fn answered_send(&self, receipt: &Record) -> RecordId {
-        self.at(self.at(self.cx.history.trace.message(receipt.message).send).cause).cause
+        self.at(self
+            .at(self.cx.history.trace.message(receipt.message).send)
+            .cause)
+            .cause
     }
 
     fn observe(&mut self) {
-        use RecordKind::{Boot, Deliver, Drop, Persist, Receive, Request, Restart, Send, State, Timeout};
+        use RecordKind::{
+            Boot, Deliver, Drop, Persist, Receive, Request, Restart, Send, State, Timeout,
+        };
         let (record, history) = (self.record, &self.cx.history);
         match record.kind {
             Boot | Restart | Receive | Request | Timeout => {
@@ -174,7 +193,11 @@ impl<'b> Observer<'_, 'b> {
             }
             _ => {}
         }
-        if let Some(action) = self.log.current_action().filter(|&action| self.first_of(action) == self.id) {
+        if let Some(action) = self
+            .log
+            .current_action()
+            .filter(|&action| self.first_of(action) == self.id)
+        {
             self.on_action(action);
         }
         let note = history.note(record);
@@ -205,7 +228,15 @@ impl<'b> Observer<'_, 'b> {
         let route = self.cx.history.trace.message(self.record.message);
         let (from, to) = (route.from, route.to);
         match (self.record.kind, message) {
-            (Send, &Message::RequestVote { term, pre, transfer, .. }) => self.on_campaign(term, pre, transfer),
+            (
+                Send,
+                &Message::RequestVote {
+                    term,
+                    pre,
+                    transfer,
+                    ..
+                },
+            ) => self.on_campaign(term, pre, transfer),
             (_, Message::RequestVote { .. }) => self.on_vote_request(from, to, route.send, note),
             (Receive | Drop, &Message::Vote { term, granted, pre }) => {
                 self.on_vote(from, to, granted.then_some((term, pre)))
@@ -213,12 +244,16 @@ impl<'b> Observer<'_, 'b> {
             (Receive, Message::AppendEntries { .. } | Message::InstallSnapshot { .. }) => {
                 self.on_append(from, message, note)
             }
-            (Drop, Message::AppendEntries { entries, .. }) => self.on_lost_append(from, to, !entries.is_empty()),
+            (Drop, Message::AppendEntries { entries, .. }) => {
+                self.on_lost_append(from, to, !entries.is_empty())
+            }
             (Receive | Drop, Message::AppendReply { result: Ok(_), .. }) => self.on_replication(),
             (Receive | Drop, Message::TimeoutNow { .. }) => self.on_timeout_now(from),
             (Send, Message::Ask { serial, ask, .. }) => self.on_ask_sent(to, *serial, ask),
             (_, Message::Ask { serial, .. }) => self.on_ask(from, to, *serial),
-            (_, Message::Answer { serial, answer, .. }) => self.on_answer(to, *serial, answer, note),
+            (_, Message::Answer { serial, answer, .. }) => {
+                self.on_answer(to, *serial, answer, note)
+            }
             (_, Message::KeepAlive { .. }) => self.on_keep_alive(from),
             _ => {}
         }
@@ -227,19 +262,53 @@ impl<'b> Observer<'_, 'b> {
 
 impl Narrator<RaftLock> for RaftNarrator {
     fn observe(&mut self, cx: &Cx<'_>, id: RecordId, record: &Record, log: &mut EpisodeLog) {
-        Observer { state: self, cx, log, id, record }.observe();
+        Observer {
+            state: self,
+            cx,
+            log,
+            id,
+            record,
+        }
+        .observe();
     }
 
     fn describe(&self, cx: &Cx<'_>, log: &EpisodeLog, episode: EpisodeId) -> Wording {
-        Writer { state: self, cx, log }.describe(episode).unwrap_or_default()
+        Writer {
+            state: self,
+            cx,
+            log,
+        }
+        .describe(episode)
+        .unwrap_or_default()
     }
 
-    fn describe_repetition(&self, cx: &Cx<'_>, log: &EpisodeLog, episodes: &[EpisodeId]) -> Option<Wording> {
-        Writer { state: self, cx, log }.describe_repetition(episodes)
+    fn describe_repetition(
+        &self,
+        cx: &Cx<'_>,
+        log: &EpisodeLog,
+        episodes: &[EpisodeId],
+    ) -> Option<Wording> {
+        Writer {
+            state: self,
+            cx,
+            log,
+        }
+        .describe_repetition(episodes)
     }
 
-    fn describe_effect(&self, cx: &Cx<'_>, log: &EpisodeLog, action: EpisodeId, has_sequel: bool) -> Option<String> {
-        Writer { state: self, cx, log }.describe_effect(action, has_sequel)
+    fn describe_effect(
+        &self,
+        cx: &Cx<'_>,
+        log: &EpisodeLog,
+        action: EpisodeId,
+        has_sequel: bool,
+    ) -> Option<String> {
+        Writer {
+            state: self,
+            cx,
+            log,
+        }
+        .describe_effect(action, has_sequel)
     }
 
     fn name_message(&self, cx: &Cx<'_>, message: MessageId) -> Option<String> {
@@ -247,6 +316,11 @@ impl Narrator<RaftLock> for RaftNarrator {
     }
 
     fn outcome(&self, cx: &Cx<'_>, log: &EpisodeLog) -> String {
-        Writer { state: self, cx, log }.outcome()
+        Writer {
+            state: self,
+            cx,
+            log,
+        }
+        .outcome()
     }
 }

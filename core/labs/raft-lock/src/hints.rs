@@ -1,4 +1,5 @@
-//! Hints for the diagram: the paper's names for messages, and bands with each server's role and term.
+//! Hints for the diagram: the paper's names for messages, and bands with each server's role and
+//! term.
 
 mod lock_tracks;
 
@@ -7,8 +8,8 @@ use super::locks::committed::CommittedLocks;
 use super::locks::{Mode, Outcome};
 use super::note::{LockChange, Role};
 use super::{
-    AppliedEntry, ClientReply, ClientRequest, Command, Ctx, Index, Message, Note, RaftLock, Request, Term, labels,
-    setup,
+    AppliedEntry, ClientReply, ClientRequest, Command, Ctx, Index, Message, Note, RaftLock,
+    Request, Term, labels, setup,
 };
 use lightcone_base::format::capitalised;
 use lightcone_lab_common::labels::short_name;
@@ -44,9 +45,12 @@ struct Append {
 
 fn append_content(message: &Message) -> Option<(Term, Index, usize)> {
     match message {
-        Message::AppendEntries { term, prev_index, entries, .. } if !entries.is_empty() => {
-            Some((*term, *prev_index, entries.len()))
-        }
+        Message::AppendEntries {
+            term,
+            prev_index,
+            entries,
+            ..
+        } if !entries.is_empty() => Some((*term, *prev_index, entries.len())),
         _ => None,
     }
 }
@@ -66,18 +70,33 @@ pub(super) struct Hints {
     queued: BTreeMap<NodeId, (u32, u32)>,
     /// The last entries that were sent on each link, by sender and receiver.
     appends: BTreeMap<(NodeId, NodeId), Append>,
-    /// The locks that each client holds, and the one that it waits for. The flag is true for the shared mode.
+    /// The locks that each client holds, and the one that it waits for. The flag is true for the
+    /// shared mode.
     held: BTreeMap<NodeId, Vec<(Rc<str>, bool)>>,
     awaited: BTreeMap<NodeId, (Rc<str>, bool)>,
 }
 
 fn append_hint(message: &Message) -> MessageHint {
     let append = MessageHint::new(Hue::Green);
-    let Message::AppendEntries { prev_index, entries, .. } = message else { return append };
+    let Message::AppendEntries {
+        prev_index,
+        entries,
+        ..
+    } = message
+    else {
+        return append;
+    };
     let first = prev_index + 1;
     let indices = match entries.len() as Index {
-        0 => return append.saying(&["Heartbeat"]).faint().hidden_as("heartbeats"),
-        1 if matches!(*entries[0].command, Command::Noop) => return append.saying(&["AppendEntries", "Append"]),
+        0 => {
+            return append
+                .saying(&["Heartbeat"])
+                .faint()
+                .hidden_as("heartbeats");
+        }
+        1 if matches!(*entries[0].command, Command::Noop) => {
+            return append.saying(&["AppendEntries", "Append"]);
+        }
         1 => format!("entry {first}"),
         count => format!("entries {first}–{}", prev_index + count),
     };
@@ -111,37 +130,61 @@ fn answer_hint(ctx: &Ctx, answer: &ClientReply) -> MessageHint {
             MessageHint::new(Hue::Red).saying(&["aborted"])
         }
         ClientReply::Outcome(Outcome::Expired) => MessageHint::new(Hue::Red).saying(&["expired"]),
-        ClientReply::Outcome(Outcome::Registered) => MessageHint::new(Hue::Grey).saying(&["OK"]).faint(),
-        ClientReply::Outcome(outcome) => result.saying(&[&labels::outcome_name(*outcome).replace('-', " ")]),
-        ClientReply::Table(_) => result,
-        ClientReply::NotLeader(Some(leader)) => {
-            MessageHint::new(Hue::Grey).saying(&[&format!("ask {}", ctx.name(*leader))]).faint()
+        ClientReply::Outcome(Outcome::Registered) => {
+            MessageHint::new(Hue::Grey).saying(&["OK"]).faint()
         }
-        ClientReply::NotLeader(None) | ClientReply::NotVoter(_) => MessageHint::new(Hue::Grey).faint(),
+        ClientReply::Outcome(outcome) => {
+            result.saying(&[&labels::outcome_name(*outcome).replace('-', " ")])
+        }
+        ClientReply::Table(_) => result,
+        ClientReply::NotLeader(Some(leader)) => MessageHint::new(Hue::Grey)
+            .saying(&[&format!("ask {}", ctx.name(*leader))])
+            .faint(),
+        ClientReply::NotLeader(None) | ClientReply::NotVoter(_) => {
+            MessageHint::new(Hue::Grey).faint()
+        }
         ClientReply::Alive => MessageHint::new(Hue::Grey).faint().hidden_as("keep-alives"),
     }
 }
 
 fn message_hint(cx: &Cx<'_>, message: &Message) -> MessageHint {
     match message {
-        Message::RequestVote { pre: true, .. } => MessageHint::new(Hue::Purple).saying(&["PreVote"]),
+        Message::RequestVote { pre: true, .. } => {
+            MessageHint::new(Hue::Purple).saying(&["PreVote"])
+        }
         Message::RequestVote { .. } => MessageHint::new(Hue::Amber).saying(&["RequestVote"]),
-        Message::Vote { granted: true, pre: true, .. } => MessageHint::new(Hue::Teal).saying(&["Would vote", "Yes"]),
+        Message::Vote {
+            granted: true,
+            pre: true,
+            ..
+        } => MessageHint::new(Hue::Teal).saying(&["Would vote", "Yes"]),
         Message::Vote { granted: true, .. } => MessageHint::new(Hue::Blue).saying(&["Vote"]),
-        Message::Vote { granted: false, .. } => MessageHint::new(Hue::Red).saying(&["Refused", "No"]),
+        Message::Vote { granted: false, .. } => {
+            MessageHint::new(Hue::Red).saying(&["Refused", "No"])
+        }
         Message::AppendEntries { .. } => append_hint(message),
-        Message::AppendReply { term, result: Err(conflict), .. } if conflict.index == 0 => {
+        Message::AppendReply {
+            term,
+            result: Err(conflict),
+            ..
+        } if conflict.index == 0 => {
             MessageHint::new(Hue::Red).saying(&[&format!("No: term is {term}"), "No"])
         }
-        Message::AppendReply { result: Err(_), .. } => MessageHint::new(Hue::Red).saying(&["Rejected", "No"]),
+        Message::AppendReply { result: Err(_), .. } => {
+            MessageHint::new(Hue::Red).saying(&["Rejected", "No"])
+        }
         Message::AppendReply { .. } => {
             let ok = MessageHint::new(Hue::Grey).saying(&["OK"]).faint();
             match cx.trigger() {
-                Some((_, Message::AppendEntries { entries, .. })) if entries.is_empty() => ok.hidden_as("heartbeats"),
+                Some((_, Message::AppendEntries { entries, .. })) if entries.is_empty() => {
+                    ok.hidden_as("heartbeats")
+                }
                 _ => ok,
             }
         }
-        Message::InstallSnapshot { .. } => MessageHint::new(Hue::Teal).saying(&["InstallSnapshot", "Snapshot"]),
+        Message::InstallSnapshot { .. } => {
+            MessageHint::new(Hue::Teal).saying(&["InstallSnapshot", "Snapshot"])
+        }
         Message::TimeoutNow { .. } | Message::Removed(_) => MessageHint::new(Hue::Purple),
         Message::Ask { ask, .. } => request_hint(ask),
         Message::Answer { answer, .. } => answer_hint(cx.ctx, answer),
@@ -171,7 +214,9 @@ fn server_band(band: Band) -> BandHint {
         "candidate" => (Hue::Amber, word.as_str(), "C"),
         "precandidate" => (Hue::Purple, "Pre-candidate", "Pre"),
         "follower" if term == 0 => return BandHint::new(Hue::Grey, &["Follower"]),
-        "follower" => return BandHint::new(Hue::Grey, &[&format!("Follower, term {term}"), "Follower"]),
+        "follower" => {
+            return BandHint::new(Hue::Grey, &[&format!("Follower, term {term}"), "Follower"]);
+        }
         "learner" => return BandHint::new(Hue::Blue, &["Learner"]),
         _ => return BandHint::new(Hue::Grey, &[&word]),
     };
@@ -179,22 +224,27 @@ fn server_band(band: Band) -> BandHint {
 }
 
 impl Hints {
-    /// A client waits from its request until the final answer. Returns whether the record changes what it waits for.
+    /// A client waits from its request until the final answer. Returns whether the record changes
+    /// what it waits for.
     fn track_wait(&mut self, cx: &Cx<'_>) -> bool {
         let before = self.awaited.remove(&cx.record.node);
         let has_ended = matches!(cx.record.kind, RecordKind::Reply | RecordKind::Crash)
             || matches!(cx.note(), Some(Note::Believes(locks))
                 if matches!(locks.change, LockChange::Granted { .. } | LockChange::Released));
         let sent = cx.sent().find_map(|(_, message)| match message {
-            Message::Ask { ask: ClientRequest::Acquire(lock, mode), .. } => {
-                Some((Rc::clone(lock), *mode == Mode::Shared))
-            }
+            Message::Ask {
+                ask: ClientRequest::Acquire(lock, mode),
+                ..
+            } => Some((Rc::clone(lock), *mode == Mode::Shared)),
             _ => None,
         });
         // A client without a session cannot send its request yet.
-        let awaited = sent.or(before.clone().filter(|_| !has_ended)).or_else(|| requested_lock(cx));
+        let awaited = sent
+            .or(before.clone().filter(|_| !has_ended))
+            .or_else(|| requested_lock(cx));
         let has_changed = awaited != before;
-        self.awaited.extend(awaited.map(|lock| (cx.record.node, lock)));
+        self.awaited
+            .extend(awaited.map(|lock| (cx.record.node, lock)));
         has_changed
     }
 
@@ -203,7 +253,11 @@ impl Hints {
         let held = self.held.entry(client).or_default();
         match cx.note() {
             Some(Note::Believes(locks)) => {
-                *held = locks.held.iter().map(|(name, lock)| (Rc::clone(name), lock.mode == Mode::Shared)).collect()
+                *held = locks
+                    .held
+                    .iter()
+                    .map(|(name, lock)| (Rc::clone(name), lock.mode == Mode::Shared))
+                    .collect()
             }
             _ if cx.record.kind == RecordKind::Crash => held.clear(),
             _ if cx.changes_band || changes_wait => {}
@@ -211,33 +265,56 @@ impl Hints {
         }
         // Re-entering a lock is no wait, but upgrading it is.
         let awaited = self.awaited.get(&client).filter(|(lock, wants_shared)| {
-            !held.iter().any(|(name, is_shared)| name == lock && (*wants_shared || !is_shared))
+            !held
+                .iter()
+                .any(|(name, is_shared)| name == lock && (*wants_shared || !is_shared))
         });
         let awaited = awaited.map(|(name, is_shared)| (short_name(name), *is_shared));
-        let held: Vec<_> = held.iter().map(|(name, is_shared)| (short_name(name), *is_shared)).collect();
-        let band = lock_band(&held, awaited.as_ref().map(|(name, is_shared)| (name.as_str(), *is_shared)));
+        let held: Vec<_> = held
+            .iter()
+            .map(|(name, is_shared)| (short_name(name), *is_shared))
+            .collect();
+        let band = lock_band(
+            &held,
+            awaited
+                .as_ref()
+                .map(|(name, is_shared)| (name.as_str(), *is_shared)),
+        );
         hints.push(Hint::Band(client, self.false_belief_band(client).or(band)));
     }
 
     /// The band of a client that has not learnt yet that it has lost a lock.
     fn false_belief_band(&self, client: NodeId) -> Option<BandHint> {
-        let lost = self.held.get(&client)?.iter().filter(|(name, _)| !self.locks.holds(client, name));
+        let lost = self
+            .held
+            .get(&client)?
+            .iter()
+            .filter(|(name, _)| !self.locks.holds(client, name));
         let names: Vec<String> = lost.map(|(name, _)| short_name(name)).collect();
         let locks = match names.len() {
             0 => return None,
             1 | 2 => names.join(" and "),
             count => format!("{count} locks"),
         };
-        Some(BandHint::new(Hue::Red, &[&format!("Believes it holds {locks}"), "Believes"]))
+        Some(BandHint::new(
+            Hue::Red,
+            &[&format!("Believes it holds {locks}"), "Believes"],
+        ))
     }
 
-    /// Returns whether the record commits the entry. The first server to apply one is the leader that committed it.
+    /// Returns whether the record commits the entry. The first server to apply one is the leader
+    /// that committed it.
     fn track_commit(&mut self, cx: &Cx<'_>, applied: &AppliedEntry, hints: &mut Vec<Hint>) -> bool {
         let index_before = self.locks.index();
         if !self.locks.apply(&cx.ctx.setup.locks, applied) {
             return false;
         }
-        self.changed_locks.extend(applied.effects.iter().map(|effect| Rc::clone(&effect.resource)));
+        self.changed_locks.extend(
+            applied
+                .effects
+                .iter()
+                .map(|effect| Rc::clone(&effect.resource)),
+        );
         let mut clients: Vec<NodeId> = applied.effects.iter().map(|effect| effect.client).collect();
         // A broken protocol has replaced committed entries, so any lock may have changed.
         if applied.index <= index_before {
@@ -248,7 +325,9 @@ impl Hints {
         self.used_locks.extend(self.changed_locks.iter().cloned());
         clients.dedup();
         hints.extend(
-            clients.into_iter().filter_map(|client| Some(Hint::Band(client, Some(self.false_belief_band(client)?)))),
+            clients.into_iter().filter_map(|client| {
+                Some(Hint::Band(client, Some(self.false_belief_band(client)?)))
+            }),
         );
         true
     }
@@ -257,7 +336,12 @@ impl Hints {
         let node = cx.record.node;
         for (id, message) in cx.sent() {
             if let &Message::RequestVote { term, pre, .. } = message {
-                let fresh = Campaign { term, is_prevote: pre, voters: 1 << node, votes: 1 << node };
+                let fresh = Campaign {
+                    term,
+                    is_prevote: pre,
+                    voters: 1 << node,
+                    votes: 1 << node,
+                };
                 let campaign = self.campaigns.entry(node).or_insert(fresh);
                 if (campaign.term, campaign.is_prevote) != (term, pre) {
                     *campaign = fresh;
@@ -266,7 +350,10 @@ impl Hints {
             }
         }
         if let Some(&Message::Vote { term, granted, pre }) = cx.received() {
-            let open = self.campaigns.get_mut(&node).filter(|campaign| campaign.is_prevote == pre);
+            let open = self
+                .campaigns
+                .get_mut(&node)
+                .filter(|campaign| campaign.is_prevote == pre);
             match open {
                 Some(campaign) if granted && campaign.term == term => {
                     campaign.votes |= 1 << cx.history.trace.message(cx.record.message).from;
@@ -289,10 +376,15 @@ impl Hints {
     fn is_poll(&self, cx: &Cx<'_>, id: MessageId, message: &Message) -> bool {
         let route = cx.history.trace.message(id);
         let (client, request) = match *message {
-            Message::Ask { session, serial, .. } => (route.from, (session, serial)),
-            Message::Answer { session, serial, answer: ClientReply::Outcome(Outcome::Queued), .. } => {
-                (route.to, (session, serial))
-            }
+            Message::Ask {
+                session, serial, ..
+            } => (route.from, (session, serial)),
+            Message::Answer {
+                session,
+                serial,
+                answer: ClientReply::Outcome(Outcome::Queued),
+                ..
+            } => (route.to, (session, serial)),
             _ => return false,
         };
         self.queued.get(&client) == Some(&request)
@@ -300,13 +392,30 @@ impl Hints {
 
     /// Hides the repetitions of an append, unless they arrive.
     fn track_retries(&mut self, cx: &Cx<'_>, hints: &mut Vec<Hint>) {
-        let link = |id: MessageId| (cx.history.trace.message(id).from, cx.history.trace.message(id).to);
+        let link = |id: MessageId| {
+            (
+                cx.history.trace.message(id).from,
+                cx.history.trace.message(id).to,
+            )
+        };
         for (id, message) in cx.sent() {
-            let Some(content) = append_content(message) else { continue };
-            if self.appends.get(&link(id)).is_some_and(|last| last.content == content && !last.has_arrived) {
+            let Some(content) = append_content(message) else {
+                continue;
+            };
+            if self
+                .appends
+                .get(&link(id))
+                .is_some_and(|last| last.content == content && !last.has_arrived)
+            {
                 hints.push(Hint::Message(id, append_hint(message).hidden_as("retries")));
             } else {
-                self.appends.insert(link(id), Append { content, has_arrived: false });
+                self.appends.insert(
+                    link(id),
+                    Append {
+                        content,
+                        has_arrived: false,
+                    },
+                );
             }
         }
         if let Some(content) = cx.received().and_then(append_content) {
@@ -328,7 +437,9 @@ impl Hints {
                         self.batch = (cx.record.at_us, applied.index);
                     }
                     hints.push(Hint::Callout(match *applied.entry.command {
-                        Command::Expire { .. } => labels::command_text(cx.ctx, &applied.entry.command),
+                        Command::Expire { .. } => {
+                            labels::command_text(cx.ctx, &applied.entry.command)
+                        }
                         Command::Configure(config) => capitalised(&config.describe(cx.ctx)),
                         _ if !applied.cycles.is_empty() => "Deadlock".into(),
                         _ if self.batch.1 < applied.index => {
@@ -347,7 +458,9 @@ impl Hints {
                     "Timeout".into()
                 }));
             }
-            Some(Note::Believes(locks)) if matches!(locks.change, LockChange::LeaseExpired { .. }) => {
+            Some(Note::Believes(locks))
+                if matches!(locks.change, LockChange::LeaseExpired { .. }) =>
+            {
                 hints.push(Hint::Callout("Lease expires".into()));
             }
             _ => {}
@@ -357,12 +470,19 @@ impl Hints {
 
 impl DiagramHints<RaftLock> for Hints {
     fn for_run(&self, _ctx: &Ctx) -> RunHints {
-        RunHints { faint_meaning: "", ..RunHints::default() }
+        RunHints {
+            faint_meaning: "",
+            ..RunHints::default()
+        }
     }
 
     fn overview_group(&self, ctx: &Ctx) -> Option<LaneGroup> {
         let members = (0..ctx.setup.servers.count() as NodeId).collect();
-        Some(LaneGroup { name: "Lock manager", plural: "servers", members })
+        Some(LaneGroup {
+            name: "Lock manager",
+            plural: "servers",
+            members,
+        })
     }
 
     fn observe_tracks(&mut self, cx: &Cx<'_>, hints: &mut Vec<TrackHint>) {
@@ -374,14 +494,27 @@ impl DiagramHints<RaftLock> for Hints {
         for (id, message) in cx.sent() {
             let hint = message_hint(cx, message);
             let is_poll = self.is_poll(cx, id, message);
-            hints.push(Hint::Message(id, if is_poll { hint.faint().hidden_as("repeated requests") } else { hint }));
+            hints.push(Hint::Message(
+                id,
+                if is_poll {
+                    hint.faint().hidden_as("repeated requests")
+                } else {
+                    hint
+                },
+            ));
             // A rejection makes no sense without the heartbeat that it rejects.
-            if let (Message::AppendReply { result: Err(_), .. }, Some((heartbeat, _))) = (message, cx.trigger()) {
+            if let (Message::AppendReply { result: Err(_), .. }, Some((heartbeat, _))) =
+                (message, cx.trigger())
+            {
                 hints.push(Hint::Reveal(heartbeat));
             }
         }
-        if let Some(&Message::Answer { session, serial, answer: ClientReply::Outcome(Outcome::Queued), .. }) =
-            cx.received()
+        if let Some(&Message::Answer {
+            session,
+            serial,
+            answer: ClientReply::Outcome(Outcome::Queued),
+            ..
+        }) = cx.received()
         {
             self.queued.insert(cx.record.node, (session, serial));
         }

@@ -6,8 +6,8 @@ use super::log::Entry;
 use super::log::config::{Config, servers_in};
 use super::note::{HeldLocksNote, LockChange, SavedSnapshot};
 use super::{
-    AppendResult, AppliedEntry, ClientReply, ClientReplyNote, ClientRequest, Command, CommandId, Ctx, Index, Message,
-    Note, PersistNote, ServerReplyNote, SessionStatus, StatusNote, Term,
+    AppendResult, AppliedEntry, ClientReply, ClientReplyNote, ClientRequest, Command, CommandId,
+    Ctx, Index, Message, Note, PersistNote, ServerReplyNote, SessionStatus, StatusNote, Term,
 };
 use lightcone_base::json::{JsonObject, list, quote};
 use lightcone_lab_common::labels::short_name;
@@ -38,12 +38,23 @@ pub(super) fn servers_json(ctx: &Ctx, mask: u16) -> String {
 
 pub(super) fn config_json(ctx: &Ctx, config: Config) -> String {
     let mut object = JsonObject::new();
-    object.raw("voters", &servers_json(ctx, config.voters)).raw("old_voters", &servers_json(ctx, config.old_voters));
-    object.raw("learners", &servers_json(ctx, config.learners & !config.old_voters)).end()
+    object
+        .raw("voters", &servers_json(ctx, config.voters))
+        .raw("old_voters", &servers_json(ctx, config.old_voters));
+    object
+        .raw(
+            "learners",
+            &servers_json(ctx, config.learners & !config.old_voters),
+        )
+        .end()
 }
 
 fn index_term_pairs_json(pairs: impl IntoIterator<Item = (Index, Term)>) -> String {
-    list(pairs.into_iter().map(|(index, term)| format!("[{index},{term}]")))
+    list(
+        pairs
+            .into_iter()
+            .map(|(index, term)| format!("[{index},{term}]")),
+    )
 }
 
 /// A short description of a command.
@@ -51,11 +62,24 @@ pub(super) fn command_text(ctx: &Ctx, command: &Command) -> String {
     let name = |call: &CommandId| ctx.name(call.client).to_string();
     match command {
         Command::Noop => "no-op".into(),
-        Command::Register { client, session } => format!("{} opens session {session}", ctx.name(*client)),
-        Command::Acquire { call, resource, mode } => {
-            format!("{} acquires {} {}", name(call), short_name(resource), mode.name())
+        Command::Register { client, session } => {
+            format!("{} opens session {session}", ctx.name(*client))
         }
-        Command::Release { call, resource } => format!("{} releases {}", name(call), short_name(resource)),
+        Command::Acquire {
+            call,
+            resource,
+            mode,
+        } => {
+            format!(
+                "{} acquires {} {}",
+                name(call),
+                short_name(resource),
+                mode.name()
+            )
+        }
+        Command::Release { call, resource } => {
+            format!("{} releases {}", name(call), short_name(resource))
+        }
         Command::Expire { client, .. } => format!("{}'s lease expires", ctx.name(*client)),
         Command::Withdraw { call } => format!("{} has waited too long", name(call)),
         Command::Configure(config) => config.describe(ctx),
@@ -74,22 +98,36 @@ fn command_json(ctx: &Ctx, command: &Command) -> String {
     match command {
         Command::Noop => drop(object.text("op", "noop").is_empty()),
         Command::Register { client, session } => {
-            object.text("op", "register").text("client_id", ctx.name(*client)).int("session", *session);
+            object
+                .text("op", "register")
+                .text("client_id", ctx.name(*client))
+                .int("session", *session);
         }
-        Command::Acquire { call, resource, mode } => {
+        Command::Acquire {
+            call,
+            resource,
+            mode,
+        } => {
             write_command_id("acquire", call);
-            object.text("resource_id", resource).text("lock_type", mode.name());
+            object
+                .text("resource_id", resource)
+                .text("lock_type", mode.name());
         }
         Command::Release { call, resource } => {
             write_command_id("release", call);
             object.text("resource_id", resource);
         }
         Command::Expire { client, session } => {
-            object.text("op", "expire").text("client_id", ctx.name(*client)).int("session", *session);
+            object
+                .text("op", "expire")
+                .text("client_id", ctx.name(*client))
+                .int("session", *session);
         }
         Command::Withdraw { call } => write_command_id("withdraw", call),
         Command::Configure(config) => {
-            object.text("op", "configure").raw("configuration", &config_json(ctx, *config));
+            object
+                .text("op", "configure")
+                .raw("configuration", &config_json(ctx, *config));
         }
     }
     object.end()
@@ -97,13 +135,24 @@ fn command_json(ctx: &Ctx, command: &Command) -> String {
 
 fn effect_json(ctx: &Ctx, effect: &LockEffect) -> String {
     let mut object = JsonObject::new();
-    object.text("client_id", ctx.name(effect.client)).int("serial", effect.serial);
-    object.text("resource_id", &effect.resource).text("result", effect.kind.name());
-    object.text("lock_type", effect.mode.name()).raw("token", &token_json(effect.token)).end()
+    object
+        .text("client_id", ctx.name(effect.client))
+        .int("serial", effect.serial);
+    object
+        .text("resource_id", &effect.resource)
+        .text("result", effect.kind.name());
+    object
+        .text("lock_type", effect.mode.name())
+        .raw("token", &token_json(effect.token))
+        .end()
 }
 
 fn token_json(token: u32) -> String {
-    if token == 0 { "null".into() } else { token.to_string() }
+    if token == 0 {
+        "null".into()
+    } else {
+        token.to_string()
+    }
 }
 
 /// The lock table: holders and queue of each lock.
@@ -115,7 +164,10 @@ fn lock_table_json(ctx: &Ctx, locks: &LockTable) -> String {
             "holders",
             lock.holders.iter().map(|h| {
                 let mut object = JsonObject::new();
-                object.text("client_id", ctx.name(h.client)).text("lock_type", h.mode.name()).int("token", h.token);
+                object
+                    .text("client_id", ctx.name(h.client))
+                    .text("lock_type", h.mode.name())
+                    .int("token", h.token);
                 object.int("count", h.count).end()
             }),
         );
@@ -142,7 +194,11 @@ pub(super) fn message_kind(message: &Message) -> &'static str {
         Message::AppendEntries { entries, .. } if entries.is_empty() => "heartbeat",
         Message::AppendEntries { .. } | Message::InstallSnapshot { .. } => "append",
         Message::AppendReply { .. } => "append reply",
-        Message::KeepAlive { .. } | Message::Answer { answer: ClientReply::Alive, .. } => "keep alive",
+        Message::KeepAlive { .. }
+        | Message::Answer {
+            answer: ClientReply::Alive,
+            ..
+        } => "keep alive",
         Message::Ask { .. } | Message::Answer { .. } => "client",
     }
 }
@@ -150,28 +206,70 @@ pub(super) fn message_kind(message: &Message) -> &'static str {
 /// Label and `data` of a message.
 pub(super) fn describe_message(ctx: &Ctx, message: &Message, data: &mut JsonObject) -> String {
     match message {
-        Message::RequestVote { term, last_index, last_term, pre, transfer } => {
-            data.int("term", *term).int("last_log_index", *last_index).int("last_log_term", *last_term);
+        Message::RequestVote {
+            term,
+            last_index,
+            last_term,
+            pre,
+            transfer,
+        } => {
+            data.int("term", *term)
+                .int("last_log_index", *last_index)
+                .int("last_log_term", *last_term);
             data.bool("prevote", *pre).bool("transfer", *transfer);
-            format!("{} term {term}", if *pre { "PreVote" } else { "RequestVote" })
+            format!(
+                "{} term {term}",
+                if *pre { "PreVote" } else { "RequestVote" }
+            )
         }
         Message::Vote { term, granted, pre } => {
-            data.int("term", *term).bool("vote_granted", *granted).bool("prevote", *pre);
+            data.int("term", *term)
+                .bool("vote_granted", *granted)
+                .bool("prevote", *pre);
             let vote_kind = if *pre { "prevote" } else { "vote" };
-            format!("{} term {term}", if *granted { format!("{vote_kind} yes") } else { format!("{vote_kind} no") })
+            format!(
+                "{} term {term}",
+                if *granted {
+                    format!("{vote_kind} yes")
+                } else {
+                    format!("{vote_kind} no")
+                }
+            )
         }
-        Message::AppendEntries { term, prev_index, prev_term, entries, commit, round, suspects } => {
-            data.int("term", *term).int("prev_log_index", *prev_index).int("prev_log_term", *prev_term);
-            data.raw("entries", &index_term_pairs_json((prev_index + 1..).zip(entries.iter().map(|e| e.term))));
-            data.list("commands", entries.iter().map(|e| command_json(ctx, &e.command)));
+        Message::AppendEntries {
+            term,
+            prev_index,
+            prev_term,
+            entries,
+            commit,
+            round,
+            suspects,
+        } => {
+            data.int("term", *term)
+                .int("prev_log_index", *prev_index)
+                .int("prev_log_term", *prev_term);
+            data.raw(
+                "entries",
+                &index_term_pairs_json((prev_index + 1..).zip(entries.iter().map(|e| e.term))),
+            );
+            data.list(
+                "commands",
+                entries.iter().map(|e| command_json(ctx, &e.command)),
+            );
             data.int("leader_commit", *commit).int("round", *round);
             if *suspects > 0 {
                 data.raw("suspects", &servers_json(ctx, *suspects));
             }
             append_label(*term, *prev_index, entries)
         }
-        Message::AppendReply { term, result, round } => {
-            data.int("term", *term).bool("success", result.is_ok()).int("round", *round);
+        Message::AppendReply {
+            term,
+            result,
+            round,
+        } => {
+            data.int("term", *term)
+                .bool("success", result.is_ok())
+                .int("round", *round);
             match result {
                 Ok(matched) => {
                     data.int("match_index", *matched);
@@ -179,8 +277,11 @@ pub(super) fn describe_message(ctx: &Ctx, message: &Message, data: &mut JsonObje
                 }
                 Err(conflict) if conflict.index == 0 => format!("no: term is {term}"),
                 Err(conflict) => {
-                    let conflict_term = conflict.term.map_or_else(|| "null".into(), |t| t.to_string());
-                    data.int("conflict_index", conflict.index).raw("conflict_term", &conflict_term);
+                    let conflict_term = conflict
+                        .term
+                        .map_or_else(|| "null".into(), |t| t.to_string());
+                    data.int("conflict_index", conflict.index)
+                        .raw("conflict_term", &conflict_term);
                     match conflict.term {
                         None => format!("no: log ends at {}", conflict.index - 1),
                         Some(t) => format!("no: term {t} from {}", conflict.index),
@@ -188,16 +289,23 @@ pub(super) fn describe_message(ctx: &Ctx, message: &Message, data: &mut JsonObje
                 }
             }
         }
-        Message::InstallSnapshot { term, snapshot, round } => {
-            data.int("term", *term).int("last_included_index", snapshot.index);
-            data.int("last_included_term", snapshot.term).int("round", *round);
+        Message::InstallSnapshot {
+            term,
+            snapshot,
+            round,
+        } => {
+            data.int("term", *term)
+                .int("last_included_index", snapshot.index);
+            data.int("last_included_term", snapshot.term)
+                .int("round", *round);
             if let Some((_, config)) = snapshot.config {
                 data.raw("configuration", &config_json(ctx, config));
             }
             format!("InstallSnapshot to {}", snapshot.index)
         }
         Message::Removed(notice) => {
-            data.int("commit", notice.index).raw("voters", &servers_json(ctx, notice.voters));
+            data.int("commit", notice.index)
+                .raw("voters", &servers_json(ctx, notice.voters));
             "removed".into()
         }
         Message::TimeoutNow { term } => {
@@ -231,7 +339,12 @@ fn write_session_status(status: &SessionStatus, data: &mut JsonObject) {
 
 fn describe_client_message(ctx: &Ctx, message: &Message, data: &mut JsonObject) -> String {
     match message {
-        Message::Ask { session, serial, ask, .. } => {
+        Message::Ask {
+            session,
+            serial,
+            ask,
+            ..
+        } => {
             data.int("session", *session).int("serial", *serial);
             match ask {
                 ClientRequest::Register => {
@@ -239,7 +352,9 @@ fn describe_client_message(ctx: &Ctx, message: &Message, data: &mut JsonObject) 
                     format!("open session {session}")
                 }
                 ClientRequest::Acquire(resource, mode) => {
-                    data.text("ask", "acquire").text("resource_id", resource).text("lock_type", mode.name());
+                    data.text("ask", "acquire")
+                        .text("resource_id", resource)
+                        .text("lock_type", mode.name());
                     format!("acquire {} {}", short_name(resource), mode.name())
                 }
                 ClientRequest::Release(resource) => {
@@ -252,9 +367,16 @@ fn describe_client_message(ctx: &Ctx, message: &Message, data: &mut JsonObject) 
                 }
             }
         }
-        Message::Answer { session, serial, told: session_status, answer } => {
+        Message::Answer {
+            session,
+            serial,
+            told: session_status,
+            answer,
+        } => {
             data.int("session", *session).int("serial", *serial);
-            session_status.iter().for_each(|session_status| write_session_status(session_status, data));
+            session_status
+                .iter()
+                .for_each(|session_status| write_session_status(session_status, data));
             match answer {
                 ClientReply::Outcome(outcome) => {
                     data.text("result", outcome_name(*outcome));
@@ -275,11 +397,16 @@ fn describe_client_message(ctx: &Ctx, message: &Message, data: &mut JsonObject) 
                     format!("locks at {}", table.index)
                 }
                 ClientReply::NotLeader(leader) => {
-                    data.text("result", "not-leader").raw("leader", &node_json(ctx, *leader));
-                    leader.map_or_else(|| "not the leader".into(), |leader| format!("ask {}", ctx.name(leader)))
+                    data.text("result", "not-leader")
+                        .raw("leader", &node_json(ctx, *leader));
+                    leader.map_or_else(
+                        || "not the leader".into(),
+                        |leader| format!("ask {}", ctx.name(leader)),
+                    )
                 }
                 ClientReply::NotVoter(next) => {
-                    data.text("result", "not-voter").text("next", ctx.name(*next));
+                    data.text("result", "not-voter")
+                        .text("next", ctx.name(*next));
                     format!("try {}", ctx.name(*next))
                 }
                 ClientReply::Alive => {
@@ -287,7 +414,8 @@ fn describe_client_message(ctx: &Ctx, message: &Message, data: &mut JsonObject) 
                     "lease renewed".into()
                 }
                 ClientReply::Gone(tokens) => {
-                    data.text("result", "aborted").list("tokens", tokens.iter().map(u32::to_string));
+                    data.text("result", "aborted")
+                        .list("tokens", tokens.iter().map(u32::to_string));
                     "aborted".into()
                 }
             }
@@ -301,17 +429,26 @@ fn describe_client_message(ctx: &Ctx, message: &Message, data: &mut JsonObject) 
 }
 
 /// Writes a note's fields to `data`. Returns a label if the default one should be replaced.
-pub(super) fn describe_note(ctx: &Ctx, _kind: RecordKind, note: &Note, data: &mut JsonObject) -> Option<String> {
+pub(super) fn describe_note(
+    ctx: &Ctx,
+    _kind: RecordKind,
+    note: &Note,
+    data: &mut JsonObject,
+) -> Option<String> {
     match note {
         Note::Nothing | Note::Led { .. } => None,
         Note::ChangeDelayed | Note::HandsOver | Note::Retired | Note::NoElection => None,
         Note::Believes(held_locks) => self::describe_held_locks(held_locks, data),
         Note::Booted(booted) => {
-            data.int("term", booted.term).raw("voted_for", &node_json(ctx, booted.voted_for));
+            data.int("term", booted.term)
+                .raw("voted_for", &node_json(ctx, booted.voted_for));
             if let Some((index, term)) = booted.snapshot {
                 data.raw("snapshot", &snapshot_json(index, term));
             }
-            data.raw("entries", &index_term_pairs_json(booted.entries.iter().copied()));
+            data.raw(
+                "entries",
+                &index_term_pairs_json(booted.entries.iter().copied()),
+            );
             None
         }
         Note::Voted(voted) => {
@@ -337,10 +474,17 @@ pub(super) fn describe_note(ctx: &Ctx, _kind: RecordKind, note: &Note, data: &mu
 fn describe_held_locks(held_locks: &HeldLocksNote, data: &mut JsonObject) -> Option<String> {
     data.list(
         "believes",
-        held_locks.held.iter().map(|(resource, HeldLock { mode, token, .. })| {
-            let mut object = JsonObject::new();
-            object.text("resource_id", resource).text("lock_type", mode.name()).int("token", *token).end()
-        }),
+        held_locks
+            .held
+            .iter()
+            .map(|(resource, HeldLock { mode, token, .. })| {
+                let mut object = JsonObject::new();
+                object
+                    .text("resource_id", resource)
+                    .text("lock_type", mode.name())
+                    .int("token", *token)
+                    .end()
+            }),
     );
     matches!(held_locks.change, LockChange::LeaseExpired { .. }).then(|| "lease expired".into())
 }
@@ -349,9 +493,15 @@ fn write_append_result(result: &AppendResult, data: &mut JsonObject) {
     match result {
         AppendResult::StaleTerm { .. } => data.bool("accepted", false),
         AppendResult::Rejected { .. } => data.bool("accepted", false),
-        AppendResult::Accepted { new, dropped, commit } => {
-            data.bool("accepted", true).int("new", *new).int("dropped", *dropped).int("commit", *commit)
-        }
+        AppendResult::Accepted {
+            new,
+            dropped,
+            commit,
+        } => data
+            .bool("accepted", true)
+            .int("new", *new)
+            .int("dropped", *dropped)
+            .int("commit", *commit),
         AppendResult::Snapshot { needed, .. } => data.bool("accepted", *needed),
     };
 }
@@ -363,12 +513,29 @@ fn snapshot_json(index: Index, term: Term) -> String {
 
 fn describe_persist(ctx: &Ctx, saved: &PersistNote, data: &mut JsonObject) -> String {
     let term = saved.term.map_or_else(|| "null".into(), |t| t.to_string());
-    data.raw("term", &term).raw("voted_for", &node_json(ctx, saved.voted_for)).int("from", saved.from);
-    data.raw("entries", &index_term_pairs_json((saved.from..).zip(saved.entries.iter().map(|e| e.term))));
-    data.list("commands", saved.entries.iter().map(|e| command_json(ctx, &e.command)));
-    if let Some(SavedSnapshot { index, term, installed }) = saved.snapshot {
-        data.raw("snapshot", &snapshot_json(index, term)).bool("installed", installed);
-        return format!("snapshot to {index}{}", if installed { " installed" } else { "" });
+    data.raw("term", &term)
+        .raw("voted_for", &node_json(ctx, saved.voted_for))
+        .int("from", saved.from);
+    data.raw(
+        "entries",
+        &index_term_pairs_json((saved.from..).zip(saved.entries.iter().map(|e| e.term))),
+    );
+    data.list(
+        "commands",
+        saved.entries.iter().map(|e| command_json(ctx, &e.command)),
+    );
+    if let Some(SavedSnapshot {
+        index,
+        term,
+        installed,
+    }) = saved.snapshot
+    {
+        data.raw("snapshot", &snapshot_json(index, term))
+            .bool("installed", installed);
+        return format!(
+            "snapshot to {index}{}",
+            if installed { " installed" } else { "" }
+        );
     }
     match (saved.entries.len() as Index, saved.voted_for) {
         (0, Some(candidate)) => format!("term {term}, vote for {}", ctx.name(candidate)),
@@ -379,30 +546,51 @@ fn describe_persist(ctx: &Ctx, saved: &PersistNote, data: &mut JsonObject) -> St
 }
 
 fn describe_status(ctx: &Ctx, status: &StatusNote, data: &mut JsonObject) -> String {
-    data.text("role", status.role.name()).int("term", status.term).int("commit", status.commit);
+    data.text("role", status.role.name())
+        .int("term", status.term)
+        .int("commit", status.commit);
     data.raw("leader", &node_json(ctx, status.leader));
     data.list(
         "suspects",
         status.suspects.iter().map(|(node, since_us)| {
             let mut object = JsonObject::new();
-            object.text("node", ctx.name(*node)).raw("since_us", &since_us.to_string()).end()
+            object
+                .text("node", ctx.name(*node))
+                .raw("since_us", &since_us.to_string())
+                .end()
         }),
     );
-    let suspects: Vec<&str> = status.suspects.iter().map(|(node, _)| ctx.name(*node)).collect();
-    let tail = if suspects.is_empty() { String::new() } else { format!(", suspects {}", suspects.join(", ")) };
+    let suspects: Vec<&str> = status
+        .suspects
+        .iter()
+        .map(|(node, _)| ctx.name(*node))
+        .collect();
+    let tail = if suspects.is_empty() {
+        String::new()
+    } else {
+        format!(", suspects {}", suspects.join(", "))
+    };
     format!("{} in term {}{tail}", status.role.name(), status.term)
 }
 
 fn describe_applied_entry(ctx: &Ctx, applied: &AppliedEntry, data: &mut JsonObject) -> String {
-    data.int("index", applied.index).int("term", applied.entry.term);
+    data.int("index", applied.index)
+        .int("term", applied.entry.term);
     data.raw("command", &command_json(ctx, &applied.entry.command));
-    data.list("effects", applied.effects.iter().map(|e| effect_json(ctx, e)));
+    data.list(
+        "effects",
+        applied.effects.iter().map(|e| effect_json(ctx, e)),
+    );
     data.int("commit", applied.commit);
     if !applied.cycles.is_empty() {
         let names = |cycle: &Vec<NodeId>| list(cycle.iter().map(|c| quote(ctx.name(*c))));
         data.list("cycles", applied.cycles.iter().map(names));
     }
-    format!("{}: {}", applied.index, command_text(ctx, &applied.entry.command))
+    format!(
+        "{}: {}",
+        applied.index,
+        command_text(ctx, &applied.entry.command)
+    )
 }
 
 fn describe_client_reply(ctx: &Ctx, replied: &ClientReplyNote, data: &mut JsonObject) -> String {
@@ -415,15 +603,20 @@ fn describe_client_reply(ctx: &Ctx, replied: &ClientReplyNote, data: &mut JsonOb
         Job::Locks => "null".into(),
     };
     let client = replied.client;
-    data.raw("resource_id", &resource).text("client_id", ctx.name(client)).int("serial", replied.serial);
+    data.raw("resource_id", &resource)
+        .text("client_id", ctx.name(client))
+        .int("serial", replied.serial);
     data.int("session", replied.session);
     if let Some(table) = &replied.table {
-        data.text("result", "ok").raw("token", "null").int("index", table.index);
+        data.text("result", "ok")
+            .raw("token", "null")
+            .int("index", table.index);
         data.raw("locks", &lock_table_json(ctx, &table.machine));
         return format!("locks at {}", table.index);
     }
     let result = replied.outcome.map_or("unknown", outcome_name);
-    data.text("result", result).raw("token", &token_json(replied.token));
+    data.text("result", result)
+        .raw("token", &token_json(replied.token));
     if let Some(Outcome::Kept(left)) = replied.outcome {
         data.int("left", left);
     }
@@ -441,7 +634,11 @@ fn describe_server_reply(ctx: &Ctx, served: &ServerReplyNote, data: &mut JsonObj
             data.text("to", ctx.name(*to)).text("result", result);
             format!("transfer to {}: {result}", ctx.name(*to))
         }
-        ServerReplyNote::Members { result, config, leader } => {
+        ServerReplyNote::Members {
+            result,
+            config,
+            leader,
+        } => {
             data.text("result", result.name())
                 .raw("configuration", &config_json(ctx, *config))
                 .raw("leader", &node_json(ctx, *leader));

@@ -1,39 +1,53 @@
-//! A lock manager on Raft (Ongaro & Ousterhout 2014, "In Search of an Understandable Consensus Algorithm"). Section
-//! numbers refer to that paper; "thesis" is Ongaro's dissertation of the same year.
+//! A lock manager on Raft (Ongaro & Ousterhout 2014, "In Search of an Understandable Consensus
+//! Algorithm"). Section numbers refer to that paper; "thesis" is Ongaro's dissertation of the same
+//! year.
 //!
-//! **Terms and elections** (§5.2). Time is divided into numbered terms, each with at most one leader. A follower starts
-//! an election if it hears from no leader within a randomised timeout. Each server has one vote per term and persists
-//! it before replying. It votes only for a candidate whose log is at least as up-to-date as its own (§5.4.1), so the
-//! winner has all committed entries. With PreVote (thesis 9.6), a server asks whether it would win before it increments
-//! its term. With CheckQuorum (thesis 6.2, 4.2.3), a leader steps down if no majority responds, and a server that
-//! recently heard from a leader does not vote.
+//! **Terms and elections** (§5.2). Time is divided into numbered terms, each with at most one
+//! leader. A follower starts an election if it hears from no leader within a randomised timeout.
+//! Each server has one vote per term and persists it before replying. It votes only for a candidate
+//! whose log is at least as up-to-date as its own (§5.4.1), so the winner has all committed
+//! entries. With PreVote (thesis 9.6), a server asks whether it would win before it increments its
+//! term. With CheckQuorum (thesis 6.2, 4.2.3), a leader steps down if no majority responds, and a
+//! server that recently heard from a leader does not vote.
 //!
-//! **Replication** (§5.3). The leader appends a client's command to its log and sends it to all followers, with the
-//! index and term of the preceding entry. A follower with a different term at that index rejects the append and reports
-//! where that term begins. A follower truncates its log only at a conflicting entry, because the append may be stale.
-//! Once a majority has an entry of the leader's term, that entry and all earlier ones are committed. Entries of earlier
-//! terms are never committed by counting replicas (§5.4.2, Figure 8). Every server applies committed entries in order.
+//! **Replication** (§5.3). The leader appends a client's command to its log and sends it to all
+//! followers, with the index and term of the preceding entry. A follower with a different term at
+//! that index rejects the append and reports where that term begins. A follower truncates its log
+//! only at a conflicting entry, because the append may be stale. Once a majority has an entry of
+//! the leader's term, that entry and all earlier ones are committed. Entries of earlier terms are
+//! never committed by counting replicas (§5.4.2, Figure 8). Every server applies committed entries
+//! in order.
 //!
-//! **Snapshots** (§7) replace a prefix of the log. A follower that needs compacted entries gets the snapshot instead.
+//! **Snapshots** (§7) replace a prefix of the log. A follower that needs compacted entries gets the
+//! snapshot instead.
 //!
-//! **Reads** (thesis 6.4). The leader notes its commit index, confirms its leadership with a majority, and replies once
-//! it has applied that index.
+//! **Reads** (thesis 6.4). The leader notes its commit index, confirms its leadership with a
+//! majority, and replies once it has applied that index.
 //!
-//! **Leadership transfer** (thesis 3.10). The leader brings the target up to date and tells it to start an election.
+//! **Leadership transfer** (thesis 3.10). The leader brings the target up to date and tells it to
+//! start an election.
 //!
-//! **Membership changes** (§6, thesis chapter 4) are log entries. A server uses the latest configuration in its log,
-//! committed or not. The steps are in [`server::membership`]; [`server::removal`] goes beyond the thesis.
+//! **Membership changes** (§6, thesis chapter 4) are log entries. A server uses the latest
+//! configuration in its log, committed or not. The steps are in [`server::membership`];
+//! [`server::removal`] goes beyond the thesis.
 //!
-//! **Clients** (§8, thesis 6.3) have sessions and number their commands. A duplicate command has no effect and returns
-//! the current status of the original.
+//! **Clients** (§8, thesis 6.3) have sessions and number their commands. A duplicate command has no
+//! effect and returns the current status of the original.
 //!
 //! **The state machine** is in [`locks`], and deadlock detection in [`locks::deadlock`].
 //!
-//! **Leases.** When a client's lease expires on the leader's clock, the leader ends the session with a log entry. Like
-//! a read, a renewal requires the leader to confirm its leadership. A client whose keep-alive gets no reply tries
-//! another server. The lease expires first on the client, which counts from when it *sent* the acknowledged message
-//! (Gray & Cheriton 1989). Every reply lists the session's locks, so any single message may be lost.
-#![cfg_attr(not(test), deny(clippy::float_arithmetic, reason = "results must be the same on every platform"))]
+//! **Leases.** When a client's lease expires on the leader's clock, the leader ends the session
+//! with a log entry. Like a read, a renewal requires the leader to confirm its leadership. A client
+//! whose keep-alive gets no reply tries another server. The lease expires first on the client,
+//! which counts from when it *sent* the acknowledged message (Gray & Cheriton 1989). Every reply
+//! lists the session's locks, so any single message may be lost.
+#![cfg_attr(
+    not(test),
+    deny(
+        clippy::float_arithmetic,
+        reason = "results must be the same on every platform"
+    )
+)]
 
 mod checks;
 mod client;
@@ -61,9 +75,9 @@ use client::{Client, Job};
 use lightcone_base::json::JsonObject;
 use lightcone_protocol::episodes::Narrator;
 use lightcone_protocol::{
-    BandFn, Capabilities, Context, DiagramHints, DynamicRole, Extensions, Input, InvalidValue, LabFor, Meter, Out,
-    PastSearch, Presentation, ProcessInfo, ProcessView, Protocol, RuleCheck, ScriptProfile, Situation, TimingAdvice,
-    TracePrefix,
+    BandFn, Capabilities, Context, DiagramHints, DynamicRole, Extensions, Input, InvalidValue,
+    LabFor, Meter, Out, PastSearch, Presentation, ProcessInfo, ProcessView, Protocol, RuleCheck,
+    ScriptProfile, Situation, TimingAdvice, TracePrefix,
 };
 use lightcone_spec::{LabSpec, LinkSettings, Value, Values};
 use lightcone_trace::explanation::{Explanation, Question};
@@ -74,8 +88,8 @@ use log::config::Config;
 use log::{Conflict, Entry, Log};
 pub use note::Note;
 use note::{
-    AppendNote, AppendResult, AppliedEntry, BootNote, ClientReplyNote, PersistNote, Role, ServerReplyNote, StatusNote,
-    VoteNote, VoteReason,
+    AppendNote, AppendResult, AppliedEntry, BootNote, ClientReplyNote, PersistNote, Role,
+    ServerReplyNote, StatusNote, VoteNote, VoteReason,
 };
 use server::Server;
 pub use setup::Setup;
@@ -87,7 +101,10 @@ use std::rc::Rc;
 pub struct RaftLock;
 
 /// This lab's entry in the list of labs.
-pub static LAB: LabFor<RaftLock> = LabFor::with(Capabilities { history: true, ..Capabilities::NONE });
+pub static LAB: LabFor<RaftLock> = LabFor::with(Capabilities {
+    history: true,
+    ..Capabilities::NONE
+});
 
 #[cfg(test)]
 fn parse(text: &str) -> Result<lightcone_scenario::Scenario, lightcone_base::json::InputError> {
@@ -215,8 +232,15 @@ pub struct Write {
 
 #[derive(Clone, Debug)]
 enum DiskChange {
-    Server { term: Option<Term>, voted_for: Option<NodeId>, log: LogChange },
-    Client { session: u32, serial: u32 },
+    Server {
+        term: Option<Term>,
+        voted_for: Option<NodeId>,
+        log: LogChange,
+    },
+    Client {
+        session: u32,
+        serial: u32,
+    },
 }
 
 #[derive(Clone, Debug)]
@@ -313,7 +337,8 @@ pub enum Message {
 pub struct SessionStatus {
     /// Log index this answer reflects; ignore answers with a lower one.
     index: Index,
-    /// Send time, on the client's clock, of the last message for which this leader renewed the lease.
+    /// Send time, on the client's clock, of the last message for which this leader renewed the
+    /// lease.
     renewed_us: Option<u64>,
     /// Token and acquisition count of each lock held. `None` if withheld (broken on purpose).
     held_locks: Option<Rc<[(u32, u32)]>>,
@@ -401,7 +426,12 @@ impl Protocol for RaftLock {
         setup::processes(setup)
     }
 
-    fn request(ctx: &Ctx, node: NodeId, operation: &str, args: Values<'_>) -> Result<Request, InvalidValue> {
+    fn request(
+        ctx: &Ctx,
+        node: NodeId,
+        operation: &str,
+        args: Values<'_>,
+    ) -> Result<Request, InvalidValue> {
         setup::parse_request(ctx, node, operation, args)
     }
 
@@ -412,8 +442,14 @@ impl Protocol for RaftLock {
     fn write(disk: &mut Disk, write: Write) {
         disk.metrics = write.metrics;
         match write.change {
-            DiskChange::Client { session, serial } => (disk.session, disk.serial) = (session, serial),
-            DiskChange::Server { term, voted_for, log } => {
+            DiskChange::Client { session, serial } => {
+                (disk.session, disk.serial) = (session, serial)
+            }
+            DiskChange::Server {
+                term,
+                voted_for,
+                log,
+            } => {
                 disk.term = term.unwrap_or(disk.term);
                 disk.voted_for = voted_for;
                 disk.write_log(log);
@@ -429,7 +465,14 @@ impl Protocol for RaftLock {
         })
     }
 
-    fn step(ctx: &Ctx, me: NodeId, state: &mut State, _disk: &Disk, input: Input<'_, Self>, out: &mut Effects) {
+    fn step(
+        ctx: &Ctx,
+        me: NodeId,
+        state: &mut State,
+        _disk: &Disk,
+        input: Input<'_, Self>,
+        out: &mut Effects,
+    ) {
         match &mut state.0 {
             Process::Server(server) => server::step(ctx, me, server, input, out),
             Process::Client(client) => client::step(ctx, me, client, input, out),
@@ -456,14 +499,21 @@ impl Protocol for RaftLock {
 }
 
 fn is_progress(timer: Timer) -> bool {
-    matches!(timer, Timer::Transfer | Timer::Hold | Timer::CatchUp | Timer::Lease)
+    matches!(
+        timer,
+        Timer::Transfer | Timer::Hold | Timer::CatchUp | Timer::Lease
+    )
 }
 
 fn ballot(message: &Message) -> Option<Ballot> {
     match message {
         // PreVotes do not count as ballots.
         Message::RequestVote { pre: false, .. } => Some(Ballot::Stands),
-        Message::Vote { granted, pre: false, .. } => Some(if *granted { Ballot::Yes } else { Ballot::No }),
+        Message::Vote {
+            granted,
+            pre: false,
+            ..
+        } => Some(if *granted { Ballot::Yes } else { Ballot::No }),
         _ => None,
     }
 }
@@ -471,9 +521,18 @@ fn ballot(message: &Message) -> Option<Ballot> {
 impl Presentation for RaftLock {
     const SCRIPT_PROFILE: ScriptProfile = script::PROFILE;
 
-    const EXTENSIONS: Extensions<Self> = Extensions { ballot, is_progress, ..Extensions::NONE };
+    const EXTENSIONS: Extensions<Self> = Extensions {
+        ballot,
+        is_progress,
+        ..Extensions::NONE
+    };
 
-    fn random_argument(ctx: &Ctx, _operation: &'static str, param: &'static str, bits: u64) -> Option<Value> {
+    fn random_argument(
+        ctx: &Ctx,
+        _operation: &'static str,
+        param: &'static str,
+        bits: u64,
+    ) -> Option<Value> {
         setup::random_argument(ctx, param, bits)
     }
 
@@ -493,15 +552,33 @@ impl Presentation for RaftLock {
         script::message_payloads(message)
     }
 
-    fn processes_in_role(_ctx: &Ctx, processes: &[ProcessView<'_, Self>], role: DynamicRole) -> Vec<NodeId> {
-        (0..).zip(processes).filter(|(_, process)| script::has_role(process, role)).map(|(node, _)| node).collect()
+    fn processes_in_role(
+        _ctx: &Ctx,
+        processes: &[ProcessView<'_, Self>],
+        role: DynamicRole,
+    ) -> Vec<NodeId> {
+        (0..)
+            .zip(processes)
+            .filter(|(_, process)| script::has_role(process, role))
+            .map(|(node, _)| node)
+            .collect()
     }
 
-    fn describe_note(ctx: &Ctx, kind: RecordKind, note: &Note, data: &mut JsonObject) -> Option<String> {
+    fn describe_note(
+        ctx: &Ctx,
+        kind: RecordKind,
+        note: &Note,
+        data: &mut JsonObject,
+    ) -> Option<String> {
         labels::describe_note(ctx, kind, note, data)
     }
 
-    fn rule_for_event(ctx: &Ctx, _kind: RecordKind, node: NodeId, note: &Note) -> Option<(String, &'static str)> {
+    fn rule_for_event(
+        ctx: &Ctx,
+        _kind: RecordKind,
+        node: NodeId,
+        note: &Note,
+    ) -> Option<(String, &'static str)> {
         reasons::rule_for_event(ctx, node, note)
     }
 
@@ -553,7 +630,9 @@ impl Presentation for RaftLock {
 
     fn setup_warnings(ctx: &Ctx) -> Vec<String> {
         let voters = Log::default().config_at(ctx, 0).voters.count_ones() as usize;
-        setup::initial_state::impossible_election(&ctx.setup.initial_states[..voters]).into_iter().collect()
+        setup::initial_state::impossible_election(&ctx.setup.initial_states[..voters])
+            .into_iter()
+            .collect()
     }
 
     fn timing_advice(ctx: &Ctx, link: LinkSettings) -> Option<TimingAdvice> {
@@ -574,7 +653,13 @@ impl Presentation for RaftLock {
         Some(Box::new(meter::ClusterMeter::new(&ctx.setup)))
     }
 
-    lightcone_protocol::former_hooks!(rule_for_event, explain_event, explain_panel_item, timing_advice, checks);
+    lightcone_protocol::former_hooks!(
+        rule_for_event,
+        explain_event,
+        explain_panel_item,
+        timing_advice,
+        checks
+    );
 }
 
 impl Disk {
@@ -592,7 +677,8 @@ impl Disk {
                 self.snapshot = Some(snapshot);
             }
             LogChange::Installed(snapshot) => {
-                self.log.install(snapshot.index, snapshot.term, snapshot.config);
+                self.log
+                    .install(snapshot.index, snapshot.term, snapshot.config);
                 self.snapshot = Some(snapshot);
             }
         }

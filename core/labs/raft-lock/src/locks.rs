@@ -1,9 +1,11 @@
-//! The state machine: locks on named resources. It is deterministic, so all servers reach the same state.
+//! The state machine: locks on named resources. It is deterministic, so all servers reach the same
+//! state.
 //!
-//! Each resource has holders and a FIFO queue. A request is granted when it is first in the queue and compatible with
-//! the holders, so a shared request waits behind a queued exclusive one. An upgrade from shared to exclusive goes to
-//! the front. A transaction starts when a client that neither holds nor awaits a lock requests one. The index of that
-//! entry is the transaction's age: lower means older.
+//! Each resource has holders and a FIFO queue. A request is granted when it is first in the queue
+//! and compatible with the holders, so a shared request waits behind a queued exclusive one. An
+//! upgrade from shared to exclusive goes to the front. A transaction starts when a client that
+//! neither holds nor awaits a lock requests one. The index of that entry is the transaction's age:
+//! lower means older.
 
 pub(super) mod committed;
 pub(super) mod deadlock;
@@ -16,7 +18,9 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::rc::Rc;
 
 /// How a lock is held.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, BorshSerialize, strum::IntoStaticStr)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, BorshSerialize, strum::IntoStaticStr,
+)]
 #[strum(const_into_str, serialize_all = "kebab-case")]
 pub enum Mode {
     Shared,
@@ -142,11 +146,21 @@ impl Resource {
 
     /// The queue position for a new request. Upgrades go ahead of other requests.
     fn queue_position(&self, upgrade: bool) -> usize {
-        if upgrade { self.queue.iter().take_while(|w| w.upgrade).count() } else { self.queue.len() }
+        if upgrade {
+            self.queue.iter().take_while(|w| w.upgrade).count()
+        } else {
+            self.queue.len()
+        }
     }
 
-    /// The clients that block a request at queue position `position`: incompatible holders and earlier waiters.
-    pub(super) fn blockers(&self, position: usize, client: NodeId, mode: Mode) -> impl Iterator<Item = NodeId> {
+    /// The clients that block a request at queue position `position`: incompatible holders and
+    /// earlier waiters.
+    pub(super) fn blockers(
+        &self,
+        position: usize,
+        client: NodeId,
+        mode: Mode,
+    ) -> impl Iterator<Item = NodeId> {
         let holders = self.holders.iter().map(|h| (h.client, h.mode));
         let earlier = self.queue.iter().take(position).map(|w| (w.client, w.mode));
         holders
@@ -156,7 +170,9 @@ impl Resource {
     }
 
     fn can_grant_head(&self) -> bool {
-        self.queue.front().is_some_and(|w| self.blockers(0, w.client, w.mode).next().is_none())
+        self.queue
+            .front()
+            .is_some_and(|w| self.blockers(0, w.client, w.mode).next().is_none())
     }
 }
 
@@ -204,7 +220,8 @@ pub(super) struct LockTable {
     pub(super) deadlocks: u32,
     /// Number of transactions aborted.
     pub(super) aborts: u32,
-    /// The latest deadlock, saved for display because the entry that creates a cycle also breaks it.
+    /// The latest deadlock, saved for display because the entry that creates a cycle also breaks
+    /// it.
     pub(super) last_deadlock: Option<Rc<Deadlock>>,
 }
 
@@ -223,24 +240,43 @@ pub(super) struct Deadlock {
 
 impl LockTable {
     /// Applies the command at an index.
-    pub(super) fn apply(&mut self, rules: &LockSettings, index: Index, command: &Command) -> ApplyResult {
+    pub(super) fn apply(
+        &mut self,
+        rules: &LockSettings,
+        index: Index,
+        command: &Command,
+    ) -> ApplyResult {
         let mut result = ApplyResult::default();
         match command {
             Command::Noop | Command::Configure(_) => {}
             Command::Register { client, session } => self.register(*client, *session, &mut result),
             Command::Expire { client, session } => {
-                if self.sessions.get(client).is_some_and(|s| s.number == *session && !s.ended) {
-                    self.remove_claims(*client, LockEffectKind::Expired, Outcome::Expired, &mut result);
+                if self
+                    .sessions
+                    .get(client)
+                    .is_some_and(|s| s.number == *session && !s.ended)
+                {
+                    self.remove_claims(
+                        *client,
+                        LockEffectKind::Expired,
+                        Outcome::Expired,
+                        &mut result,
+                    );
                     self.session_entry(*client, *session).ended = true;
                 }
             }
             Command::Withdraw { call } => {
-                let is_queued = |s: &Session| s.serial == call.serial && s.outcome == Outcome::Queued;
+                let is_queued =
+                    |s: &Session| s.serial == call.serial && s.outcome == Outcome::Queued;
                 if self.sessions.get(&call.client).is_some_and(is_queued) {
                     self.abort(call.client, &mut result);
                 }
             }
-            Command::Acquire { call, resource, mode } => {
+            Command::Acquire {
+                call,
+                resource,
+                mode,
+            } => {
                 if self.should_execute(rules, call, &mut result) {
                     let outcome = self.acquire(rules, index, call, resource, *mode, &mut result);
                     self.record_outcome(call, outcome, &mut result);
@@ -258,9 +294,18 @@ impl LockTable {
 
     /// Token and acquisition count of each lock that a session holds, sorted by lock name.
     pub(super) fn held_tokens(&self, client: NodeId, session: u32) -> Vec<(u32, u32)> {
-        let record = self.sessions.get(&client).filter(|record| record.number == session && !record.ended);
-        let locks = record.into_iter().flat_map(|record| &record.claims).filter_map(|name| self.resources.get(name));
-        locks.filter_map(|lock| lock.holder(client)).map(|holder| (holder.token, holder.count)).collect()
+        let record = self
+            .sessions
+            .get(&client)
+            .filter(|record| record.number == session && !record.ended);
+        let locks = record
+            .into_iter()
+            .flat_map(|record| &record.claims)
+            .filter_map(|name| self.resources.get(name));
+        locks
+            .filter_map(|lock| lock.holder(client))
+            .map(|holder| (holder.token, holder.count))
+            .collect()
     }
 
     fn session_entry(&mut self, client: NodeId, session: u32) -> &mut Session {
@@ -283,24 +328,44 @@ impl LockTable {
             (record.number, record.ended) = (session, false);
         }
         let record = self.session_entry(client, session);
-        let outcome = if record.number == session && !record.ended { Outcome::Registered } else { Outcome::Expired };
-        result.reply = Some(CommandReply { client, serial: 0, outcome });
+        let outcome = if record.number == session && !record.ended {
+            Outcome::Registered
+        } else {
+            Outcome::Expired
+        };
+        result.reply = Some(CommandReply {
+            client,
+            serial: 0,
+            outcome,
+        });
     }
 
     /// Whether a command should take effect: its session is open and it is not a duplicate (§8).
-    fn should_execute(&mut self, rules: &LockSettings, call: &CommandId, result: &mut ApplyResult) -> bool {
+    fn should_execute(
+        &mut self,
+        rules: &LockSettings,
+        call: &CommandId,
+        result: &mut ApplyResult,
+    ) -> bool {
         let record = self.session_entry(call.client, call.session);
         if record.number != call.session || record.ended {
             // A client that has moved to another session no longer needs a reply.
             if record.number == call.session {
-                result.reply =
-                    Some(CommandReply { client: call.client, serial: call.serial, outcome: Outcome::Expired });
+                result.reply = Some(CommandReply {
+                    client: call.client,
+                    serial: call.serial,
+                    outcome: Outcome::Expired,
+                });
             }
             return false;
         }
         if record.serial >= call.serial && !rules.no_dedupe {
             if record.serial == call.serial {
-                result.reply = Some(CommandReply { client: call.client, serial: call.serial, outcome: record.outcome });
+                result.reply = Some(CommandReply {
+                    client: call.client,
+                    serial: call.serial,
+                    outcome: record.outcome,
+                });
             }
             return false;
         }
@@ -313,7 +378,11 @@ impl LockTable {
         if record.serial == call.serial {
             record.outcome = outcome;
         }
-        result.reply = Some(CommandReply { client: call.client, serial: call.serial, outcome });
+        result.reply = Some(CommandReply {
+            client: call.client,
+            serial: call.serial,
+            outcome,
+        });
     }
 
     fn acquire(
@@ -342,28 +411,59 @@ impl LockTable {
         let age = *record.transaction_start.get_or_insert(index);
         record.claims.insert(Rc::clone(resource));
         record.outcome = Outcome::Queued;
-        if rules.policy == DeadlockPolicy::WaitDie && blockers.iter().any(|other| self.age(*other) < age) {
+        if rules.policy == DeadlockPolicy::WaitDie
+            && blockers.iter().any(|other| self.age(*other) < age)
+        {
             let (client, serial) = (call.client, call.serial);
             let resource = Rc::clone(resource);
-            result.effects.push(LockEffect { client, serial, resource, kind: LockEffectKind::Aborted, mode, token: 0 });
+            result.effects.push(LockEffect {
+                client,
+                serial,
+                resource,
+                kind: LockEffectKind::Aborted,
+                mode,
+                token: 0,
+            });
             self.abort(call.client, result);
             return Outcome::Aborted;
         }
         // Enqueue before wounding, so that the freed locks do not go to requests behind this one.
         let lock = self.resources.entry(Rc::clone(resource)).or_default();
-        lock.queue.insert(position, Waiter { client: call.client, serial: call.serial, mode, upgrade });
+        lock.queue.insert(
+            position,
+            Waiter {
+                client: call.client,
+                serial: call.serial,
+                mode,
+                upgrade,
+            },
+        );
         if rules.policy == DeadlockPolicy::WoundWait {
-            let younger: Vec<NodeId> = blockers.iter().copied().filter(|other| self.age(*other) > age).collect();
+            let younger: Vec<NodeId> = blockers
+                .iter()
+                .copied()
+                .filter(|other| self.age(*other) > age)
+                .collect();
             for other in younger {
                 self.abort(other, result);
             }
         }
         self.grant_waiters(resource, result);
-        let is_queued = self.resources.get(resource).is_some_and(|l| l.queue.iter().any(|w| w.client == call.client));
+        let is_queued = self
+            .resources
+            .get(resource)
+            .is_some_and(|l| l.queue.iter().any(|w| w.client == call.client));
         if is_queued {
             let (client, serial) = (call.client, call.serial);
             let resource = Rc::clone(resource);
-            result.effects.push(LockEffect { client, serial, resource, kind: LockEffectKind::Queued, mode, token: 0 });
+            result.effects.push(LockEffect {
+                client,
+                serial,
+                resource,
+                kind: LockEffectKind::Queued,
+                mode,
+                token: 0,
+            });
         }
         if is_queued && rules.policy == DeadlockPolicy::Detect {
             self.break_cycles(rules, index, call.client, result);
@@ -371,28 +471,55 @@ impl LockTable {
         self.sessions[&call.client].outcome
     }
 
-    /// The index at which a client's transaction started. A client without one counts as the youngest.
+    /// The index at which a client's transaction started. A client without one counts as the
+    /// youngest.
     pub(super) fn age(&self, client: NodeId) -> Index {
-        self.sessions.get(&client).and_then(|s| s.transaction_start).unwrap_or(Index::MAX)
+        self.sessions
+            .get(&client)
+            .and_then(|s| s.transaction_start)
+            .unwrap_or(Index::MAX)
     }
 
     pub(super) fn ages(&self) -> BTreeMap<NodeId, Index> {
-        self.sessions.iter().filter_map(|(client, s)| s.transaction_start.map(|age| (*client, age))).collect()
+        self.sessions
+            .iter()
+            .filter_map(|(client, s)| s.transaction_start.map(|age| (*client, age)))
+            .collect()
     }
 
     /// Aborts the youngest member of each cycle until no cycle is left.
-    fn break_cycles(&mut self, rules: &LockSettings, index: Index, newest_waiter: NodeId, result: &mut ApplyResult) {
-        while let Some(mut cycle) =
-            deadlock::find_cycle(&deadlock::wait_for_graph(self, rules.holders_only_graph), newest_waiter)
-        {
-            let mut victim =
-                *cycle.iter().max_by_key(|c| self.age(**c)).expect("a cycle in the wait-for graph is never empty");
+    fn break_cycles(
+        &mut self,
+        rules: &LockSettings,
+        index: Index,
+        newest_waiter: NodeId,
+        result: &mut ApplyResult,
+    ) {
+        while let Some(mut cycle) = deadlock::find_cycle(
+            &deadlock::wait_for_graph(self, rules.holders_only_graph),
+            newest_waiter,
+        ) {
+            let mut victim = *cycle
+                .iter()
+                .max_by_key(|c| self.age(**c))
+                .expect("a cycle in the wait-for graph is never empty");
             if rules.victim_outside_cycle {
-                let in_transaction = self.sessions.iter().filter(|(_, s)| s.transaction_start.is_some());
-                victim = in_transaction.max_by_key(|(_, s)| s.transaction_start).map_or(victim, |(client, _)| *client);
+                let in_transaction = self
+                    .sessions
+                    .iter()
+                    .filter(|(_, s)| s.transaction_start.is_some());
+                victim = in_transaction
+                    .max_by_key(|(_, s)| s.transaction_start)
+                    .map_or(victim, |(client, _)| *client);
             }
             let (members, edges, ages) = (cycle.clone(), deadlock::wait_edges(self), self.ages());
-            self.last_deadlock = Some(Rc::new(Deadlock { index, victim, members, edges, ages }));
+            self.last_deadlock = Some(Rc::new(Deadlock {
+                index,
+                victim,
+                members,
+                edges,
+                ages,
+            }));
             cycle.retain(|c| *c != victim);
             cycle.insert(0, victim);
             result.cycles.push(cycle);
@@ -413,8 +540,12 @@ impl LockTable {
         resource: &Rc<str>,
         result: &mut ApplyResult,
     ) -> Outcome {
-        let Some(lock) = self.resources.get_mut(resource) else { return Outcome::NotHeld };
-        let Some(position) = lock.holders.iter().position(|h| h.client == call.client) else { return Outcome::NotHeld };
+        let Some(lock) = self.resources.get_mut(resource) else {
+            return Outcome::NotHeld;
+        };
+        let Some(position) = lock.holders.iter().position(|h| h.client == call.client) else {
+            return Outcome::NotHeld;
+        };
         if rules.counted_release && lock.holders[position].count > 1 {
             lock.holders[position].count -= 1;
             return Outcome::Kept(lock.holders[position].count);
@@ -424,7 +555,14 @@ impl LockTable {
         // Releasing a lock also cancels a pending upgrade.
         lock.queue.retain(|w| w.client != client);
         let kind = LockEffectKind::Released;
-        result.effects.push(LockEffect { client, serial, resource: Rc::clone(resource), kind, mode, token });
+        result.effects.push(LockEffect {
+            client,
+            serial,
+            resource: Rc::clone(resource),
+            kind,
+            mode,
+            token,
+        });
         let record = self.session_entry(client, call.session);
         record.claims.remove(resource);
         if record.claims.is_empty() {
@@ -435,18 +573,41 @@ impl LockTable {
     }
 
     /// Removes all of a client's locks and queued requests.
-    fn remove_claims(&mut self, client: NodeId, kind: LockEffectKind, outcome: Outcome, result: &mut ApplyResult) {
-        let Some(record) = self.sessions.get_mut(&client) else { return };
+    fn remove_claims(
+        &mut self,
+        client: NodeId,
+        kind: LockEffectKind,
+        outcome: Outcome,
+        result: &mut ApplyResult,
+    ) {
+        let Some(record) = self.sessions.get_mut(&client) else {
+            return;
+        };
         let claims = std::mem::take(&mut record.claims);
         record.transaction_start = None;
         record.outcome = outcome;
         for resource in &claims {
-            let Some(lock) = self.resources.get_mut(resource) else { continue };
-            let mut push_effect = |serial, mode, token| {
-                result.effects.push(LockEffect { client, serial, resource: Rc::clone(resource), kind, mode, token });
+            let Some(lock) = self.resources.get_mut(resource) else {
+                continue;
             };
-            lock.queue.iter().filter(|w| w.client == client).for_each(|w| push_effect(w.serial, w.mode, 0));
-            lock.holders.iter().filter(|h| h.client == client).for_each(|h| push_effect(h.serial, h.mode, h.token));
+            let mut push_effect = |serial, mode, token| {
+                result.effects.push(LockEffect {
+                    client,
+                    serial,
+                    resource: Rc::clone(resource),
+                    kind,
+                    mode,
+                    token,
+                });
+            };
+            lock.queue
+                .iter()
+                .filter(|w| w.client == client)
+                .for_each(|w| push_effect(w.serial, w.mode, 0));
+            lock.holders
+                .iter()
+                .filter(|h| h.client == client)
+                .for_each(|h| push_effect(h.serial, h.mode, h.token));
             lock.queue.retain(|w| w.client != client);
             lock.holders.retain(|h| h.client != client);
         }
@@ -457,19 +618,45 @@ impl LockTable {
 
     /// Grants requests from the front of the queue until one is blocked.
     fn grant_waiters(&mut self, resource: &Rc<str>, result: &mut ApplyResult) {
-        let Some(lock) = self.resources.get_mut(resource) else { return };
+        let Some(lock) = self.resources.get_mut(resource) else {
+            return;
+        };
         while lock.can_grant_head() {
-            let Waiter { client, serial, mode, .. } =
-                lock.queue.pop_front().expect("the waiter being granted is at the front of the queue");
+            let Waiter {
+                client,
+                serial,
+                mode,
+                ..
+            } = lock
+                .queue
+                .pop_front()
+                .expect("the waiter being granted is at the front of the queue");
             self.last_token += 1;
             let token = self.last_token;
             // An upgrade counts as another acquisition.
             let count = lock.holder(client).map_or(0, |h| h.count) + 1;
             lock.holders.retain(|h| h.client != client);
-            lock.holders.push(Holder { client, serial, mode, token, count });
+            lock.holders.push(Holder {
+                client,
+                serial,
+                mode,
+                token,
+                count,
+            });
             let resource = Rc::clone(resource);
-            result.effects.push(LockEffect { client, serial, resource, kind: LockEffectKind::Granted, mode, token });
-            if let Some(record) = self.sessions.get_mut(&client).filter(|s| s.serial == serial) {
+            result.effects.push(LockEffect {
+                client,
+                serial,
+                resource,
+                kind: LockEffectKind::Granted,
+                mode,
+                token,
+            });
+            if let Some(record) = self
+                .sessions
+                .get_mut(&client)
+                .filter(|s| s.serial == serial)
+            {
                 record.outcome = Outcome::Granted(token);
             }
         }

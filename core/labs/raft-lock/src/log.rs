@@ -1,4 +1,5 @@
-//! The replicated log (Figure 2, §5.3): entries by index, without the prefix that a snapshot covers.
+//! The replicated log (Figure 2, §5.3): entries by index, without the prefix that a snapshot
+//! covers.
 
 pub(super) mod config;
 
@@ -92,7 +93,8 @@ impl Log {
         (from..).zip(self.entries.iter_from((from - self.base - 1) as usize))
     }
 
-    /// The end of the common prefix of two logs, comparing commands by pointer. Returns 0 if their bases differ.
+    /// The end of the common prefix of two logs, comparing commands by pointer. Returns 0 if their
+    /// bases differ.
     pub(super) fn common_prefix_end(&self, other: &Log) -> Index {
         if self.base != other.base {
             return 0;
@@ -100,11 +102,17 @@ impl Log {
         let len = self.entries.len().min(other.entries.len());
         let mut prefix_len = 0;
         while prefix_len < len {
-            let (own_entries, other_entries) =
-                (self.entries.slice_in_block(prefix_len, len), other.entries.slice_in_block(prefix_len, len));
+            let (own_entries, other_entries) = (
+                self.entries.slice_in_block(prefix_len, len),
+                other.entries.slice_in_block(prefix_len, len),
+            );
             let pairs = own_entries.iter().zip(other_entries);
-            let count = own_entries.len().min(other_entries.len()).min(len - prefix_len);
-            let equal = |(a, b): &(&Entry, &Entry)| a.term == b.term && Rc::ptr_eq(&a.command, &b.command);
+            let count = own_entries
+                .len()
+                .min(other_entries.len())
+                .min(len - prefix_len);
+            let equal =
+                |(a, b): &(&Entry, &Entry)| a.term == b.term && Rc::ptr_eq(&a.command, &b.command);
             let equal_count = pairs.take(count).take_while(equal).count();
             prefix_len += equal_count;
             if equal_count < count {
@@ -116,18 +124,29 @@ impl Log {
 
     /// At most `max_entries` entries from an index on; 0 means no limit.
     pub(super) fn slice(&self, from: Index, max_entries: usize) -> Vec<Entry> {
-        let max_entries = if max_entries == 0 { usize::MAX } else { max_entries };
-        self.iter_from(from).take(max_entries).map(|(_, entry)| entry.clone()).collect()
+        let max_entries = if max_entries == 0 {
+            usize::MAX
+        } else {
+            max_entries
+        };
+        self.iter_from(from)
+            .take(max_entries)
+            .map(|(_, entry)| entry.clone())
+            .collect()
     }
 
     /// The last configuration entry up to `index`.
     pub(super) fn config_entry(&self, index: Index) -> Option<(Index, Config)> {
-        self.configs.iter().rfind(|(entry_index, _)| *entry_index <= index).copied()
+        self.configs
+            .iter()
+            .rfind(|(entry_index, _)| *entry_index <= index)
+            .copied()
     }
 
     /// The configuration in effect at `index`.
     pub(super) fn config_at(&self, ctx: &Ctx, index: Index) -> Config {
-        self.config_entry(index).map_or(ctx.setup.config, |(_, config)| config)
+        self.config_entry(index)
+            .map_or(ctx.setup.config, |(_, config)| config)
     }
 
     /// The index of the latest configuration entry, or 0 if there is none.
@@ -145,7 +164,8 @@ impl Log {
 
     /// Removes the entry at `from` and all later ones.
     pub(super) fn truncate_from(&mut self, from: Index) {
-        self.entries.truncate(from.saturating_sub(self.base + 1) as usize);
+        self.entries
+            .truncate(from.saturating_sub(self.base + 1) as usize);
         let last = self.last_index();
         self.configs.retain(|(index, _)| *index <= last);
     }
@@ -164,14 +184,20 @@ impl Log {
         skipped: SkippedChecks,
     ) -> Result<AppendSummary, Conflict> {
         if prev_index > self.last_index() {
-            return Err(Conflict { term: None, index: self.last_index() + 1 });
+            return Err(Conflict {
+                term: None,
+                index: self.last_index() + 1,
+            });
         }
         // Entries covered by a snapshot are committed, so they always match.
         if let Some(term) = self.term_at(prev_index)
             && term != prev_term
             && !skipped.no_log_check
         {
-            return Err(Conflict { term: Some(term), index: self.first_index_of_term(prev_index, term) });
+            return Err(Conflict {
+                term: Some(term),
+                index: self.first_index_of_term(prev_index, term),
+            });
         }
         let last_new = prev_index + entries.len() as Index;
         let before = self.last_index();
@@ -189,7 +215,11 @@ impl Log {
             first_changed = Some(last_new + 1);
         }
         let dropped = first_changed.map_or(0, |from| (before + 1).saturating_sub(from));
-        Ok(AppendSummary { last_new, first_changed, dropped })
+        Ok(AppendSummary {
+            last_new,
+            first_changed,
+            dropped,
+        })
     }
 
     fn first_index_of_term(&self, from: Index, term: Term) -> Index {
@@ -200,14 +230,21 @@ impl Log {
         index
     }
 
-    /// The leader's next index after a conflict: just past its last entry of the conflicting term, if it has one.
+    /// The leader's next index after a conflict: just past its last entry of the conflicting term,
+    /// if it has one.
     pub(super) fn next_index_after_conflict(&self, conflict: Conflict) -> Index {
-        let Some(term) = conflict.term else { return conflict.index };
+        let Some(term) = conflict.term else {
+            return conflict.index;
+        };
         let mut index = self.last_index();
         while index > self.base && self.term_at(index).is_some_and(|t| t > term) {
             index -= 1;
         }
-        if index > self.base && self.term_at(index) == Some(term) { index + 1 } else { conflict.index }
+        if index > self.base && self.term_at(index) == Some(term) {
+            index + 1
+        } else {
+            conflict.index
+        }
     }
 
     /// Discards the entries up to `index`, which a snapshot now covers (§7).
@@ -225,7 +262,8 @@ impl Log {
         }
     }
 
-    /// Installs a leader's snapshot. Later entries are kept only if the log contains the snapshot's last entry (§7).
+    /// Installs a leader's snapshot. Later entries are kept only if the log contains the snapshot's
+    /// last entry (§7).
     pub(super) fn install(&mut self, index: Index, term: Term, config: Option<(Index, Config)>) {
         if self.term_at(index) != Some(term) {
             self.truncate_from(self.base + 1);
@@ -234,8 +272,8 @@ impl Log {
     }
 }
 
-/// The leader's new commit index: the highest entry of its own term that a majority has (§5.3, §5.4.2). `matched` has
-/// one index per server, including the leader.
+/// The leader's new commit index: the highest entry of its own term that a majority has (§5.3,
+/// §5.4.2). `matched` has one index per server, including the leader.
 pub(super) fn commit_index(
     config: Config,
     matched: &[Index],
@@ -246,5 +284,9 @@ pub(super) fn commit_index(
 ) -> Index {
     let majority = config.quorum_value(matched);
     let term_is_current = any_term || log.term_at(majority) == Some(term);
-    if majority > commit && term_is_current { majority } else { commit }
+    if majority > commit && term_is_current {
+        majority
+    } else {
+        commit
+    }
 }

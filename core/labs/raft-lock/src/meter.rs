@@ -1,4 +1,5 @@
-//! Metrics and time series. They come from the records, because a server's counters do not survive its crash.
+//! Metrics and time series. They come from the records, because a server's counters do not survive
+//! its crash.
 
 mod leadership;
 
@@ -11,15 +12,28 @@ use lightcone_trace::{Record, RecordId, RecordKind};
 use std::collections::BTreeSet;
 
 const fn series(title: &'static str, unit: &'static str, fold: Aggregation) -> Series {
-    Series { title, line: "", unit, fold }
+    Series {
+        title,
+        line: "",
+        unit,
+        fold,
+    }
 }
 
 pub(crate) static SERIES: [Series; 6] = [
     series("Without a leader until elected", "µs", Aggregation::Spread),
     series("From append to commit", "µs", Aggregation::Spread),
-    series("From asking for a lock to the grant", "µs", Aggregation::Spread),
+    series(
+        "From asking for a lock to the grant",
+        "µs",
+        Aggregation::Spread,
+    ),
     series("Deadlocks found", "", Aggregation::Sum),
-    series("Requests of the leader for each command so far", "", Aggregation::Ratio),
+    series(
+        "Requests of the leader for each command so far",
+        "",
+        Aggregation::Ratio,
+    ),
     series("Followed by a majority", "%", Aggregation::Cover),
 ];
 
@@ -41,7 +55,11 @@ impl Durations {
     fn add(&mut self, series: usize, duration_us: u64) -> Sample {
         self.count += 1;
         self.total_us += duration_us;
-        Sample { series, value: duration_us, of: 0 }
+        Sample {
+            series,
+            value: duration_us,
+            of: 0,
+        }
     }
 
     fn mean_us(self) -> u64 {
@@ -68,22 +86,34 @@ pub(crate) struct ClusterMeter {
 
 impl ClusterMeter {
     pub(crate) fn new(setup: &Setup) -> ClusterMeter {
-        ClusterMeter { leadership: Leadership::new(setup), ..ClusterMeter::default() }
+        ClusterMeter {
+            leadership: Leadership::new(setup),
+            ..ClusterMeter::default()
+        }
     }
 
-    fn count_requests(&mut self, cx: &CheckContext<'_, RaftLock>, send: &Record, samples: &mut Vec<Sample>) {
+    fn count_requests(
+        &mut self,
+        cx: &CheckContext<'_, RaftLock>,
+        send: &Record,
+        samples: &mut Vec<Sample>,
+    ) {
         let mut from_leader = 0;
         for id in send.message..send.message + u32::from(send.count) {
             match cx.history.messages.at(id as usize) {
                 Message::RequestVote { .. } => self.requests += 1,
-                Message::AppendEntries { .. } | Message::InstallSnapshot { .. } | Message::TimeoutNow { .. } => {
-                    from_leader += 1
-                }
+                Message::AppendEntries { .. }
+                | Message::InstallSnapshot { .. }
+                | Message::TimeoutNow { .. } => from_leader += 1,
                 _ => {}
             }
         }
         self.requests += from_leader;
-        samples.extend((from_leader > 0).then_some(Sample { series: LEADER_REQUESTS, value: from_leader, of: 0 }));
+        samples.extend((from_leader > 0).then_some(Sample {
+            series: LEADER_REQUESTS,
+            value: from_leader,
+            of: 0,
+        }));
     }
 
     fn count_entry(&mut self, entry: &AppliedEntry, samples: &mut Vec<Sample>) {
@@ -94,27 +124,52 @@ impl ClusterMeter {
             return;
         }
         self.applied = entry.index;
-        samples.push(Sample { series: LEADER_REQUESTS, value: 0, of: 1 });
+        samples.push(Sample {
+            series: LEADER_REQUESTS,
+            value: 0,
+            of: 1,
+        });
         self.deadlocks += entry.cycles.len() as u64;
-        samples.extend(entry.cycles.iter().map(|_| Sample { series: DEADLOCKS, value: 1, of: 0 }));
-        let aborted = entry.effects.iter().filter(|effect| effect.kind == LockEffectKind::Aborted);
-        self.aborts += aborted.map(|effect| effect.client).collect::<BTreeSet<_>>().len() as u64;
+        samples.extend(entry.cycles.iter().map(|_| Sample {
+            series: DEADLOCKS,
+            value: 1,
+            of: 0,
+        }));
+        let aborted = entry
+            .effects
+            .iter()
+            .filter(|effect| effect.kind == LockEffectKind::Aborted);
+        self.aborts += aborted
+            .map(|effect| effect.client)
+            .collect::<BTreeSet<_>>()
+            .len() as u64;
     }
 }
 
 impl Meter<RaftLock> for ClusterMeter {
-    fn observe(&mut self, cx: &CheckContext<'_, RaftLock>, _id: RecordId, record: &Record, samples: &mut Vec<Sample>) {
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, RaftLock>,
+        _id: RecordId,
+        record: &Record,
+        samples: &mut Vec<Sample>,
+    ) {
         samples.extend(self.leadership.observe(cx, record));
         if record.kind == RecordKind::Send {
             return self.count_requests(cx, record, samples);
         }
         match cx.history.note(record) {
             Some(Note::Stands(status)) if status.leaderless_us.is_some() => {
-                samples.push(self.elections.add(ELECTION, self.leadership.elect(record, status)));
+                samples.push(
+                    self.elections
+                        .add(ELECTION, self.leadership.elect(record, status)),
+                );
             }
-            Some(Note::Believes(locks)) => {
-                samples.extend(locks.acquisition_us.map(|us| self.acquisitions.add(ACQUISITION, us)))
-            }
+            Some(Note::Believes(locks)) => samples.extend(
+                locks
+                    .acquisition_us
+                    .map(|us| self.acquisitions.add(ACQUISITION, us)),
+            ),
             Some(Note::Applied(entry)) => self.count_entry(entry, samples),
             _ => {}
         }
@@ -122,7 +177,11 @@ impl Meter<RaftLock> for ClusterMeter {
 
     fn open_interval(&self, now_us: u64) -> Option<Sample> {
         let from_us = self.leadership.open_since_us(now_us);
-        (self.elections.count > 0).then_some(Sample { series: AVAILABILITY, value: now_us, of: from_us })
+        (self.elections.count > 0).then_some(Sample {
+            series: AVAILABILITY,
+            value: now_us,
+            of: from_us,
+        })
     }
 
     fn metrics(&self, now_us: u64) -> Vec<(&'static str, u64)> {
@@ -139,8 +198,14 @@ impl Meter<RaftLock> for ClusterMeter {
             ("commands", commands),
             ("requests_between_servers", self.requests),
             ("messages_a_command", ratio(self.requests, commands)),
-            ("messages_a_command_percent", ratio(100 * self.requests, commands)),
-            ("availability_percent", ratio(100 * self.leadership.available_us(now_us), now_us)),
+            (
+                "messages_a_command_percent",
+                ratio(100 * self.requests, commands),
+            ),
+            (
+                "availability_percent",
+                ratio(100 * self.leadership.available_us(now_us), now_us),
+            ),
         ]
     }
 }

@@ -27,7 +27,8 @@ pub enum Note {
     Replied(Box<ClientReplyNote>),
     Served(Box<ServerReplyNote>),
     Believes(Box<HeldLocksNote>),
-    /// A period in which a majority is known to have followed the leader. It remains for the trace hash.
+    /// A period in which a majority is known to have followed the leader. It remains for the trace
+    /// hash.
     Led {
         from_us: u64,
         to_us: u64,
@@ -49,9 +50,17 @@ impl Note {
     pub(super) const fn milestone(&self) -> Option<&'static str> {
         match self {
             Note::Applied(applied) if !applied.cycles.is_empty() => Some("deadlock"),
-            Note::Believes(note) if matches!(note.change, LockChange::LeaseExpired { .. }) => Some("lease expired"),
+            Note::Believes(note) if matches!(note.change, LockChange::LeaseExpired { .. }) => {
+                Some("lease expired")
+            }
             Note::Served(served)
-                if matches!(**served, ServerReplyNote::Members { result: ReconfigureResult::Done, .. }) =>
+                if matches!(
+                    **served,
+                    ServerReplyNote::Members {
+                        result: ReconfigureResult::Done,
+                        ..
+                    }
+                ) =>
             {
                 Some("membership changed")
             }
@@ -65,7 +74,8 @@ impl Note {
 pub struct HeldLocksNote {
     pub(super) held: Vec<(Rc<str>, HeldLock)>,
     pub(super) change: LockChange,
-    /// The time from request to grant. `change` lacks it if the client releases a lock in the same step.
+    /// The time from request to grant. `change` lacks it if the client releases a lock in the same
+    /// step.
     #[borsh(skip)]
     pub(super) acquisition_us: Option<u64>,
 }
@@ -115,10 +125,23 @@ pub(super) enum VoteReason {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
 pub(super) enum AppendResult {
-    StaleTerm { current: Term },
-    Rejected { prev_index: Index, prev_term: Term, conflict: Conflict },
-    Accepted { new: u32, dropped: u32, commit: Index },
-    Snapshot { index: Index, needed: bool },
+    StaleTerm {
+        current: Term,
+    },
+    Rejected {
+        prev_index: Index,
+        prev_term: Term,
+        conflict: Conflict,
+    },
+    Accepted {
+        new: u32,
+        dropped: u32,
+        commit: Index,
+    },
+    Snapshot {
+        index: Index,
+        needed: bool,
+    },
 }
 
 /// The result of an append or a snapshot at its receiver.
@@ -157,8 +180,8 @@ pub struct StatusNote {
     pub(super) leader: Option<NodeId>,
     /// Suspected servers, each with the time in microseconds when the suspicion began.
     pub(super) suspects: Vec<(NodeId, u64)>,
-    /// Set only just after this server is elected. The value, which includes its own earlier time as leader, remains
-    /// for the trace hash.
+    /// Set only just after this server is elected. The value, which includes its own earlier time
+    /// as leader, remains for the trace hash.
     pub(super) leaderless_us: Option<u64>,
     #[borsh(skip)]
     pub(super) config: Config,
@@ -202,7 +225,8 @@ pub struct AppliedEntry {
 pub(super) struct CommitMetrics {
     /// From the append to the commit, in microseconds; unknown for entries of earlier terms.
     pub(super) commit_latency_us: Option<u64>,
-    /// Number of requests sent to other servers since the previous entry was applied. It remains for the trace hash.
+    /// Number of requests sent to other servers since the previous entry was applied. It remains
+    /// for the trace hash.
     pub(super) requests_sent: u64,
 }
 

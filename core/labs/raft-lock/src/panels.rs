@@ -27,14 +27,25 @@ pub(super) fn job_text(job: &Job) -> String {
         Job::Release(resource) => format!("release {}", shorten(resource)),
         Job::Locks => "read locks".into(),
         Job::Work { resources, .. } => {
-            format!("work with {}", resources.iter().map(|r| shorten(r)).collect::<Vec<_>>().join(", "))
+            format!(
+                "work with {}",
+                resources
+                    .iter()
+                    .map(|r| shorten(r))
+                    .collect::<Vec<_>>()
+                    .join(", ")
+            )
         }
     }
 }
 
 /// A suffix such as ` ×2` for a lock acquired more than once.
 fn hold_count_suffix(count: u32) -> String {
-    if count > 1 { format!(" ×{count}") } else { String::new() }
+    if count > 1 {
+        format!(" ×{count}")
+    } else {
+        String::new()
+    }
 }
 
 pub(super) fn fields(ctx: &Ctx, process: &ProcessView<'_, RaftLock>) -> Vec<Field> {
@@ -43,10 +54,22 @@ pub(super) fn fields(ctx: &Ctx, process: &ProcessView<'_, RaftLock>) -> Vec<Fiel
             .held
             .iter()
             .map(|(name, HeldLock { mode, token, count })| {
-                format!("{} {} ({token}){}", shorten(name), mode.name(), hold_count_suffix(*count))
+                format!(
+                    "{} {} ({token}){}",
+                    shorten(name),
+                    mode.name(),
+                    hold_count_suffix(*count)
+                )
             })
             .collect();
-        let mut fields = vec![Field::new("holds", if held.is_empty() { "–".into() } else { held.join(", ") })];
+        let mut fields = vec![Field::new(
+            "holds",
+            if held.is_empty() {
+                "–".into()
+            } else {
+                held.join(", ")
+            },
+        )];
         fields.push(Field::new("server", ctx.name(client.leader.server)));
         if let Some(active_job) = &client.active_job {
             fields.push(Field::new("request", job_text(&active_job.job)));
@@ -62,8 +85,14 @@ pub(super) fn fields(ctx: &Ctx, process: &ProcessView<'_, RaftLock>) -> Vec<Fiel
         }
         return vec![
             Field::new("term on disk", process.durable.term.to_string()),
-            Field::new("votedFor on disk", name_or_dash(ctx, process.durable.voted_for)),
-            Field::new("log on disk", format!("up to {}", process.durable.log.last_index())),
+            Field::new(
+                "votedFor on disk",
+                name_or_dash(ctx, process.durable.voted_for),
+            ),
+            Field::new(
+                "log on disk",
+                format!("up to {}", process.durable.log.last_index()),
+            ),
         ];
     };
     vec![
@@ -80,7 +109,11 @@ pub(super) fn fields(ctx: &Ctx, process: &ProcessView<'_, RaftLock>) -> Vec<Fiel
 /// The band of a lane: role and term, or what a client holds.
 pub(super) fn band(ctx: &Ctx, me: NodeId, process: &ProcessView<'_, RaftLock>) -> Option<Band> {
     if let Some(client) = as_client(process) {
-        if let Some(active_job) = client.active_job.as_ref().filter(|active_job| active_job.queued) {
+        if let Some(active_job) = client
+            .active_job
+            .as_ref()
+            .filter(|active_job| active_job.queued)
+        {
             return Some(Band {
                 word: "waits for",
                 about: InlineString::new(active_job.current_lock().unwrap_or_default()),
@@ -89,13 +122,27 @@ pub(super) fn band(ctx: &Ctx, me: NodeId, process: &ProcessView<'_, RaftLock>) -
             });
         }
         let subject = InlineString::list(client.held.keys().map(|name| &**name));
-        return (!subject.is_empty()).then_some(Band { word: "holds", about: subject, number: None, tone: 2 });
+        return (!subject.is_empty()).then_some(Band {
+            word: "holds",
+            about: subject,
+            number: None,
+            tone: 2,
+        });
     }
     let server = as_server(process)?;
     let config = server.config(ctx);
     if server.role == Role::Follower && (!config.is_voter(me) || server.is_retired(me)) {
-        let (word, tone) = if config.learners & (1 << me) != 0 { ("learner", 3) } else { ("non-voter", 6) };
-        return Some(Band { word, number: Some(server.term), tone, ..Band::default() });
+        let (word, tone) = if config.learners & (1 << me) != 0 {
+            ("learner", 3)
+        } else {
+            ("non-voter", 6)
+        };
+        return Some(Band {
+            word,
+            number: Some(server.term),
+            tone,
+            ..Band::default()
+        });
     }
     let tone = match server.role {
         Role::Follower => 0,
@@ -103,16 +150,26 @@ pub(super) fn band(ctx: &Ctx, me: NodeId, process: &ProcessView<'_, RaftLock>) -
         Role::Candidate => 1,
         Role::Leader => 2,
     };
-    Some(Band { word: server.role.name(), number: Some(server.term), tone, ..Band::default() })
+    Some(Band {
+        word: server.role.name(),
+        number: Some(server.term),
+        tone,
+        ..Band::default()
+    })
 }
 
-pub(super) fn views(prefix: &TracePrefix<'_, RaftLock>, processes: &[ProcessView<'_, RaftLock>]) -> Vec<Panel> {
+pub(super) fn views(
+    prefix: &TracePrefix<'_, RaftLock>,
+    processes: &[ProcessView<'_, RaftLock>],
+) -> Vec<Panel> {
     let ctx = prefix.ctx;
     let servers = &processes[..ctx.setup.servers.count()];
     let mut panels = vec![
         logs::view(ctx, servers),
-        locks::last_wait_panel(prefix, servers).unwrap_or_else(|| locks::wait_for_panel(ctx, servers)),
-        locks::last_holder_panel(prefix, servers).unwrap_or_else(|| locks::lock_table_panel(ctx, servers)),
+        locks::last_wait_panel(prefix, servers)
+            .unwrap_or_else(|| locks::wait_for_panel(ctx, servers)),
+        locks::last_holder_panel(prefix, servers)
+            .unwrap_or_else(|| locks::lock_table_panel(ctx, servers)),
         votes_panel(ctx, servers),
         failure_detector_panel(ctx, servers),
     ];
@@ -123,12 +180,17 @@ pub(super) fn views(prefix: &TracePrefix<'_, RaftLock>, processes: &[ProcessView
 
 /// The server with the highest applied index, and therefore the latest lock table.
 fn most_applied_server<'a>(servers: &'a [ProcessView<'_, RaftLock>]) -> Option<&'a Server> {
-    servers.iter().filter_map(as_server).max_by_key(|server| server.applied)
+    servers
+        .iter()
+        .filter_map(as_server)
+        .max_by_key(|server| server.applied)
 }
 
 fn votes_panel(ctx: &Ctx, servers: &[ProcessView<'_, RaftLock>]) -> Panel {
     let row = |(i, process): (usize, &ProcessView<'_, RaftLock>)| {
-        let Disk { term, voted_for, .. } = process.durable;
+        let Disk {
+            term, voted_for, ..
+        } = process.durable;
         let names = |mask| super::log::config::format_servers(ctx, mask);
         let Votes { granted, denied } = as_server(process)
             .filter(|s| badges::should_show_votes(s))
@@ -136,15 +198,32 @@ fn votes_panel(ctx: &Ctx, servers: &[ProcessView<'_, RaftLock>]) -> Panel {
         let cells = vec![
             Cell::plain(term.to_string()),
             Cell::plain(name_or_dash(ctx, *voted_for)),
-            Cell::marked(names(granted), if granted == 0 { Highlight::Plain } else { Highlight::Own }),
-            Cell::marked(names(denied), if denied == 0 { Highlight::Plain } else { Highlight::Bad }),
+            Cell::marked(
+                names(granted),
+                if granted == 0 {
+                    Highlight::Plain
+                } else {
+                    Highlight::Own
+                },
+            ),
+            Cell::marked(
+                names(denied),
+                if denied == 0 {
+                    Highlight::Plain
+                } else {
+                    Highlight::Bad
+                },
+            ),
         ];
         (ctx.names[i].clone(), cells)
     };
     Panel::Table {
         title: "Votes".into(),
-        says: "Each server's term and vote on disk, and the replies each candidate has received.".into(),
-        columns: ["Term", "Voted for", "Granted", "Refused"].map(String::from).to_vec(),
+        says: "Each server's term and vote on disk, and the replies each candidate has received."
+            .into(),
+        columns: ["Term", "Voted for", "Granted", "Refused"]
+            .map(String::from)
+            .to_vec(),
         rows: servers.iter().enumerate().map(row).collect(),
     }
 }
@@ -152,11 +231,18 @@ fn votes_panel(ctx: &Ctx, servers: &[ProcessView<'_, RaftLock>]) -> Panel {
 fn failure_detector_panel(ctx: &Ctx, servers: &[ProcessView<'_, RaftLock>]) -> Panel {
     let row = |(i, process): (usize, &ProcessView<'_, RaftLock>)| {
         let cells = (0..ctx.setup.servers.count() as NodeId).map(|other| {
-            let Some(server) = as_server(process) else { return Cell::plain("") };
+            let Some(server) = as_server(process) else {
+                return Cell::plain("");
+            };
             if usize::from(other) == i {
                 return Cell::marked("–", Highlight::Own);
             }
-            match server.detector.suspects().iter().find(|(node, _)| *node == other) {
+            match server
+                .detector
+                .suspects()
+                .iter()
+                .find(|(node, _)| *node == other)
+            {
                 Some((_, since_us)) => Cell::marked((since_us / 1000).to_string(), Highlight::Bad),
                 None => Cell::plain((server.detector.heard_us(other) / 1000).to_string()),
             }
@@ -165,9 +251,9 @@ fn failure_detector_panel(ctx: &Ctx, servers: &[ProcessView<'_, RaftLock>]) -> P
     };
     Panel::Table {
         title: "Failure detector".into(),
-        says:
-            "When each server last heard from each peer or began to suspect it had failed, in ms. Followers hear only from the leader and rely on its reports about the others."
-                .into(),
+        says: "When each server last heard from each peer or began to suspect it had failed, in \
+               ms. Followers hear only from the leader and rely on its reports about the others."
+            .into(),
         columns: ctx.names[..ctx.setup.servers.count()].to_vec(),
         rows: servers.iter().enumerate().map(row).collect(),
     }

@@ -4,8 +4,8 @@ use super::labels::command_text;
 use super::locks::{CommandReply, DeadlockPolicy, LockEffectKind, Outcome};
 use super::note::{LockChange, ReconfigureResult, SavedSnapshot};
 use super::{
-    AppendResult, AppliedEntry, Command, Config, Ctx, Note, PersistNote, Role, ServerReplyNote, StatusNote, VoteNote,
-    VoteReason,
+    AppendResult, AppliedEntry, Command, Config, Ctx, Note, PersistNote, Role, ServerReplyNote,
+    StatusNote, VoteNote, VoteReason,
 };
 use lightcone_base::json::millis_text;
 use lightcone_lab_common::labels::{join_names, quoted, shorten};
@@ -21,7 +21,8 @@ pub(super) fn rule_for_event(ctx: &Ctx, node: NodeId, note: &Note) -> CitedReaso
         Note::Appended(appended) => Some(self::append_reason(ctx, name, &appended.result)),
         Note::SteppedBack { next } => Some((
             format!(
-                "The follower's log does not match at the start of the append. Its reply says how far to back up, so {name} retries from entry {next}."
+                "The follower's log does not match at the start of the append. Its reply says how \
+                 far to back up, so {name} retries from entry {next}."
             ),
             "end of §5.3",
         )),
@@ -35,23 +36,30 @@ pub(super) fn rule_for_event(ctx: &Ctx, node: NodeId, note: &Note) -> CitedReaso
         },
         Note::ChangeDelayed => Some((
             format!(
-                "{name} delays the change until it has committed an entry from its own term. Until then, an earlier leader's uncommitted configuration could still take effect."
+                "{name} delays the change until it has committed an entry from its own term. \
+                 Until then, an earlier leader's uncommitted configuration could still take \
+                 effect."
             ),
             "Ongaro's 2015 correction to thesis 4.1",
         )),
         Note::HandsOver => Some((
             format!(
-                "{name} is not a voter in the committed configuration. It steps down and tells the most up-to-date voter to start an election."
+                "{name} is not a voter in the committed configuration. It steps down and tells \
+                 the most up-to-date voter to start an election."
             ),
             "thesis 4.2.2",
         )),
         Note::Retired => Some((
             format!(
-                "{name} learns that it is not a voter in the committed configuration, so it no longer starts elections."
+                "{name} learns that it is not a voter in the committed configuration, so it no \
+                 longer starts elections."
             ),
             "an addition to thesis 4.2.3",
         )),
-        Note::NoElection => Some((format!("{name} is not a voter, so it does not start an election."), "thesis 4.2")),
+        Note::NoElection => Some((
+            format!("{name} is not a voter, so it does not start an election."),
+            "thesis 4.2",
+        )),
         Note::Booted(_) | Note::Replied(_) | Note::Led { .. } | Note::Nothing => None,
     }
 }
@@ -63,24 +71,34 @@ fn reconfigure_reason(ctx: &Ctx, name: &str, result: ReconfigureResult) -> (Stri
         }
         ReconfigureResult::Done => "has committed the requested configuration",
         ReconfigureResult::NotLeader => "is not the leader, so it cannot change the configuration",
-        ReconfigureResult::Busy => "refuses the change, because another change or a leadership transfer is in progress",
-        ReconfigureResult::LastVoter => "refuses the change, because a cluster needs at least one voter",
+        ReconfigureResult::Busy => {
+            "refuses the change, because another change or a leadership transfer is in progress"
+        }
+        ReconfigureResult::LastVoter => {
+            "refuses the change, because a cluster needs at least one voter"
+        }
         ReconfigureResult::TooSlow => {
             "cancels the change, because a new server has not caught up. It remains a learner"
         }
         ReconfigureResult::Unknown => {
-            "steps down during the change. The next leader may keep or overwrite its uncommitted entries"
+            "steps down during the change. The next leader may keep or overwrite its uncommitted \
+             entries"
         }
     };
     (format!("{name} {text}."), "thesis 4.1, 4.2")
 }
 
 fn config_reason(ctx: &Ctx, name: &str, config: Config) -> (String, &'static str) {
-    let needed = if config.is_joint() { "the old voters and a majority of the new ones" } else { "these voters" };
+    let needed = if config.is_joint() {
+        "the old voters and a majority of the new ones"
+    } else {
+        "these voters"
+    };
     let config = config.describe(ctx);
     (
         format!(
-            "{name} uses a configuration as soon as it is in its log: {config}. Elections and commits need a majority of {needed}."
+            "{name} uses a configuration as soon as it is in its log: {config}. Elections and \
+             commits need a majority of {needed}."
         ),
         "§6",
     )
@@ -92,11 +110,15 @@ fn lock_change_reason(ctx: &Ctx, name: &str, change: LockChange) -> CitedReason 
         LockChange::Granted { .. } | LockChange::Released => return None,
         LockChange::Revoked { index } => (
             format!(
-                "As of entry {index}, {name} has lost a lock it believed it held. It trusts the list of locks in the leader's reply."
+                "As of entry {index}, {name} has lost a lock it believed it held. It trusts the \
+                 list of locks in the leader's reply."
             ),
             "every reply lists the locks held",
         ),
-        LockChange::SessionEnded => (format!("{name}'s session has ended, so it has lost all its locks."), "leases"),
+        LockChange::SessionEnded => (
+            format!("{name}'s session has ended, so it has lost all its locks."),
+            "leases",
+        ),
         LockChange::LeaseExpired { sent_us } => {
             let sent = sent_us.map_or_else(
                 || "its last acknowledged message".into(),
@@ -104,7 +126,10 @@ fn lock_change_reason(ctx: &Ctx, name: &str, change: LockChange) -> CitedReason 
             );
             (
                 format!(
-                    "{name}'s {lease} ms lease has expired without being renewed. {name} measures the lease from when it sent {sent}. The servers measure it from when that message arrived, so {name} gives up its locks before anyone else can get them."
+                    "{name}'s {lease} ms lease has expired without being renewed. {name} measures \
+                     the lease from when it sent {sent}. The servers measure it from when that \
+                     message arrived, so {name} gives up its locks before anyone else can get \
+                     them."
                 ),
                 "Gray & Cheriton 1989, leases",
             )
@@ -118,56 +143,86 @@ fn vote_reason(ctx: &Ctx, name: &str, voted: &VoteNote) -> (String, &'static str
     match voted.reason {
         VoteReason::Granted if voted.pre => {
             let reason = if ctx.setup.broken.no_election_restriction {
-                format!("Broken on purpose: {name} does not check whether {candidate}'s log is up-to-date")
+                format!(
+                    "Broken on purpose: {name} does not check whether {candidate}'s log is \
+                     up-to-date"
+                )
             } else {
-                format!("{name} has no current leader and {candidate}'s log is at least as up-to-date")
+                format!(
+                    "{name} has no current leader and {candidate}'s log is at least as up-to-date"
+                )
             };
-            (format!("{reason}, so {candidate} would get its vote. A PreVote changes no term or vote."), "thesis 9.6")
+            (
+                format!(
+                    "{reason}, so {candidate} would get its vote. A PreVote changes no term or \
+                     vote."
+                ),
+                "thesis 9.6",
+            )
         }
         VoteReason::StaleTerm { current, proposed } if voted.pre => (
-            format!("{candidate} sends a PreVote for term {proposed}, but {name} is already in term {current}."),
+            format!(
+                "{candidate} sends a PreVote for term {proposed}, but {name} is already in term \
+                 {current}."
+            ),
             "thesis 9.6",
         ),
         VoteReason::Granted if ctx.setup.broken.no_election_restriction => (
             format!(
-                "Broken on purpose: {name} has not voted for anyone else in this term and does not check whether {candidate}'s log is up-to-date, so {candidate} gets its vote."
+                "Broken on purpose: {name} has not voted for anyone else in this term and does \
+                 not check whether {candidate}'s log is up-to-date, so {candidate} gets its vote."
             ),
             "§5.4.1",
         ),
         VoteReason::Granted => (
             format!(
-                "{name} has not voted for anyone else in this term and {candidate}'s log is at least as up-to-date, so {candidate} gets its vote."
+                "{name} has not voted for anyone else in this term and {candidate}'s log is at \
+                 least as up-to-date, so {candidate} gets its vote."
             ),
             "§5.2, §5.4.1",
         ),
         VoteReason::StaleTerm { current, proposed } => (
-            format!("{candidate} requests a vote for term {proposed}, but {name} is already in term {current}."),
+            format!(
+                "{candidate} requests a vote for term {proposed}, but {name} is already in term \
+                 {current}."
+            ),
             "§5.1",
         ),
         VoteReason::NotVoter => (
             format!(
-                "Broken on purpose: {name} ignores the request, because its own log does not yet say that it is a voter."
+                "Broken on purpose: {name} ignores the request, because its own log does not yet \
+                 say that it is a voter."
             ),
             "thesis 4.1",
         ),
-        VoteReason::AlreadyVoted(other) => {
-            (format!("{name} has already voted for {} in this term and cannot vote twice.", ctx.name(other)), "§5.2")
-        }
+        VoteReason::AlreadyVoted(other) => (
+            format!(
+                "{name} has already voted for {} in this term and cannot vote twice.",
+                ctx.name(other)
+            ),
+            "§5.2",
+        ),
         VoteReason::LogOutdated { current, proposed } => (
             format!(
-                "{candidate}'s log ends at index {} (term {}), but {name}'s ends at index {} (term {}). A candidate that lacks {name}'s entries might be missing committed ones.",
+                "{candidate}'s log ends at index {} (term {}), but {name}'s ends at index {} \
+                 (term {}). A candidate that lacks {name}'s entries might be missing committed \
+                 ones.",
                 proposed.index, proposed.term, current.index, current.term
             ),
             "§5.4.1",
         ),
         VoteReason::HasLeader(leader) => {
-            let (refuses, source) =
-                if voted.pre { ("refuses the PreVote", "thesis 9.6") } else { ("refuses to vote", "thesis 4.2.3") };
+            let (refuses, source) = if voted.pre {
+                ("refuses the PreVote", "thesis 9.6")
+            } else {
+                ("refuses to vote", "thesis 4.2.3")
+            };
             let text = match ctx.name(leader) {
                 leader if leader == name => format!("{name} is the leader, so it {refuses}."),
                 leader => {
                     format!(
-                        "{name} {refuses}: it heard from the leader, {leader}, within the minimum election timeout."
+                        "{name} {refuses}: it heard from the leader, {leader}, within the minimum \
+                         election timeout."
                     )
                 }
             };
@@ -178,53 +233,96 @@ fn vote_reason(ctx: &Ctx, name: &str, voted: &VoteNote) -> (String, &'static str
 
 fn append_reason(ctx: &Ctx, name: &str, result: &AppendResult) -> (String, &'static str) {
     match *result {
-        AppendResult::StaleTerm { current } => {
-            (format!("Rejected: the sender's term is older than {name}'s term {current}."), "§5.1")
-        }
-        AppendResult::Rejected { prev_index, prev_term, conflict } => match conflict.term {
+        AppendResult::StaleTerm { current } => (
+            format!("Rejected: the sender's term is older than {name}'s term {current}."),
+            "§5.1",
+        ),
+        AppendResult::Rejected {
+            prev_index,
+            prev_term,
+            conflict,
+        } => match conflict.term {
             None => (
                 format!(
-                    "Rejected: the append starts after entry {prev_index}, but {name}'s log ends at {}.",
+                    "Rejected: the append starts after entry {prev_index}, but {name}'s log ends \
+                     at {}.",
                     conflict.index - 1
                 ),
                 "§5.3",
             ),
             Some(term) => (
                 format!(
-                    "Rejected: the leader's entry {prev_index} is from term {prev_term}, but {name}'s is from term {term}. That term starts at index {} in {name}'s log.",
+                    "Rejected: the leader's entry {prev_index} is from term {prev_term}, but \
+                     {name}'s is from term {term}. That term starts at index {} in {name}'s log.",
                     conflict.index
                 ),
                 "§5.3",
             ),
         },
-        AppendResult::Accepted { new: 0, dropped: 0, commit } => {
-            (format!("The logs match and there are no new entries. The commit index is {commit}."), "§5.3")
+        AppendResult::Accepted {
+            new: 0,
+            dropped: 0,
+            commit,
+        } => (
+            format!("The logs match and there are no new entries. The commit index is {commit}."),
+            "§5.3",
+        ),
+        AppendResult::Accepted {
+            new,
+            dropped: 0,
+            commit,
+        } => {
+            let added = if new == 1 {
+                "one entry is appended".into()
+            } else {
+                format!("{new} entries are appended")
+            };
+            (
+                format!("The preceding entry matches, so {added}. The commit index is {commit}."),
+                "§5.3",
+            )
         }
-        AppendResult::Accepted { new, dropped: 0, commit } => {
-            let added = if new == 1 { "one entry is appended".into() } else { format!("{new} entries are appended") };
-            (format!("The preceding entry matches, so {added}. The commit index is {commit}."), "§5.3")
-        }
-        AppendResult::Accepted { new, dropped, commit } if ctx.setup.skipped_checks.truncate_on_stale => (
+        AppendResult::Accepted {
+            new,
+            dropped,
+            commit,
+        } if ctx.setup.skipped_checks.truncate_on_stale => (
             format!(
-                "Broken on purpose: the log is truncated after every append, even a stale one. {name} deletes {dropped} of its entries and appends {new}. The commit index is {commit}."
+                "Broken on purpose: the log is truncated after every append, even a stale one. \
+                 {name} deletes {dropped} of its entries and appends {new}. The commit index is \
+                 {commit}."
             ),
             "§5.3",
         ),
-        AppendResult::Accepted { new, dropped, commit } => (
+        AppendResult::Accepted {
+            new,
+            dropped,
+            commit,
+        } => (
             format!(
-                "An entry conflicts with the leader's, so {name} truncates its log there. It deletes {dropped} of its uncommitted entries and appends {new}. The commit index is {commit}."
+                "An entry conflicts with the leader's, so {name} truncates its log there. It \
+                 deletes {dropped} of its uncommitted entries and appends {new}. The commit index \
+                 is {commit}."
             ),
             "§5.3",
         ),
-        AppendResult::Snapshot { index, needed: true } => (
+        AppendResult::Snapshot {
+            index,
+            needed: true,
+        } => (
             format!(
-                "The leader has compacted the entries that {name} is missing, so {name} installs its snapshot up to index {index}."
+                "The leader has compacted the entries that {name} is missing, so {name} installs \
+                 its snapshot up to index {index}."
             ),
             "§7",
         ),
-        AppendResult::Snapshot { index, needed: false } => {
-            (format!("{name} has already applied entry {index}, so it ignores the snapshot."), "§7")
-        }
+        AppendResult::Snapshot {
+            index,
+            needed: false,
+        } => (
+            format!("{name} has already applied entry {index}, so it ignores the snapshot."),
+            "§7",
+        ),
     }
 }
 
@@ -237,22 +335,42 @@ fn persist_reason(ctx: &Ctx, name: &str, saved: &PersistNote) -> (String, &'stat
         (false, false) => None,
     };
     if let (Some(unsaved), None) = (unsaved, saved.snapshot) {
-        return (format!("Broken on purpose: {name} does not save {unsaved} to disk."), "Figure 2");
+        return (
+            format!("Broken on purpose: {name} does not save {unsaved} to disk."),
+            "Figure 2",
+        );
     }
-    for entry in saved.entries.iter().rev().filter(|_| saved.snapshot.is_none()) {
+    for entry in saved
+        .entries
+        .iter()
+        .rev()
+        .filter(|_| saved.snapshot.is_none())
+    {
         if let Command::Configure(config) = *entry.command {
             return config_reason(ctx, name, config);
         }
     }
     match saved.snapshot {
-        Some(SavedSnapshot { index, installed: false, .. }) => {
-            (format!("{name} replaces its log up to index {index} with a snapshot."), "§7")
-        }
-        Some(SavedSnapshot { index, installed: true, .. }) => {
-            (format!("{name} saves the leader's snapshot up to index {index} to disk."), "§7")
-        }
+        Some(SavedSnapshot {
+            index,
+            installed: false,
+            ..
+        }) => (
+            format!("{name} replaces its log up to index {index} with a snapshot."),
+            "§7",
+        ),
+        Some(SavedSnapshot {
+            index,
+            installed: true,
+            ..
+        }) => (
+            format!("{name} saves the leader's snapshot up to index {index} to disk."),
+            "§7",
+        ),
         None => (
-            "A server saves its term, vote and log to disk before sending any message that depends on them.".into(),
+            "A server saves its term, vote and log to disk before sending any message that \
+             depends on them."
+                .into(),
             "Figure 2",
         ),
     }
@@ -261,13 +379,25 @@ fn persist_reason(ctx: &Ctx, name: &str, saved: &PersistNote) -> (String, &'stat
 fn status_reason(name: &str, status: &StatusNote) -> (String, &'static str) {
     let term = status.term;
     match status.role {
-        Role::Leader => (format!("A majority has voted for {name} in term {term}."), "§5.2"),
-        Role::Candidate => (format!("{name} becomes a candidate in term {term} and votes for itself."), "§5.2"),
+        Role::Leader => (
+            format!("A majority has voted for {name} in term {term}."),
+            "§5.2",
+        ),
+        Role::Candidate => (
+            format!("{name} becomes a candidate in term {term} and votes for itself."),
+            "§5.2",
+        ),
         Role::PreCandidate => (
-            format!("{name} has not heard from a leader. It stays in term {term} and asks who would vote for it."),
+            format!(
+                "{name} has not heard from a leader. It stays in term {term} and asks who would \
+                 vote for it."
+            ),
             "thesis 9.6",
         ),
-        Role::Follower => (format!("{name} is a follower in term {term}."), "§5.1, §5.2"),
+        Role::Follower => (
+            format!("{name} is a follower in term {term}."),
+            "§5.1, §5.2",
+        ),
     }
 }
 
@@ -276,7 +406,8 @@ fn outcome_reason(client: &str, outcome: Outcome) -> String {
     match outcome {
         Outcome::Registered => String::new(),
         Outcome::Granted(token) => format!(
-            "{client} already holds the lock with token {token}. A new acquire increments its hold count; a retry just gets the same reply. "
+            "{client} already holds the lock with token {token}. A new acquire increments its \
+             hold count; a retry just gets the same reply. "
         ),
         Outcome::Kept(count) => format!(
             "{client} acquired the lock several times and needs {count} more {} to free it. ",
@@ -298,23 +429,32 @@ fn apply_reason(ctx: &Ctx, name: &str, applied: &AppliedEntry) -> CitedReason {
     let mut text = String::new();
     for cycle in &applied.cycles {
         text += &format!(
-            "This closes a cycle: {} are waiting for each other. {} has the youngest transaction and is aborted. ",
+            "This closes a cycle: {} are waiting for each other. {} has the youngest transaction \
+             and is aborted. ",
             join_names(ctx, cycle, "and"),
             ctx.name(cycle[0])
         );
     }
     let setup = &ctx.setup;
-    let aborted = applied.effects.iter().any(|e| e.kind == LockEffectKind::Aborted);
+    let aborted = applied
+        .effects
+        .iter()
+        .any(|e| e.kind == LockEffectKind::Aborted);
     if aborted && applied.cycles.is_empty() {
         text += match setup.locks.policy {
-            DeadlockPolicy::WaitDie => "A transaction that would have to wait for an older one is aborted. ",
-            DeadlockPolicy::WoundWait => "A transaction that blocks an older one is wounded (aborted). ",
+            DeadlockPolicy::WaitDie => {
+                "A transaction that would have to wait for an older one is aborted. "
+            }
+            DeadlockPolicy::WoundWait => {
+                "A transaction that blocks an older one is wounded (aborted). "
+            }
             DeadlockPolicy::Timeout => "The transaction timed out waiting for a lock. ",
             DeadlockPolicy::Detect => "",
         };
     }
     for effect in applied.effects.iter() {
-        let (client_name, resource_name) = (ctx.name(effect.client), quoted(&shorten(&effect.resource)));
+        let (client_name, resource_name) =
+            (ctx.name(effect.client), quoted(&shorten(&effect.resource)));
         text += &match effect.kind {
             LockEffectKind::Granted => {
                 format!(
@@ -324,29 +464,40 @@ fn apply_reason(ctx: &Ctx, name: &str, applied: &AppliedEntry) -> CitedReason {
                 )
             }
             LockEffectKind::Queued => format!(
-                "{client_name} must wait for {resource_name}: its {} request conflicts with a holder or an earlier waiter. ",
+                "{client_name} must wait for {resource_name}: its {} request conflicts with a \
+                 holder or an earlier waiter. ",
                 effect.mode.name()
             ),
             LockEffectKind::Released => format!("{client_name} releases {resource_name}. "),
-            LockEffectKind::Aborted => format!("{client_name} is aborted and loses {resource_name}. "),
-            LockEffectKind::Expired => format!("{client_name}'s session has ended, so it loses {resource_name}. "),
+            LockEffectKind::Aborted => {
+                format!("{client_name} is aborted and loses {resource_name}. ")
+            }
+            LockEffectKind::Expired => {
+                format!("{client_name}'s session has ended, so it loses {resource_name}. ")
+            }
         };
     }
     match applied.reply {
-        Some(CommandReply { client, outcome, .. }) if applied.effects.is_empty() => {
-            text += &outcome_reason(ctx.name(client), outcome)
-        }
+        Some(CommandReply {
+            client, outcome, ..
+        }) if applied.effects.is_empty() => text += &outcome_reason(ctx.name(client), outcome),
         _ => {}
     }
     if text.is_empty() {
         let command = command_text(ctx, &applied.entry.command);
         text = match *applied.entry.command {
-            Command::Noop => {
-                "A majority stores this no-op of the leader's own term, so it is committed, with all entries before it."
-                    .into()
-            }
+            Command::Noop => "A majority stores this no-op of the leader's own term, so it is \
+                              committed, with all entries before it."
+                .into(),
             _ => format!("{name} applies: {command}. "),
         };
     }
-    Some((text.trim_end().into(), if applied.cycles.is_empty() { "§5.3, §8" } else { "wait-for graph" }))
+    Some((
+        text.trim_end().into(),
+        if applied.cycles.is_empty() {
+            "§5.3, §8"
+        } else {
+            "wait-for graph"
+        },
+    ))
 }

@@ -1,4 +1,5 @@
-//! The built-in scenarios, in the order in which they are shown. Each is declared in `scenarios/ID.json`.
+//! The built-in scenarios, in the order in which they are shown. Each is declared in
+//! `scenarios/ID.json`.
 
 use lightcone_spec::{BuiltinScenario, ScreenHints, Topic, builtin_scenarios};
 
@@ -63,10 +64,28 @@ pub(crate) const SCREEN: ScreenHints = ScreenHints {
     topics: &[
         Topic {
             title: "Basics",
-            scenarios: &["intro", "intro-crash", "first-election", "split-vote", "leader-crash", "minority-leader"],
+            scenarios: &[
+                "intro",
+                "intro-crash",
+                "first-election",
+                "split-vote",
+                "leader-crash",
+                "minority-leader",
+            ],
         },
-        Topic { title: "Elections", scenarios: &["who-may-win", "disruptive", "disruptive-prevote", "transfer"] },
-        Topic { title: "Logs", scenarios: &["figure-7", "figure-8", "figure-8-e", "snapshot"] },
+        Topic {
+            title: "Elections",
+            scenarios: &[
+                "who-may-win",
+                "disruptive",
+                "disruptive-prevote",
+                "transfer",
+            ],
+        },
+        Topic {
+            title: "Logs",
+            scenarios: &["figure-7", "figure-8", "figure-8-e", "snapshot"],
+        },
         Topic {
             title: "Locks",
             scenarios: &[

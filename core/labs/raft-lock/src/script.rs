@@ -51,26 +51,35 @@ pub(super) fn message_name(message: &Message) -> &'static str {
             ClientRequest::Locks => "Locks",
         },
         Message::KeepAlive { .. } => "KeepAlive",
-        Message::Answer { answer: ClientReply::Alive, .. } => "KeepAliveReply",
+        Message::Answer {
+            answer: ClientReply::Alive,
+            ..
+        } => "KeepAliveReply",
         Message::Answer { .. } => "Reply",
     }
 }
 
 pub(super) fn message_payloads(message: &Message) -> Vec<String> {
     match message {
-        Message::Ask { ask: ClientRequest::Acquire(lock, _) | ClientRequest::Release(lock), .. } => {
+        Message::Ask {
+            ask: ClientRequest::Acquire(lock, _) | ClientRequest::Release(lock),
+            ..
+        } => {
             vec![lock.to_string()]
         }
-        Message::AppendEntries { entries, .. } => {
-            entries.iter().filter_map(|entry| lock_name(&entry.command)).collect()
-        }
+        Message::AppendEntries { entries, .. } => entries
+            .iter()
+            .filter_map(|entry| lock_name(&entry.command))
+            .collect(),
         _ => Vec::new(),
     }
 }
 
 fn lock_name(command: &Command) -> Option<String> {
     match command {
-        Command::Acquire { resource, .. } | Command::Release { resource, .. } => Some(resource.to_string()),
+        Command::Acquire { resource, .. } | Command::Release { resource, .. } => {
+            Some(resource.to_string())
+        }
         _ => None,
     }
 }

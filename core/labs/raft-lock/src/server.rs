@@ -16,8 +16,9 @@ use super::locks::LockTable;
 use super::log::{Entry, Log, LogEnd};
 use super::note::{ReconfigureResult, SavedSnapshot};
 use super::{
-    AppliedEntry, BootNote, CommandId, Config, Ctx, Disk, DiskChange, Effects, Index, LogChange, Message, Metrics,
-    Note, PersistNote, RaftLock, Request, Role, Snapshot, StatusNote, Term, Timer, Write,
+    AppliedEntry, BootNote, CommandId, Config, Ctx, Disk, DiskChange, Effects, Index, LogChange,
+    Message, Metrics, Note, PersistNote, RaftLock, Request, Role, Snapshot, StatusNote, Term,
+    Timer, Write,
 };
 use detector::FailureDetector;
 use lightcone_lab_common::step::StepContext;
@@ -26,7 +27,8 @@ use lightcone_trace::NodeId;
 use replication::LeaderState;
 use std::rc::Rc;
 
-/// Limits how many overwritten entries are kept for display, and how far they may trail the commit index.
+/// Limits how many overwritten entries are kept for display, and how far they may trail the commit
+/// index.
 const OVERWRITTEN_MAX: Index = 24;
 
 /// Figure 2: the state of a server.
@@ -90,8 +92,13 @@ pub(super) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk, out: &mut Effects) -> Ser
         Some(snapshot) => (snapshot.index, snapshot.machine.clone()),
         None => (0, LockTable::default()),
     };
-    // The commit index is volatile, so an exercise's initial value applies only at time 0, not after a crash.
-    let start_commit = if out.now_us() == 0 { ctx.setup.initial_states[usize::from(me)].commit } else { 0 };
+    // The commit index is volatile, so an exercise's initial value applies only at time 0, not
+    // after a crash.
+    let start_commit = if out.now_us() == 0 {
+        ctx.setup.initial_states[usize::from(me)].commit
+    } else {
+        0
+    };
     let mut server = Server {
         term: disk.term,
         voted_for: disk.voted_for,
@@ -118,10 +125,18 @@ pub(super) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk, out: &mut Effects) -> Ser
         term: disk.term,
         voted_for: disk.voted_for,
         snapshot: disk.snapshot.as_ref().map(|s| (s.index, s.term)),
-        entries: disk.log.iter_from(0).map(|(index, entry)| (index, entry.term)).collect(),
+        entries: disk
+            .log
+            .iter_from(0)
+            .map(|(index, entry)| (index, entry.term))
+            .collect(),
     };
     out.annotate_input(Some(Note::Booted(Box::new(booted))), None);
-    let cx = StepContext { ctx, me, now_us: out.now_us() };
+    let cx = StepContext {
+        ctx,
+        me,
+        now_us: out.now_us(),
+    };
     server.record_status(ctx, out);
     if server.may_campaign(ctx, me) {
         election::reset_timer(cx, out);
@@ -131,8 +146,18 @@ pub(super) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk, out: &mut Effects) -> Ser
 }
 
 /// Handles one input.
-pub(super) fn step(ctx: &Ctx, me: NodeId, server: &mut Server, input: Input<'_, RaftLock>, out: &mut Effects) {
-    let cx = StepContext { ctx, me, now_us: out.now_us() };
+pub(super) fn step(
+    ctx: &Ctx,
+    me: NodeId,
+    server: &mut Server,
+    input: Input<'_, RaftLock>,
+    out: &mut Effects,
+) {
+    let cx = StepContext {
+        ctx,
+        me,
+        now_us: out.now_us(),
+    };
     match input {
         Input::Message { from, message } => {
             server.detector.note_alive(from, cx.now_us);
@@ -142,11 +167,22 @@ pub(super) fn step(ctx: &Ctx, me: NodeId, server: &mut Server, input: Input<'_, 
         Input::Timeout(Timer::Heartbeat) => replication::on_heartbeat(cx, server, out),
         Input::Timeout(Timer::Quorum) => election::on_quorum_timeout(cx, server, out),
         Input::Timeout(Timer::Transfer) => transfer::on_timeout(server, out),
-        Input::Timeout(Timer::CatchUp) => membership::finish_change(cx, server, ReconfigureResult::TooSlow, out),
+        Input::Timeout(Timer::CatchUp) => {
+            membership::finish_change(cx, server, ReconfigureResult::TooSlow, out)
+        }
         Input::Timeout(_) => unreachable!("a server never arms a client's timer"),
-        Input::Request { id, request: Request::Transfer(to) } => transfer::on_request(cx, server, id, *to, out),
-        Input::Request { id, request: Request::Metrics } => requests::on_metrics(ctx, server, id, out),
-        Input::Request { id, request: Request::Members(edit) } => membership::on_request(cx, server, id, *edit, out),
+        Input::Request {
+            id,
+            request: Request::Transfer(to),
+        } => transfer::on_request(cx, server, id, *to, out),
+        Input::Request {
+            id,
+            request: Request::Metrics,
+        } => requests::on_metrics(ctx, server, id, out),
+        Input::Request {
+            id,
+            request: Request::Members(edit),
+        } => membership::on_request(cx, server, id, *edit, out),
         Input::Request { .. } => unreachable!("lock operations go to clients, not servers"),
     }
     server.apply_committed(cx, out);
@@ -154,23 +190,61 @@ pub(super) fn step(ctx: &Ctx, me: NodeId, server: &mut Server, input: Input<'_, 
     server.save(cx, out);
 }
 
-fn on_message(cx: StepContext<'_, RaftLock>, server: &mut Server, from: NodeId, message: &Message, out: &mut Effects) {
+fn on_message(
+    cx: StepContext<'_, RaftLock>,
+    server: &mut Server,
+    from: NodeId,
+    message: &Message,
+    out: &mut Effects,
+) {
     match message {
-        Message::RequestVote { last_term, last_index, .. } => {
+        Message::RequestVote {
+            last_term,
+            last_index,
+            ..
+        } => {
             election::on_request_vote(cx, server, from, message, out);
-            removal::notify_if_removed(cx, server, from, LogEnd { term: *last_term, index: *last_index }, out);
+            removal::notify_if_removed(
+                cx,
+                server,
+                from,
+                LogEnd {
+                    term: *last_term,
+                    index: *last_index,
+                },
+                out,
+            );
         }
-        Message::Vote { term, granted, pre } => election::on_vote(cx, server, from, *term, *granted, *pre, out),
+        Message::Vote { term, granted, pre } => {
+            election::on_vote(cx, server, from, *term, *granted, *pre, out)
+        }
         Message::AppendEntries { .. } => replication::on_append(cx, server, from, message, out),
-        Message::AppendReply { term, result, round } => {
+        Message::AppendReply {
+            term,
+            result,
+            round,
+        } => {
             replication::on_append_reply(cx, server, from, *term, *result, *round, out);
         }
-        Message::InstallSnapshot { term, snapshot, round } => {
+        Message::InstallSnapshot {
+            term,
+            snapshot,
+            round,
+        } => {
             snapshot::on_install(cx, server, from, *term, snapshot, *round, out);
         }
         Message::TimeoutNow { term } => transfer::on_timeout_now(cx, server, *term, out),
-        Message::Ask { session, serial, sent_us, ask: request } => {
-            let call = CommandId { client: from, session: *session, serial: *serial };
+        Message::Ask {
+            session,
+            serial,
+            sent_us,
+            ask: request,
+        } => {
+            let call = CommandId {
+                client: from,
+                session: *session,
+                serial: *serial,
+            };
             requests::on_client_request(cx, server, call, request, *sent_us, out);
         }
         Message::KeepAlive { session, sent_us } => {
@@ -188,7 +262,12 @@ impl Server {
     }
 
     /// Becomes a follower, adopting `term` if it is higher (Figure 2, "all servers").
-    pub(super) fn become_follower(&mut self, cx: StepContext<'_, RaftLock>, term: Term, out: &mut Effects) {
+    pub(super) fn become_follower(
+        &mut self,
+        cx: StepContext<'_, RaftLock>,
+        term: Term,
+        out: &mut Effects,
+    ) {
         if term > self.term {
             (self.term, self.voted_for) = (term, None);
             self.unsaved.vote = true;
@@ -220,18 +299,28 @@ impl Server {
 
     /// Marks the log as unsaved starting at `from`.
     pub(super) fn mark_log_unsaved(&mut self, from: Index) {
-        self.unsaved.log_from = Some(self.unsaved.log_from.map_or(from, |earlier| earlier.min(from)));
+        self.unsaved.log_from = Some(
+            self.unsaved
+                .log_from
+                .map_or(from, |earlier| earlier.min(from)),
+        );
     }
 
     /// Saves the entries overwritten starting at `from` for display, and discards outdated ones.
     pub(super) fn remember_overwritten(&mut self, old_entries: Vec<(Index, Term)>, from: Index) {
         let commit = self.commit;
-        self.overwritten.retain(|(index, _)| *index < from && *index + OVERWRITTEN_MAX > commit);
         self.overwritten
-            .extend(old_entries.into_iter().filter(|(index, _)| *index >= from).take(OVERWRITTEN_MAX as usize));
+            .retain(|(index, _)| *index < from && *index + OVERWRITTEN_MAX > commit);
+        self.overwritten.extend(
+            old_entries
+                .into_iter()
+                .filter(|(index, _)| *index >= from)
+                .take(OVERWRITTEN_MAX as usize),
+        );
     }
 
-    /// Persists unsaved changes (Figure 2: "before responding to RPCs") and records any status change.
+    /// Persists unsaved changes (Figure 2: "before responding to RPCs") and records any status
+    /// change.
     pub(super) fn save(&mut self, cx: StepContext<'_, RaftLock>, out: &mut Effects) {
         let unsaved = std::mem::take(&mut self.unsaved);
         if unsaved.vote || unsaved.log_from.is_some() {
@@ -259,8 +348,21 @@ impl Server {
         let broken = &cx.ctx.setup.broken;
         let voted_for = self.voted_for.filter(|_| !broken.vote_not_persisted);
         let term = (!broken.term_not_persisted).then_some(self.term);
-        let saved = PersistNote { term, voted_for, from, entries, snapshot };
-        let write = Write { change: DiskChange::Server { term, voted_for, log }, metrics: self.metrics };
+        let saved = PersistNote {
+            term,
+            voted_for,
+            from,
+            entries,
+            snapshot,
+        };
+        let write = Write {
+            change: DiskChange::Server {
+                term,
+                voted_for,
+                log,
+            },
+            metrics: self.metrics,
+        };
         out.persist(Note::Saved(Box::new(saved)), write);
     }
 
@@ -282,15 +384,33 @@ impl Server {
         } else {
             self.log.compact(index, term);
             rest = Rc::new([]);
-            (LogChange::Compacted(Rc::clone(snapshot)), self.log.last_index() + 1)
+            (
+                LogChange::Compacted(Rc::clone(snapshot)),
+                self.log.last_index() + 1,
+            )
         };
         self.snapshot = Some(Rc::clone(snapshot));
-        self.persist(cx, log, from, rest, Some(SavedSnapshot { index, term, installed }), out);
+        self.persist(
+            cx,
+            log,
+            from,
+            rest,
+            Some(SavedSnapshot {
+                index,
+                term,
+                installed,
+            }),
+            out,
+        );
     }
 
     /// Emits a `state` record if the role, term or suspects have changed.
     fn record_status(&mut self, ctx: &Ctx, out: &mut Effects) {
-        let current = RecordedStatus { role: self.role, term: self.term, suspect_mask: self.detector.suspect_mask() };
+        let current = RecordedStatus {
+            role: self.role,
+            term: self.term,
+            suspect_mask: self.detector.suspect_mask(),
+        };
         if self.recorded_status == Some(current) {
             return;
         }
@@ -309,10 +429,19 @@ impl Server {
     }
 
     /// Persists unsaved changes, then sends a message.
-    pub(super) fn send(&mut self, cx: StepContext<'_, RaftLock>, to: NodeId, message: Message, out: &mut Effects) {
+    pub(super) fn send(
+        &mut self,
+        cx: StepContext<'_, RaftLock>,
+        to: NodeId,
+        message: Message,
+        out: &mut Effects,
+    ) {
         self.save(cx, out);
         if cx.ctx.setup.servers.has(to)
-            && !matches!(message, Message::Vote { .. } | Message::AppendReply { .. } | Message::Removed(_))
+            && !matches!(
+                message,
+                Message::Vote { .. } | Message::AppendReply { .. } | Message::Removed(_)
+            )
         {
             self.metrics.requests_sent += 1;
         }
@@ -327,9 +456,13 @@ impl Server {
         }
         while self.applied < self.commit {
             // A committed entry can be missing only if the protocol is broken on purpose.
-            let Some(entry) = self.log.entry(self.applied + 1).cloned() else { break };
+            let Some(entry) = self.log.entry(self.applied + 1).cloned() else {
+                break;
+            };
             self.applied += 1;
-            let result = self.machine.apply(&cx.ctx.setup.locks, self.applied, &entry.command);
+            let result = self
+                .machine
+                .apply(&cx.ctx.setup.locks, self.applied, &entry.command);
             if self.role == Role::Leader {
                 requests::collect_replies(self, &result);
             }
@@ -340,10 +473,9 @@ impl Server {
                 effects: result.effects.into(),
                 cycles: result.cycles,
                 reply: result.reply,
-                metrics: self
-                    .leader_state
-                    .as_mut()
-                    .map(|leader_state| leader_state.take_commit_metrics(self.applied, self.metrics.requests_sent)),
+                metrics: self.leader_state.as_mut().map(|leader_state| {
+                    leader_state.take_commit_metrics(self.applied, self.metrics.requests_sent)
+                }),
             };
             out.deliver(Note::Applied(Box::new(entry)), None);
         }

@@ -132,38 +132,69 @@ pub(super) fn parse(values: Values<'_>, broken: &[&'static str]) -> Result<Setup
     };
     if setup.heartbeat_us >= setup.election_min_us {
         let message = "the election timeout must be longer than the heartbeat interval";
-        return Err(InvalidValue::new(values.first_given(["election_ms", "heartbeat_ms"]), message));
+        return Err(InvalidValue::new(
+            values.first_given(["election_ms", "heartbeat_ms"]),
+            message,
+        ));
     }
     Ok(setup)
 }
 
 pub(super) fn processes(setup: &Setup) -> Vec<ProcessInfo> {
     let servers = process_names::numbered("S", "server", setup.servers.count());
-    servers.chain(process_names::lettered("client_", "client", setup.clients)).collect()
+    servers
+        .chain(process_names::lettered("client_", "client", setup.clients))
+        .collect()
 }
 
 pub(super) fn initial_disk(ctx: &Ctx, me: NodeId) -> Disk {
-    let Some(initial) = ctx.setup.initial_states.get(usize::from(me)) else { return Disk::default() };
-    let mut disk = Disk { term: initial.term, voted_for: initial.voted_for, ..Disk::default() };
+    let Some(initial) = ctx.setup.initial_states.get(usize::from(me)) else {
+        return Disk::default();
+    };
+    let mut disk = Disk {
+        term: initial.term,
+        voted_for: initial.voted_for,
+        ..Disk::default()
+    };
     for &term in &initial.log {
-        disk.log.push(Entry { term, command: Rc::new(Command::Noop) });
+        disk.log.push(Entry {
+            term,
+            command: Rc::new(Command::Noop),
+        });
     }
     disk
 }
 
 pub(super) fn parse_mode(text: &str) -> Mode {
-    if text == "shared" { Mode::Shared } else { Mode::Exclusive }
+    if text == "shared" {
+        Mode::Shared
+    } else {
+        Mode::Exclusive
+    }
 }
 
-pub(super) fn parse_request(ctx: &Ctx, me: NodeId, operation: &str, args: Values<'_>) -> Result<Request, InvalidValue> {
+pub(super) fn parse_request(
+    ctx: &Ctx,
+    me: NodeId,
+    operation: &str,
+    args: Values<'_>,
+) -> Result<Request, InvalidValue> {
     let via = args.node_or_none("via");
     let job = match operation {
-        "acquire" => Job::Acquire(args.text("resource_id").into(), parse_mode(&args.text("lock_type"))),
+        "acquire" => Job::Acquire(
+            args.text("resource_id").into(),
+            parse_mode(&args.text("lock_type")),
+        ),
         "release" => Job::Release(args.text("resource_id").into()),
         "locks" => Job::Locks,
         "work" => {
-            let resources = parse_lock_names(&args.json("resource_ids")).map_err(|e| ("resource_ids", e.what))?;
-            Job::Work { resources, mode: parse_mode(&args.text("lock_type")), hold_us: args.int("for_ms") }
+            let resources = parse_lock_names(&args.json("resource_ids"))
+                .map_err(|e| ("resource_ids", e.what))?;
+            Job::Work {
+                resources,
+                mode: parse_mode(&args.text("lock_type")),
+                hold_us: args.int("for_ms"),
+            }
         }
         "transfer" => {
             let to = args.node("to");
@@ -208,12 +239,21 @@ fn parse_voters(ctx: &Ctx, payload: &Payload) -> Result<u16, InputError> {
     for item in doc.list()? {
         let name = item.string()?;
         // Hints parse requests too, and their context has the user's names.
-        match ctx.setup.servers.all().find(|server| format!("S{}", server + 1) == name) {
+        match ctx
+            .setup
+            .servers
+            .all()
+            .find(|server| format!("S{}", server + 1) == name)
+        {
             Some(server) => mask |= 1 << server,
             None => return item.error(format!("there is no server {name}")),
         }
     }
-    if mask == 0 { doc.error("expected at least one server") } else { Ok(mask) }
+    if mask == 0 {
+        doc.error("expected at least one server")
+    } else {
+        Ok(mask)
+    }
 }
 
 /// Parses a list of lock names.
@@ -239,23 +279,36 @@ pub(super) fn random_argument(ctx: &Ctx, param: &'static str, bits: u64) -> Opti
     match param {
         "resource_id" => Some(Value::Text(name(bits).into())),
         "resource_ids" => {
-            // One to three names. They are distinct because the step is coprime to the number of names.
+            // One to three names. They are distinct because the step is coprime to the number of
+            // names.
             let count = 1 + (bits >> 8) % 3;
             let (start, step) = (bits >> 16, if bits & 16 == 0 { 1 } else { 3 });
-            let list =
-                lightcone_base::json::list((0..count).map(|i| lightcone_base::json::quote(name(start % 4 + i * step))));
+            let list = lightcone_base::json::list(
+                (0..count).map(|i| lightcone_base::json::quote(name(start % 4 + i * step))),
+            );
             Payload::from_json(&list).ok().map(Value::Json)
         }
         // One request in three is shared, so that queues contain both modes.
-        "lock_type" => Some(Value::Text(if bits.is_multiple_of(3) { "shared" } else { "exclusive" }.into())),
+        "lock_type" => Some(Value::Text(
+            if bits.is_multiple_of(3) {
+                "shared"
+            } else {
+                "exclusive"
+            }
+            .into(),
+        )),
         "for_ms" => Some(Value::Int(1_000 + bits % 40_000)),
-        "as" => Some(Value::Text(if bits % 4 == 3 { "learner" } else { "voter" }.into())),
+        "as" => Some(Value::Text(
+            if bits % 4 == 3 { "learner" } else { "voter" }.into(),
+        )),
         "voters" => {
             // About three servers in four, and at least one.
             let count = ctx.setup.servers.count();
             let mask = (bits | bits >> 16) as u16 & Config::with_first_voters(count).voters
                 | 1 << ((bits >> 32) % count as u64);
-            Payload::from_json(&super::labels::servers_json(ctx, mask)).ok().map(Value::Json)
+            Payload::from_json(&super::labels::servers_json(ctx, mask))
+                .ok()
+                .map(Value::Json)
         }
         "via" => Some(Value::Text("any".into())),
         _ => None,

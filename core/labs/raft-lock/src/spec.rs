@@ -3,13 +3,14 @@
 use super::SERVERS_MAX;
 use super::scenarios::SCENARIOS;
 use lightcone_spec::{
-    DiagramStyle, ExerciseKind, ExerciseSettings, HttpKey, HttpRoute, HttpTarget, LabExercise, LabSpec, Operation,
-    Param, ParamType, Phases, Rule, Switch, TimerSpec,
+    DiagramStyle, ExerciseKind, ExerciseSettings, HttpKey, HttpRoute, HttpTarget, LabExercise,
+    LabSpec, Operation, Param, ParamType, Phases, Rule, Switch, TimerSpec,
 };
 
 /// Clients are named by letter.
 const CLIENTS_MAX: u64 = 26;
-/// Maximum period of routine traffic. It must be below 3 s, the time without progress after which liveness is checked.
+/// Maximum period of routine traffic. It must be below 3 s, the time without progress after which
+/// liveness is checked.
 const PERIOD_US_MAX: u64 = 1_000_000;
 /// Maximum election timeout. Two in a row must fit into the 3 s before liveness is checked.
 const ELECTION_US_MAX: u64 = 1_400_000;
@@ -20,35 +21,65 @@ const WAIT_US_MAX: u64 = 2_000_000;
 /// Maximum length of a lock name, which is shown as a row heading.
 const NAME_BYTES_MAX: usize = 100;
 
-const fn millis_param(name: &'static str, max_us: u64, default: &'static str, description: &'static str) -> Param {
+const fn millis_param(
+    name: &'static str,
+    max_us: u64,
+    default: &'static str,
+    description: &'static str,
+) -> Param {
     Param::millis(name, 1_000..=max_us, default, description)
 }
 
 pub(super) static SETTINGS: [Param; 20] = [
     Param::int("servers", 1..=SERVERS_MAX as u64, "5", "Number of servers."),
     Param::int("clients", 1..=CLIENTS_MAX, "3", "Number of clients."),
-    millis_param("heartbeat_ms", PERIOD_US_MAX, "50", "Interval between the leader's heartbeats (§5.2)."),
+    millis_param(
+        "heartbeat_ms",
+        PERIOD_US_MAX,
+        "50",
+        "Interval between the leader's heartbeats (§5.2).",
+    ),
     Param::new(
         "election_ms",
-        ParamType::MillisRange { min_us: 2_000, max_us: ELECTION_US_MAX },
+        ParamType::MillisRange {
+            min_us: 2_000,
+            max_us: ELECTION_US_MAX,
+        },
         "[150, 300]",
         "Each election timeout is picked at random from this range (§5.2).",
     ),
-    Param::new("prevote", ParamType::Bool, "true", "Check for support before starting a new term (thesis 9.6)."),
+    Param::new(
+        "prevote",
+        ParamType::Bool,
+        "true",
+        "Check for support before starting a new term (thesis 9.6).",
+    ),
     Param::new(
         "check_quorum",
         ParamType::Bool,
         "true",
-        "A leader steps down unless a majority replies. A server that recently heard from a leader refuses to vote (thesis 6.2, 4.2.3).",
+        "A leader steps down unless a majority replies. A server that recently heard from a \
+         leader refuses to vote (thesis 6.2, 4.2.3).",
     ),
     Param::new(
         "noop",
         ParamType::Bool,
         "true",
-        "A leader starts its term with a no-op entry (§8). After a membership change, it does so regardless of this setting.",
+        "A leader starts its term with a no-op entry (§8). After a membership change, it does so \
+         regardless of this setting.",
     ),
-    Param::int("max_append_entries", 0..=1_000, "0", "Maximum entries per append; 0 means no limit."),
-    Param::int("snapshot_every", 0..=100_000, "0", "Applied entries between snapshots (§7); 0 means no snapshots."),
+    Param::int(
+        "max_append_entries",
+        0..=1_000,
+        "0",
+        "Maximum entries per append; 0 means no limit.",
+    ),
+    Param::int(
+        "snapshot_every",
+        0..=100_000,
+        "0",
+        "Applied entries between snapshots (§7); 0 means no snapshots.",
+    ),
     millis_param(
         "lease_ms",
         DURATION_US_MAX,
@@ -59,40 +90,62 @@ pub(super) static SETTINGS: [Param; 20] = [
         "deadlock",
         ParamType::Choice(&["detect", "wait-die", "wound-wait", "timeout"]),
         "\"detect\"",
-        "How to handle deadlocks: cycle detection, wait-die, wound-wait or a timeout. A transaction that restarts after an abort is the youngest, so it may be aborted repeatedly.",
+        "How to handle deadlocks: cycle detection, wait-die, wound-wait or a timeout. A \
+         transaction that restarts after an abort is the youngest, so it may be aborted \
+         repeatedly.",
     ),
-    millis_param("wait_ms", WAIT_US_MAX, "800", "With `timeout`: a transaction is aborted after waiting this long."),
-    millis_param("retry_ms", PERIOD_US_MAX, "200", "A client retries after 1 to 1.5 times this interval."),
+    millis_param(
+        "wait_ms",
+        WAIT_US_MAX,
+        "800",
+        "With `timeout`: a transaction is aborted after waiting this long.",
+    ),
+    millis_param(
+        "retry_ms",
+        PERIOD_US_MAX,
+        "200",
+        "A client retries after 1 to 1.5 times this interval.",
+    ),
     Param::new(
         "release",
         ParamType::Choice(&["all", "one"]),
         "\"all\"",
-        "A client can acquire a lock it already holds. A release undoes either all of these acquisitions or just one.",
+        "A client can acquire a lock it already holds. A release undoes either all of these \
+         acquisitions or just one.",
     ),
     Param::new(
         "terms",
         ParamType::Json,
         "{}",
-        "Each server's initial currentTerm, such as {\"S1\": 4}. The default is the highest term in any log.",
+        "Each server's initial currentTerm, such as {\"S1\": 4}. The default is the highest term \
+         in any log.",
     ),
-    Param::new("votes", ParamType::Json, "{}", "Each server's initial votedFor, such as {\"S1\": \"S3\"}."),
+    Param::new(
+        "votes",
+        ParamType::Json,
+        "{}",
+        "Each server's initial votedFor, such as {\"S1\": \"S3\"}.",
+    ),
     Param::new(
         "commits",
         ParamType::Json,
         "{}",
-        "Each server's initial commitIndex, such as {\"S1\": 2}. A majority must have every committed entry.",
+        "Each server's initial commitIndex, such as {\"S1\": 2}. A majority must have every \
+         committed entry.",
     ),
     Param::new(
         "logs",
         ParamType::Json,
         "{}",
-        "Each server's initial log as a list of terms, such as {\"S1\": [1, 1, 4]}. Use it to recreate examples like Figure 7.",
+        "Each server's initial log as a list of terms, such as {\"S1\": [1, 1, 4]}. Use it to \
+         recreate examples like Figure 7.",
     ),
     Param::int(
         "voters",
         0..=SERVERS_MAX as u64,
         "0",
-        "At most this many servers, starting with S1, form the initial cluster; 0 means all. The others can be added later.",
+        "At most this many servers, starting with S1, form the initial cluster; 0 means all. The \
+         others can be added later.",
     ),
     Param::new(
         "membership",
@@ -102,15 +155,28 @@ pub(super) static SETTINGS: [Param; 20] = [
     ),
 ];
 
-const RESOURCE: Param =
-    Param::new("resource_id", ParamType::Text { max_bytes: NAME_BYTES_MAX }, "\"a\"", "The lock's name.");
+const RESOURCE: Param = Param::new(
+    "resource_id",
+    ParamType::Text {
+        max_bytes: NAME_BYTES_MAX,
+    },
+    "\"a\"",
+    "The lock's name.",
+);
 
-const LOCK_TYPE: Param =
-    Param::new("lock_type", ParamType::Choice(&["exclusive", "shared"]), "\"exclusive\"", "The lock mode.");
+const LOCK_TYPE: Param = Param::new(
+    "lock_type",
+    ParamType::Choice(&["exclusive", "shared"]),
+    "\"exclusive\"",
+    "The lock mode.",
+);
 
 const VIA: Param = Param::new(
     "via",
-    ParamType::NodeOr { roles: &["server"], words: &["any"] },
+    ParamType::NodeOr {
+        roles: &["server"],
+        words: &["any"],
+    },
     "\"any\"",
     "The server to contact first; `any` means the presumed leader.",
 );
@@ -119,16 +185,33 @@ pub(super) static ACQUIRE_ARGS: [Param; 3] = [RESOURCE, LOCK_TYPE, VIA];
 pub(super) static RELEASE_ARGS: [Param; 2] = [RESOURCE, VIA];
 static LOCKS_ARGS: [Param; 1] = [VIA];
 pub(super) static WORK_ARGS: [Param; 4] = [
-    Param::new("resource_ids", ParamType::Json, "[\"a\", \"b\"]", "The locks to acquire, in order."),
+    Param::new(
+        "resource_ids",
+        ParamType::Json,
+        "[\"a\", \"b\"]",
+        "The locks to acquire, in order.",
+    ),
     LOCK_TYPE,
-    Param::millis("for_ms", 1..=DURATION_US_MAX, "20", "How long to hold the locks."),
+    Param::millis(
+        "for_ms",
+        1..=DURATION_US_MAX,
+        "20",
+        "How long to hold the locks.",
+    ),
     VIA,
 ];
-static TRANSFER_ARGS: [Param; 1] = [Param::required("to", ParamType::Node(&["server"]), "The new leader.")];
+static TRANSFER_ARGS: [Param; 1] = [Param::required(
+    "to",
+    ParamType::Node(&["server"]),
+    "The new leader.",
+)];
 
 const SERVER: Param = Param::required(
     "server",
-    ParamType::NodeOr { roles: &["server"], words: &["self"] },
+    ParamType::NodeOr {
+        roles: &["server"],
+        words: &["self"],
+    },
     "The server to add or remove; `self` means the one that receives the request.",
 );
 static ADD_SERVER_ARGS: [Param; 2] = [
@@ -154,7 +237,12 @@ static OPERATIONS: [Operation; 9] = [
         args: &ACQUIRE_ARGS,
         says: "Acquire a lock. The reply arrives when the lock is granted or the request fails.",
     },
-    Operation { name: "release", at: &["client"], args: &RELEASE_ARGS, says: "Release a lock." },
+    Operation {
+        name: "release",
+        at: &["client"],
+        args: &RELEASE_ARGS,
+        says: "Release a lock.",
+    },
     Operation {
         name: "locks",
         at: &["client"],
@@ -173,7 +261,12 @@ static OPERATIONS: [Operation; 9] = [
         args: &TRANSFER_ARGS,
         says: "Hand leadership over to another server.",
     },
-    Operation { name: "metrics", at: &["server"], args: &[], says: "Show the server's metrics." },
+    Operation {
+        name: "metrics",
+        at: &["server"],
+        args: &[],
+        says: "Show the server's metrics.",
+    },
     Operation {
         name: "add_server",
         at: &["server"],
@@ -195,22 +288,52 @@ static OPERATIONS: [Operation; 9] = [
 ];
 
 /// An HTTP request that is handed to a client, which tries the addressed server first.
-const fn client_route(method: &'static str, path: &'static str, operation: &'static str) -> HttpRoute {
-    let performer = HttpTarget::Client { role: "client", key: "client_id" };
-    HttpRoute { method, path, at: &["server"], operation, asked: Some("via"), performer, query: &[], body: &[] }
+const fn client_route(
+    method: &'static str,
+    path: &'static str,
+    operation: &'static str,
+) -> HttpRoute {
+    let performer = HttpTarget::Client {
+        role: "client",
+        key: "client_id",
+    };
+    HttpRoute {
+        method,
+        path,
+        at: &["server"],
+        operation,
+        asked: Some("via"),
+        performer,
+        query: &[],
+        body: &[],
+    }
 }
 
 /// An HTTP request that the addressed server handles itself.
-const fn server_route(method: &'static str, path: &'static str, operation: &'static str) -> HttpRoute {
-    HttpRoute { asked: None, performer: HttpTarget::Asked, ..client_route(method, path, operation) }
+const fn server_route(
+    method: &'static str,
+    path: &'static str,
+    operation: &'static str,
+) -> HttpRoute {
+    HttpRoute {
+        asked: None,
+        performer: HttpTarget::Asked,
+        ..client_route(method, path, operation)
+    }
 }
 
 static HTTP_ROUTES: [HttpRoute; 7] = [
     HttpRoute {
-        body: &[HttpKey::required("resource_id"), HttpKey::optional("lock_type")],
+        body: &[
+            HttpKey::required("resource_id"),
+            HttpKey::optional("lock_type"),
+        ],
         ..client_route("POST", "/acquire", "acquire")
     },
-    HttpRoute { body: &[HttpKey::required("resource_id")], ..client_route("POST", "/release", "release") },
+    HttpRoute {
+        body: &[HttpKey::required("resource_id")],
+        ..client_route("POST", "/release", "release")
+    },
     client_route("GET", "/locks", "locks"),
     server_route("GET", "/metrics", "metrics"),
     HttpRoute {
@@ -218,15 +341,27 @@ static HTTP_ROUTES: [HttpRoute; 7] = [
         ..server_route("POST", "/members", "add_server")
     },
     server_route("DELETE", "/members/{server}", "remove_server"),
-    HttpRoute { body: &[HttpKey::required("voters")], ..server_route("PUT", "/members", "reconfigure") },
+    HttpRoute {
+        body: &[HttpKey::required("voters")],
+        ..server_route("PUT", "/members", "reconfigure")
+    },
 ];
 
 static RULES: [Rule; 24] = [
-    Rule::safety("election-safety", "A term has at most one leader.", "Ongaro & Ousterhout 2014, §5.2, Figure 3"),
-    Rule::safety("leader-append-only", "A leader never overwrites or deletes entries in its log.", "§5.3, Figure 3"),
+    Rule::safety(
+        "election-safety",
+        "A term has at most one leader.",
+        "Ongaro & Ousterhout 2014, §5.2, Figure 3",
+    ),
+    Rule::safety(
+        "leader-append-only",
+        "A leader never overwrites or deletes entries in its log.",
+        "§5.3, Figure 3",
+    ),
     Rule::safety(
         "log-matching",
-        "If two logs have an entry with the same index and term, they are identical up to and including that entry.",
+        "If two logs have an entry with the same index and term, they are identical up to and \
+         including that entry.",
         "§5.3, Figure 3",
     ),
     Rule::safety(
@@ -239,8 +374,16 @@ static RULES: [Rule; 24] = [
         "No two servers apply different entries at the same index.",
         "§5.4.3, Figure 3",
     ),
-    Rule::safety("one-vote", "A server votes for at most one candidate per term, even across restarts.", "§5.2"),
-    Rule::safety("term-monotonic", "A server's term never decreases, even across restarts.", "§5.1"),
+    Rule::safety(
+        "one-vote",
+        "A server votes for at most one candidate per term, even across restarts.",
+        "§5.2",
+    ),
+    Rule::safety(
+        "term-monotonic",
+        "A server's term never decreases, even across restarts.",
+        "§5.1",
+    ),
     Rule::safety(
         "commit-current-term",
         "Only entries from the leader's current term are committed by counting replicas.",
@@ -248,7 +391,8 @@ static RULES: [Rule; 24] = [
     ),
     Rule::safety(
         "commit-monotonic",
-        "Between restarts, a server's commit index never decreases and it applies entries in order.",
+        "Between restarts, a server's commit index never decreases and it applies entries in \
+         order.",
         "Figure 2",
     ),
     Rule::safety(
@@ -256,7 +400,11 @@ static RULES: [Rule; 24] = [
         "An exclusive lock has only one holder, and tokens increase with every grant.",
         "mutual exclusion",
     ),
-    Rule::safety("exactly-once", "A command changes the state only once, even if it is resent.", "§8, thesis 6.3"),
+    Rule::safety(
+        "exactly-once",
+        "A command changes the state only once, even if it is resent.",
+        "§8, thesis 6.3",
+    ),
     Rule::safety(
         "read-linearizable",
         "A read of the lock table reflects every entry committed before the read began.",
@@ -269,17 +417,20 @@ static RULES: [Rule; 24] = [
     ),
     Rule::safety(
         "no-needless-abort",
-        "A transaction is aborted only if it is the youngest in a cycle or, under the other policies, conflicts with an older one.",
+        "A transaction is aborted only if it is the youngest in a cycle or, under the other \
+         policies, conflicts with an older one.",
         "wait-for graph over holders and queue order",
     ),
     Rule::safety(
         "grants-survive",
-        "Once a client is told it has a lock, it loses it only through a release, an abort or lease expiry.",
+        "Once a client is told it has a lock, it loses it only through a release, an abort or \
+         lease expiry.",
         "durability of acknowledged requests",
     ),
     Rule::safety(
         "belief",
-        "Two clients never believe they hold conflicting locks at the same time, unless one is paused or has not yet learned that it was aborted.",
+        "Two clients never believe they hold conflicting locks at the same time, unless one is \
+         paused or has not yet learned that it was aborted.",
         "leases: Gray & Cheriton 1989",
     ),
     Rule::liveness(
@@ -294,7 +445,8 @@ static RULES: [Rule; 24] = [
     ),
     Rule::liveness(
         "stuck",
-        "Eventually there is a leader, all members have applied the same entries, and no client waits needlessly.",
+        "Eventually there is a leader, all members have applied the same entries, and no client \
+         waits needlessly.",
         lightcone_lab_common::labels::LIVENESS_SOURCE,
     ),
     Rule::safety(
@@ -314,12 +466,14 @@ static RULES: [Rule; 24] = [
     ),
     Rule::safety(
         "voter-caught-up",
-        "A new server becomes a voter only after it has caught up to the entry that added it as a learner.",
+        "A new server becomes a voter only after it has caught up to the entry that added it as a \
+         learner.",
         "thesis 4.2.1",
     ),
     Rule::safety(
         "commit-quorum",
-        "Committing a configuration entry or any later entry requires a majority of that configuration's voters. Joint consensus also requires a majority of the old voters.",
+        "Committing a configuration entry or any later entry requires a majority of that \
+         configuration's voters. Joint consensus also requires a majority of the old voters.",
         "§6, thesis 4.2.2",
     ),
 ];
@@ -358,13 +512,15 @@ static SWITCHES: [Switch; 20] = [
     Switch::safety(
         "truncate-on-stale-append",
         "leader-completeness",
-        "A follower deletes everything after the entries in an append, even if the append is stale.",
+        "A follower deletes everything after the entries in an append, even if the append is \
+         stale.",
         "broken-truncate",
     ),
     Switch::safety(
         "commit-min-last-index",
         "state-machine-safety",
-        "When advancing its commit index, a follower assumes that its whole log matches the leader's.",
+        "When advancing its commit index, a follower assumes that its whole log matches the \
+         leader's.",
         "broken-commit-min",
     ),
     Switch::safety(
@@ -373,7 +529,12 @@ static SWITCHES: [Switch; 20] = [
         "A leader answers reads without confirming that it is still the leader.",
         "broken-reads",
     ),
-    Switch::safety("no-dedupe", "exactly-once", "A duplicate command is executed again.", "broken-dedupe"),
+    Switch::safety(
+        "no-dedupe",
+        "exactly-once",
+        "A duplicate command is executed again.",
+        "broken-dedupe",
+    ),
     Switch::safety(
         "victim-outside-cycle",
         "no-needless-abort",
@@ -413,7 +574,8 @@ static SWITCHES: [Switch; 20] = [
     Switch::safety(
         "change-before-commit",
         "change-current-term",
-        "A new leader changes the configuration before it has committed an entry from its own term.",
+        "A new leader changes the configuration before it has committed an entry from its own \
+         term.",
         "broken-early-change",
     ),
     Switch::safety(
@@ -431,7 +593,8 @@ static SWITCHES: [Switch; 20] = [
     Switch::liveness(
         "retire-before-commit",
         "stuck",
-        "A server no longer starts elections once its removal is in its log, even if that entry is not committed.",
+        "A server no longer starts elections once its removal is in its log, even if that entry \
+         is not committed.",
         "broken-retire",
     ),
     Switch::liveness(
@@ -446,39 +609,55 @@ static SWITCHES: [Switch; 20] = [
 static TIMERS: [TimerSpec; 9] = [
     TimerSpec::new(
         "election",
-        "The server has neither heard from a leader nor won an election within the election timeout. It starts an election, or first checks whether it could win. Timeouts are random, so two servers rarely start an election together.",
+        "The server has neither heard from a leader nor won an election within the election \
+         timeout. It starts an election, or first checks whether it could win. Timeouts are \
+         random, so two servers rarely start an election together.",
         "§5.2",
     ),
     TimerSpec::new(
         "heartbeat",
-        "The leader contacts every follower at least this often, even with no new entries. Otherwise their election timers would expire.",
+        "The leader contacts every follower at least this often, even with no new entries. \
+         Otherwise their election timers would expire.",
         "§5.2",
     ),
     TimerSpec::new(
         "quorum",
-        "The leader counts the servers that replied within an election timeout. Without a majority it steps down, because the others may have elected a new leader.",
+        "The leader counts the servers that replied within an election timeout. Without a \
+         majority it steps down, because the others may have elected a new leader.",
         "Ongaro 2014, §6.2",
     ),
     TimerSpec::new(
         "transfer",
-        "The target of the transfer was not elected within an election timeout, so the leader cancels the transfer.",
+        "The target of the transfer was not elected within an election timeout, so the leader \
+         cancels the transfer.",
         "Ongaro 2014, §3.10",
     ),
     TimerSpec::new(
         "retry",
-        "No reply has arrived. The client cannot tell whether the request or the reply was lost. It retries with the same serial number, so the servers execute the command only once.",
+        "No reply has arrived. The client cannot tell whether the request or the reply was lost. \
+         It retries with the same serial number, so the servers execute the command only once.",
         "§8",
     ),
-    TimerSpec::new("keepalive", "The client renews its lease well before it expires.", "Gray & Cheriton 1989, leases"),
     TimerSpec::new(
-        "lease",
-        "According to the client's own clock, its lease may have expired. It must stop using its locks.",
+        "keepalive",
+        "The client renews its lease well before it expires.",
         "Gray & Cheriton 1989, leases",
     ),
-    TimerSpec::new("hold", "The client has finished the work that required the locks.", "the for_ms argument of work"),
+    TimerSpec::new(
+        "lease",
+        "According to the client's own clock, its lease may have expired. It must stop using its \
+         locks.",
+        "Gray & Cheriton 1989, leases",
+    ),
+    TimerSpec::new(
+        "hold",
+        "The client has finished the work that required the locks.",
+        "the for_ms argument of work",
+    ),
     TimerSpec::new(
         "catchup",
-        "A learner has not caught up within ten election timeouts, so the leader cancels the change.",
+        "A learner has not caught up within ten election timeouts, so the leader cancels the \
+         change.",
         "Ongaro 2014, §4.2.1",
     ),
 ];
@@ -506,8 +685,18 @@ pub(super) static SPEC: LabSpec = LabSpec {
     exercises: ExerciseSettings {
         own: &[LabExercise {
             kind: ExerciseKind::States,
-            rules: "Raft servers start as followers in term 0. When a server's election timer expires, it becomes a candidate in the next term. A candidate with a majority of the votes, including its own, becomes leader. A server that sees a later term becomes a follower in that term. A candidate also becomes a follower if it hears from a leader in its own term or, as in etcd, if a majority rejects it.",
-            needs: &[("prevote", "false"), ("check_quorum", "false"), ("terms", "{}"), ("logs", "{}")],
+            rules: "Raft servers start as followers in term 0. When a server's election timer \
+                    expires, it becomes a candidate in the next term. A candidate with a majority \
+                    of the votes, including its own, becomes leader. A server that sees a later \
+                    term becomes a follower in that term. A candidate also becomes a follower if \
+                    it hears from a leader in its own term or, as in etcd, if a majority rejects \
+                    it.",
+            needs: &[
+                ("prevote", "false"),
+                ("check_quorum", "false"),
+                ("terms", "{}"),
+                ("logs", "{}"),
+            ],
             setup: &[],
             turns: &[],
         }],
@@ -515,7 +704,15 @@ pub(super) static SPEC: LabSpec = LabSpec {
         operations: &["acquire", "release"],
         ..ExerciseSettings::DEFAULT
     },
-    sorts: &["vote request", "vote", "heartbeat", "append", "append reply", "client", "keep alive"],
+    sorts: &[
+        "vote request",
+        "vote",
+        "heartbeat",
+        "append",
+        "append reply",
+        "client",
+        "keep alive",
+    ],
     diagram: DiagramStyle {
         span_us: 450_000,
         compress_time: true,

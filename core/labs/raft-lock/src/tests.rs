@@ -23,5 +23,7 @@ fn play(text: &str) -> Run {
 
 /// The lines of a trace.
 fn trace_lines(run: &Run) -> Vec<Value> {
-    (0..run.trace().len()).map(|id| serde_json::from_str(&run.json_line(id)).expect("a line is JSON")).collect()
+    (0..run.trace().len())
+        .map(|id| serde_json::from_str(&run.json_line(id)).expect("a line is JSON"))
+        .collect()
 }

@@ -1,8 +1,8 @@
 //! How many cases a test runs.
 //!
-//! A test names the number of cases for the full suite, and `LIGHTCONE_CASES` is the percentage of them to run. Cases
-//! are seeded, so a smaller share is always the same. A test that asserts something about its whole sample adds a
-//! minimum, as in `scaled_cases(500).max(20)`.
+//! A test names the number of cases for the full suite, and `LIGHTCONE_CASES` is the percentage of
+//! them to run. Cases are seeded, so a smaller share is always the same. A test that asserts
+//! something about its whole sample adds a minimum, as in `scaled_cases(500).max(20)`.
 
 /// Enough to catch a gross mistake. Stored runs cover the rare failures that are known.
 const DEFAULT_PERCENT: u64 = 5;
@@ -10,9 +10,13 @@ const DEFAULT_PERCENT: u64 = 5;
 const LIST_SHARE_FACTOR: u64 = 4;
 
 fn cases_percent() -> u64 {
-    let Ok(text) = std::env::var("LIGHTCONE_CASES") else { return DEFAULT_PERCENT };
+    let Ok(text) = std::env::var("LIGHTCONE_CASES") else {
+        return DEFAULT_PERCENT;
+    };
     let percent = text.parse().ok().filter(|percent| *percent > 0);
-    percent.unwrap_or_else(|| panic!("LIGHTCONE_CASES must be a whole percentage above 0, not {text:?}"))
+    percent.unwrap_or_else(|| {
+        panic!("LIGHTCONE_CASES must be a whole percentage above 0, not {text:?}")
+    })
 }
 
 /// The share of `full_count` cases to run, rounded up.
@@ -20,14 +24,17 @@ pub fn scaled_cases(full_count: u64) -> u64 {
     (full_count * cases_percent()).div_ceil(100)
 }
 
-/// The share of a fixed list of cases to run, evenly spaced: a fifth by default, and all in the full suite.
+/// The share of a fixed list of cases to run, evenly spaced: a fifth by default, and all in the
+/// full suite.
 pub fn sampled_cases<T>(cases: impl IntoIterator<Item = T>) -> Vec<T> {
     evenly_spaced(cases, LIST_SHARE_FACTOR * cases_percent())
 }
 
 /// This percentage of the cases, and at least one.
 pub fn evenly_spaced<T>(cases: impl IntoIterator<Item = T>, percent: u64) -> Vec<T> {
-    let kept = (0u64..).zip(cases).filter(|(index, _)| index * percent % 100 < percent);
+    let kept = (0u64..)
+        .zip(cases)
+        .filter(|(index, _)| index * percent % 100 < percent);
     kept.map(|(_, case)| case).collect()
 }
 

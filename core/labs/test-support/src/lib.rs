@@ -1,6 +1,7 @@
 //! Helpers for the tests of the labs and of core.
 //!
-//! In a golden test, a run is rendered as a dialogue, one line per relevant record, and compared with a file in the lab.
+//! In a golden test, a run is rendered as a dialogue, one line per relevant record, and compared
+//! with a file in the lab.
 
 mod cases;
 mod failing_runs;
@@ -25,26 +26,37 @@ pub fn valid_scenario(parse: fn(&str) -> Result<Scenario, InputError>, text: &st
     }
 }
 
-/// Runs console lines, each at its time in milliseconds, and then for two more seconds. Messages take 10 ms.
+/// Runs console lines, each at its time in milliseconds, and then for two more seconds. Messages
+/// take 10 ms.
 pub fn run_lines(
     parse: fn(&str) -> Result<Scenario, InputError>,
     lab: &str,
     setup: &str,
     lines: &[(u32, &str)],
 ) -> Run {
-    let text = format!(r#"{{"format":"lightcone/1","lab":"{lab}","setup":{setup},"network":{{"delay_ms":10}}}}"#);
+    let text = format!(
+        r#"{{"format":"lightcone/1","lab":"{lab}","setup":{setup},"network":{{"delay_ms":10}}}}"#
+    );
     let mut scenario = valid_scenario(parse, &text);
     scenario.until_us = u64::from(lines.last().map_or(0, |(at_ms, _)| *at_ms) + 2_000) * 1_000;
     for (at_ms, line) in lines {
-        let act = scenario.read_line(line).unwrap_or_else(|error| panic!("{line}: {error}"));
-        scenario.acts.push(PlannedAction { when: ActionTime::At(u64::from(*at_ms) * 1_000), act });
+        let act = scenario
+            .read_line(line)
+            .unwrap_or_else(|error| panic!("{line}: {error}"));
+        scenario.acts.push(PlannedAction {
+            when: ActionTime::At(u64::from(*at_ms) * 1_000),
+            act,
+        });
     }
     lightcone_engine::run(scenario)
 }
 
-/// Formats pairs of a time in milliseconds and an action's JSON as the items of a scenario's `acts`.
+/// Formats pairs of a time in milliseconds and an action's JSON as the items of a scenario's
+/// `acts`.
 pub fn timed_actions_json(actions: &[(impl Display, impl Display)]) -> String {
-    let items = actions.iter().map(|(at_ms, action)| format!("{{\"at_ms\":{at_ms},\"act\":{action}}}"));
+    let items = actions
+        .iter()
+        .map(|(at_ms, action)| format!("{{\"at_ms\":{at_ms},\"act\":{action}}}"));
     items.collect::<Vec<_>>().join(",")
 }
 
@@ -58,7 +70,8 @@ pub fn lab_folder(id: &str) -> String {
     format!("{}/../{id}", env!("CARGO_MANIFEST_DIR"))
 }
 
-/// Compares a dialogue with `src/golden/NAME.txt` in a lab's folder. `UPDATE_EXPECT=1` rewrites the file.
+/// Compares a dialogue with `src/golden/NAME.txt` in a lab's folder. `UPDATE_EXPECT=1` rewrites the
+/// file.
 pub fn assert_golden(lab_folder: &str, name: &str, actual: &str) {
     expect_test::expect_file![format!("{lab_folder}/src/golden/{name}.txt")].assert_eq(actual);
 }
@@ -94,29 +107,53 @@ impl TraceLine {
 
     /// The recipients, such as `P1,P2`.
     pub fn recipients(&self) -> String {
-        self.messages.iter().map(|m| json_string(&m["to"])).collect::<Vec<_>>().join(",")
+        self.messages
+            .iter()
+            .map(|m| json_string(&m["to"]))
+            .collect::<Vec<_>>()
+            .join(",")
     }
 
     /// The labels of the messages sent, without consecutive duplicates.
     pub fn sent_labels(&self) -> String {
-        let mut labels: Vec<String> = self.messages.iter().map(|m| json_string(&m["label"])).collect();
+        let mut labels: Vec<String> = self
+            .messages
+            .iter()
+            .map(|m| json_string(&m["label"]))
+            .collect();
         labels.dedup();
         labels.join(" / ")
     }
 
     /// The default text for this record; `None` for boots, requests and link frames.
     pub fn default_text(&self) -> Option<String> {
-        let TraceLine { kind, node, peer, label, data, .. } = self;
+        let TraceLine {
+            kind,
+            node,
+            peer,
+            label,
+            data,
+            ..
+        } = self;
         Some(match kind.as_str() {
             "boot" | "request" | "link" => return None,
             "send" => format!("{node}→{} {}", self.recipients(), self.sent_labels()),
             "receive" => format!("{node}←{peer} {label}"),
             "reply" => format!("{node} = {label}"),
             "violation" => {
-                format!("! {} {}: {}", json_string(&data["rule"]), data["events"], json_string(&data["explain"]))
+                format!(
+                    "! {} {}: {}",
+                    json_string(&data["rule"]),
+                    data["events"],
+                    json_string(&data["explain"])
+                )
             }
             "drop" if data.get("layer").is_some() => format!("✗ {label}"),
-            "drop" => format!("{}→{} ✗ {label}", json_string(&data["from"]), json_string(&data["to"])),
+            "drop" => format!(
+                "{}→{} ✗ {label}",
+                json_string(&data["from"]),
+                json_string(&data["to"])
+            ),
             "crash" | "restart" | "pause" | "resume" => format!("{node} {kind}"),
             _ => format!("· {node} {label}").replace("  ", " "),
         })
@@ -135,16 +172,24 @@ pub fn json_items(value: &Value) -> impl Iterator<Item = &Value> {
 
 /// Formats a vector keyed by process name as `(1,0,2)`.
 pub fn format_vector(run: &Run, vector: &Value) -> String {
-    let parts: Vec<String> = run.names().iter().map(|name| vector[name].to_string()).collect();
+    let parts: Vec<String> = run
+        .names()
+        .iter()
+        .map(|name| vector[name].to_string())
+        .collect();
     format!("({})", parts.join(","))
 }
 
-/// Renders a run with one line for each record that `describe` describes, prefixed by the time in milliseconds.
+/// Renders a run with one line for each record that `describe` describes, prefixed by the time in
+/// milliseconds.
 pub fn transcript(run: &Run, mut describe: impl FnMut(&TraceLine) -> Option<String>) -> String {
     let mut text = String::new();
     for id in 0..run.trace().len() {
         if let Some(description) = describe(&TraceLine::parse(&run.json_line(id))) {
-            text.push_str(&format!("{} {description}\n", format_ms(run.trace().record(id).at_us)));
+            text.push_str(&format!(
+                "{} {description}\n",
+                format_ms(run.trace().record(id).at_us)
+            ));
         }
     }
     text

@@ -1,7 +1,7 @@
 //! The replicated account, which shows why order matters.
 //!
-//! Adding 100.00 and adding one per cent do not commute. Replicas that apply the same changes in different orders end
-//! with different balances.
+//! Adding 100.00 and adding one per cent do not commute. Replicas that apply the same changes in
+//! different orders end with different balances.
 
 use borsh::BorshSerialize;
 use lightcone_base::json::{JsonValue, Payload};
@@ -9,7 +9,8 @@ use lightcone_base::json::{JsonValue, Payload};
 /// The initial balance in cents: 1000.00.
 pub(super) const INITIAL_BALANCE: i64 = 100_000;
 
-/// Balances saturate at plus or minus this many cents: the largest integer that all JSON parsers read exactly.
+/// Balances saturate at plus or minus this many cents: the largest integer that all JSON parsers
+/// read exactly.
 pub(super) const BALANCE_MAX: i64 = (1 << 53) - 1;
 
 /// Maximum amount that one message may add or subtract, in cents. Far more than any example needs.
@@ -38,25 +39,37 @@ pub(super) fn apply_change(balance: i64, change: Option<BalanceChange>) -> i64 {
     new.clamp(-max, max) as i64
 }
 
-/// Parses a payload such as `{"add":100}` or `{"mul_percent":1}`. Other payloads do not affect the account.
+/// Parses a payload such as `{"add":100}` or `{"mul_percent":1}`. Other payloads do not affect the
+/// account.
 pub(super) fn parse_change(payload: &Payload) -> Result<Option<BalanceChange>, String> {
-    let Ok(mut object) = JsonValue::parse(payload.json()).and_then(|doc| doc.object()) else { return Ok(None) };
+    let Ok(mut object) = JsonValue::parse(payload.json()).and_then(|doc| doc.object()) else {
+        return Ok(None);
+    };
     let keys = object.keys();
-    let [key] = keys.as_slice() else { return Ok(None) };
+    let [key] = keys.as_slice() else {
+        return Ok(None);
+    };
     let (min, max, unit) = match key.as_str() {
         "add" => (-ADD_MAX, ADD_MAX, "cents"),
         "mul_percent" => (-100, PERCENT_MAX, "per cent"),
         _ => return Ok(None),
     };
-    let Some(value) = object.take(key).and_then(|doc| doc.payload().ok()) else { return Ok(None) };
-    let is_number = value.json().starts_with(|c: char| c == '-' || c.is_ascii_digit());
+    let Some(value) = object.take(key).and_then(|doc| doc.payload().ok()) else {
+        return Ok(None);
+    };
+    let is_number = value
+        .json()
+        .starts_with(|c: char| c == '-' || c.is_ascii_digit());
     if !is_number {
         return Ok(None);
     }
     match parse_integer(value.json()).filter(|n| (min..=max).contains(n)) {
         Some(n) if key == "add" => Ok(Some(BalanceChange::Add(n))),
         Some(n) => Ok(Some(BalanceChange::Percent(n))),
-        None => Err(format!("{key} takes whole {unit} from {min} to {max}, found {}", value.json())),
+        None => Err(format!(
+            "{key} takes whole {unit} from {min} to {max}, found {}",
+            value.json()
+        )),
     }
 }
 
@@ -77,7 +90,9 @@ fn parse_integer(text: &str) -> Option<i64> {
         Some(digits) => (-1, digits),
         None => (1, text),
     };
-    let magnitude = JsonValue::parse(digits).and_then(|doc| doc.int(0, ADD_MAX as u64)).ok()?;
+    let magnitude = JsonValue::parse(digits)
+        .and_then(|doc| doc.int(0, ADD_MAX as u64))
+        .ok()?;
     Some(sign * magnitude as i64)
 }
 

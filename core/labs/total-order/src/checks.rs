@@ -13,12 +13,20 @@ use std::collections::{BTreeMap, BTreeSet};
 /// All checks, in the order of the rule table.
 pub(super) fn all(ctx: &Context<TotalOrder>) -> Vec<RuleCheck<TotalOrder>> {
     vec![
-        RuleCheck::new("total-order", SamePrefix::new(delivered_message, describe_message_mismatch)),
+        RuleCheck::new(
+            "total-order",
+            SamePrefix::new(delivered_message, describe_message_mismatch),
+        ),
         RuleCheck::new(
             "sender-order",
-            SenderOrder::new(ctx, |ctx, origin, seq| labels::multicast_name(ctx, origin, seq as u32)),
+            SenderOrder::new(ctx, |ctx, origin, seq| {
+                labels::multicast_name(ctx, origin, seq as u32)
+            }),
         ),
-        RuleCheck::new("same-balance", SamePrefix::new(delivered_balance, describe_balance_mismatch)),
+        RuleCheck::new(
+            "same-balance",
+            SamePrefix::new(delivered_balance, describe_balance_mismatch),
+        ),
         RuleCheck::new(
             "no-duplication",
             AtMostOnce::new(ctx, |cx, record| match delivery(cx, record) {
@@ -26,23 +34,36 @@ pub(super) fn all(ctx: &Context<TotalOrder>) -> Vec<RuleCheck<TotalOrder>> {
                 None => unreachable!("AtMostOnce names only deliver records"),
             }),
         ),
-        RuleCheck::new("stuck", NothingPending { undelivered: BTreeMap::new() }),
+        RuleCheck::new(
+            "stuck",
+            NothingPending {
+                undelivered: BTreeMap::new(),
+            },
+        ),
     ]
 }
 
 /// The message of a `deliver` record and the resulting balance.
-fn delivery<'a>(cx: &CheckContext<'a, TotalOrder>, record: &Record) -> Option<(&'a Multicast, i64)> {
+fn delivery<'a>(
+    cx: &CheckContext<'a, TotalOrder>,
+    record: &Record,
+) -> Option<(&'a Multicast, i64)> {
     if record.kind != RecordKind::Deliver {
         return None;
     }
     match cx.history.note(record)? {
-        Note::Deliver { message, balance, .. } => Some((message, *balance)),
+        Note::Deliver {
+            message, balance, ..
+        } => Some((message, *balance)),
         _ => None,
     }
 }
 
 /// Extracts the delivered message, to check that the k-th delivery is the same at every process.
-fn delivered_message(cx: &CheckContext<'_, TotalOrder>, record: &Record) -> Option<(SequencePosition, (NodeId, u32))> {
+fn delivered_message(
+    cx: &CheckContext<'_, TotalOrder>,
+    record: &Record,
+) -> Option<(SequencePosition, (NodeId, u32))> {
     let (message, _) = delivery(cx, record)?;
     Some((SequencePosition::Next, (message.origin, message.seq)))
 }
@@ -55,7 +76,9 @@ fn describe_message_mismatch(
     (first, expected): NodeValue<'_, (NodeId, u32)>,
     (node, actual): NodeValue<'_, (NodeId, u32)>,
 ) -> String {
-    let (ctx, name) = (cx.ctx, |&(origin, seq): &(NodeId, u32)| labels::multicast_name(cx.ctx, origin, seq));
+    let (ctx, name) = (cx.ctx, |&(origin, seq): &(NodeId, u32)| {
+        labels::multicast_name(cx.ctx, origin, seq)
+    });
     let (node_name, first_name) = (ctx.name(node), ctx.name(first));
     match k {
         0 => format!(
@@ -73,7 +96,10 @@ fn describe_message_mismatch(
 }
 
 /// Extracts the balance, to check that all replicas agree after the same number of deliveries.
-fn delivered_balance(cx: &CheckContext<'_, TotalOrder>, record: &Record) -> Option<(SequencePosition, i64)> {
+fn delivered_balance(
+    cx: &CheckContext<'_, TotalOrder>,
+    record: &Record,
+) -> Option<(SequencePosition, i64)> {
     delivery(cx, record).map(|(_, balance)| (SequencePosition::Next, balance))
 }
 
@@ -84,8 +110,15 @@ fn describe_balance_mismatch(
     (node, own_value): NodeValue<'_, i64>,
 ) -> String {
     let (node_name, first_name) = (cx.ctx.name(node), cx.ctx.name(first));
-    let (own_value, first_value) = (account::format_cents(*own_value), account::format_cents(*first_value));
-    format!("After delivery {}, the balance is {own_value} at {node_name} but {first_value} at {first_name}.", k + 1)
+    let (own_value, first_value) = (
+        account::format_cents(*own_value),
+        account::format_cents(*first_value),
+    );
+    format!(
+        "After delivery {}, the balance is {own_value} at {node_name} but {first_value} at \
+         {first_name}.",
+        k + 1
+    )
 }
 
 /// Once the run has settled, every process has delivered every message and all queues are empty.
@@ -96,11 +129,17 @@ struct NothingPending {
 }
 
 impl Check<TotalOrder> for NothingPending {
-    fn observe(&mut self, cx: &CheckContext<'_, TotalOrder>, id: RecordId, record: &Record) -> Option<RuleViolation> {
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, TotalOrder>,
+        id: RecordId,
+        record: &Record,
+    ) -> Option<RuleViolation> {
         match cx.history.note(record)? {
             Note::Multicast { message, .. } => {
                 let all = (0..cx.ctx.processes() as NodeId).collect();
-                self.undelivered.insert((message.origin, message.seq), (id, all));
+                self.undelivered
+                    .insert((message.origin, message.seq), (id, all));
             }
             Note::Deliver { message, .. } => {
                 let key = (message.origin, message.seq);
@@ -123,11 +162,23 @@ impl Check<TotalOrder> for NothingPending {
     ) -> Option<RuleViolation> {
         let ctx = cx.ctx;
         for (me, s) in processes.iter().enumerate() {
-            let Some(message) = s.durable.queue.values().next() else { continue };
-            let view = QueueView { durable: s.durable, received_timestamp: None, new_entry: None };
+            let Some(message) = s.durable.queue.values().next() else {
+                continue;
+            };
+            let view = QueueView {
+                durable: s.durable,
+                received_timestamp: None,
+                new_entry: None,
+            };
             let missing = view.awaited_processes(ctx, me as NodeId, message);
-            let sent = self.undelivered.get(&(message.origin, message.seq)).map(|(id, _)| *id);
-            let (name, me) = (labels::multicast_name(ctx, message.origin, message.seq), &ctx.names[me]);
+            let sent = self
+                .undelivered
+                .get(&(message.origin, message.seq))
+                .map(|(id, _)| *id);
+            let (name, me) = (
+                labels::multicast_name(ctx, message.origin, message.seq),
+                &ctx.names[me],
+            );
             let explain = if ctx.setup.sequencer
                 && let Some(blocker) = sequencer::describe_blocker(ctx, s.durable)
             {
@@ -138,10 +189,14 @@ impl Check<TotalOrder> for NothingPending {
                 let missing_names = join_names(ctx, &missing, "and");
                 let min_timestamp = message.timestamp;
                 format!(
-                    "{me} never delivers {name}: it still needs a timestamp of at least {min_timestamp} from {missing_names}."
+                    "{me} never delivers {name}: it still needs a timestamp of at least \
+                     {min_timestamp} from {missing_names}."
                 )
             };
-            return Some(RuleViolation { explain, events: sent.into_iter().collect() });
+            return Some(RuleViolation {
+                explain,
+                events: sent.into_iter().collect(),
+            });
         }
         let (&(origin, seq), (id, remaining)) = self.undelivered.iter().next()?;
         let remaining: Vec<NodeId> = remaining.iter().copied().collect();
@@ -150,6 +205,9 @@ impl Check<TotalOrder> for NothingPending {
             labels::multicast_name(ctx, origin, seq),
             join_names(ctx, &remaining, "and")
         );
-        Some(RuleViolation { explain, events: vec![*id] })
+        Some(RuleViolation {
+            explain,
+            events: vec![*id],
+        })
     }
 }

@@ -14,8 +14,8 @@ pub(super) struct Hints {
     held: HeldBack,
     /// Each process's balance, once it has delivered a change to the account.
     balances: BTreeMap<NodeId, i64>,
-    /// The multicasts in the order of their first delivery, how many each process has delivered, and whether one has
-    /// departed from that order.
+    /// The multicasts in the order of their first delivery, how many each process has delivered,
+    /// and whether one has departed from that order.
     order: Vec<ItemId>,
     delivered: BTreeMap<NodeId, usize>,
     has_diverged: bool,
@@ -27,14 +27,21 @@ impl LoggedItem for Multicast {
     }
 
     fn name(&self, names: &[String]) -> String {
-        let text = self.change.map_or_else(|| self.payload.display_text(), account::format_change);
-        if text.is_empty() { format!("{}#{}", names[usize::from(self.origin)], self.seq) } else { chip_text(&text) }
+        let text = self
+            .change
+            .map_or_else(|| self.payload.display_text(), account::format_change);
+        if text.is_empty() {
+            format!("{}#{}", names[usize::from(self.origin)], self.seq)
+        } else {
+            chip_text(&text)
+        }
     }
 }
 
 impl Hints {
     fn introduce(&mut self, ctx: &Context<TotalOrder>, multicast: &Multicast) -> Item {
-        self.held.introduce(multicast.id(), || multicast.name(&ctx.names))
+        self.held
+            .introduce(multicast.id(), || multicast.name(&ctx.names))
     }
 
     fn message(&mut self, ctx: &Context<TotalOrder>, message: &Message) -> MessageHint {
@@ -44,54 +51,88 @@ impl Hints {
                 if ctx.setup.sequencer {
                     return MessageHint::new(hue).saying(&[&name]);
                 }
-                MessageHint::new(hue).saying(&[&format!("{name}, timestamp {}", multicast.timestamp), &name])
+                MessageHint::new(hue)
+                    .saying(&[&format!("{name}, timestamp {}", multicast.timestamp), &name])
             }
             Message::Ack { origin, seq, .. } => {
-                let Item { name, hue } = self.held.item((*origin, *seq)).cloned().unwrap_or_default();
-                MessageHint::new(hue).saying(&[&format!("ack {name}"), "ack"]).faint()
+                let Item { name, hue } =
+                    self.held.item((*origin, *seq)).cloned().unwrap_or_default();
+                MessageHint::new(hue)
+                    .saying(&[&format!("ack {name}"), "ack"])
+                    .faint()
             }
             Message::Order { order, .. } => {
-                let Item { name, hue } = self.held.item((order.origin, order.seq)).cloned().unwrap_or_default();
+                let Item { name, hue } = self
+                    .held
+                    .item((order.origin, order.seq))
+                    .cloned()
+                    .unwrap_or_default();
                 let number = format!("no. {}", order.number);
-                MessageHint::new(hue).saying(&[&format!("{name} is {number}"), &number]).faint()
+                MessageHint::new(hue)
+                    .saying(&[&format!("{name} is {number}"), &number])
+                    .faint()
             }
             Message::Plain { .. } => MessageHint::new(Hue::Black),
         }
     }
 
-    /// Notes a delivery. Returns whether all processes have now delivered the same multicasts in the same order.
+    /// Notes a delivery. Returns whether all processes have now delivered the same multicasts in
+    /// the same order.
     fn completes_order(&mut self, ctx: &Context<TotalOrder>, node: NodeId, id: ItemId) -> bool {
         let count = self.delivered.entry(node).or_default();
-        self.order.extend((*count == self.order.len()).then_some(id));
+        self.order
+            .extend((*count == self.order.len()).then_some(id));
         self.has_diverged |= self.order[*count] != id;
         *count += 1;
-        let complete = self.delivered.values().filter(|&&count| count == self.order.len()).count();
+        let complete = self
+            .delivered
+            .values()
+            .filter(|&&count| count == self.order.len())
+            .count();
         !self.has_diverged && self.order.len() > 1 && complete == ctx.processes()
     }
 
     fn band(&self, node: NodeId) -> Option<BandHint> {
         self.held.band(node, None).or_else(|| {
             let amount = account::format_cents(*self.balances.get(&node)?);
-            Some(BandHint::new(Hue::Blue, &[&format!("Balance {amount}"), &amount]))
+            Some(BandHint::new(
+                Hue::Blue,
+                &[&format!("Balance {amount}"), &amount],
+            ))
         })
     }
 }
 
 impl DiagramHints<TotalOrder> for Hints {
     fn for_run(&self, ctx: &Context<TotalOrder>) -> RunHints {
-        let faint_meaning = if ctx.setup.sequencer { "Sequence number" } else { "Acknowledgement" };
-        RunHints { faint_meaning, ..RunHints::default() }
+        let faint_meaning = if ctx.setup.sequencer {
+            "Sequence number"
+        } else {
+            "Acknowledgement"
+        };
+        RunHints {
+            faint_meaning,
+            ..RunHints::default()
+        }
     }
 
     fn observe(&mut self, cx: &HintContext<'_, TotalOrder>, hints: &mut Vec<Hint>) {
         let node = cx.record.node;
-        hints.extend(cx.sent().map(|(id, message)| Hint::Message(id, self.message(cx.ctx, message))));
+        hints.extend(
+            cx.sent()
+                .map(|(id, message)| Hint::Message(id, self.message(cx.ctx, message))),
+        );
         match (cx.note(), cx.received()) {
             (Some(Note::Multicast { message, .. }), _) | (_, Some(Message::Multicast(message))) => {
                 self.introduce(cx.ctx, message);
                 self.held.hold(node, (message.origin, message.seq));
             }
-            (Some(Note::Deliver { message, balance, .. }), _) if cx.record.kind == RecordKind::Deliver => {
+            (
+                Some(Note::Deliver {
+                    message, balance, ..
+                }),
+                _,
+            ) if cx.record.kind == RecordKind::Deliver => {
                 hints.push(self.held.deliver(node, (message.origin, message.seq)));
                 if self.completes_order(cx.ctx, node, (message.origin, message.seq)) {
                     hints.push(Hint::Callout("Same order everywhere".into()));

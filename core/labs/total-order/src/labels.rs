@@ -17,8 +17,10 @@ pub(super) fn multicast_name(ctx: &Context<TotalOrder>, origin: NodeId, seq: u32
 }
 
 fn add_multicast_fields(ctx: &Context<TotalOrder>, message: &Multicast, data: &mut JsonObject) {
-    data.text("origin", ctx.name(message.origin)).int("seq", message.seq);
-    data.raw("payload", message.payload.json()).int("timestamp", message.timestamp);
+    data.text("origin", ctx.name(message.origin))
+        .int("seq", message.seq);
+    data.raw("payload", message.payload.json())
+        .int("timestamp", message.timestamp);
 }
 
 /// Label and `data` of a message.
@@ -34,22 +36,34 @@ pub(super) fn describe_message(
             let name = multicast_name(ctx, message.origin, message.seq);
             match message.change {
                 Some(change) => format!("{name} {}", account::format_change(change)),
-                None => format!("{name} {}", quoting.value(&message.payload, |text| shorten(text, LABEL_CHARS_MAX)))
-                    .trim_end()
-                    .to_string(),
+                None => format!(
+                    "{name} {}",
+                    quoting.value(&message.payload, |text| shorten(text, LABEL_CHARS_MAX))
+                )
+                .trim_end()
+                .to_string(),
             }
         }
         Message::Plain { payload, timestamp } => {
-            data.raw("payload", payload.json()).int("timestamp", *timestamp);
+            data.raw("payload", payload.json())
+                .int("timestamp", *timestamp);
             quoting.value(payload, shorten_message)
         }
         Message::Order { order, timestamp } => {
             let mut id_json = JsonObject::new();
-            id_json.text("origin", ctx.name(order.origin)).int("seq", order.seq);
-            data.raw("order", &id_json.end()).int("number", order.number).int("timestamp", *timestamp);
+            id_json
+                .text("origin", ctx.name(order.origin))
+                .int("seq", order.seq);
+            data.raw("order", &id_json.end())
+                .int("number", order.number)
+                .int("timestamp", *timestamp);
             order_label(ctx, *order)
         }
-        Message::Ack { origin, seq, timestamp } => {
+        Message::Ack {
+            origin,
+            seq,
+            timestamp,
+        } => {
             let mut id_json = JsonObject::new();
             id_json.text("origin", ctx.name(*origin)).int("seq", *seq);
             data.raw("ack", &id_json.end()).int("timestamp", *timestamp);
@@ -59,7 +73,11 @@ pub(super) fn describe_message(
 }
 
 fn order_label(ctx: &Context<TotalOrder>, order: Order) -> String {
-    format!("{} is {}", multicast_name(ctx, order.origin, order.seq), order.number)
+    format!(
+        "{} is {}",
+        multicast_name(ctx, order.origin, order.seq),
+        order.number
+    )
 }
 
 /// Writes a note's fields to `data`. Returns a label if the default one should be replaced.
@@ -71,15 +89,30 @@ pub(super) fn describe_note(
 ) -> Option<String> {
     let (before, after, label) = match note {
         Note::Local { before, after } => (before, after, Some("local event".into())),
-        Note::Ack { before, after } | Note::Plain { before, after } | Note::Ordered { before, after, .. } => {
-            (before, after, None)
-        }
-        Note::Queued { before, after } => (before, after, (kind == RecordKind::State).then(|| "queued".into())),
-        Note::Numbered { before, after, order } => {
-            (before, after, (kind == RecordKind::Local).then(|| order_label(ctx, *order)))
-        }
-        Note::Multicast { before, after, message } => {
-            // A `send` record gets these fields from its message. In a group of one, there is no message.
+        Note::Ack { before, after }
+        | Note::Plain { before, after }
+        | Note::Ordered { before, after, .. } => (before, after, None),
+        Note::Queued { before, after } => (
+            before,
+            after,
+            (kind == RecordKind::State).then(|| "queued".into()),
+        ),
+        Note::Numbered {
+            before,
+            after,
+            order,
+        } => (
+            before,
+            after,
+            (kind == RecordKind::Local).then(|| order_label(ctx, *order)),
+        ),
+        Note::Multicast {
+            before,
+            after,
+            message,
+        } => {
+            // A `send` record gets these fields from its message. In a group of one, there is no
+            // message.
             let is_only_member = kind == RecordKind::Local;
             if is_only_member {
                 add_multicast_fields(ctx, message, data);
@@ -87,21 +120,48 @@ pub(super) fn describe_note(
             (
                 before,
                 after,
-                is_only_member
-                    .then(|| format!("{} (no other processes)", multicast_name(ctx, message.origin, message.seq))),
+                is_only_member.then(|| {
+                    format!(
+                        "{} (no other processes)",
+                        multicast_name(ctx, message.origin, message.seq)
+                    )
+                }),
             )
         }
-        Note::Receive { before, after, head } => {
+        Note::Receive {
+            before,
+            after,
+            head,
+        } => {
             if let Some(head) = head {
-                data.text("head", &multicast_name(ctx, head.message.origin, head.message.seq));
-                data.list("waits_for", head.awaited.iter().map(|&node| quote(ctx.name(node))));
+                data.text(
+                    "head",
+                    &multicast_name(ctx, head.message.origin, head.message.seq),
+                );
+                data.list(
+                    "waits_for",
+                    head.awaited.iter().map(|&node| quote(ctx.name(node))),
+                );
             }
             (before, after, None)
         }
-        Note::Deliver { clock, position, balance, message, .. } => {
+        Note::Deliver {
+            clock,
+            position,
+            balance,
+            message,
+            ..
+        } => {
             add_multicast_fields(ctx, message, data);
             data.int("position", *position).int("balance", *balance);
-            (clock, clock, Some(format!("deliver {}", multicast_name(ctx, message.origin, message.seq))))
+            (
+                clock,
+                clock,
+                Some(format!(
+                    "deliver {}",
+                    multicast_name(ctx, message.origin, message.seq)
+                )),
+            )
         }
     };
     data.int("before", *before).int("after", *after);

@@ -1,30 +1,40 @@
 //! Totally ordered multicast (Lamport 1978; Tanenbaum & van Steen, "Totally ordered multicasting").
 //!
-//! Every process delivers the same messages in the same order, so replicas of an account stay equal. There is no
-//! leader; Lamport clocks define the order:
+//! Every process delivers the same messages in the same order, so replicas of an account stay
+//! equal. There is no leader; Lamport clocks define the order:
 //!
-//! 1. A process increments its clock C at every local event and send. A receive sets C to max(C, timestamp) + 1. A
-//!    message's timestamp is the sender's clock at the send.
-//! 2. Each receiver puts the message into its *hold-back queue*, sorted by (timestamp, sender) in ascending order.
-//! 3. The receiver multicasts an *acknowledgement*, whose timestamp is necessarily higher than the message's.
-//! 4. The head of the queue, with timestamp T, is delivered once every other process has been heard from with a
-//!    timestamp of at least T. This happens at the latest when all have acknowledged it. The message itself counts as
-//!    its sender's acknowledgement.
+//! 1. A process increments its clock C at every local event and send. A receive sets C to max(C,
+//!    timestamp) + 1. A message's timestamp is the sender's clock at the send.
+//! 2. Each receiver puts the message into its *hold-back queue*, sorted by (timestamp, sender) in
+//!    ascending order.
+//! 3. The receiver multicasts an *acknowledgement*, whose timestamp is necessarily higher than the
+//!    message's.
+//! 4. The head of the queue, with timestamp T, is delivered once every other process has been heard
+//!    from with a timestamp of at least T. This happens at the latest when all have acknowledged
+//!    it. The message itself counts as its sender's acknowledgement.
 //!
-//! Step 4 is safe because links are FIFO and no process reuses a timestamp: after a message with timestamp T, all
-//! further messages from that process are later than T. (Lamport requires "later than T". Exactly T is enough: if that
-//! message sorts before the head, it is already queued or delivered.) The argument fails if an acknowledgement can
-//! overtake an earlier message, so the lab uses reliable FIFO links.
+//! Step 4 is safe because links are FIFO and no process reuses a timestamp: after a message with
+//! timestamp T, all further messages from that process are later than T. (Lamport requires "later
+//! than T". Exactly T is enough: if that message sorts before the head, it is already queued or
+//! delivered.) The argument fails if an acknowledgement can overtake an earlier message, so the lab
+//! uses reliable FIFO links.
 //!
-//! A point-to-point message (`send`) advances clocks and counts for step 4, but is not ordered itself.
+//! A point-to-point message (`send`) advances clocks and counts for step 4, but is not ordered
+//! itself.
 //!
-//! The clock, the queue, the latest timestamps received and the deliveries are written to disk atomically with each
-//! event. A crash therefore acts like a long pause, after which the links retransmit lost messages. A crash in mid-step
-//! can leave one acknowledgement unsent and some messages undelivered. On restart, the process detects both from its
-//! disk and completes them.
+//! The clock, the queue, the latest timestamps received and the deliveries are written to disk
+//! atomically with each event. A crash therefore acts like a long pause, after which the links
+//! retransmit lost messages. A crash in mid-step can leave one acknowledgement unsent and some
+//! messages undelivered. On restart, the process detects both from its disk and completes them.
 //!
 //! The `algorithm` setting replaces steps 2 to 4 with a [`sequencer`].
-#![cfg_attr(not(test), deny(clippy::float_arithmetic, reason = "results must be the same on every platform"))]
+#![cfg_attr(
+    not(test),
+    deny(
+        clippy::float_arithmetic,
+        reason = "results must be the same on every platform"
+    )
+)]
 
 mod account;
 mod checks;
@@ -57,7 +67,8 @@ use std::collections::{BTreeMap, VecDeque};
 use std::convert::Infallible;
 use std::sync::Arc;
 
-/// Number of recent deliveries kept for the released "Deliveries" panel. The checks track the full order.
+/// Number of recent deliveries kept for the released "Deliveries" panel. The checks track the full
+/// order.
 const RECENT_MAX: usize = 32;
 
 /// The totally ordered multicast protocol.
@@ -144,7 +155,8 @@ pub struct Durable {
     recent_deliveries: VecDeque<(NodeId, u32)>,
     /// In cents.
     balance: i64,
-    /// The balance as text, once a delivery has changed the account. Cached because the lane reads it at every record.
+    /// The balance as text, once a delivery has changed the account. Cached because the lane reads
+    /// it at every record.
     balance_text: Option<InlineString>,
 }
 
@@ -155,7 +167,8 @@ pub enum Write {
     Tick(u32),
     /// Queues the process's own multicast. The flag is set if the process must also number it.
     Multicast(QueueKey, Arc<Multicast>, bool),
-    /// Queues a received multicast: new clock, sort key, message, and whether to acknowledge or number it.
+    /// Queues a received multicast: new clock, sort key, message, and whether to acknowledge or
+    /// number it.
     Hold(u32, QueueKey, Arc<Multicast>, bool),
     /// Records a received acknowledgement or point-to-point message: new clock, sender, timestamp.
     Hear(u32, NodeId, u32),
@@ -179,7 +192,8 @@ pub enum Request {
 /// Messages to deliver now, in order.
 type ReadyMessages = Vec<(QueueKey, Arc<Multicast>)>;
 
-/// The state that decides what can be delivered: the disk plus the current input, which is not written yet.
+/// The state that decides what can be delivered: the disk plus the current input, which is not
+/// written yet.
 #[derive(Debug)]
 struct QueueView<'a> {
     durable: &'a Durable,
@@ -199,18 +213,37 @@ impl QueueView<'_> {
     }
 
     /// The processes that must still be heard from before `message` can be delivered.
-    fn awaited_processes(&self, ctx: &Context<TotalOrder>, me: NodeId, message: &Multicast) -> Vec<NodeId> {
+    fn awaited_processes(
+        &self,
+        ctx: &Context<TotalOrder>,
+        me: NodeId,
+        message: &Multicast,
+    ) -> Vec<NodeId> {
         if ctx.setup.no_acks || ctx.setup.deliver_on_receive {
             return Vec::new();
         }
-        let is_awaited = |&q: &NodeId| q != me && q != message.origin && self.latest_timestamp(q) < message.timestamp;
+        let is_awaited = |&q: &NodeId| {
+            q != me && q != message.origin && self.latest_timestamp(q) < message.timestamp
+        };
         (0..ctx.processes() as NodeId).filter(is_awaited).collect()
     }
 
     /// Returns the deliverable messages in order, and the first blocked message, if any.
-    fn deliverable(&self, ctx: &Context<TotalOrder>, me: NodeId) -> (ReadyMessages, Option<BlockedHead>) {
-        let mut queue = self.durable.queue.iter().map(|(key, message)| (*key, message)).peekable();
-        let mut new_entry = self.new_entry.as_ref().map(|(key, message)| (*key, message));
+    fn deliverable(
+        &self,
+        ctx: &Context<TotalOrder>,
+        me: NodeId,
+    ) -> (ReadyMessages, Option<BlockedHead>) {
+        let mut queue = self
+            .durable
+            .queue
+            .iter()
+            .map(|(key, message)| (*key, message))
+            .peekable();
+        let mut new_entry = self
+            .new_entry
+            .as_ref()
+            .map(|(key, message)| (*key, message));
         let mut ready = Vec::new();
         loop {
             if let (Some((first, _)), Some((new, _))) = (queue.peek(), &new_entry)
@@ -223,11 +256,23 @@ impl QueueView<'_> {
                 (Some((first, _)), Some((new, _))) => first < new,
                 (first, _) => first.is_some(),
             };
-            let next = if from_queue { queue.next() } else { new_entry.take() };
-            let Some((key, message)) = next else { return (ready, None) };
+            let next = if from_queue {
+                queue.next()
+            } else {
+                new_entry.take()
+            };
+            let Some((key, message)) = next else {
+                return (ready, None);
+            };
             let missing = self.awaited_processes(ctx, me, message);
             if !missing.is_empty() {
-                return (ready, Some(BlockedHead { message: Arc::clone(message), awaited: missing }));
+                return (
+                    ready,
+                    Some(BlockedHead {
+                        message: Arc::clone(message),
+                        awaited: missing,
+                    }),
+                );
             }
             ready.push((key, Arc::clone(message)));
         }
@@ -235,7 +280,9 @@ impl QueueView<'_> {
 
     /// The highest timestamp received from each process, used to explain a delivery.
     fn latest_timestamps(&self, ctx: &Context<TotalOrder>) -> Arc<[u32]> {
-        (0..ctx.processes() as NodeId).map(|q| self.latest_timestamp(q)).collect()
+        (0..ctx.processes() as NodeId)
+            .map(|q| self.latest_timestamp(q))
+            .collect()
     }
 }
 
@@ -245,9 +292,20 @@ impl TotalOrder {
         if setup.sequencer {
             return sequencer::queue_key(message.origin, message.seq);
         }
-        let timestamp = if setup.deliver_on_receive { 0 } else { message.timestamp };
+        let timestamp = if setup.deliver_on_receive {
+            0
+        } else {
+            message.timestamp
+        };
         let by_arrival = setup.no_tiebreak || setup.deliver_on_receive;
-        QueueKey { timestamp, tie_breaker: if by_arrival { durable.queued_count } else { u32::from(message.origin) } }
+        QueueKey {
+            timestamp,
+            tie_breaker: if by_arrival {
+                durable.queued_count
+            } else {
+                u32::from(message.origin)
+            },
+        }
     }
 
     /// Sends a multicast and queues it locally, as one event.
@@ -261,22 +319,50 @@ impl TotalOrder {
         out: &mut Out<Self>,
     ) {
         let (before, after) = (durable.clock, durable.clock + 1);
-        let message =
-            Arc::new(Multicast { origin: me, seq: durable.sent_count + 1, timestamp: after, payload, change });
+        let message = Arc::new(Multicast {
+            origin: me,
+            seq: durable.sent_count + 1,
+            timestamp: after,
+            payload,
+            change,
+        });
         let key = Self::queue_key(&ctx.setup, durable, &message);
-        let write = Some(Write::Multicast(key, Arc::clone(&message), ctx.setup.sequencer && me == SEQUENCER));
-        let note = Note::Multicast { before, after, message: Arc::clone(&message) };
+        let write = Some(Write::Multicast(
+            key,
+            Arc::clone(&message),
+            ctx.setup.sequencer && me == SEQUENCER,
+        ));
+        let note = Note::Multicast {
+            before,
+            after,
+            message: Arc::clone(&message),
+        };
         if ctx.processes() == 1 {
             // A multicast without recipients still counts as an event.
             out.local(note, write);
         } else {
-            peers::send_to_others(ctx, me, Message::Multicast(Arc::clone(&message)), note, write, out);
+            peers::send_to_others(
+                ctx,
+                me,
+                Message::Multicast(Arc::clone(&message)),
+                note,
+                write,
+                out,
+            );
         }
-        let view = QueueView { durable, received_timestamp: None, new_entry: Some((key, message)) };
+        let view = QueueView {
+            durable,
+            received_timestamp: None,
+            new_entry: Some((key, message)),
+        };
         if ctx.setup.sequencer {
             if me == SEQUENCER {
-                // Without an effect in between, the multicast and its order message would be one event.
-                out.state(Note::Queued { before: after, after });
+                // Without an effect in between, the multicast and its order message would be one
+                // event.
+                out.state(Note::Queued {
+                    before: after,
+                    after,
+                });
             }
             return sequencer::number_and_deliver(ctx, me, &view, counter, after, out);
         }
@@ -285,8 +371,17 @@ impl TotalOrder {
     }
 
     /// Queues and acknowledges a received multicast, then delivers any messages that are ready.
-    fn on_multicast(ctx: &Context<Self>, me: NodeId, durable: &Durable, message: &Arc<Multicast>, out: &mut Out<Self>) {
-        assert!(durable.unacknowledged.is_none(), "a step that acknowledges comes before the next input");
+    fn on_multicast(
+        ctx: &Context<Self>,
+        me: NodeId,
+        durable: &Durable,
+        message: &Arc<Multicast>,
+        out: &mut Out<Self>,
+    ) {
+        assert!(
+            durable.unacknowledged.is_none(),
+            "a step that acknowledges comes before the next input"
+        );
         let (before, after) = (durable.clock, durable.clock.max(message.timestamp) + 1);
         let key = Self::queue_key(&ctx.setup, durable, message);
         let view = QueueView {
@@ -298,20 +393,49 @@ impl TotalOrder {
         let write = Write::Hold(after, key, Arc::clone(message), needs_ack);
         let (ready, head) = view.deliverable(ctx, me);
         let head = head.map(Arc::new);
-        out.annotate_input(Some(Note::Receive { before, after, head }), Some(write));
-        let clock = if needs_ack { Self::acknowledge(ctx, me, after, message, out) } else { after };
+        out.annotate_input(
+            Some(Note::Receive {
+                before,
+                after,
+                head,
+            }),
+            Some(write),
+        );
+        let clock = if needs_ack {
+            Self::acknowledge(ctx, me, after, message, out)
+        } else {
+            after
+        };
         Self::deliver(ctx, &view, ready, clock, out);
     }
 
     /// Multicasts an acknowledgement and returns the new clock.
-    fn acknowledge(ctx: &Context<Self>, me: NodeId, clock: u32, message: &Multicast, out: &mut Out<Self>) -> u32 {
+    fn acknowledge(
+        ctx: &Context<Self>,
+        me: NodeId,
+        clock: u32,
+        message: &Multicast,
+        out: &mut Out<Self>,
+    ) -> u32 {
         let (before, after) = (clock, clock + 1);
-        let ack = Message::Ack { origin: message.origin, seq: message.seq, timestamp: after };
-        peers::send_to_others(ctx, me, ack, Note::Ack { before, after }, Some(Write::Acknowledge(after)), out);
+        let ack = Message::Ack {
+            origin: message.origin,
+            seq: message.seq,
+            timestamp: after,
+        };
+        peers::send_to_others(
+            ctx,
+            me,
+            ack,
+            Note::Ack { before, after },
+            Some(Write::Acknowledge(after)),
+            out,
+        );
         after
     }
 
-    /// Records the sender and timestamp of a received message, then delivers any messages that are ready.
+    /// Records the sender and timestamp of a received message, then delivers any messages that are
+    /// ready.
     fn on_timestamp(
         ctx: &Context<Self>,
         me: NodeId,
@@ -321,15 +445,36 @@ impl TotalOrder {
         out: &mut Out<Self>,
     ) {
         let (before, after) = (durable.clock, durable.clock.max(timestamp) + 1);
-        let view = QueueView { durable, received_timestamp: Some((from, timestamp)), new_entry: None };
-        let (ready, head) = if ctx.setup.sequencer { (Vec::new(), None) } else { view.deliverable(ctx, me) };
+        let view = QueueView {
+            durable,
+            received_timestamp: Some((from, timestamp)),
+            new_entry: None,
+        };
+        let (ready, head) = if ctx.setup.sequencer {
+            (Vec::new(), None)
+        } else {
+            view.deliverable(ctx, me)
+        };
         let head = head.map(Arc::new);
-        out.annotate_input(Some(Note::Receive { before, after, head }), Some(Write::Hear(after, from, timestamp)));
+        out.annotate_input(
+            Some(Note::Receive {
+                before,
+                after,
+                head,
+            }),
+            Some(Write::Hear(after, from, timestamp)),
+        );
         Self::deliver(ctx, &view, ready, after, out);
     }
 
     /// Delivers the `ready` messages in order and applies them to the account.
-    fn deliver(ctx: &Context<Self>, view: &QueueView<'_>, ready: ReadyMessages, clock: u32, out: &mut Out<Self>) {
+    fn deliver(
+        ctx: &Context<Self>,
+        view: &QueueView<'_>,
+        ready: ReadyMessages,
+        clock: u32,
+        out: &mut Out<Self>,
+    ) {
         if ready.is_empty() {
             return;
         }
@@ -339,7 +484,13 @@ impl TotalOrder {
             balance = account::apply_change(balance, message.change);
             let position = view.durable.delivered_count + i as u32 + 1;
             let latest = Arc::clone(&latest);
-            let note = Note::Deliver { clock, position, balance, message, heard: latest };
+            let note = Note::Deliver {
+                clock,
+                position,
+                balance,
+                message,
+                heard: latest,
+            };
             out.deliver(note, Some(Write::Deliver(key, balance)));
         }
     }
@@ -441,13 +592,18 @@ impl Protocol for TotalOrder {
                 if let Some(number) = durable.order_number(key) {
                     durable.orders.remove(&number);
                 }
-                let message = durable.queue.remove(&key).expect("a delivered message was in the hold-back queue");
+                let message = durable
+                    .queue
+                    .remove(&key)
+                    .expect("a delivered message was in the hold-back queue");
                 durable.delivered_count += 1;
                 durable.balance = balance;
                 if message.change.is_some() {
                     durable.balance_text = Some(InlineString::new(&account::format_cents(balance)));
                 }
-                durable.recent_deliveries.push_back((message.origin, message.seq));
+                durable
+                    .recent_deliveries
+                    .push_back((message.origin, message.seq));
                 if durable.recent_deliveries.len() > RECENT_MAX {
                     durable.recent_deliveries.pop_front();
                 }
@@ -456,9 +612,17 @@ impl Protocol for TotalOrder {
     }
 
     fn boot(ctx: &Context<Self>, me: NodeId, durable: &Durable, out: &mut Out<Self>) -> u32 {
-        let view = QueueView { durable, received_timestamp: None, new_entry: None };
+        let view = QueueView {
+            durable,
+            received_timestamp: None,
+            new_entry: None,
+        };
         if ctx.setup.sequencer {
-            let mut counter = if ctx.setup.counter_in_memory { 0 } else { durable.order_count };
+            let mut counter = if ctx.setup.counter_in_memory {
+                0
+            } else {
+                durable.order_count
+            };
             sequencer::number_and_deliver(ctx, me, &view, &mut counter, durable.clock, out);
             return counter;
         }
@@ -480,27 +644,56 @@ impl Protocol for TotalOrder {
         out: &mut Out<Self>,
     ) {
         match input {
-            Input::Request { request: Request::Multicast(payload, change), .. } => {
+            Input::Request {
+                request: Request::Multicast(payload, change),
+                ..
+            } => {
                 Self::multicast(ctx, me, durable, counter, payload.clone(), *change, out);
             }
-            Input::Message { message: Message::Multicast(message), .. } if ctx.setup.sequencer => {
+            Input::Message {
+                message: Message::Multicast(message),
+                ..
+            } if ctx.setup.sequencer => {
                 sequencer::on_multicast(ctx, me, durable, counter, message, out);
             }
-            Input::Message { message: Message::Order { order, timestamp }, .. } => {
+            Input::Message {
+                message: Message::Order { order, timestamp },
+                ..
+            } => {
                 sequencer::on_order(ctx, durable, *order, *timestamp, out);
             }
-            Input::Message { message: Message::Multicast(message), .. } => {
+            Input::Message {
+                message: Message::Multicast(message),
+                ..
+            } => {
                 Self::on_multicast(ctx, me, durable, message, out);
             }
-            Input::Request { request: Request::Send(to, payload), .. } => {
+            Input::Request {
+                request: Request::Send(to, payload),
+                ..
+            } => {
                 let (before, after) = (durable.clock, durable.clock + 1);
-                let plain = Message::Plain { payload: payload.clone(), timestamp: after };
-                out.send_with_note(*to, plain, Note::Plain { before, after }, Some(Write::Tick(after)));
+                let plain = Message::Plain {
+                    payload: payload.clone(),
+                    timestamp: after,
+                };
+                out.send_with_note(
+                    *to,
+                    plain,
+                    Note::Plain { before, after },
+                    Some(Write::Tick(after)),
+                );
             }
-            Input::Message { from, message: Message::Ack { timestamp, .. } | Message::Plain { timestamp, .. } } => {
+            Input::Message {
+                from,
+                message: Message::Ack { timestamp, .. } | Message::Plain { timestamp, .. },
+            } => {
                 Self::on_timestamp(ctx, me, durable, from, *timestamp, out);
             }
-            Input::Request { request: Request::Local, .. } => {
+            Input::Request {
+                request: Request::Local,
+                ..
+            } => {
                 let (before, after) = (durable.clock, durable.clock + 1);
                 out.local(Note::Local { before, after }, Some(Write::Tick(after)));
             }
@@ -515,7 +708,10 @@ impl Protocol for TotalOrder {
 impl Durable {
     /// The sequencer's number for a queued message, if it is known.
     fn order_number(&self, key: QueueKey) -> Option<u32> {
-        self.orders.values().find(|order| order.queue_key() == key).map(|order| order.number)
+        self.orders
+            .values()
+            .find(|order| order.queue_key() == key)
+            .map(|order| order.number)
     }
 
     fn record_timestamp(&mut self, from: NodeId, timestamp: u32) {

@@ -39,7 +39,8 @@ pub enum Note {
         after: u32,
         head: Option<Arc<BlockedHead>>,
     },
-    /// `position` counts from 1, `balance` is the new balance, and `heard` is the highest timestamp from each process.
+    /// `position` counts from 1, `balance` is the new balance, and `heard` is the highest timestamp
+    /// from each process.
     Deliver {
         clock: u32,
         position: u32,

@@ -1,12 +1,15 @@
 //! Connects the lab's labels, panels, checks and metrics to the engine.
 
 use super::note::Note;
-use super::{Durable, Message, TotalOrder, account, checks, explain, labels, panels, reasons, script};
+use super::{
+    Durable, Message, TotalOrder, account, checks, explain, labels, panels, reasons, script,
+};
 use lightcone_base::json::JsonObject;
 use lightcone_lab_common::labels::Quoting;
 use lightcone_protocol::episodes::Narrator;
 use lightcone_protocol::{
-    BandFn, Context, DiagramHints, PastSearch, Presentation, ProcessView, RuleCheck, ScriptProfile, TracePrefix,
+    BandFn, Context, DiagramHints, PastSearch, Presentation, ProcessView, RuleCheck, ScriptProfile,
+    TracePrefix,
 };
 use lightcone_spec::Value;
 use lightcone_trace::explanation::{Explanation, Question};
@@ -39,7 +42,12 @@ impl Presentation for TotalOrder {
     }
 
     fn quoted_label(ctx: &Context<Self>, message: &Message) -> Option<String> {
-        Some(labels::describe_message(ctx, message, &mut JsonObject::new(), Quoting::On))
+        Some(labels::describe_message(
+            ctx,
+            message,
+            &mut JsonObject::new(),
+            Quoting::On,
+        ))
     }
 
     fn own_clock(note: &Note) -> Option<(&[u32], &[u32])> {
@@ -69,7 +77,12 @@ impl Presentation for TotalOrder {
         script::message_payloads(message)
     }
 
-    fn describe_note(ctx: &Context<Self>, kind: RecordKind, note: &Note, data: &mut JsonObject) -> Option<String> {
+    fn describe_note(
+        ctx: &Context<Self>,
+        kind: RecordKind,
+        note: &Note,
+        data: &mut JsonObject,
+    ) -> Option<String> {
         labels::describe_note(ctx, kind, note, data)
     }
 
@@ -120,8 +133,14 @@ impl Presentation for TotalOrder {
         checks::all(ctx)
     }
 
-    fn metrics(ctx: &Context<Self>, processes: &[ProcessView<'_, Self>], _now_us: u64) -> Vec<(&'static str, u64)> {
-        let sum = |metric: fn(&Durable) -> u32| processes.iter().map(|s| u64::from(metric(s.durable))).sum();
+    fn metrics(
+        ctx: &Context<Self>,
+        processes: &[ProcessView<'_, Self>],
+        _now_us: u64,
+    ) -> Vec<(&'static str, u64)> {
+        let sum = |metric: fn(&Durable) -> u32| {
+            processes.iter().map(|s| u64::from(metric(s.durable))).sum()
+        };
         let mut metrics = vec![
             ("multicasts", sum(|d| d.sent_count)),
             ("acknowledgements", sum(|d| d.ack_count)),
@@ -129,7 +148,11 @@ impl Presentation for TotalOrder {
             ("held", sum(|d| d.queue.len() as u32)),
         ];
         if ctx.setup.sequencer {
-            let panels::MessageCounts { multicasts, orders, acks } = panels::message_counts(processes);
+            let panels::MessageCounts {
+                multicasts,
+                orders,
+                acks,
+            } = panels::message_counts(processes);
             metrics.extend([
                 ("messages_with_sequencer", multicasts + orders),
                 ("messages_with_lamport", multicasts + acks),

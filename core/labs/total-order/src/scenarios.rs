@@ -1,4 +1,5 @@
-//! The built-in scenarios, in the order in which they are shown. Each is declared in `scenarios/ID.json`.
+//! The built-in scenarios, in the order in which they are shown. Each is declared in
+//! `scenarios/ID.json`.
 
 use lightcone_spec::{BuiltinScenario, ScreenHints, Topic, builtin_scenarios};
 
@@ -37,10 +38,24 @@ pub(crate) const SCREEN: ScreenHints = ScreenHints {
     topics: &[
         Topic {
             title: "Basics",
-            scenarios: &["intro", "concurrent", "account", "same-stamp", "clock-ahead", "overtaking", "many"],
+            scenarios: &[
+                "intro",
+                "concurrent",
+                "account",
+                "same-stamp",
+                "clock-ahead",
+                "overtaking",
+                "many",
+            ],
         },
-        Topic { title: "Delays and failures", scenarios: &["slow", "lossy", "crash", "crash-in-step", "partition"] },
-        Topic { title: "With a sequencer", scenarios: &["sequencer", "sequencer-gap", "sequencer-crash"] },
+        Topic {
+            title: "Delays and failures",
+            scenarios: &["slow", "lossy", "crash", "crash-in-step", "partition"],
+        },
+        Topic {
+            title: "With a sequencer",
+            scenarios: &["sequencer", "sequencer-gap", "sequencer-crash"],
+        },
         Topic {
             title: "Broken on purpose",
             scenarios: &[

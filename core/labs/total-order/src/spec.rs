@@ -3,7 +3,8 @@
 use super::scenarios;
 use lightcone_lab_common::peers;
 use lightcone_spec::{
-    DiagramStyle, ExerciseKind, ExerciseSettings, LabExercise, LabSpec, Operation, Param, ParamType, Rule, Switch,
+    DiagramStyle, ExerciseKind, ExerciseSettings, LabExercise, LabSpec, Operation, Param,
+    ParamType, Rule, Switch,
 };
 
 pub(super) static MULTICAST: [Param; 1] = [Param::new(
@@ -18,8 +19,9 @@ static SEND: [Param; 2] = [
     Param::new("payload", ParamType::Json, "\"hello\"", peers::PAYLOAD_HELP),
 ];
 
-const GROUP: [Param; 2] =
-    peers::setup_params("Initial Lamport clocks, such as {\"P1\": 4}, for an exercise that starts mid-run.");
+const GROUP: [Param; 2] = peers::setup_params(
+    "Initial Lamport clocks, such as {\"P1\": 4}, for an exercise that starts mid-run.",
+);
 
 static SETUP: [Param; 3] = [
     GROUP[0],
@@ -28,7 +30,8 @@ static SETUP: [Param; 3] = [
         "algorithm",
         ParamType::Choice(&["lamport", "sequencer"]),
         "\"lamport\"",
-        "Order messages by timestamps and acknowledgements, or use P1 as a sequencer to number them.",
+        "Order messages by timestamps and acknowledgements, or use P1 as a sequencer to number \
+         them.",
     ),
 ];
 
@@ -37,13 +40,15 @@ static OPERATIONS: [Operation; 3] = [
         name: "multicast",
         at: &[],
         args: &MULTICAST,
-        says: "Sends a message to all processes, including the sender. They all deliver it in the same order.",
+        says: "Sends a message to all processes, including the sender. They all deliver it in the \
+               same order.",
     },
     Operation {
         name: "send",
         at: &[],
         args: &SEND,
-        says: "Sends a plain message to one process. It advances the clocks but is not part of the total order.",
+        says: "Sends a plain message to one process. It advances the clocks but is not part of \
+               the total order.",
     },
     peers::local_operation("Performs a local event, which increments the clock."),
 ];
@@ -52,7 +57,8 @@ pub(super) static RULES: [Rule; 5] = [
     Rule::safety(
         "total-order",
         "All processes deliver the same messages in the same order.",
-        "Lamport 1978, \"Ordering the Events Totally\"; Tanenbaum & van Steen, \"Totally ordered multicasting\"",
+        "Lamport 1978, \"Ordering the Events Totally\"; Tanenbaum & van Steen, \"Totally ordered \
+         multicasting\"",
     ),
     Rule::safety(
         "sender-order",
@@ -64,10 +70,15 @@ pub(super) static RULES: [Rule; 5] = [
         "After the same number of deliveries, all replicas of the account have the same balance.",
         "Schneider 1990, state machines; Tanenbaum & van Steen, the replicated account example",
     ),
-    Rule::safety("no-duplication", "No process delivers a message twice.", "Hadzilacos & Toueg 1993, integrity"),
+    Rule::safety(
+        "no-duplication",
+        "No process delivers a message twice.",
+        "Hadzilacos & Toueg 1993, integrity",
+    ),
     Rule::liveness(
         "stuck",
-        "Once all faults are over and the system is idle, every process has delivered every message.",
+        "Once all faults are over and the system is idle, every process has delivered every \
+         message.",
         "Hadzilacos & Toueg 1993, validity and agreement",
     ),
 ];
@@ -76,8 +87,9 @@ static SWITCHES: [Switch; 6] = [
     Switch::safety(
         "raw-links",
         "total-order",
-        "Messages travel over raw links. An acknowledgement can overtake an earlier message, so a process delivers too \
-         soon. Lost messages also leave processes stuck, and duplicates are delivered twice.",
+        "Messages travel over raw links. An acknowledgement can overtake an earlier message, so a \
+         process delivers too soon. Lost messages also leave processes stuck, and duplicates are \
+         delivered twice.",
         "broken-raw-links",
     ),
     Switch::safety(
@@ -89,19 +101,22 @@ static SWITCHES: [Switch; 6] = [
     Switch::safety(
         "no-tiebreak",
         "total-order",
-        "In Lamport's algorithm, equal timestamps are ordered by arrival instead of by process number.",
+        "In Lamport's algorithm, equal timestamps are ordered by arrival instead of by process \
+         number.",
         "broken-no-tiebreak",
     ),
     Switch::safety(
         "deliver-on-receive",
         "total-order",
-        "A process delivers each message on arrival, and its own messages as soon as it sends them.",
+        "A process delivers each message on arrival, and its own messages as soon as it sends \
+         them.",
         "broken-deliver-on-receive",
     ),
     Switch::safety(
         "skip-gaps",
         "total-order",
-        "Uses a sequencer, but processes deliver a numbered message even if a lower number is missing.",
+        "Uses a sequencer, but processes deliver a numbered message even if a lower number is \
+         missing.",
         "broken-skip-gaps",
     ),
     Switch::liveness(
@@ -115,8 +130,9 @@ static SWITCHES: [Switch; 6] = [
 pub(super) static SPEC: LabSpec = LabSpec {
     id: "total-order",
     title: "Totally ordered multicast",
-    says: "All processes deliver multicasts in the same order without a leader, using Lamport clocks, a hold-back \
-           queue and acknowledgements. A sequencer is available for comparison.",
+    says: "All processes deliver multicasts in the same order without a leader, using Lamport \
+           clocks, a hold-back queue and acknowledgements. A sequencer is available for \
+           comparison.",
     setup: &SETUP,
     operations: &OPERATIONS,
     rules: &RULES,
@@ -129,10 +145,11 @@ pub(super) static SPEC: LabSpec = LabSpec {
     exercises: ExerciseSettings {
         own: &[LabExercise {
             kind: ExerciseKind::HoldBack,
-            rules: "Lamport clocks start at 0 and count every event. Each process queues every multicast, including \
-                    its own, by timestamp and then by sender number. It acknowledges each multicast it receives to all \
-                    other processes (dashed arrows). It delivers the first message in its queue once it has received \
-                    an equal or later timestamp from every other process.",
+            rules: "Lamport clocks start at 0 and count every event. Each process queues every \
+                    multicast, including its own, by timestamp and then by sender number. It \
+                    acknowledges each multicast it receives to all other processes (dashed \
+                    arrows). It delivers the first message in its queue once it has received an \
+                    equal or later timestamp from every other process.",
             needs: &[("algorithm", "\"lamport\"")],
             setup: &[("processes", ["3", "3", "3"])],
             turns: &[],
@@ -141,8 +158,16 @@ pub(super) static SPEC: LabSpec = LabSpec {
         operations: &["multicast"],
         ..ExerciseSettings::DEFAULT
     },
-    sorts: &["multicast", "acknowledgement", "plain message", "order message"],
-    diagram: DiagramStyle { compress_time: true, ..DiagramStyle::PLAIN },
+    sorts: &[
+        "multicast",
+        "acknowledgement",
+        "plain message",
+        "order message",
+    ],
+    diagram: DiagramStyle {
+        compress_time: true,
+        ..DiagramStyle::PLAIN
+    },
     former: lightcone_lab_common::former_names::FORMER_NAMES,
     screen: scenarios::SCREEN,
     ..LabSpec::EMPTY

@@ -5,13 +5,22 @@ use lightcone_base::clock::format_vector;
 use lightcone_protocol::{Check, CheckContext, RuleViolation};
 use lightcone_trace::{Record, RecordId, RecordKind};
 
-/// At every send, receive and local event, the process's clock equals the simulator's, offset by the initial clocks.
+/// At every send, receive and local event, the process's clock equals the simulator's, offset by
+/// the initial clocks.
 #[derive(Clone, Debug)]
 pub(super) struct ClockMatchesCausality;
 
 impl Check<VectorClocks> for ClockMatchesCausality {
-    fn observe(&mut self, cx: &CheckContext<'_, VectorClocks>, id: RecordId, record: &Record) -> Option<RuleViolation> {
-        if !matches!(record.kind, RecordKind::Send | RecordKind::Receive | RecordKind::Local) {
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, VectorClocks>,
+        id: RecordId,
+        record: &Record,
+    ) -> Option<RuleViolation> {
+        if !matches!(
+            record.kind,
+            RecordKind::Send | RecordKind::Receive | RecordKind::Local
+        ) {
             return None;
         }
         let stamp = crate::offset_stamp(cx.ctx, record.node, cx.history.trace.vector(record)?);
@@ -25,11 +34,17 @@ impl Check<VectorClocks> for ClockMatchesCausality {
         }
         let name = cx.ctx.name(record.node);
         let (actual, expected) = (format_vector(&change.after), format_vector(&stamp));
-        let index = change.after.iter().zip(&stamp).position(|(a, b)| a != b).unwrap_or(0);
+        let index = change
+            .after
+            .iter()
+            .zip(&stamp)
+            .position(|(a, b)| a != b)
+            .unwrap_or(0);
         let component = cx.ctx.name(index as u16);
         Some(RuleViolation {
             explain: format!(
-                "{name}'s clock is {actual}, but the correct value is {expected}: component {component} is {} instead of {}.",
+                "{name}'s clock is {actual}, but the correct value is {expected}: component \
+                 {component} is {} instead of {}.",
                 change.after[index], stamp[index]
             ),
             events,

@@ -4,12 +4,14 @@ use super::{ClockChange, VectorClocks};
 use lightcone_base::clock::format_vector;
 use lightcone_base::format::capitalised;
 use lightcone_lab_common::episodes::{
-    CATCH_UP, Fact, FactKind, ItemIndex, ItemTracker, ItemWriter, NodeSet, Vocabulary, agree, name_in_sentence,
-    sentences, short_list, vector_remark,
+    CATCH_UP, Fact, FactKind, ItemIndex, ItemTracker, ItemWriter, NodeSet, Vocabulary, agree,
+    name_in_sentence, sentences, short_list, vector_remark,
 };
 use lightcone_lab_common::labels::shorten_message;
 use lightcone_protocol::CheckContext;
-use lightcone_protocol::episodes::{EpisodeId, EpisodeLog, Narrator, Wording, count_in_words, join_with_and};
+use lightcone_protocol::episodes::{
+    EpisodeId, EpisodeLog, Narrator, Wording, count_in_words, join_with_and,
+};
 use lightcone_trace::frame::Status;
 use lightcone_trace::{MessageId, NONE, NodeId, Record, RecordId, RecordKind};
 use std::collections::BTreeMap;
@@ -44,9 +46,17 @@ impl Episodes {
     }
 
     fn writer<'a>(&'a self, cx: &'a Cx<'_>) -> ItemWriter<'a> {
-        ItemWriter::new(&self.tracker, cx.history.trace, &cx.ctx.names, Vocabulary::MESSAGES, |send| {
-            Some(name_in_sentence(&shorten_message(&cx.history.message(send)?.payload.display_text())))
-        })
+        ItemWriter::new(
+            &self.tracker,
+            cx.history.trace,
+            &cx.ctx.names,
+            Vocabulary::MESSAGES,
+            |send| {
+                Some(name_in_sentence(&shorten_message(
+                    &cx.history.message(send)?.payload.display_text(),
+                )))
+            },
+        )
     }
 
     /// A process's clock after a record.
@@ -54,18 +64,32 @@ impl Episodes {
         let events = &self.events[usize::from(node)];
         let latest = events[..events.partition_point(|&event| event <= at)].last();
         let change = latest.and_then(|&event| cx.history.note(cx.history.trace.record(event)));
-        change.map_or(&cx.ctx.setup.clocks[usize::from(node)], |change| &change.after)
+        change.map_or(&cx.ctx.setup.clocks[usize::from(node)], |change| {
+            &change.after
+        })
     }
 
     /// What the receivers of one message learn.
     fn describe_arrivals(&self, cx: &Cx<'_>, facts: &[Fact]) -> String {
-        let (writer, clock) = (self.writer(cx), |fact: &Fact| self.clock(cx, fact.node, fact.record));
-        let arrivals: Vec<&Fact> = facts.iter().filter(|fact| matches!(fact.kind, FactKind::Received(_))).collect();
+        let (writer, clock) = (self.writer(cx), |fact: &Fact| {
+            self.clock(cx, fact.node, fact.record)
+        });
+        let arrivals: Vec<&Fact> = facts
+            .iter()
+            .filter(|fact| matches!(fact.kind, FactKind::Received(_)))
+            .collect();
         let overtaken = arrivals.iter().find_map(|fact| {
             let overtaker = writer.item(*self.overtakers.get(&fact.record)?);
-            Some(format!("On the way to {}, {overtaker} overtakes it.", cx.ctx.name(fact.node)))
+            Some(format!(
+                "On the way to {}, {overtaker} overtakes it.",
+                cx.ctx.name(fact.node)
+            ))
         });
-        let overtaken = overtaken.or_else(|| arrivals.iter().find_map(|fact| self.describe_crossing(cx, fact)));
+        let overtaken = overtaken.or_else(|| {
+            arrivals
+                .iter()
+                .find_map(|fact| self.describe_crossing(cx, fact))
+        });
         let learned = match arrivals[..] {
             [] => String::new(),
             [fact] => format!(
@@ -75,31 +99,64 @@ impl Episodes {
                 vector_remark(NEW_CLOCK, clock(fact))
             ),
             _ if cx.ctx.processes() > CLOCKS_TOLD_MAX + 1 => {
-                format!("It reaches {}.", writer.names(arrivals.iter().map(|fact| fact.node).collect()))
+                format!(
+                    "It reaches {}.",
+                    writer.names(arrivals.iter().map(|fact| fact.node).collect())
+                )
             }
             _ => {
-                let clocks =
-                    arrivals.iter().map(|fact| format!("{} at {}", format_vector(clock(fact)), cx.ctx.name(fact.node)));
+                let clocks = arrivals.iter().map(|fact| {
+                    format!(
+                        "{} at {}",
+                        format_vector(clock(fact)),
+                        cx.ctx.name(fact.node)
+                    )
+                });
                 format!("On arrival, the clocks become {}.", join_with_and(clocks))
             }
         };
-        let again: NodeSet =
-            facts.iter().filter(|fact| fact.kind == FactKind::Duplicate).map(|fact| fact.node).collect();
-        let again = (!again.is_empty()).then(|| format!("A duplicate tells {} nothing new.", writer.names(again)));
-        sentences(&[overtaken.unwrap_or_default(), learned, again.unwrap_or_default()])
+        let again: NodeSet = facts
+            .iter()
+            .filter(|fact| fact.kind == FactKind::Duplicate)
+            .map(|fact| fact.node)
+            .collect();
+        let again = (!again.is_empty())
+            .then(|| format!("A duplicate tells {} nothing new.", writer.names(again)));
+        sentences(&[
+            overtaken.unwrap_or_default(),
+            learned,
+            again.unwrap_or_default(),
+        ])
     }
 
-    /// Names the event of a later step that precedes an arrival. Otherwise the receiver's clock would seem to go back.
+    /// Names the event of a later step that precedes an arrival. Otherwise the receiver's clock
+    /// would seem to go back.
     fn describe_crossing(&self, cx: &Cx<'_>, arrival: &Fact) -> Option<String> {
-        let (events, sent) = (&self.events[usize::from(arrival.node)], self.tracker.item(arrival.item).record);
-        let earlier = events[..events.partition_point(|&event| event < arrival.record)].iter().rev();
-        let event = earlier.take_while(|&&event| event > sent).find_map(|&event| {
-            let record = cx.history.trace.record(event);
-            let Some(item) = self.tracker.item_of(record.message) else { return Some("has a local event".into()) };
-            let verb = if record.kind == RecordKind::Send { "sends" } else { "receives" };
-            (item > arrival.item).then(|| format!("{verb} {}", self.writer(cx).item(item)))
-        })?;
-        Some(format!("It arrives after {} {event}.", cx.ctx.name(arrival.node)))
+        let (events, sent) = (
+            &self.events[usize::from(arrival.node)],
+            self.tracker.item(arrival.item).record,
+        );
+        let earlier = events[..events.partition_point(|&event| event < arrival.record)]
+            .iter()
+            .rev();
+        let event = earlier
+            .take_while(|&&event| event > sent)
+            .find_map(|&event| {
+                let record = cx.history.trace.record(event);
+                let Some(item) = self.tracker.item_of(record.message) else {
+                    return Some("has a local event".into());
+                };
+                let verb = if record.kind == RecordKind::Send {
+                    "sends"
+                } else {
+                    "receives"
+                };
+                (item > arrival.item).then(|| format!("{verb} {}", self.writer(cx).item(item)))
+            })?;
+        Some(format!(
+            "It arrives after {} {event}.",
+            cx.ctx.name(arrival.node)
+        ))
     }
 
     /// The messages that have waited for a process, or been rescheduled.
@@ -109,24 +166,54 @@ impl Episodes {
             let arrivals = facts.iter().filter(|fact| fact.node == node);
             let clock = self.clock(cx, node, arrivals.clone().next_back()?.record);
             let name = |fact: &Fact| match self.overtakers.get(&fact.record) {
-                _ if fact.kind == FactKind::Duplicate => format!("{} again", writer.item(fact.item)),
-                Some(&other) => format!("{} (overtaken by {})", writer.item(fact.item), writer.item(other)),
+                _ if fact.kind == FactKind::Duplicate => {
+                    format!("{} again", writer.item(fact.item))
+                }
+                Some(&other) => format!(
+                    "{} (overtaken by {})",
+                    writer.item(fact.item),
+                    writer.item(other)
+                ),
                 None => writer.item(fact.item),
             };
             let items = short_list(&mut arrivals.collect::<Vec<_>>().into_iter().map(name));
-            Some(format!("{} receives {items}{}.", cx.ctx.name(node), vector_remark(NEW_CLOCK, clock)))
+            Some(format!(
+                "{} receives {items}{}.",
+                cx.ctx.name(node),
+                vector_remark(NEW_CLOCK, clock)
+            ))
         };
-        Wording::new("Arrival", sentences(&self.tracker.group().iter().filter_map(describe).collect::<Vec<_>>()))
+        Wording::new(
+            "Arrival",
+            sentences(
+                &self
+                    .tracker
+                    .group()
+                    .iter()
+                    .filter_map(describe)
+                    .collect::<Vec<_>>(),
+            ),
+        )
     }
 
     fn describe_totals(&self, cx: &Cx<'_>, log: &EpisodeLog) -> String {
         let (sent, writer) = (self.message_count as usize, self.writer(cx));
-        let received: usize = self.tracker.items().iter().map(|item| item.received.len()).sum();
+        let received: usize = self
+            .tracker
+            .items()
+            .iter()
+            .map(|item| item.received.len())
+            .sum();
         let mut text = match sent {
             0 => "No message has been sent".into(),
-            1 => format!("The message has {}arrived", if received == 0 { "not " } else { "" }),
+            1 => format!(
+                "The message has {}arrived",
+                if received == 0 { "not " } else { "" }
+            ),
             2 if received == sent => "Both messages have arrived".into(),
-            _ if received == sent => format!("All {} have arrived", count_in_words(sent, "", "messages")),
+            _ if received == sent => {
+                format!("All {} have arrived", count_in_words(sent, "", "messages"))
+            }
             _ if received == 0 => "No message has arrived".into(),
             _ => format!(
                 "{} {} {} arrived",
@@ -135,23 +222,42 @@ impl Episodes {
                 agree(received, "has", "have")
             ),
         };
-        let lost: Vec<MessageId> = (0..self.message_count).filter(|&message| self.tracker.is_lost(message)).collect();
+        let lost: Vec<MessageId> = (0..self.message_count)
+            .filter(|&message| self.tracker.is_lost(message))
+            .collect();
         let name = |&message: &MessageId| {
-            let item = self.tracker.item_of(message).map(|item| writer.item(item)).unwrap_or_default();
-            format!("{item} to {}", cx.ctx.name(cx.history.trace.message(message).to))
+            let item = self
+                .tracker
+                .item_of(message)
+                .map(|item| writer.item(item))
+                .unwrap_or_default();
+            format!(
+                "{item} to {}",
+                cx.ctx.name(cx.history.trace.message(message).to)
+            )
         };
         if !lost.is_empty() {
-            text += &format!("; {} {} lost", short_list(&mut lost.iter().map(name)), agree(lost.len(), "was", "were"));
+            text += &format!(
+                "; {} {} lost",
+                short_list(&mut lost.iter().map(name)),
+                agree(lost.len(), "was", "were")
+            );
         }
         let is_waiting = |&message: &MessageId| {
             let to = cx.history.trace.message(message).to;
             log.faults().status(to) == Status::Paused
                 && !self.tracker.is_lost(message)
-                && self.tracker.item_of(message).is_some_and(|item| !self.tracker.item(item).received.contains(to))
+                && self
+                    .tracker
+                    .item_of(message)
+                    .is_some_and(|item| !self.tracker.item(item).received.contains(to))
         };
         let waiting = (0..self.message_count).filter(is_waiting).count();
         let in_flight = sent.saturating_sub(received + lost.len() + waiting);
-        for (count, state) in [(waiting, "waiting for a paused process"), (in_flight, "still on the way")] {
+        for (count, state) in [
+            (waiting, "waiting for a paused process"),
+            (in_flight, "still on the way"),
+        ] {
             if count > 0 {
                 text += &format!("; {} {state}", count_in_words(count, "is", "are"));
             }
@@ -163,9 +269,13 @@ impl Episodes {
 /// "of two events at P1 and one at P3", or "nothing new".
 fn describe_news(cx: &Cx<'_>, arrival: &Fact) -> String {
     let change = cx.history.note(cx.history.trace.record(arrival.record));
-    let gains = change.into_iter().flat_map(|ClockChange { before, after }| after.iter().zip(before.iter()));
+    let gains = change
+        .into_iter()
+        .flat_map(|ClockChange { before, after }| after.iter().zip(before.iter()));
     let gains = (0..).zip(gains.map(|(after, before)| (after - before) as usize));
-    let gains: Vec<(NodeId, usize)> = gains.filter(|&(node, gain)| node != arrival.node && gain > 0).collect();
+    let gains: Vec<(NodeId, usize)> = gains
+        .filter(|&(node, gain)| node != arrival.node && gain > 0)
+        .collect();
     let describe = |(index, &(node, gain)): (usize, &(NodeId, usize))| {
         let count = if index == 0 {
             count_in_words(gain, "new event at", "new events at")
@@ -176,7 +286,10 @@ fn describe_news(cx: &Cx<'_>, arrival: &Fact) -> String {
     };
     match gains.len() {
         0 => "nothing new".into(),
-        1 | 2 => format!("of {}", join_with_and(gains.iter().enumerate().map(describe))),
+        1 | 2 => format!(
+            "of {}",
+            join_with_and(gains.iter().enumerate().map(describe))
+        ),
         count => format!("of events at {}", count_in_words(count, "", "processes")),
     }
 }
@@ -187,16 +300,23 @@ impl Narrator<VectorClocks> for Episodes {
         self.tracker.observe(cx, id, record, log);
         match record.kind {
             RecordKind::Request => {
-                self.tracker.begin_request(ItemTracker::kind_of(cx.history.request(record)), id, record, log);
+                self.tracker.begin_request(
+                    ItemTracker::kind_of(cx.history.request(record)),
+                    id,
+                    record,
+                    log,
+                );
             }
             RecordKind::Send => {
-                self.tracker.create(None, ItemTracker::receivers(trace, record), id, record, log);
+                self.tracker
+                    .create(None, ItemTracker::receivers(trace, record), id, record, log);
                 self.message_count += u32::from(record.count);
             }
             RecordKind::Receive if let Some(item) = self.tracker.item_of(record.message) => {
-                let newest =
-                    &mut self.newest[usize::from(trace.message(record.message).from) * self.events.len() + node];
-                self.overtakers.extend((*newest > item).then_some((id, *newest)));
+                let newest = &mut self.newest
+                    [usize::from(trace.message(record.message).from) * self.events.len() + node];
+                self.overtakers
+                    .extend((*newest > item).then_some((id, *newest)));
                 *newest = item.max(*newest);
             }
             _ => {}
@@ -212,26 +332,53 @@ impl Narrator<VectorClocks> for Episodes {
             return self.describe_catch_up(cx, &facts);
         }
         let start = self.writer(cx).describe(log, episode, &|record| {
-            let words = if record.kind == RecordKind::Send { " with" } else { NEW_CLOCK };
-            cx.history.note(record).map(|change| vector_remark(words, &change.after)).unwrap_or_default()
+            let words = if record.kind == RecordKind::Send {
+                " with"
+            } else {
+                NEW_CLOCK
+            };
+            cx.history
+                .note(record)
+                .map(|change| vector_remark(words, &change.after))
+                .unwrap_or_default()
         });
-        Wording::new(start.heading, sentences(&[start.text, self.describe_arrivals(cx, &facts)]))
+        Wording::new(
+            start.heading,
+            sentences(&[start.text, self.describe_arrivals(cx, &facts)]),
+        )
     }
 
-    fn describe_repetition(&self, cx: &Cx<'_>, log: &EpisodeLog, episodes: &[EpisodeId]) -> Option<Wording> {
+    fn describe_repetition(
+        &self,
+        cx: &Cx<'_>,
+        log: &EpisodeLog,
+        episodes: &[EpisodeId],
+    ) -> Option<Wording> {
         Some(self.writer(cx).describe_repetition(log, episodes, &[]))
     }
 
-    fn describe_effect(&self, cx: &Cx<'_>, log: &EpisodeLog, action: EpisodeId, has_sequel: bool) -> Option<String> {
+    fn describe_effect(
+        &self,
+        cx: &Cx<'_>,
+        log: &EpisodeLog,
+        action: EpisodeId,
+        has_sequel: bool,
+    ) -> Option<String> {
         let id = log.episode(action).first;
         let record = cx.history.trace.record(id);
         match record.kind {
-            RecordKind::Restart => {
-                Some(format!("It reads its clock{} from disk.", vector_remark("", self.clock(cx, record.node, id))))
-            }
+            RecordKind::Restart => Some(format!(
+                "It reads its clock{} from disk.",
+                vector_remark("", self.clock(cx, record.node, id))
+            )),
             RecordKind::Resume if !has_sequel => Some("No message is waiting for it.".into()),
             RecordKind::Heal => Some("New messages get across, but nothing is resent.".into()),
-            _ => self.writer(cx).describe_effect(log, action, has_sequel, ItemWriter::link_effects(false)),
+            _ => self.writer(cx).describe_effect(
+                log,
+                action,
+                has_sequel,
+                ItemWriter::link_effects(false),
+            ),
         }
     }
 
@@ -244,8 +391,17 @@ impl Narrator<VectorClocks> for Episodes {
         if group.len() > CLOCKS_TOLD_MAX {
             return totals;
         }
-        let clocks =
-            group.iter().map(|node| format!("{} at {}", format_vector(self.clock(cx, node, NONE)), cx.ctx.name(node)));
-        format!("{totals} The {} {}.", agree(group.len(), "clock is", "clocks are"), join_with_and(clocks))
+        let clocks = group.iter().map(|node| {
+            format!(
+                "{} at {}",
+                format_vector(self.clock(cx, node, NONE)),
+                cx.ctx.name(node)
+            )
+        });
+        format!(
+            "{totals} The {} {}.",
+            agree(group.len(), "clock is", "clocks are"),
+            join_with_and(clocks)
+        )
     }
 }

@@ -15,14 +15,28 @@ pub(super) fn explain_panel_item(
     let (name, other) = (past.ctx.name(me), &past.ctx.names[k]);
     let learned = past.last_note(me, &|change| change.after[k] > change.before[k]);
     let newer_message = past.last_sent(&|m, message| m.to == me && message.vector[k] > known);
-    let reason = match newer_message.map(|newer_message| past.ctx.name(past.message(newer_message).0.from)) {
+    let reason = match newer_message
+        .map(|newer_message| past.ctx.name(past.message(newer_message).0.from))
+    {
         None => format!("no process that knows of it has sent {name} a message since"),
         Some(from) if past.arrival(newer_message).is_some() => {
             format!("it ignored the timestamp on the message from {from}")
         }
-        Some(from) => format!("the message from {from} that would tell it {}", past.delivery_status(newer_message)),
+        Some(from) => format!(
+            "the message from {from} that would tell it {}",
+            past.delivery_status(newer_message)
+        ),
     };
-    let sentence = format!("{name} does not know of {other}'s event {} because {reason}.", known + 1);
+    let sentence = format!(
+        "{name} does not know of {other}'s event {} because {reason}.",
+        known + 1
+    );
     let unknown = past.last_note(k as u16, &|change| change.after[k] == known + 1);
-    Some(past.explanation(sentence, &[newer_message, learned.and_then(|id| past.until(id).arrow())]).at(unknown))
+    Some(
+        past.explanation(
+            sentence,
+            &[newer_message, learned.and_then(|id| past.until(id).arrow())],
+        )
+        .at(unknown),
+    )
 }

@@ -1,4 +1,5 @@
-//! Converts a user's log into a scenario with the same events and messages, so that the user can inject faults.
+//! Converts a user's log into a scenario with the same events and messages, so that the user can
+//! inject faults.
 
 use lightcone_base::json::{JsonObject, millis_text, quote};
 use lightcone_execution::{ClockKind, Execution};
@@ -17,7 +18,10 @@ const TEXT_CHARS_MAX: usize = 40;
 pub(crate) fn scenario_json(execution: &Execution) -> Result<String, String> {
     let processes = execution.hosts.len() as u64;
     if processes > PROCESSES_MAX {
-        return Err(format!("the lab supports at most {PROCESSES_MAX} processes, but this log has {processes} hosts"));
+        return Err(format!(
+            "the lab supports at most {PROCESSES_MAX} processes, but this log has {processes} \
+             hosts"
+        ));
     }
     if execution.clocks == ClockKind::Lamport {
         return Err("messages cannot be reconstructed from Lamport clocks".into());
@@ -33,7 +37,10 @@ pub(crate) fn scenario_json(execution: &Execution) -> Result<String, String> {
     let end = order.last().map_or(0, |n| placed[*n].step);
     let mut receivers: Vec<Vec<usize>> = vec![Vec::new(); placed.len()];
     for (n, place) in placed.iter().enumerate() {
-        place.heard.iter().for_each(|(source, _)| receivers[*source as usize].push(n));
+        place
+            .heard
+            .iter()
+            .for_each(|(source, _)| receivers[*source as usize].push(n));
     }
     let host = |n: usize| execution.events[n].host as usize;
     let mut sent = vec![vec![0u64; execution.hosts.len()]; execution.hosts.len()];
@@ -45,21 +52,41 @@ pub(crate) fn scenario_json(execution: &Execution) -> Result<String, String> {
         receivers[n].dedup_by_key(|to| host(*to));
         if receivers[n].is_empty() {
             if !has_received {
-                actions.push(action_json(at_us, "request", &request_json(host(n), "local", "{}")));
+                actions.push(action_json(
+                    at_us,
+                    "request",
+                    &request_json(host(n), "local", "{}"),
+                ));
             }
             continue;
         }
         let at_us = at_us + if has_received { SEND_DELAY_US } else { 0 };
-        let text: String = execution.events[n].text.chars().take(TEXT_CHARS_MAX).collect();
+        let text: String = execution.events[n]
+            .text
+            .chars()
+            .take(TEXT_CHARS_MAX)
+            .collect();
         let mut args = JsonObject::new();
-        args.text("message", &text).list("to", receivers[n].iter().map(|to| quote(&process_name(host(*to)))));
-        actions.push(action_json(at_us, "request", &request_json(host(n), "multicast", &args.end())));
+        args.text("message", &text).list(
+            "to",
+            receivers[n]
+                .iter()
+                .map(|to| quote(&process_name(host(*to)))),
+        );
+        actions.push(action_json(
+            at_us,
+            "request",
+            &request_json(host(n), "multicast", &args.end()),
+        ));
         for &to in &receivers[n] {
             let count = &mut sent[host(n)][host(to)];
             *count += 1;
             let flight_us = u64::from(placed[to].step) * STEP_US - at_us - 1;
             let mut message = JsonObject::new();
-            message.text("from", &process_name(host(n))).text("to", &process_name(host(to))).int("n", *count);
+            message
+                .text("from", &process_name(host(n)))
+                .text("to", &process_name(host(to)))
+                .int("n", *count);
             actions.push(action_json(
                 at_us + 1,
                 "message",
@@ -67,13 +94,30 @@ pub(crate) fn scenario_json(execution: &Execution) -> Result<String, String> {
             ));
         }
     }
-    let hosts = execution.hosts.iter().enumerate().map(|(n, host)| format!("{} is {host}", process_name(n)));
+    let hosts = execution
+        .hosts
+        .iter()
+        .enumerate()
+        .map(|(n, host)| format!("{} is {host}", process_name(n)));
     let mut o = JsonObject::new();
     o.text("format", "lightcone/1").text("lab", super::SPEC.id);
-    o.text("title", &format!("{source}: {}", hosts.collect::<Vec<_>>().join(", "))).int("seed", 1);
-    o.raw("setup", &JsonObject::new().int("processes", processes).end());
-    o.raw("network", &JsonObject::new().raw("delay_ms", &millis_text(STEP_US)).end());
-    o.list("acts", actions).raw("until_ms", &millis_text((u64::from(end) + 1) * STEP_US));
+    o.text(
+        "title",
+        &format!("{source}: {}", hosts.collect::<Vec<_>>().join(", ")),
+    )
+    .int("seed", 1);
+    o.raw(
+        "setup",
+        &JsonObject::new().int("processes", processes).end(),
+    );
+    o.raw(
+        "network",
+        &JsonObject::new()
+            .raw("delay_ms", &millis_text(STEP_US))
+            .end(),
+    );
+    o.list("acts", actions)
+        .raw("until_ms", &millis_text((u64::from(end) + 1) * STEP_US));
     Ok(o.end())
 }
 
@@ -82,10 +126,17 @@ fn process_name(host: usize) -> String {
 }
 
 fn request_json(host: usize, op: &str, args: &str) -> String {
-    JsonObject::new().text("node", &process_name(host)).text("op", op).raw("args", args).end()
+    JsonObject::new()
+        .text("node", &process_name(host))
+        .text("op", op)
+        .raw("args", args)
+        .end()
 }
 
 fn action_json(at_us: u64, kind: &str, json: &str) -> String {
     let action = JsonObject::new().raw(kind, json).end();
-    JsonObject::new().raw("at_ms", &millis_text(at_us)).raw("act", &action).end()
+    JsonObject::new()
+        .raw("at_ms", &millis_text(at_us))
+        .raw("act", &action)
+        .end()
 }

@@ -12,7 +12,10 @@ pub(super) struct Hints;
 
 impl DiagramHints<VectorClocks> for Hints {
     fn for_run(&self, _ctx: &Context<VectorClocks>) -> RunHints {
-        RunHints { features_clocks: true, ..RunHints::default() }
+        RunHints {
+            features_clocks: true,
+            ..RunHints::default()
+        }
     }
 
     /// P1's events are a1, a2 and so on; P2's are b1, b2.

@@ -6,8 +6,13 @@ use lightcone_lab_common::labels::{Quoting, shorten_message, vector_json};
 use lightcone_protocol::Context;
 use lightcone_trace::RecordKind;
 
-pub(super) fn describe_message(ctx: &Context<VectorClocks>, message: &Message, data: &mut JsonObject) -> String {
-    data.raw("message", message.payload.json()).raw("clock", &vector_json(ctx, &message.vector));
+pub(super) fn describe_message(
+    ctx: &Context<VectorClocks>,
+    message: &Message,
+    data: &mut JsonObject,
+) -> String {
+    data.raw("message", message.payload.json())
+        .raw("clock", &vector_json(ctx, &message.vector));
     shorten_message(&message.payload.display_text())
 }
 
@@ -21,6 +26,7 @@ pub(super) fn describe_note(
     note: &ClockChange,
     data: &mut JsonObject,
 ) -> Option<String> {
-    data.raw("before", &vector_json(ctx, &note.before)).raw("after", &vector_json(ctx, &note.after));
+    data.raw("before", &vector_json(ctx, &note.before))
+        .raw("after", &vector_json(ctx, &note.after));
     (kind == RecordKind::Local).then(|| "local event".into())
 }

@@ -1,14 +1,21 @@
 //! Vector clocks (Fidge 1988; Mattern 1989).
 //!
-//! Each of n processes keeps a vector of n counters. Process i increments component i at every local event, send and
-//! receive. A message carries the sender's vector. The receiver first takes the component-wise maximum of the two
-//! vectors, then increments its own component. Event a happened before event b if and only if V(a) < V(b).
+//! Each of n processes keeps a vector of n counters. Process i increments component i at every
+//! local event, send and receive. A message carries the sender's vector. The receiver first takes
+//! the component-wise maximum of the two vectors, then increments its own component. Event a
+//! happened before event b if and only if V(a) < V(b).
 //!
-//! Clocks may start above zero, for exercises that begin mid-run. A message from a process to itself is an ordinary
-//! send and receive.
+//! Clocks may start above zero, for exercises that begin mid-run. A message from a process to
+//! itself is an ordinary send and receive.
 //!
 //! The vector is written to disk atomically with each event, so it stays accurate across crashes.
-#![cfg_attr(not(test), deny(clippy::float_arithmetic, reason = "results must be the same on every platform"))]
+#![cfg_attr(
+    not(test),
+    deny(
+        clippy::float_arithmetic,
+        reason = "results must be the same on every platform"
+    )
+)]
 
 mod checks;
 mod episodes;
@@ -30,8 +37,8 @@ use lightcone_base::json::{JsonObject, Payload};
 use lightcone_lab_common::peers::{self, Vector};
 use lightcone_protocol::episodes::Narrator;
 use lightcone_protocol::{
-    Capabilities, Context, DiagramHints, Extensions, Input, InvalidValue, LabFor, Out, PastSearch, Presentation,
-    ProcessInfo, ProcessView, Protocol, RuleCheck, ScriptProfile,
+    Capabilities, Context, DiagramHints, Extensions, Input, InvalidValue, LabFor, Out, PastSearch,
+    Presentation, ProcessInfo, ProcessView, Protocol, RuleCheck, ScriptProfile,
 };
 use lightcone_spec::{LabSpec, Value, Values};
 use lightcone_trace::explanation::{Explanation, Question};
@@ -48,8 +55,11 @@ use std::sync::Arc;
 pub struct VectorClocks;
 
 /// This lab's entry in the list of labs.
-pub static LAB: LabFor<VectorClocks> =
-    LabFor::with(Capabilities { log: Some(from_log::scenario_json), drawing: true, ..Capabilities::NONE });
+pub static LAB: LabFor<VectorClocks> = LabFor::with(Capabilities {
+    log: Some(from_log::scenario_json),
+    drawing: true,
+    ..Capabilities::NONE
+});
 
 /// A payload with the sender's clock.
 #[derive(Clone, Debug, BorshSerialize)]
@@ -108,13 +118,19 @@ impl Protocol for VectorClocks {
         peers::processes(setup.processes)
     }
 
-    fn request(ctx: &Context<Self>, node: NodeId, operation: &str, args: Values<'_>) -> Result<Request, InvalidValue> {
+    fn request(
+        ctx: &Context<Self>,
+        node: NodeId,
+        operation: &str,
+        args: Values<'_>,
+    ) -> Result<Request, InvalidValue> {
         match operation {
             "local" => Ok(Request::Local),
             "send" => Ok(Request::Send(args.node("to"), args.json("message"))),
-            "multicast" => {
-                Ok(Request::Multicast(peers::parse_receivers(ctx, node, &args.json("to"))?, args.json("message")))
-            }
+            "multicast" => Ok(Request::Multicast(
+                peers::parse_receivers(ctx, node, &args.json("to"))?,
+                args.json("message"),
+            )),
             other => unreachable!("{other} is not one of the lab's operations"),
         }
     }
@@ -141,15 +157,27 @@ impl Protocol for VectorClocks {
         match input {
             Input::Message { message, .. } => {
                 let after = Self::merge_and_tick(&ctx.setup, me, &before, &message.vector);
-                out.annotate_input(Some(ClockChange { before, after: Arc::clone(&after) }), Some(after));
+                out.annotate_input(
+                    Some(ClockChange {
+                        before,
+                        after: Arc::clone(&after),
+                    }),
+                    Some(after),
+                );
             }
             Input::Request { request, .. } => {
                 let after = Self::tick(me, &before);
-                let change = ClockChange { before, after: Arc::clone(&after) };
+                let change = ClockChange {
+                    before,
+                    after: Arc::clone(&after),
+                };
                 match request {
                     Request::Local => out.local(change, Some(after)),
                     Request::Send(to, payload) => {
-                        let message = Message { payload: payload.clone(), vector: Arc::clone(&after) };
+                        let message = Message {
+                            payload: payload.clone(),
+                            vector: Arc::clone(&after),
+                        };
                         out.send_with_note(*to, message, change, Some(after));
                     }
                     Request::Multicast(to, payload) => multicast(to, payload, change, out),
@@ -159,18 +187,29 @@ impl Protocol for VectorClocks {
     }
 }
 
-/// Offsets the simulator's stamp by the merged initial clocks of `node` and of all processes in the event's past.
+/// Offsets the simulator's stamp by the merged initial clocks of `node` and of all processes in the
+/// event's past.
 fn offset_stamp(ctx: &Context<VectorClocks>, node: NodeId, stamp: Vec<u32>) -> Vec<u32> {
-    let known = stamp.iter().enumerate().filter(|(j, count)| **count > 0 || *j == usize::from(node));
+    let known = stamp
+        .iter()
+        .enumerate()
+        .filter(|(j, count)| **count > 0 || *j == usize::from(node));
     let known: Vec<&Vector> = known.map(|(j, _)| &ctx.setup.clocks[j]).collect();
     let at_start = |k: usize| known.iter().map(|clock| clock[k]).max().unwrap_or(0);
-    stamp.iter().enumerate().map(|(k, count)| at_start(k) + count).collect()
+    stamp
+        .iter()
+        .enumerate()
+        .map(|(k, count)| at_start(k) + count)
+        .collect()
 }
 
 impl Presentation for VectorClocks {
     const SCRIPT_PROFILE: ScriptProfile = script::PROFILE;
 
-    const EXTENSIONS: Extensions<Self> = Extensions { offset_stamp, ..Extensions::NONE };
+    const EXTENSIONS: Extensions<Self> = Extensions {
+        offset_stamp,
+        ..Extensions::NONE
+    };
 
     fn random_argument(
         _ctx: &Context<Self>,
@@ -179,7 +218,9 @@ impl Presentation for VectorClocks {
         _bits: u64,
     ) -> Option<Value> {
         let to_all = (operation, param) == ("multicast", "to");
-        to_all.then(|| Payload::from_json("[]").ok().map(Value::Json)).flatten()
+        to_all
+            .then(|| Payload::from_json("[]").ok().map(Value::Json))
+            .flatten()
     }
 
     fn describe_message(ctx: &Context<Self>, message: &Message, data: &mut JsonObject) -> String {
@@ -247,12 +288,24 @@ impl Presentation for VectorClocks {
     const PROCESS_LIST_ARGS: &[&str] = &["to"];
 
     fn checks(_ctx: &Context<Self>) -> Vec<RuleCheck<Self>> {
-        vec![RuleCheck::new("clock-matches-causality", checks::ClockMatchesCausality)]
+        vec![RuleCheck::new(
+            "clock-matches-causality",
+            checks::ClockMatchesCausality,
+        )]
     }
 
-    fn metrics(ctx: &Context<Self>, processes: &[ProcessView<'_, Self>], _now_us: u64) -> Vec<(&'static str, u64)> {
-        let own = |(i, s): (usize, &ProcessView<'_, Self>)| u64::from(s.durable[i] - ctx.setup.clocks[i][i]);
-        vec![("events_counted", processes.iter().enumerate().map(own).sum())]
+    fn metrics(
+        ctx: &Context<Self>,
+        processes: &[ProcessView<'_, Self>],
+        _now_us: u64,
+    ) -> Vec<(&'static str, u64)> {
+        let own = |(i, s): (usize, &ProcessView<'_, Self>)| {
+            u64::from(s.durable[i] - ctx.setup.clocks[i][i])
+        };
+        vec![(
+            "events_counted",
+            processes.iter().enumerate().map(own).sum(),
+        )]
     }
 
     lightcone_protocol::former_hooks!(rule_for_event, explain_panel_item, checks);
@@ -260,7 +313,10 @@ impl Presentation for VectorClocks {
 
 fn multicast(to: &[NodeId], payload: &Payload, change: ClockChange, out: &mut Out<VectorClocks>) {
     let after = Arc::clone(&change.after);
-    let message = Message { payload: payload.clone(), vector: Arc::clone(&after) };
+    let message = Message {
+        payload: payload.clone(),
+        vector: Arc::clone(&after),
+    };
     match to.split_first() {
         Some((first, rest)) => peers::send_to_all(*first, rest, message, change, Some(after), out),
         // A multicast without recipients still counts as an event.

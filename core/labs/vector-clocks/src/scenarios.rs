@@ -1,4 +1,5 @@
-//! The built-in scenarios, in the order in which they are shown. Each is declared in `scenarios/ID.json`.
+//! The built-in scenarios, in the order in which they are shown. Each is declared in
+//! `scenarios/ID.json`.
 
 use lightcone_spec::{BuiltinScenario, ScreenHints, Topic, builtin_scenarios};
 
@@ -22,9 +23,25 @@ pub(crate) const SCREEN: ScreenHints = ScreenHints {
     table: "",
     request_heading: "Add an event",
     topics: &[
-        Topic { title: "Basics", scenarios: &["intro", "textbook", "concurrent", "overtaking", "alphabet", "middle"] },
-        Topic { title: "Failures", scenarios: &["lost", "crash", "partition"] },
-        Topic { title: "Broken on purpose", scenarios: &["broken-no-merge", "broken-no-tick"] },
+        Topic {
+            title: "Basics",
+            scenarios: &[
+                "intro",
+                "textbook",
+                "concurrent",
+                "overtaking",
+                "alphabet",
+                "middle",
+            ],
+        },
+        Topic {
+            title: "Failures",
+            scenarios: &["lost", "crash", "partition"],
+        },
+        Topic {
+            title: "Broken on purpose",
+            scenarios: &["broken-no-merge", "broken-no-tick"],
+        },
     ],
     ..ScreenHints::NONE
 };

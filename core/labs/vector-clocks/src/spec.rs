@@ -6,14 +6,30 @@ use lightcone_spec::{LabSpec, Operation, Param, ParamType, Rule, Switch};
 
 const MESSAGE: Param = Param::new("message", ParamType::Json, "\"hello\"", peers::PAYLOAD_HELP);
 
-static SEND: [Param; 2] = [Param::required("to", ParamType::Node(&[]), peers::RECEIVER_HELP), MESSAGE];
-static MULTICAST: [Param; 2] =
-    [MESSAGE, Param::new("to", ParamType::Json, "[]", "The names of the receivers; [] means all other processes.")];
-static SETUP: [Param; 2] =
-    peers::setup_params("Initial clocks, such as {\"P1\": [2, 0, 0]}, for an exercise that starts mid-run.");
+static SEND: [Param; 2] = [
+    Param::required("to", ParamType::Node(&[]), peers::RECEIVER_HELP),
+    MESSAGE,
+];
+static MULTICAST: [Param; 2] = [
+    MESSAGE,
+    Param::new(
+        "to",
+        ParamType::Json,
+        "[]",
+        "The names of the receivers; [] means all other processes.",
+    ),
+];
+static SETUP: [Param; 2] = peers::setup_params(
+    "Initial clocks, such as {\"P1\": [2, 0, 0]}, for an exercise that starts mid-run.",
+);
 
 static OPERATIONS: [Operation; 3] = [
-    Operation { name: "send", at: &[], args: &SEND, says: "Sends a timestamped message to one process." },
+    Operation {
+        name: "send",
+        at: &[],
+        args: &SEND,
+        says: "Sends a timestamped message to one process.",
+    },
     Operation {
         name: "multicast",
         at: &[],
@@ -25,8 +41,8 @@ static OPERATIONS: [Operation; 3] = [
 
 static RULES: [Rule; 1] = [Rule::safety(
     "clock-matches-causality",
-    "At every send, receive and local event, the process's clock equals the correct clock value, computed by the \
-     simulator.",
+    "At every send, receive and local event, the process's clock equals the correct clock value, \
+     computed by the simulator.",
     "Mattern 1989, Theorem 10; Fidge 1988",
 )];
 
@@ -48,7 +64,8 @@ static SWITCHES: [Switch; 2] = [
 pub(super) static SPEC: LabSpec = LabSpec {
     id: "vector-clocks",
     title: "Vector clocks",
-    says: "Processes exchange messages and use vector clocks to track which events happened before which.",
+    says: "Processes exchange messages and use vector clocks to track which events happened \
+           before which.",
     setup: &SETUP,
     operations: &OPERATIONS,
     rules: &RULES,

@@ -19,7 +19,10 @@ pub(super) fn rule_checks(ctx: &Ctx) -> Vec<RuleCheck<ZkLock>> {
         RuleCheck::new("no-stale-access", fencing::NoStaleAccess::default()),
         RuleCheck::new("no-lost-increment", fencing::NoLostIncrement::new(ctx)),
         RuleCheck::new("committed-agree", agreement::committed_agree()),
-        RuleCheck::new("acknowledged-survives", agreement::AcknowledgedSurvives::default()),
+        RuleCheck::new(
+            "acknowledged-survives",
+            agreement::AcknowledgedSurvives::default(),
+        ),
         RuleCheck::new("news", liveness::ClientsAgree::default()),
         RuleCheck::new("stuck", liveness::NotStuck),
         RuleCheck::new("no-orphan-lock", orphans::NoOrphanLock::default()),

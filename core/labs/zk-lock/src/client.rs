@@ -4,19 +4,22 @@
 //!
 //! 1. Create an ephemeral sequential node `guid-lock-`, or `guid-read-` for a shared lock.
 //! 2. List the children, without a watch.
-//! 3. The node with the lowest sequence number holds the lock. A reader holds it if no writer has a lower number.
-//!    Compare only the numbers, not the full names.
-//! 4. Otherwise, watch only the nearest lower conflicting node, so that a release does not wake every waiter.
-//! 5. If that node is already gone, go to step 2. Otherwise wait for the notification, then go to step 2.
+//! 3. The node with the lowest sequence number holds the lock. A reader holds it if no writer has a
+//!    lower number. Compare only the numbers, not the full names.
+//! 4. Otherwise, watch only the nearest lower conflicting node, so that a release does not wake
+//!    every waiter.
+//! 5. If that node is already gone, go to step 2. Otherwise wait for the notification, then go to
+//!    step 2.
 //!
-//! If the connection is lost during step 1, the client cannot know whether its node exists. It calls `sync` and looks
-//! for its guid among the children. If a waiter's node is deleted with its session, the recipe starts over. To unlock,
-//! the client deletes its node.
+//! If the connection is lost during step 1, the client cannot know whether its node exists. It
+//! calls `sync` and looks for its guid among the children. If a waiter's node is deleted with its
+//! session, the recipe starts over. To unlock, the client deletes its node.
 //!
-//! Closing a client fails the requests that wait for a lock or for the file. Only a later request opens a new session.
+//! Closing a client fails the requests that wait for a lock or for the file. Only a later request
+//! opens a new session.
 //!
-//! The client sends one request to the ensemble at a time. With the plain recipe, a client that requests a lock twice
-//! waits for itself; [`reentrant`] is the alternative.
+//! The client sends one request to the ensemble at a time. With the plain recipe, a client that
+//! requests a lock twice waits for itself; [`reentrant`] is the alternative.
 
 mod connection;
 pub(super) mod file_jobs;
@@ -26,7 +29,10 @@ mod reentrant;
 use super::note::ClientReplyNote;
 use super::setup::{ClientSetup, Job, LockMode};
 use super::tree::{Op, Path, SessionId, Watch, WatchEvent, WatchKind};
-use super::{Ctx, Disk, Effects, Message, Note, OpResult, Push, Timer, ToClient, ToServer, Write, ZkLock, Zxid};
+use super::{
+    Ctx, Disk, Effects, Message, Note, OpResult, Push, Timer, ToClient, ToServer, Write, ZkLock,
+    Zxid,
+};
 use file_jobs::ActiveJob;
 use lightcone_lab_common::client::{JobQueue, ServerPicker};
 use lightcone_protocol::Input;
@@ -97,11 +103,13 @@ pub(super) struct Client {
     /// The latest transaction that the client has seen.
     pub(super) last_zxid: Zxid,
     cxid: u32,
-    /// Number of pushes handled on this connection. `early_pushes` buffers those that arrived early.
+    /// Number of pushes handled on this connection. `early_pushes` buffers those that arrived
+    /// early.
     pushes_handled: u32,
     early_pushes: BTreeMap<u32, (Zxid, Push)>,
     pub(super) heard_us: u64,
-    /// Send time of the last acknowledged ping or connect. The client measures its session timeout from here.
+    /// Send time of the last acknowledged ping or connect. The client measures its session timeout
+    /// from here.
     renewed_us: u64,
     connect_started_us: u64,
     refusals: u32,
@@ -147,18 +155,33 @@ pub(super) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk, out: &mut Effects) -> Cli
 }
 
 /// Handles one input.
-pub(super) fn step(ctx: &Ctx, me: NodeId, client: &mut Client, input: Input<'_, ZkLock>, out: &mut Effects) {
-    if ctx.setup.local_expiry && client.session != 0 && client.renewed_us + client.setup.session_us <= out.now_us() {
+pub(super) fn step(
+    ctx: &Ctx,
+    me: NodeId,
+    client: &mut Client,
+    input: Input<'_, ZkLock>,
+    out: &mut Effects,
+) {
+    if ctx.setup.local_expiry
+        && client.session != 0
+        && client.renewed_us + client.setup.session_us <= out.now_us()
+    {
         connection::on_session_end(ctx, client, "its own clock says so", out);
     }
     match input {
         Input::Request { id, request } => on_request(ctx, client, id, request, out),
-        Input::Message { message: Message::ToClient { conn, says: body }, .. } => {
+        Input::Message {
+            message: Message::ToClient { conn, says: body },
+            ..
+        } => {
             if *conn == client.conn {
                 on_server_message(ctx, client, body, out);
             }
         }
-        Input::Message { message: Message::Accessed { token, n, verdict }, .. } => {
+        Input::Message {
+            message: Message::Accessed { token, n, verdict },
+            ..
+        } => {
             file_jobs::on_file_reply(ctx, client, *token, *n, verdict, out);
         }
         Input::Timeout(Timer::Retry) => connection::on_retry(ctx, client, out),
@@ -169,7 +192,10 @@ pub(super) fn step(ctx: &Ctx, me: NodeId, client: &mut Client, input: Input<'_, 
         Input::Timeout(Timer::File) => file_jobs::on_file_timer(ctx, client, out),
         Input::Timeout(Timer::Work) => file_jobs::on_work_timer(ctx, client, out),
         Input::Message { .. } | Input::Timeout(_) => {
-            unreachable!("client {} gets only replies and its own timers", ctx.name(me))
+            unreachable!(
+                "client {} gets only replies and its own timers",
+                ctx.name(me)
+            )
         }
     }
     reentrant::resolve_deferred(ctx, client, out);
@@ -180,7 +206,9 @@ pub(super) fn step(ctx: &Ctx, me: NodeId, client: &mut Client, input: Input<'_, 
 
 fn on_request(ctx: &Ctx, client: &mut Client, id: RecordId, job: &Job, out: &mut Effects) {
     match job {
-        Job::Lock { .. } => recipe::start_for_user(ctx, client, Some((id, job.clone())), out.now_us()),
+        Job::Lock { .. } => {
+            recipe::start_for_user(ctx, client, Some((id, job.clone())), out.now_us())
+        }
         Job::Cancel(path) => recipe::cancel(client, path, id, job, out),
         Job::Unlock(path, shared) => recipe::unlock(client, path, *shared, id, job, out),
         Job::Tree(Op::Close) if client.state == ConnectionState::Closed => {
@@ -204,23 +232,40 @@ fn on_request(ctx: &Ctx, client: &mut Client, id: RecordId, job: &Job, out: &mut
 }
 
 fn on_server_message(ctx: &Ctx, client: &mut Client, body: &ToClient, out: &mut Effects) {
-    // After a long pause, treat the connection as lost, even if messages arrived on it in the meantime.
-    if client.state == ConnectionState::Connected && client.heard_us + client.setup.read_timeout_us() <= out.now_us() {
-        return connection::disconnect(ctx, client, "nothing was heard of the server for too long", out);
+    // After a long pause, treat the connection as lost, even if messages arrived on it in the
+    // meantime.
+    if client.state == ConnectionState::Connected
+        && client.heard_us + client.setup.read_timeout_us() <= out.now_us()
+    {
+        return connection::disconnect(
+            ctx,
+            client,
+            "nothing was heard of the server for too long",
+            out,
+        );
     }
     connection::reset_silence_timer(client, out);
     match body {
         ToClient::Connected { session, .. } => connection::on_connected(ctx, client, *session, out),
         ToClient::Refused { .. } => connection::on_refused(ctx, client, out),
-        ToClient::Expired | ToClient::SessionClosed => connection::on_session_end(ctx, client, "a server says so", out),
-        ToClient::Closed => connection::disconnect(ctx, client, "the server has closed the connection", out),
+        ToClient::Expired | ToClient::SessionClosed => {
+            connection::on_session_end(ctx, client, "a server says so", out)
+        }
+        ToClient::Closed => {
+            connection::disconnect(ctx, client, "the server has closed the connection", out)
+        }
         ToClient::Pong { at_us } => connection::on_pong(ctx, client, *at_us, out),
-        ToClient::Push { seq, zxid, what: push } => {
+        ToClient::Push {
+            seq,
+            zxid,
+            what: push,
+        } => {
             // Accept pushes only on an established connection, and handle each once, in order.
             if client.state == ConnectionState::Connected && *seq > client.pushes_handled {
                 client.early_pushes.insert(*seq, (*zxid, push.clone()));
             }
-            while let Some((zxid, push)) = client.early_pushes.remove(&(client.pushes_handled + 1)) {
+            while let Some((zxid, push)) = client.early_pushes.remove(&(client.pushes_handled + 1))
+            {
                 client.pushes_handled += 1;
                 client.last_zxid = client.last_zxid.max(zxid);
                 on_push(ctx, client, push, out);
@@ -231,9 +276,14 @@ fn on_server_message(ctx: &Ctx, client: &mut Client, body: &ToClient, out: &mut 
 
 fn on_push(ctx: &Ctx, client: &mut Client, push: Push, out: &mut Effects) {
     match push {
-        Push::Event { watch, happened: event, since_us } => {
+        Push::Event {
+            watch,
+            happened: event,
+            since_us,
+        } => {
             // A deletion is reported once, but ends every watch on the node.
-            let is_deleted = |existing: &Watch| event == WatchEvent::Deleted && existing.path == watch.path;
+            let is_deleted =
+                |existing: &Watch| event == WatchEvent::Deleted && existing.path == watch.path;
             client.watches.retain(|existing| {
                 !is_deleted(existing) && existing.clone().normalised() != watch.clone().normalised()
             });
@@ -243,7 +293,9 @@ fn on_push(ctx: &Ctx, client: &mut Client, push: Push, out: &mut Effects) {
             if cxid != client.cxid {
                 return;
             }
-            let Some(PendingRequest { source, op }) = client.pending.take() else { return };
+            let Some(PendingRequest { source, op }) = client.pending.take() else {
+                return;
+            };
             out.disarm(Timer::Retry);
             match source {
                 RequestSource::Lock(id) => recipe::on_reply(ctx, client, id, &op, &result, out),
@@ -254,7 +306,16 @@ fn on_push(ctx: &Ctx, client: &mut Client, push: Push, out: &mut Effects) {
                         OpResult::Failed(fault) => fault.name(),
                         _ => "ok",
                     };
-                    reply_to_user(request, Job::Tree(op), JobResult { name: result_name, ok }, Some(result), out);
+                    reply_to_user(
+                        request,
+                        Job::Tree(op),
+                        JobResult {
+                            name: result_name,
+                            ok,
+                        },
+                        Some(result),
+                        out,
+                    );
                 }
             }
         }
@@ -265,23 +326,49 @@ fn on_push(ctx: &Ctx, client: &mut Client, push: Push, out: &mut Effects) {
 fn remember_watch(client: &mut Client, op: &Op, result: &OpResult) {
     match (op, result) {
         (Op::List { path, watch: true }, OpResult::Children(_)) => {
-            client.watches.insert(Watch { path: Rc::clone(path), kind: WatchKind::Children });
+            client.watches.insert(Watch {
+                path: Rc::clone(path),
+                kind: WatchKind::Children,
+            });
         }
         (Op::GetAndWatch { path }, OpResult::Data(..)) => {
-            client.watches.insert(Watch { path: Rc::clone(path), kind: WatchKind::Node });
+            client.watches.insert(Watch {
+                path: Rc::clone(path),
+                kind: WatchKind::Node,
+            });
         }
         (Op::Exists { path, watch: true }, OpResult::Stat(found)) => {
-            let kind = if found.is_some() { WatchKind::Node } else { WatchKind::Creation };
-            client.watches.insert(Watch { path: Rc::clone(path), kind });
+            let kind = if found.is_some() {
+                WatchKind::Node
+            } else {
+                WatchKind::Creation
+            };
+            client.watches.insert(Watch {
+                path: Rc::clone(path),
+                kind,
+            });
         }
         _ => {}
     }
 }
 
 /// Answers a request about the tree.
-fn reply_to_user(request: RecordId, job: Job, result: JobResult, answer: Option<OpResult>, out: &mut Effects) {
+fn reply_to_user(
+    request: RecordId,
+    job: Job,
+    result: JobResult,
+    answer: Option<OpResult>,
+    out: &mut Effects,
+) {
     let JobResult { name: result, ok } = result;
-    let note = ClientReplyNote { job, result, ok, lock: None, file_result: None, tree_result: answer };
+    let note = ClientReplyNote {
+        job,
+        result,
+        ok,
+        lock: None,
+        file_result: None,
+        tree_result: answer,
+    };
     out.reply(request, Note::Replied(Box::new(note)));
 }
 
@@ -303,17 +390,32 @@ fn send_next_request(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
 
 /// Sends or resends the pending request on the current connection.
 fn send_request(ctx: &Ctx, client: &Client, out: &mut Effects) {
-    let Some(PendingRequest { op, .. }) = &client.pending else { return };
-    let body = ToServer::Request { cxid: client.cxid, seen: client.pushes_handled, op: op.clone() };
-    let message = Message::ToServer { conn: client.conn, says: body };
+    let Some(PendingRequest { op, .. }) = &client.pending else {
+        return;
+    };
+    let body = ToServer::Request {
+        cxid: client.cxid,
+        seen: client.pushes_handled,
+        op: op.clone(),
+    };
+    let message = Message::ToServer {
+        conn: client.conn,
+        says: body,
+    };
     out.send_with_write(client.picker.server, message, Write::Serial(client.serial));
-    out.arm(Timer::Retry, ctx.setup.retry_us, ctx.setup.retry_us + ctx.setup.retry_us / 2);
+    out.arm(
+        Timer::Retry,
+        ctx.setup.retry_us,
+        ctx.setup.retry_us + ctx.setup.retry_us / 2,
+    );
 }
 
 impl Client {
     /// Whether a request to close the session is pending or queued.
     fn is_closing(&self) -> bool {
-        self.pending.as_ref().is_some_and(|pending| pending.op == Op::Close)
+        self.pending
+            .as_ref()
+            .is_some_and(|pending| pending.op == Op::Close)
             || self.tree_ops.iter().any(|(_, op)| *op == Op::Close)
     }
 
@@ -324,7 +426,9 @@ impl Client {
 
     /// Whether the client is waiting for a reply from the ensemble.
     pub(super) fn is_awaiting_reply(&self) -> bool {
-        self.pending.is_some() || !self.tree_ops.is_empty() || self.state == ConnectionState::Connecting
+        self.pending.is_some()
+            || !self.tree_ops.is_empty()
+            || self.state == ConnectionState::Connecting
     }
 
     /// Allocates the next serial number.

@@ -1,7 +1,8 @@
 //! Finds requests, turns at a lock, elections and ends of sessions.
 //!
-//! An episode is a list of [`Fact`]s, each true when it was observed. It belongs to an [`Activity`], which continues in a
-//! new episode after every fault or repair, because steps are read in order.
+//! An episode is a list of [`Fact`]s, each true when it was observed. It belongs to an
+//! [`Activity`], which continues in a new episode after every fault or repair, because steps are
+//! read in order.
 
 mod clauses;
 mod clients;
@@ -14,7 +15,9 @@ use super::note::{LockNote, LockStatus, StatusNote};
 use super::queues::Queues;
 use super::{Ctx, Note, ZkLock};
 use lightcone_protocol::CheckContext;
-use lightcone_protocol::episodes::{EpisodeId, EpisodeKind, EpisodeLog, EpisodeMap, Narrator, Wording};
+use lightcone_protocol::episodes::{
+    EpisodeId, EpisodeKind, EpisodeLog, EpisodeMap, Narrator, Wording,
+};
 use lightcone_trace::{Action, MessageId, NodeId, Record, RecordId, RecordKind};
 use std::collections::VecDeque;
 
@@ -77,7 +80,8 @@ enum Fact {
     },
     /// A waiter that was notified watches this client's node.
     StillBehind(NodeId),
-    /// `rival` believes that it holds a conflicting lock. `waiters` has a bit for each client that waits.
+    /// `rival` believes that it holds a conflicting lock. `waiters` has a bit for each client that
+    /// waits.
     Granted {
         rival: Option<NodeId>,
         is_node_gone: bool,
@@ -150,12 +154,14 @@ struct ClientState {
     has_used_tree: bool,
     /// The latest note on each node that it holds or waits with.
     claims: Vec<LockNote>,
-    /// The number of its latest request to a server, and whether that is a user's operation on the tree.
+    /// The number of its latest request to a server, and whether that is a user's operation on the
+    /// tree.
     cxid: u32,
     is_tree_op: bool,
     /// The latest request that has reached a server.
     arrived_cxid: u32,
-    /// The latest episode that features a create. The first client creates twice, since the lock's own node is missing.
+    /// The latest episode that features a create. The first client creates twice, since the lock's
+    /// own node is missing.
     featured_create: Option<EpisodeId>,
     /// The connection and the number of the latest notification.
     last_push: (u32, u32),
@@ -174,7 +180,9 @@ struct ClientState {
 
 impl ClientState {
     fn held_claim(&self) -> Option<&LockNote> {
-        self.claims.iter().find(|claim| claim.status == LockStatus::Granted)
+        self.claims
+            .iter()
+            .find(|claim| claim.status == LockStatus::Granted)
     }
 }
 
@@ -191,7 +199,8 @@ pub(super) struct Episodes {
     /// The latest epoch that has had a leader.
     epoch: u32,
     reconnection: Option<EpisodeId>,
-    /// The latest episode that a notification began, with the time of the transaction that fired the watch.
+    /// The latest episode that a notification began, with the time of the transaction that fired
+    /// the watch.
     handover: Option<(u64, EpisodeId)>,
     last_fault: Option<EpisodeId>,
     last_request: Option<EpisodeId>,
@@ -233,7 +242,8 @@ impl Episodes {
         self.facts.get(episode).map_or(&[], Vec::as_slice)
     }
 
-    /// Begins an episode at the current record, which is told with the latest fault if no step comes between them.
+    /// Begins an episode at the current record, which is told with the latest fault if no step
+    /// comes between them.
     fn begin(&mut self, event: &mut Event<'_, '_>, kind: &'static EpisodeKind) -> EpisodeId {
         let episode = event.log.begin(kind, event.id);
         event.log.episode_mut(episode).joined_to = self.last_fault;
@@ -251,8 +261,14 @@ impl Episodes {
             Activity::Reconnection => (&mut self.reconnection, &RECONNECTION),
             Activity::Locking(node) | Activity::TreeOp(node) => {
                 let client = &mut self.clients[usize::from(node)];
-                let tree_op = client.tree_ops.front_mut().filter(|_| activity == Activity::TreeOp(node));
-                (tree_op.map_or(&mut client.episode, |(_, episode)| episode), &SEQUEL)
+                let tree_op = client
+                    .tree_ops
+                    .front_mut()
+                    .filter(|_| activity == Activity::TreeOp(node));
+                (
+                    tree_op.map_or(&mut client.episode, |(_, episode)| episode),
+                    &SEQUEL,
+                )
             }
         };
         slot.take_if(|episode| Some(*episode) < last_fault);
@@ -269,7 +285,10 @@ impl Episodes {
     fn add_fact(&mut self, event: &mut Event<'_, '_>, episode: EpisodeId, fact: Fact) {
         match self.facts.get_mut(episode) {
             Some(facts) => facts.push((event.id, fact)),
-            None => self.facts.insert(episode, Vec::with_capacity(4)).push((event.id, fact)),
+            None => self
+                .facts
+                .insert(episode, Vec::with_capacity(4))
+                .push((event.id, fact)),
         }
         event.log.assign(event.id, Some(episode));
         event.log.episode_mut(episode).is_trivial = false;
@@ -305,7 +324,10 @@ impl Episodes {
     fn on_action(&mut self, event: &mut Event<'_, '_>, action: EpisodeId) {
         let (record, node) = (event.record, usize::from(event.record.node));
         self.hide_first_election(event.log);
-        if !matches!(event.cx.history.action(record), Some(Action::Request(_) | Action::Workload(_))) {
+        if !matches!(
+            event.cx.history.action(record),
+            Some(Action::Request(_) | Action::Workload(_))
+        ) {
             self.last_fault = Some(action);
             for node in 0..self.clients.len() as NodeId {
                 if !self.is_turn_undisturbed(event, node) {
@@ -321,8 +343,11 @@ impl Episodes {
             match self.serving.get_mut(node) {
                 Some(status) => *status = None,
                 None => {
-                    self.clients[node] =
-                        ClientState { has_crashed: true, last_fault: Some(action), ..ClientState::default() }
+                    self.clients[node] = ClientState {
+                        has_crashed: true,
+                        last_fault: Some(action),
+                        ..ClientState::default()
+                    }
                 }
             }
         }
@@ -331,11 +356,21 @@ impl Episodes {
 
 impl Narrator<ZkLock> for Episodes {
     fn observe(&mut self, cx: &Cx<'_>, id: RecordId, record: &Record, log: &mut EpisodeLog) {
-        if matches!(record.kind, RecordKind::Receive | RecordKind::Timeout | RecordKind::Request) {
+        if matches!(
+            record.kind,
+            RecordKind::Receive | RecordKind::Timeout | RecordKind::Request
+        ) {
             self.input = id;
         }
-        let action = log.current_action().filter(|&action| log.episode(action).first == id);
-        let event = &mut Event { cx, id, record, log };
+        let action = log
+            .current_action()
+            .filter(|&action| log.episode(action).first == id);
+        let event = &mut Event {
+            cx,
+            id,
+            record,
+            log,
+        };
         if let Some(action) = action {
             return self.on_action(event, action);
         }
@@ -360,21 +395,48 @@ impl Narrator<ZkLock> for Episodes {
         wording::describe(cx, log.episode(episode).kind, self.facts(episode))
     }
 
-    fn describe_repetition(&self, cx: &Cx<'_>, log: &EpisodeLog, episodes: &[EpisodeId]) -> Option<Wording> {
-        let facts: Vec<_> = episodes.iter().flat_map(|&episode| self.facts(episode)).copied().collect();
-        Some(summary::describe_repetition(cx, log.episode(episodes[0]).kind, episodes.len(), &facts))
+    fn describe_repetition(
+        &self,
+        cx: &Cx<'_>,
+        log: &EpisodeLog,
+        episodes: &[EpisodeId],
+    ) -> Option<Wording> {
+        let facts: Vec<_> = episodes
+            .iter()
+            .flat_map(|&episode| self.facts(episode))
+            .copied()
+            .collect();
+        Some(summary::describe_repetition(
+            cx,
+            log.episode(episodes[0]).kind,
+            episodes.len(),
+            &facts,
+        ))
     }
 
-    fn describe_effect(&self, cx: &Cx<'_>, log: &EpisodeLog, action: EpisodeId, has_sequel: bool) -> Option<String> {
+    fn describe_effect(
+        &self,
+        cx: &Cx<'_>,
+        log: &EpisodeLog,
+        action: EpisodeId,
+        has_sequel: bool,
+    ) -> Option<String> {
         let record = cx.history.trace.record(log.episode(action).first);
         summary::describe_effect(cx, record, self.standings.get(action)?, has_sequel)
     }
 
     fn name_message(&self, cx: &Cx<'_>, message: MessageId) -> Option<String> {
-        wording::message_noun(cx.history.messages.at(message as usize)).map(|noun| format!("the {noun}"))
+        wording::message_noun(cx.history.messages.at(message as usize))
+            .map(|noun| format!("the {noun}"))
     }
 
     fn outcome(&self, cx: &Cx<'_>, log: &EpisodeLog) -> String {
-        format!("{} {}", self.describe_locks(cx), self.describe_file_and_leader(cx, log)).trim_start().into()
+        format!(
+            "{} {}",
+            self.describe_locks(cx),
+            self.describe_file_and_leader(cx, log)
+        )
+        .trim_start()
+        .into()
     }
 }

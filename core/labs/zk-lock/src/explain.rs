@@ -1,4 +1,5 @@
-//! Why a server is elected, a request is rejected, or a client waits for a lock or loses its session.
+//! Why a server is elected, a request is rejected, or a client waits for a lock or loses its
+//! session.
 
 use crate::client::recipe::AttemptPhase;
 use crate::note::{AccessNote, ConnectionStatus, DOWNGRADE_REASON, LockStatus, SessionEvent};
@@ -25,31 +26,49 @@ pub(super) fn explain_event(past: &PastSearch<'_, ZkLock>) -> Option<Explanation
             Some(explain_election(past, me).at(Some(past.id)))
         }
         Note::Stands(status) if status.state == ServerState::Looking => {
-            let last_zab_message =
-                past.last_received(&|envelope, body| envelope.to == me && matches!(body, Message::Zab(_)));
+            let last_zab_message = past.last_received(&|envelope, body| {
+                envelope.to == me && matches!(body, Message::Zab(_))
+            });
             let is_boot = status.reason == "it starts";
-            past.rule_explanation(&[last_zab_message]).filter(|_| !is_boot)
+            past.rule_explanation(&[last_zab_message])
+                .filter(|_| !is_boot)
         }
-        Note::Lock(lock) if lock.status == LockStatus::Waiting && lock.reason != DOWNGRADE_REASON => {
+        Note::Lock(lock)
+            if lock.status == LockStatus::Waiting && lock.reason != DOWNGRADE_REASON =>
+        {
             explain_wait(past, me, &lock.node, &live_nodes(past))
         }
         Note::Lock(lock) if lock.status == LockStatus::Lost => last_contact(),
         Note::Connection(connection)
-            if matches!(connection.status, ConnectionStatus::Suspended | ConnectionStatus::Lost) =>
+            if matches!(
+                connection.status,
+                ConnectionStatus::Suspended | ConnectionStatus::Lost
+            ) =>
         {
             last_contact()
         }
-        Note::Session { client, event: SessionEvent::Expired, .. } => Some(explain_expiry(past, *client)),
+        Note::Session {
+            client,
+            event: SessionEvent::Expired,
+            ..
+        } => Some(explain_expiry(past, *client)),
         Note::Applied(entry) => match entry.txn.change {
-            TreeChange::Close { client, expired: true, .. } => Some(explain_expiry(past, client)),
-            TreeChange::Failed(_) => past.rule_explanation(&[request_message(past, entry.txn.origin), past.arrow()]),
+            TreeChange::Close {
+                client,
+                expired: true,
+                ..
+            } => Some(explain_expiry(past, client)),
+            TreeChange::Failed(_) => {
+                past.rule_explanation(&[request_message(past, entry.txn.origin), past.arrow()])
+            }
             _ => None,
         },
         Note::Accessed(access) if !access.accepted || access.request.token < access.fence => {
             Some(explain_fencing(past, access))
         }
         Note::TurnedAway(_) | Note::Ruled(_, SessionVerdict::Expired | SessionVerdict::Moved) => {
-            past.rule_explanation(&[past.arrow()]).map(Explanation::rejecting)
+            past.rule_explanation(&[past.arrow()])
+                .map(Explanation::rejecting)
         }
         Note::Outdone { .. } => past.rule_explanation(&[past.arrow()]),
         _ => None,
@@ -67,29 +86,42 @@ pub(super) fn explain_panel_item(
         return Some(explain_election(past, question.node));
     }
     if question.topic == Topic::Rejected {
-        let logged = file::find_file(ctx, processes)?.access_log.iter_from(0).nth(question.item)?;
+        let logged = file::find_file(ctx, processes)?
+            .access_log
+            .iter_from(0)
+            .nth(question.item)?;
         return past.notes().find_map(|(id, _, note)| match note {
-            Note::Accessed(access) if access.request == logged.access => Some(explain_fencing(&past.until(id), access)),
+            Note::Accessed(access) if access.request == logged.access => {
+                Some(explain_fencing(&past.until(id), access))
+            }
             _ => None,
         });
     }
     let tree = &most_applied_server(ctx, processes)?.tree;
     let (path, node) = tree.nodes.iter().nth(question.item)?;
     if question.topic == Topic::Held {
-        return Some(explain_watch(past, path, &watcher_names(ctx, processes, path)));
+        return Some(explain_watch(
+            past,
+            path,
+            &watcher_names(ctx, processes, path),
+        ));
     }
     let created = request_message(past, create_origin(past, path));
     let Some((client, attempt)) = find_attempt(processes, path, node.czxid) else {
         let reason = match tree.sessions.get(&node.owner) {
             Some(session) => format!(
-                "{}'s session is still open, although that client is down or does not know about the node",
+                "{}'s session is still open, although that client is down or does not know about \
+                 the node",
                 ctx.name(session.client)
             ),
             None => "it belongs to no open session, so no timeout removes it".into(),
         };
         return Some(
-            past.explanation(format!("The node stays in the queue because {reason}."), &[created])
-                .at(past.arrival(created)),
+            past.explanation(
+                format!("The node stays in the queue because {reason}."),
+                &[created],
+            )
+            .at(past.arrival(created)),
         );
     };
     let is_releasing = matches!(attempt.phase, AttemptPhase::Held);
@@ -106,7 +138,10 @@ pub(super) fn explain_panel_item(
                 past.last_sent(&|envelope, _| envelope.to == client),
             ];
             past.explanation(format!("{} {state}.", ctx.name(client)), &arrows)
-                .at(past.last_note(client, &|note| matches!(note, Note::Lock(lock) if lock.node == *path)))
+                .at(past.last_note(
+                    client,
+                    &|note| matches!(note, Note::Lock(lock) if lock.node == *path),
+                ))
         });
     Some(explanation)
 }
@@ -116,29 +151,50 @@ fn explain_election(past: &PastSearch<'_, ZkLock>, me: NodeId) -> Explanation {
         Note::Stands(status) if node == me => Some((id, status.state)),
         _ => None,
     });
-    let past =
-        past.until(roles.take_while(|(_, role)| *role == ServerState::Leading).last().map_or(past.id, |(id, _)| id));
-    let since =
-        past.last_note(me, &|note| matches!(note, Note::Stands(status) if status.state == ServerState::Looking));
-    let is_vote_for_me = |body: &Message| matches!(body, Message::Notification { vote, .. } if vote.leader == me);
+    let past = past.until(
+        roles
+            .take_while(|(_, role)| *role == ServerState::Leading)
+            .last()
+            .map_or(past.id, |(id, _)| id),
+    );
+    let since = past.last_note(
+        me,
+        &|note| matches!(note, Note::Stands(status) if status.state == ServerState::Looking),
+    );
+    let is_vote_for_me =
+        |body: &Message| matches!(body, Message::Notification { vote, .. } if vote.leader == me);
     let vote = |voter| {
         (
             voter,
-            past.last_received(&|envelope, body| (envelope.from, envelope.to) == (voter, me) && is_vote_for_me(body)),
+            past.last_received(&|envelope, body| {
+                (envelope.from, envelope.to) == (voter, me) && is_vote_for_me(body)
+            }),
         )
     };
-    let (voters, mut arrows): (Vec<_>, Vec<_>) =
-        past.ctx.setup.servers.all_except(me).map(vote).filter(|(_, vote)| past.arrival(*vote) > since).unzip();
+    let (voters, mut arrows): (Vec<_>, Vec<_>) = past
+        .ctx
+        .setup
+        .servers
+        .all_except(me)
+        .map(vote)
+        .filter(|(_, vote)| past.arrival(*vote) > since)
+        .unzip();
     if let [voter] = voters[..] {
-        arrows.push(
-            past.last_received(&|envelope, body| (envelope.from, envelope.to) == (me, voter) && is_vote_for_me(body)),
-        );
+        arrows.push(past.last_received(&|envelope, body| {
+            (envelope.from, envelope.to) == (me, voter) && is_vote_for_me(body)
+        }));
     }
     let reason = match voters.as_slice() {
         [] => "it needs no vote from another server".into(),
-        _ => format!("{} voted for it, which with its own vote is a majority", join_names(past.ctx, &voters, "and")),
+        _ => format!(
+            "{} voted for it, which with its own vote is a majority",
+            join_names(past.ctx, &voters, "and")
+        ),
     };
-    past.explanation(format!("{} is elected because {reason}.", past.ctx.name(me)), &arrows)
+    past.explanation(
+        format!("{} is elected because {reason}.", past.ctx.name(me)),
+        &arrows,
+    )
 }
 
 /// The nodes that some server has created and none has deleted.
@@ -149,7 +205,9 @@ fn live_nodes<'a>(past: &PastSearch<'a, ZkLock>) -> Vec<&'a Path> {
         match &entry.txn.change {
             TreeChange::Create { path, .. } => created.push(path),
             TreeChange::Delete { path } => deleted.extend([path]),
-            TreeChange::Close { deleted: removed, .. } => deleted.extend(removed.iter()),
+            TreeChange::Close {
+                deleted: removed, ..
+            } => deleted.extend(removed.iter()),
             _ => {}
         }
     }
@@ -173,46 +231,65 @@ fn request_message(past: &PastSearch<'_, ZkLock>, origin: Option<Origin>) -> Opt
 }
 
 /// Names the nearest conflicting node ahead of a client's; `None` if there is none.
-fn explain_wait(past: &PastSearch<'_, ZkLock>, client: NodeId, node: &Path, nodes: &[&Path]) -> Option<Explanation> {
+fn explain_wait(
+    past: &PastSearch<'_, ZkLock>,
+    client: NodeId,
+    node: &Path,
+    nodes: &[&Path],
+) -> Option<Explanation> {
     let (own_position, lock) = (parse_queue_position(node_name(node))?, parent(node)?);
     let queue = nodes
         .iter()
         .filter(|other| parent(other) == Some(lock))
         .filter_map(|other| Some((*other, parse_queue_position(node_name(other))?)));
-    let ahead = queue.filter(|(_, other)| other.seq < own_position.seq && !(other.shared && own_position.shared));
+    let ahead = queue.filter(|(_, other)| {
+        other.seq < own_position.seq && !(other.shared && own_position.shared)
+    });
     let (other, other_position) = ahead.max_by_key(|(_, other)| other.seq)?;
     let origin = create_origin(past, other);
     let owner = origin.map_or("another client", |origin| past.ctx.name(origin.client));
     let (client_name, lock) = (past.ctx.name(client), quote_name(lock));
     let created = request_message(past, origin);
     let crash = origin.and_then(|origin| past.last_crash(origin.client));
-    let crash = crash.filter(|&crash| created.is_some_and(|request| past.message(request).0.send < crash));
+    let crash =
+        crash.filter(|&crash| created.is_some_and(|request| past.message(request).0.send < crash));
     let remark = match crash {
         None => String::new(),
         Some(_) if is_ephemeral(past, other) => {
             format!(": {owner} has crashed, but its node stays until its session expires")
         }
-        Some(_) => format!(": {owner} has crashed, and its node belongs to no session, so nothing removes it"),
+        Some(_) => format!(
+            ": {owner} has crashed, and its node belongs to no session, so nothing removes it"
+        ),
     };
     let sentence = format!(
-        "{client_name} waits for {lock} because {owner}'s node #{} is ahead of its node #{}{remark}.",
+        "{client_name} waits for {lock} because {owner}'s node #{} is ahead of its node \
+         #{}{remark}.",
         other_position.seq, own_position.seq
     );
-    let explanation = past.explanation(sentence, &[request_message(past, create_origin(past, node)), created]);
+    let explanation = past.explanation(
+        sentence,
+        &[request_message(past, create_origin(past, node)), created],
+    );
     // The sentence is true from the later of these two events.
-    let queued = past.last_note(client, &|note| matches!(note, Note::Lock(lock) if lock.node == *node));
+    let queued = past.last_note(
+        client,
+        &|note| matches!(note, Note::Lock(lock) if lock.node == *node),
+    );
     Some(explanation.at(queued.max(crash)))
 }
 
 fn is_ephemeral(past: &PastSearch<'_, ZkLock>, node: &Path) -> bool {
-    let creates =
-        |change: &TreeChange| matches!(change, TreeChange::Create { path, owner, .. } if path == node && *owner != 0);
-    past.notes().any(|(.., note)| matches!(note, Note::Applied(entry) if creates(&entry.txn.change)))
+    let creates = |change: &TreeChange| matches!(change, TreeChange::Create { path, owner, .. } if path == node && *owner != 0);
+    past.notes()
+        .any(|(.., note)| matches!(note, Note::Applied(entry) if creates(&entry.txn.change)))
 }
 
 fn explain_watch(past: &PastSearch<'_, ZkLock>, node: &Path, watchers: &str) -> Explanation {
     let watches = |op: &Op| match op {
-        Op::List { path, watch: true } | Op::Exists { path, watch: true } | Op::GetAndWatch { path } => path == node,
+        Op::List { path, watch: true }
+        | Op::Exists { path, watch: true }
+        | Op::GetAndWatch { path } => path == node,
         _ => false,
     };
     let watch_request = past.last_received(
@@ -222,8 +299,14 @@ fn explain_watch(past: &PastSearch<'_, ZkLock>, node: &Path, watchers: &str) -> 
         "{watchers} asked to be notified when {} changes, and that watch has not fired yet.",
         quote_name(node_name(node))
     );
-    past.explanation(sentence, &[watch_request, request_message(past, create_origin(past, node))])
-        .at(past.arrival(watch_request))
+    past.explanation(
+        sentence,
+        &[
+            watch_request,
+            request_message(past, create_origin(past, node)),
+        ],
+    )
+    .at(past.arrival(watch_request))
 }
 
 fn explain_expiry(past: &PastSearch<'_, ZkLock>, client: NodeId) -> Explanation {
@@ -231,24 +314,43 @@ fn explain_expiry(past: &PastSearch<'_, ZkLock>, client: NodeId) -> Explanation 
         envelope.from == client && matches!(body, Message::ToServer { .. })
     };
     let client_name = past.ctx.name(client);
-    let sentence =
-        format!("{client_name} loses its session because the leader has not heard from it within the session timeout.");
-    past.explanation(sentence, &[past.last_received(&to_server), past.last_sent(&to_server), past.arrow()])
+    let sentence = format!(
+        "{client_name} loses its session because the leader has not heard from it within the \
+         session timeout."
+    );
+    past.explanation(
+        sentence,
+        &[
+            past.last_received(&to_server),
+            past.last_sent(&to_server),
+            past.arrow(),
+        ],
+    )
 }
 
 fn explain_fencing(past: &PastSearch<'_, ZkLock>, access: &AccessNote) -> Explanation {
     let token = access.request.token;
-    let newer = past.last_received(&|_, body| matches!(body, Message::Access(other) if other.token > token));
+    let newer = past
+        .last_received(&|_, body| matches!(body, Message::Access(other) if other.token > token));
     let newer_token = match newer.map(|id| past.message(id)) {
         Some((envelope, Message::Access(other))) => {
-            format!("{}'s higher token {}", past.ctx.name(envelope.from), other.token)
+            format!(
+                "{}'s higher token {}",
+                past.ctx.name(envelope.from),
+                other.token
+            )
         }
         _ => format!("token {}", access.fence),
     };
-    let (verb, conjunction) = if access.accepted { ("accepts", "although") } else { ("rejects", "because") };
+    let (verb, conjunction) = if access.accepted {
+        ("accepts", "although")
+    } else {
+        ("rejects", "because")
+    };
     let sentence = format!(
         "The file {verb} {}'s token {token} {conjunction} it has already seen {newer_token}.",
         past.ctx.name(access.client)
     );
-    past.explanation(sentence, &[past.arrow(), newer]).rejecting()
+    past.explanation(sentence, &[past.arrow(), newer])
+        .rejecting()
 }

@@ -1,12 +1,12 @@
 //! The shared file: a counter and lines of text, guarded by fencing tokens.
 //!
-//! A lock alone does not protect the file, because a paused holder may resume after another client has taken the lock.
-//! Every access therefore carries a token: the zxid that created the lock's node. The file remembers the highest token
-//! and rejects lower ones. Reads raise that token too; otherwise an old holder could write between a new holder's read
-//! and write.
+//! A lock alone does not protect the file, because a paused holder may resume after another client
+//! has taken the lock. Every access therefore carries a token: the zxid that created the lock's
+//! node. The file remembers the highest token and rejects lower ones. Reads raise that token too;
+//! otherwise an old holder could write between a new holder's read and write.
 //!
-//! Accesses are idempotent: the file recognises a duplicate by (token, n) and repeats its first reply. All state is on
-//! disk.
+//! Accesses are idempotent: the file recognises a duplicate by (token, n) and repeats its first
+//! reply. All state is on disk.
 
 use super::note::AccessNote;
 use super::{Effects, Message, Note, Setup, Write, ZkLock, Zxid};
@@ -17,7 +17,8 @@ use lightcone_trace::NodeId;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-/// Number of tokens whose last access is kept for deduplication. Ample for twelve clients with one pending access each.
+/// Number of tokens whose last access is kept for deduplication. Ample for twelve clients with one
+/// pending access each.
 const TOKENS_MAX: usize = 48;
 
 /// An operation on the file.
@@ -136,27 +137,41 @@ impl File {
     /// Applies or rejects a new access.
     fn handle_access(&mut self, setup: &Setup, access: &FileRequest) -> AccessResult {
         if self.is_stale(setup, access) {
-            return AccessResult::Rejected { highest: self.fence };
+            return AccessResult::Rejected {
+                highest: self.fence,
+            };
         }
         if !(setup.broken.fence_writes_only && access.op.is_read()) {
             self.fence = self.fence.max(access.token);
         }
         self.apply(&access.op);
-        AccessResult::Accepted { counter: self.counter, lines: self.all_lines() }
+        AccessResult::Accepted {
+            counter: self.counter,
+            lines: self.all_lines(),
+        }
     }
 }
 
 /// Handles one input.
 pub(super) fn step(ctx: &super::Ctx, file: &mut File, input: Input<'_, ZkLock>, out: &mut Effects) {
     match input {
-        Input::Message { from, message: Message::Access(access) } => on_access(&ctx.setup, file, from, access, out),
+        Input::Message {
+            from,
+            message: Message::Access(access),
+        } => on_access(&ctx.setup, file, from, access, out),
         Input::Message { .. } | Input::Timeout(_) | Input::Request { .. } => {
             unreachable!("the file process receives only Access messages")
         }
     }
 }
 
-fn on_access(setup: &Setup, file: &mut File, client: NodeId, access: &FileRequest, out: &mut Effects) {
+fn on_access(
+    setup: &Setup,
+    file: &mut File,
+    client: NodeId,
+    access: &FileRequest,
+    out: &mut Effects,
+) {
     let previous = file.last_results.get(&access.token);
     let verdict = match previous {
         // A duplicate gets the original reply and has no effect.
@@ -164,7 +179,8 @@ fn on_access(setup: &Setup, file: &mut File, client: NodeId, access: &FileReques
         Some((n, _)) if *n > access.seq => return,
         _ => {
             let verdict = file.handle_access(setup, access);
-            file.last_results.insert(access.token, (access.seq, verdict.clone()));
+            file.last_results
+                .insert(access.token, (access.seq, verdict.clone()));
             if file.last_results.len() > TOKENS_MAX {
                 file.last_results.pop_first();
             }
@@ -186,9 +202,19 @@ fn on_access(setup: &Setup, file: &mut File, client: NodeId, access: &FileReques
                 line_count: file.lines.len() as u32,
                 fence: file.fence,
             };
-            out.state_with_write(Note::Accessed(Box::new(note)), Write::File(Rc::new(file.clone())));
+            out.state_with_write(
+                Note::Accessed(Box::new(note)),
+                Write::File(Rc::new(file.clone())),
+            );
             verdict
         }
     };
-    out.send(client, Message::Accessed { token: access.token, n: access.seq, verdict });
+    out.send(
+        client,
+        Message::Accessed {
+            token: access.token,
+            n: access.seq,
+            verdict,
+        },
+    );
 }

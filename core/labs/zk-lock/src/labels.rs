@@ -5,7 +5,8 @@ pub(super) mod notes;
 use super::file::{AccessResult, FileOp, FileRequest};
 use super::tree::{self, Op, Origin, TreeChange, Watch, WatchKind};
 use super::{
-    Ctx, Entry, Message, OpResult, Push, ServerState, SessionVerdict, SyncMode, ToClient, ToServer, Vote, Zab, Zxid,
+    Ctx, Entry, Message, OpResult, Push, ServerState, SessionVerdict, SyncMode, ToClient, ToServer,
+    Vote, Zab, Zxid,
 };
 use lightcone_base::json::{JsonObject, list, quote};
 use lightcone_lab_common::labels::{self, Quoting, short_name, shorten};
@@ -33,8 +34,14 @@ pub(super) fn message_kind(message: &Message) -> &'static str {
             Zab::Forward { .. } | Zab::Validate { .. } | Zab::Answered { .. } => "to the leader",
             _ => "synchronisation",
         },
-        Message::ToServer { says: ToServer::Ping { .. }, .. }
-        | Message::ToClient { says: ToClient::Pong { .. }, .. } => "client ping",
+        Message::ToServer {
+            says: ToServer::Ping { .. },
+            ..
+        }
+        | Message::ToClient {
+            says: ToClient::Pong { .. },
+            ..
+        } => "client ping",
         Message::ToServer { .. } | Message::ToClient { .. } => "client",
         Message::Access(_) | Message::Accessed { .. } => "file",
     }
@@ -43,8 +50,13 @@ pub(super) fn message_kind(message: &Message) -> &'static str {
 /// Label and `data` of a message.
 pub(super) fn describe_message(ctx: &Ctx, message: &Message, data: &mut JsonObject) -> String {
     match message {
-        Message::Notification { round, vote, stands: sender_state } => {
-            data.int("round", *round).raw("vote", &vote_json(ctx, *vote));
+        Message::Notification {
+            round,
+            vote,
+            stands: sender_state,
+        } => {
+            data.int("round", *round)
+                .raw("vote", &vote_json(ctx, *vote));
             data.text("standing", server_state_name(*sender_state));
             match sender_state {
                 ServerState::Looking => format!("vote {}", vote_text(ctx, *vote)),
@@ -61,20 +73,28 @@ pub(super) fn describe_message(ctx: &Ctx, message: &Message, data: &mut JsonObje
             data.int("connection", *conn);
             describe_to_client(body, data)
         }
-        Message::Access(FileRequest { token, seq: n, op: file_op }) => {
-            data.raw("token", &zxid_json(*token)).int("n", *n).text("deed", file_op.name());
+        Message::Access(FileRequest {
+            token,
+            seq: n,
+            op: file_op,
+        }) => {
+            data.raw("token", &zxid_json(*token))
+                .int("n", *n)
+                .text("deed", file_op.name());
             format!("{} #{token}", describe_file_op(file_op, data))
         }
         Message::Accessed { token, n, verdict } => {
             data.raw("token", &zxid_json(*token)).int("n", *n);
             match verdict {
                 AccessResult::Accepted { counter, lines } => {
-                    data.text("result", "accepted").raw("value", &counter.to_string());
+                    data.text("result", "accepted")
+                        .raw("value", &counter.to_string());
                     data.list("lines", lines.iter().map(|line| quote(line)));
                     format!("ok, counter {counter}")
                 }
                 AccessResult::Rejected { highest } => {
-                    data.text("result", "rejected").raw("highest", &zxid_json(*highest));
+                    data.text("result", "rejected")
+                        .raw("highest", &zxid_json(*highest));
                     format!("rejected: has seen {highest}")
                 }
             }
@@ -85,19 +105,35 @@ pub(super) fn describe_message(ctx: &Ctx, message: &Message, data: &mut JsonObje
 /// The label of a message that carries a user's text, with that text in quotes.
 pub(super) fn quoted_label(message: &Message) -> Option<String> {
     match message {
-        Message::Access(FileRequest { token, op: file_op, .. }) => {
-            Some(format!("{} #{token}", describe_file_op_with_quoting(file_op, &mut JsonObject::new(), Quoting::On)))
-        }
-        Message::ToClient { says: ToClient::Push { what: Push::Answer { result, .. }, .. }, .. } => {
-            Some(describe_op_result(result, &mut JsonObject::new(), Quoting::On))
-        }
+        Message::Access(FileRequest {
+            token, op: file_op, ..
+        }) => Some(format!(
+            "{} #{token}",
+            describe_file_op_with_quoting(file_op, &mut JsonObject::new(), Quoting::On)
+        )),
+        Message::ToClient {
+            says:
+                ToClient::Push {
+                    what: Push::Answer { result, .. },
+                    ..
+                },
+            ..
+        } => Some(describe_op_result(
+            result,
+            &mut JsonObject::new(),
+            Quoting::On,
+        )),
         _ => None,
     }
 }
 
 fn vote_json(ctx: &Ctx, vote: Vote) -> String {
     let mut object = JsonObject::new();
-    object.text("leader", ctx.name(vote.leader)).int("epoch", vote.epoch).raw("zxid", &zxid_json(vote.zxid)).end()
+    object
+        .text("leader", ctx.name(vote.leader))
+        .int("epoch", vote.epoch)
+        .raw("zxid", &zxid_json(vote.zxid))
+        .end()
 }
 
 pub(super) fn vote_text(ctx: &Ctx, vote: Vote) -> String {
@@ -109,7 +145,11 @@ pub(super) fn describe_file_op(file_op: &FileOp, data: &mut JsonObject) -> Strin
     describe_file_op_with_quoting(file_op, data, Quoting::Off)
 }
 
-fn describe_file_op_with_quoting(file_op: &FileOp, data: &mut JsonObject, quoting: Quoting) -> String {
+fn describe_file_op_with_quoting(
+    file_op: &FileOp,
+    data: &mut JsonObject,
+    quoting: Quoting,
+) -> String {
     match file_op {
         FileOp::Read => "read".into(),
         FileOp::SetCounter(value) => {
@@ -137,13 +177,21 @@ fn describe_zab(ctx: &Ctx, zab: &Zab, data: &mut JsonObject) -> String {
             data.int("epoch", *epoch);
             format!("LEADERINFO {epoch}")
         }
-        Zab::AckEpoch { epoch, fresh, current, last } => {
-            data.int("epoch", *epoch).bool("counts", *fresh).int("current_epoch", *current);
+        Zab::AckEpoch {
+            epoch,
+            fresh,
+            current,
+            last,
+        } => {
+            data.int("epoch", *epoch)
+                .bool("counts", *fresh)
+                .int("current_epoch", *current);
             data.raw("last", &zxid_json(*last));
             format!("ACKEPOCH {epoch}, has {last}")
         }
         Zab::Sync(sync) => {
-            data.int("epoch", sync.epoch).raw("basis", &zxid_json(sync.follower_last));
+            data.int("epoch", sync.epoch)
+                .raw("basis", &zxid_json(sync.follower_last));
             data.list("entries", sync.entries.iter().map(|e| zxid_json(e.zxid)));
             let tail = format!("NEWLEADER {}", sync.epoch);
             match &sync.mode {
@@ -156,7 +204,8 @@ fn describe_zab(ctx: &Ctx, zab: &Zab, data: &mut JsonObject) -> String {
                     format!("TRUNC to {to} +{}, {tail}", sync.entries.len())
                 }
                 SyncMode::Snap(snapshot) => {
-                    data.text("how", "snap").raw("to", &zxid_json(snapshot.zxid));
+                    data.text("how", "snap")
+                        .raw("to", &zxid_json(snapshot.zxid));
                     format!("SNAP {} +{}, {tail}", snapshot.zxid, sync.entries.len())
                 }
             }
@@ -166,15 +215,30 @@ fn describe_zab(ctx: &Ctx, zab: &Zab, data: &mut JsonObject) -> String {
             format!("ACK NEWLEADER {epoch}")
         }
         Zab::UpToDate { epoch, committed } => {
-            data.int("epoch", *epoch).raw("committed", &zxid_json(*committed));
+            data.int("epoch", *epoch)
+                .raw("committed", &zxid_json(*committed));
             "UPTODATE".into()
         }
-        Zab::Proposal { epoch, prev, entries, committed } => {
-            data.int("epoch", *epoch).raw("prev", &zxid_json(*prev)).raw("committed", &zxid_json(*committed));
-            data.list("entries", entries.iter().map(|entry| entry_json(ctx, entry)));
+        Zab::Proposal {
+            epoch,
+            prev,
+            entries,
+            committed,
+        } => {
+            data.int("epoch", *epoch)
+                .raw("prev", &zxid_json(*prev))
+                .raw("committed", &zxid_json(*committed));
+            data.list(
+                "entries",
+                entries.iter().map(|entry| entry_json(ctx, entry)),
+            );
             match entries.len() {
                 1 => format!("PROPOSAL {}", entries[0].zxid),
-                _ => format!("PROPOSAL {}–{}", entries[0].zxid, entries[entries.len() - 1].zxid),
+                _ => format!(
+                    "PROPOSAL {}–{}",
+                    entries[0].zxid,
+                    entries[entries.len() - 1].zxid
+                ),
             }
         }
         Zab::Ack { epoch, last } => {
@@ -182,28 +246,39 @@ fn describe_zab(ctx: &Ctx, zab: &Zab, data: &mut JsonObject) -> String {
             format!("ACK {last}")
         }
         Zab::Commit { epoch, committed } => {
-            data.int("epoch", *epoch).raw("committed", &zxid_json(*committed));
+            data.int("epoch", *epoch)
+                .raw("committed", &zxid_json(*committed));
             format!("COMMIT {committed}")
         }
-        Zab::Ping { .. } | Zab::Pong { .. } | Zab::Forward { .. } | Zab::Validate { .. } | Zab::Answered { .. } => {
-            describe_session_traffic(ctx, zab, data)
-        }
+        Zab::Ping { .. }
+        | Zab::Pong { .. }
+        | Zab::Forward { .. }
+        | Zab::Validate { .. }
+        | Zab::Answered { .. } => describe_session_traffic(ctx, zab, data),
     }
 }
 
 fn describe_session_traffic(ctx: &Ctx, zab: &Zab, data: &mut JsonObject) -> String {
     match zab {
         Zab::Ping { epoch, committed } => {
-            data.int("epoch", *epoch).raw("committed", &zxid_json(*committed));
+            data.int("epoch", *epoch)
+                .raw("committed", &zxid_json(*committed));
             "ping".into()
         }
-        Zab::Pong { epoch, last, sessions } => {
+        Zab::Pong {
+            epoch,
+            last,
+            sessions,
+        } => {
             data.int("epoch", *epoch).raw("last", &zxid_json(*last));
             data.list(
                 "sessions",
                 sessions.iter().map(|(session, ago_us)| {
                     let mut object = JsonObject::new();
-                    object.int("session", *session).raw("heard_us_ago", &ago_us.to_string()).end()
+                    object
+                        .int("session", *session)
+                        .raw("heard_us_ago", &ago_us.to_string())
+                        .end()
                 }),
             );
             "pong".into()
@@ -211,7 +286,11 @@ fn describe_session_traffic(ctx: &Ctx, zab: &Zab, data: &mut JsonObject) -> Stri
         Zab::Forward { epoch, origin, op } => {
             data.int("epoch", *epoch);
             write_origin(ctx, origin, data);
-            format!("REQUEST {}: {}", ctx.name(origin.client), describe_op(op, data))
+            format!(
+                "REQUEST {}: {}",
+                ctx.name(origin.client),
+                describe_op(op, data)
+            )
         }
         Zab::Validate { epoch, origin } => {
             data.int("epoch", *epoch);
@@ -221,7 +300,11 @@ fn describe_session_traffic(ctx: &Ctx, zab: &Zab, data: &mut JsonObject) -> Stri
                 session => format!("session {session} for {}?", ctx.name(origin.client)),
             }
         }
-        Zab::Answered { epoch, origin, word } => {
+        Zab::Answered {
+            epoch,
+            origin,
+            word,
+        } => {
             data.int("epoch", *epoch).text("word", verdict_name(*word));
             write_origin(ctx, origin, data);
             format!("session {} {}", origin.session, verdict_name(*word))
@@ -239,7 +322,8 @@ pub(super) const fn verdict_name(verdict: SessionVerdict) -> &'static str {
 }
 
 fn write_origin(ctx: &Ctx, origin: &Origin, data: &mut JsonObject) {
-    data.text("client", ctx.name(origin.client)).int("session", origin.session);
+    data.text("client", ctx.name(origin.client))
+        .int("session", origin.session);
     data.int("connection", origin.conn).int("cxid", origin.cxid);
 }
 
@@ -247,35 +331,64 @@ fn write_origin(ctx: &Ctx, origin: &Origin, data: &mut JsonObject) {
 pub(super) fn describe_op(op: &Op, data: &mut JsonObject) -> String {
     let watch_suffix = |watch: bool| if watch { " watch" } else { "" };
     match op {
-        Op::Create { path, data: content, kind } => {
-            data.text("op", "create").text("path", path).text("content", content);
-            data.bool("ephemeral", kind.ephemeral).bool("sequential", kind.sequential);
+        Op::Create {
+            path,
+            data: content,
+            kind,
+        } => {
+            data.text("op", "create")
+                .text("path", path)
+                .text("content", content);
+            data.bool("ephemeral", kind.ephemeral)
+                .bool("sequential", kind.sequential);
             format!("create {}", short_name(tree::node_name(path)))
         }
         Op::Delete { path, version } => {
             data.text("op", "delete").text("path", path);
-            data.raw("version", &version.map_or_else(|| "null".into(), |v| v.to_string()));
+            data.raw(
+                "version",
+                &version.map_or_else(|| "null".into(), |v| v.to_string()),
+            );
             format!("delete {}", short_name(tree::node_name(path)))
         }
-        Op::Set { path, data: content, version } => {
-            data.text("op", "set").text("path", path).text("content", content);
-            data.raw("version", &version.map_or_else(|| "null".into(), |v| v.to_string()));
+        Op::Set {
+            path,
+            data: content,
+            version,
+        } => {
+            data.text("op", "set")
+                .text("path", path)
+                .text("content", content);
+            data.raw(
+                "version",
+                &version.map_or_else(|| "null".into(), |v| v.to_string()),
+            );
             format!("set {}", short_name(tree::node_name(path)))
         }
         Op::List { path, watch } => {
-            data.text("op", "getChildren").text("path", path).bool("watch", *watch);
+            data.text("op", "getChildren")
+                .text("path", path)
+                .bool("watch", *watch);
             format!("children?{}", watch_suffix(*watch))
         }
         Op::Exists { path, watch } => {
-            data.text("op", "exists").text("path", path).bool("watch", *watch);
-            format!("{}?{}", short_name(tree::node_name(path)), watch_suffix(*watch))
+            data.text("op", "exists")
+                .text("path", path)
+                .bool("watch", *watch);
+            format!(
+                "{}?{}",
+                short_name(tree::node_name(path)),
+                watch_suffix(*watch)
+            )
         }
         Op::Get { path } => {
             data.text("op", "getData").text("path", path);
             format!("get {}", short_name(tree::node_name(path)))
         }
         Op::GetAndWatch { path } => {
-            data.text("op", "getData").text("path", path).bool("watch", true);
+            data.text("op", "getData")
+                .text("path", path)
+                .bool("watch", true);
             format!("get {} watch", short_name(tree::node_name(path)))
         }
         Op::Sync => {
@@ -291,7 +404,9 @@ pub(super) fn describe_op(op: &Op, data: &mut JsonObject) -> String {
 
 fn watch_json(watch: &Watch) -> String {
     let mut object = JsonObject::new();
-    object.text("path", &watch.path).bool("children", watch.kind == WatchKind::Children);
+    object
+        .text("path", &watch.path)
+        .bool("children", watch.kind == WatchKind::Children);
     if watch.kind == WatchKind::Creation {
         object.bool("coming", true);
     }
@@ -300,7 +415,11 @@ fn watch_json(watch: &Watch) -> String {
 
 fn describe_to_server(body: &ToServer, data: &mut JsonObject) -> String {
     match body {
-        ToServer::Connect { session, zxid, watches } => {
+        ToServer::Connect {
+            session,
+            zxid,
+            watches,
+        } => {
             data.int("session", *session).raw("seen", &zxid_json(*zxid));
             data.list("watches", watches.iter().map(watch_json));
             match session {
@@ -333,12 +452,23 @@ fn describe_to_client(body: &ToClient, data: &mut JsonObject) -> String {
         ToClient::SessionClosed => "session closed".into(),
         ToClient::Closed => "connection closed".into(),
         ToClient::Pong { .. } => "pong".into(),
-        ToClient::Push { seq, zxid, what: push } => {
+        ToClient::Push {
+            seq,
+            zxid,
+            what: push,
+        } => {
             data.int("seq", *seq).raw("zxid", &zxid_json(*zxid));
             match push {
-                Push::Event { watch, happened, .. } => {
-                    data.text("event", happened.name()).text("path", &watch.path);
-                    format!("{} {}", happened.name(), short_name(tree::node_name(&watch.path)))
+                Push::Event {
+                    watch, happened, ..
+                } => {
+                    data.text("event", happened.name())
+                        .text("path", &watch.path);
+                    format!(
+                        "{} {}",
+                        happened.name(),
+                        short_name(tree::node_name(&watch.path))
+                    )
                 }
                 Push::Answer { cxid, result } => {
                     data.int("cxid", *cxid);
@@ -349,29 +479,44 @@ fn describe_to_client(body: &ToClient, data: &mut JsonObject) -> String {
     }
 }
 
-/// The sequence number in a name from the lock recipe, such as `c1.4-lock-0000000003`. Labels omit the guid.
+/// The sequence number in a name from the lock recipe, such as `c1.4-lock-0000000003`. Labels omit
+/// the guid.
 fn lock_sequence_number(name: &str) -> Option<i64> {
     let (client, serial) = name.strip_prefix('c')?.split_once('-')?.0.split_once('.')?;
-    let is_guid = [client, serial].iter().all(|part| part.parse::<u32>().is_ok());
-    tree::parse_queue_position(name).filter(|_| is_guid).map(|position| position.seq)
+    let is_guid = [client, serial]
+        .iter()
+        .all(|part| part.parse::<u32>().is_ok());
+    tree::parse_queue_position(name)
+        .filter(|_| is_guid)
+        .map(|position| position.seq)
 }
 
 /// Label and `data` of a tree operation's result.
-pub(super) fn describe_op_result(result: &OpResult, data: &mut JsonObject, quoting: Quoting) -> String {
+pub(super) fn describe_op_result(
+    result: &OpResult,
+    data: &mut JsonObject,
+    quoting: Quoting,
+) -> String {
     match result {
         OpResult::Created(path, zxid) => {
             data.text("created", path).raw("czxid", &zxid_json(*zxid));
             let name = tree::node_name(path);
             format!(
                 "created {}",
-                lock_sequence_number(name)
-                    .map_or_else(|| labels::quote_name(&labels::shorten_message(name)), |n| n.to_string())
+                lock_sequence_number(name).map_or_else(
+                    || labels::quote_name(&labels::shorten_message(name)),
+                    |n| n.to_string()
+                )
             )
         }
         OpResult::Done => "ok".into(),
         OpResult::Children(names) => {
             data.list("children", names.iter().map(|name| quote(name)));
-            if names.len() == 1 { "1 child".into() } else { format!("{} children", names.len()) }
+            if names.len() == 1 {
+                "1 child".into()
+            } else {
+                format!("{} children", names.len())
+            }
         }
         OpResult::Stat(zxid) => {
             data.raw("czxid", &zxid.map_or_else(|| "null".into(), zxid_json));
@@ -391,12 +536,24 @@ pub(super) fn describe_op_result(result: &OpResult, data: &mut JsonObject, quoti
 /// A short description of a change.
 pub(super) fn change_text(ctx: &Ctx, change: &TreeChange) -> String {
     match change {
-        TreeChange::Open { session, client, .. } => format!("{} opens session {session}", ctx.name(*client)),
-        TreeChange::Close { session, expired: true, .. } => format!("session {session} expires"),
+        TreeChange::Open {
+            session, client, ..
+        } => format!("{} opens session {session}", ctx.name(*client)),
+        TreeChange::Close {
+            session,
+            expired: true,
+            ..
+        } => format!("session {session} expires"),
         TreeChange::Close { session, .. } => format!("session {session} is closed"),
-        TreeChange::Create { path, .. } => format!("create {}", labels::quote_name(tree::node_name(path))),
-        TreeChange::Delete { path } => format!("delete {}", labels::quote_name(tree::node_name(path))),
-        TreeChange::Set { path, .. } => format!("set {}", labels::quote_name(tree::node_name(path))),
+        TreeChange::Create { path, .. } => {
+            format!("create {}", labels::quote_name(tree::node_name(path)))
+        }
+        TreeChange::Delete { path } => {
+            format!("delete {}", labels::quote_name(tree::node_name(path)))
+        }
+        TreeChange::Set { path, .. } => {
+            format!("set {}", labels::quote_name(tree::node_name(path)))
+        }
         TreeChange::Sync => "sync".into(),
         TreeChange::Failed(error) => error.name().into(),
     }
@@ -406,21 +563,41 @@ pub(super) fn change_text(ctx: &Ctx, change: &TreeChange) -> String {
 pub(super) fn txn_json(ctx: &Ctx, entry: &Entry) -> String {
     let mut object = JsonObject::new();
     match &entry.txn.change {
-        TreeChange::Open { session, client, .. } => {
-            object.text("type", "createSession").int("session", *session).text("client", ctx.name(*client));
+        TreeChange::Open {
+            session, client, ..
+        } => {
+            object
+                .text("type", "createSession")
+                .int("session", *session)
+                .text("client", ctx.name(*client));
         }
-        TreeChange::Close { session, expired, deleted, .. } => {
-            object.text("type", "closeSession").int("session", *session).bool("expired", *expired);
+        TreeChange::Close {
+            session,
+            expired,
+            deleted,
+            ..
+        } => {
+            object
+                .text("type", "closeSession")
+                .int("session", *session)
+                .bool("expired", *expired);
             object.list("deleted", deleted.iter().map(|path| quote(path)));
         }
         TreeChange::Create { path, data, owner } => {
-            object.text("type", "create").text("path", path).text("content", data).int("ephemeral_owner", *owner);
+            object
+                .text("type", "create")
+                .text("path", path)
+                .text("content", data)
+                .int("ephemeral_owner", *owner);
         }
         TreeChange::Delete { path } => {
             object.text("type", "delete").text("path", path);
         }
         TreeChange::Set { path, data } => {
-            object.text("type", "setData").text("path", path).text("content", data);
+            object
+                .text("type", "setData")
+                .text("path", path)
+                .text("content", data);
         }
         TreeChange::Sync => {
             object.text("type", "sync");
@@ -439,7 +616,10 @@ pub(super) fn txn_json(ctx: &Ctx, entry: &Entry) -> String {
 
 fn entry_json(ctx: &Ctx, entry: &Entry) -> String {
     let mut object = JsonObject::new();
-    object.raw("zxid", &zxid_json(entry.zxid)).raw("txn", &txn_json(ctx, entry)).end()
+    object
+        .raw("zxid", &zxid_json(entry.zxid))
+        .raw("txn", &txn_json(ctx, entry))
+        .end()
 }
 
 fn zxids_json<'a>(entries: impl IntoIterator<Item = &'a Entry>) -> String {

@@ -1,35 +1,46 @@
 //! A ZooKeeper ensemble, and clients that guard a shared file with its lock recipe.
 //!
-//! **The ensemble** runs ZooKeeper's variant of Zab (Junqueira, Reed & Serafini 2011, "Zab: High-performance broadcast
-//! for primary-backup systems"). Section numbers marked "Zab" refer to that paper.
+//! **The ensemble** runs ZooKeeper's variant of Zab (Junqueira, Reed & Serafini 2011, "Zab:
+//! High-performance broadcast for primary-backup systems"). Section numbers marked "Zab" refer to
+//! that paper.
 //!
-//! 1. *Election.* A server without a leader votes for itself and adopts any vote with a higher (epoch, zxid, id). A
-//!    candidate wins if a majority votes for it and no better vote arrives within a short wait.
-//! 2. *Discovery* (Zab §4.1). Followers report their accepted epochs. Once a majority has reported, the leader picks a
-//!    higher epoch. It continues if a majority accepts that epoch and none of them has a newer history.
-//! 3. *Synchronisation* (Zab §4.2). Each follower receives its missing transactions (DIFF), drops those the leader
-//!    lacks (TRUNC), or receives a snapshot of the tree (SNAP). The history is committed once a majority has it on
-//!    disk.
-//! 4. *Broadcast* (Zab §4.3). The leader proposes transactions in order and commits each once a majority has it on
-//!    disk. All servers apply them in order. A leader that loses its majority steps down, and servers without a leader
-//!    stop serving clients.
+//! 1. *Election.* A server without a leader votes for itself and adopts any vote with a higher
+//!    (epoch, zxid, id). A candidate wins if a majority votes for it and no better vote arrives
+//!    within a short wait.
+//! 2. *Discovery* (Zab §4.1). Followers report their accepted epochs. Once a majority has reported,
+//!    the leader picks a higher epoch. It continues if a majority accepts that epoch and none of
+//!    them has a newer history.
+//! 3. *Synchronisation* (Zab §4.2). Each follower receives its missing transactions (DIFF), drops
+//!    those the leader lacks (TRUNC), or receives a snapshot of the tree (SNAP). The history is
+//!    committed once a majority has it on disk.
+//! 4. *Broadcast* (Zab §4.3). The leader proposes transactions in order and commits each once a
+//!    majority has it on disk. All servers apply them in order. A leader that loses its majority
+//!    steps down, and servers without a leader stop serving clients.
 //!
-//! Zab assumes FIFO channels, but links here may lose, duplicate and reorder messages. The lab therefore does TCP's job
-//! explicitly: a proposal names its predecessor, acknowledgements are cumulative, and the leader's tick drives
-//! retransmission.
+//! Zab assumes FIFO channels, but links here may lose, duplicate and reorder messages. The lab
+//! therefore does TCP's job explicitly: a proposal names its predecessor, acknowledgements are
+//! cumulative, and the leader's tick drives retransmission.
 //!
-//! **Sessions.** A client connects to one server, sends one request at a time, and pings regularly. Servers report this
-//! activity to the leader. When a session times out on the leader's clock, a transaction ends it and deletes its
-//! ephemeral nodes. A client that loses its connection resumes its session at the next server; the leader then rejects
-//! requests from the old connection. A server refuses a client that has seen a later transaction than it has. Servers
-//! answer reads locally and forward writes to the leader. `sync` is also a transaction, because a leader may have been
-//! deposed without noticing.
+//! **Sessions.** A client connects to one server, sends one request at a time, and pings regularly.
+//! Servers report this activity to the leader. When a session times out on the leader's clock, a
+//! transaction ends it and deletes its ephemeral nodes. A client that loses its connection resumes
+//! its session at the next server; the leader then rejects requests from the old connection. A
+//! server refuses a client that has seen a later transaction than it has. Servers answer reads
+//! locally and forward writes to the leader. `sync` is also a transaction, because a leader may
+//! have been deposed without noticing.
 //!
-//! **The lock** follows the recipe in ZooKeeper's documentation and client libraries: see [`client`].
+//! **The lock** follows the recipe in ZooKeeper's documentation and client libraries: see
+//! [`client`].
 //!
-//! **The file** rejects any token lower than the highest it has seen: see [`file`]. This cannot stop a late append that
-//! arrives before the new holder's first access.
-#![cfg_attr(not(test), deny(clippy::float_arithmetic, reason = "results must be the same on every platform"))]
+//! **The file** rejects any token lower than the highest it has seen: see [`file`]. This cannot
+//! stop a late append that arrives before the new holder's first access.
+#![cfg_attr(
+    not(test),
+    deny(
+        clippy::float_arithmetic,
+        reason = "results must be the same on every platform"
+    )
+)]
 
 mod checks;
 mod client;
@@ -60,8 +71,9 @@ use lightcone_base::json::JsonObject;
 use lightcone_lab_common::labels::Quoting;
 use lightcone_protocol::episodes::Narrator;
 use lightcone_protocol::{
-    BandFn, Capabilities, Context, DiagramHints, DynamicRole, Input, InvalidValue, LabFor, Meter, Out, PastSearch,
-    Presentation, ProcessInfo, ProcessView, Protocol, RuleCheck, ScriptProfile, Situation, TimingAdvice, TracePrefix,
+    BandFn, Capabilities, Context, DiagramHints, DynamicRole, Input, InvalidValue, LabFor, Meter,
+    Out, PastSearch, Presentation, ProcessInfo, ProcessView, Protocol, RuleCheck, ScriptProfile,
+    Situation, TimingAdvice, TracePrefix,
 };
 use lightcone_spec::{LabSpec, LinkSettings, Sample, Value, Values};
 use lightcone_trace::explanation::{Explanation, Question};
@@ -69,7 +81,8 @@ use lightcone_trace::frame::{Badge, Field, Panel};
 use lightcone_trace::{NodeId, RecordKind};
 use log::{Entry, Snapshot, TxnLog, Zxid};
 pub use message::{
-    Message, OpResult, Push, ServerState, SessionVerdict, SyncData, SyncMode, ToClient, ToServer, Vote, Zab,
+    Message, OpResult, Push, ServerState, SessionVerdict, SyncData, SyncMode, ToClient, ToServer,
+    Vote, Zab,
 };
 pub use note::Note;
 use server::Server;
@@ -84,7 +97,10 @@ use tree::{OpError, Origin};
 pub struct ZkLock;
 
 /// This lab's entry in the list of labs.
-pub static LAB: LabFor<ZkLock> = LabFor::with(Capabilities { history: true, ..Capabilities::NONE });
+pub static LAB: LabFor<ZkLock> = LabFor::with(Capabilities {
+    history: true,
+    ..Capabilities::NONE
+});
 
 #[cfg(test)]
 fn parse(text: &str) -> Result<lightcone_scenario::Scenario, lightcone_base::json::InputError> {
@@ -204,26 +220,42 @@ impl Protocol for ZkLock {
         setup::processes(setup)
     }
 
-    fn request(_ctx: &Ctx, _node: NodeId, operation: &str, args: Values<'_>) -> Result<Job, InvalidValue> {
+    fn request(
+        _ctx: &Ctx,
+        _node: NodeId,
+        operation: &str,
+        args: Values<'_>,
+    ) -> Result<Job, InvalidValue> {
         setup::parse_request(operation, args)
     }
 
     fn format(ctx: &Ctx, me: NodeId) -> Disk {
         let file = (me == ctx.setup.file_node()).then(|| Rc::new(File::new(&ctx.setup)));
-        Disk { file, ..Disk::default() }
+        Disk {
+            file,
+            ..Disk::default()
+        }
     }
 
     fn write(disk: &mut Disk, write: Write) {
         match write {
             Write::Accepted(epoch) => disk.accepted_epoch = epoch,
             Write::Current(epoch) => disk.current_epoch = epoch,
-            Write::Append(entries) => entries.iter().for_each(|entry| disk.log.push(entry.clone())),
+            Write::Append(entries) => entries
+                .iter()
+                .for_each(|entry| disk.log.push(entry.clone())),
             Write::Truncate(zxid) => disk.log.truncate(zxid),
-            Write::Snapshot { snapshot, installed: true } => {
+            Write::Snapshot {
+                snapshot,
+                installed: true,
+            } => {
                 disk.log.install(&snapshot);
                 disk.snapshot = Some(snapshot);
             }
-            Write::Snapshot { snapshot, installed: false } => {
+            Write::Snapshot {
+                snapshot,
+                installed: false,
+            } => {
                 disk.log.compact(&snapshot);
                 disk.snapshot = Some(snapshot);
             }
@@ -242,7 +274,14 @@ impl Protocol for ZkLock {
         })
     }
 
-    fn step(ctx: &Ctx, me: NodeId, state: &mut State, _disk: &Disk, input: Input<'_, Self>, out: &mut Effects) {
+    fn step(
+        ctx: &Ctx,
+        me: NodeId,
+        state: &mut State,
+        _disk: &Disk,
+        input: Input<'_, Self>,
+        out: &mut Effects,
+    ) {
         match &mut state.0 {
             Process::Server(server) => server::step(ctx, me, server, input, out),
             Process::Client(client) => client::step(ctx, me, client, input, out),
@@ -251,7 +290,10 @@ impl Protocol for ZkLock {
     }
 
     fn is_periodic(timer: Timer) -> bool {
-        !matches!(timer, Timer::Decide | Timer::Expiry | Timer::Timeout | Timer::Work)
+        !matches!(
+            timer,
+            Timer::Decide | Timer::Expiry | Timer::Timeout | Timer::Work
+        )
     }
 
     fn timer_name(timer: Timer) -> &'static str {
@@ -262,7 +304,12 @@ impl Protocol for ZkLock {
 impl Presentation for ZkLock {
     const SCRIPT_PROFILE: ScriptProfile = script::PROFILE;
 
-    fn random_argument(_ctx: &Ctx, operation: &'static str, param: &'static str, bits: u64) -> Option<Value> {
+    fn random_argument(
+        _ctx: &Ctx,
+        operation: &'static str,
+        param: &'static str,
+        bits: u64,
+    ) -> Option<Value> {
         setup::random_argument(operation, param, bits)
     }
 
@@ -286,11 +333,24 @@ impl Presentation for ZkLock {
         script::message_payloads(message)
     }
 
-    fn processes_in_role(_ctx: &Ctx, processes: &[ProcessView<'_, Self>], role: DynamicRole) -> Vec<NodeId> {
-        (0..).zip(processes).filter(|(_, process)| script::has_role(process, role)).map(|(node, _)| node).collect()
+    fn processes_in_role(
+        _ctx: &Ctx,
+        processes: &[ProcessView<'_, Self>],
+        role: DynamicRole,
+    ) -> Vec<NodeId> {
+        (0..)
+            .zip(processes)
+            .filter(|(_, process)| script::has_role(process, role))
+            .map(|(node, _)| node)
+            .collect()
     }
 
-    fn describe_note(ctx: &Ctx, _kind: RecordKind, note: &Note, data: &mut JsonObject) -> Option<String> {
+    fn describe_note(
+        ctx: &Ctx,
+        _kind: RecordKind,
+        note: &Note,
+        data: &mut JsonObject,
+    ) -> Option<String> {
         labels::notes::describe_note(ctx, note, data, Quoting::Off)
     }
 
@@ -298,7 +358,12 @@ impl Presentation for ZkLock {
         labels::notes::describe_note(ctx, note, &mut JsonObject::new(), Quoting::On)
     }
 
-    fn rule_for_event(ctx: &Ctx, _kind: RecordKind, node: NodeId, note: &Note) -> Option<(String, &'static str)> {
+    fn rule_for_event(
+        ctx: &Ctx,
+        _kind: RecordKind,
+        node: NodeId,
+        note: &Note,
+    ) -> Option<(String, &'static str)> {
         reasons::rule_for_event(ctx, node, note)
     }
 
@@ -368,5 +433,11 @@ impl Presentation for ZkLock {
         Some(Box::new(checks::client_view::ClientViewMetrics::default()))
     }
 
-    lightcone_protocol::former_hooks!(rule_for_event, explain_event, explain_panel_item, timing_advice, checks);
+    lightcone_protocol::former_hooks!(
+        rule_for_event,
+        explain_event,
+        explain_panel_item,
+        timing_advice,
+        checks
+    );
 }

@@ -48,7 +48,11 @@ pub struct Snapshot {
 impl Snapshot {
     /// The state before any transaction.
     pub(super) fn initial(first_sequence: i64) -> Rc<Snapshot> {
-        Rc::new(Snapshot { zxid: Zxid::default(), index: 0, tree: Tree::new(first_sequence) })
+        Rc::new(Snapshot {
+            zxid: Zxid::default(),
+            index: 0,
+            tree: Tree::new(first_sequence),
+        })
     }
 }
 
@@ -67,7 +71,10 @@ impl TxnLog {
 
     /// The last zxid, or 0:0 if there is none.
     pub(super) fn last_zxid(&self) -> Zxid {
-        self.entries.len().checked_sub(1).map_or(self.base, |last| self.entries.at(last).zxid)
+        self.entries
+            .len()
+            .checked_sub(1)
+            .map_or(self.base, |last| self.entries.at(last).zxid)
     }
 
     pub(super) fn last_index(&self) -> u32 {
@@ -75,7 +82,8 @@ impl TxnLog {
     }
 
     pub(super) fn entry(&self, index: u32) -> Option<&Entry> {
-        self.entries.get(index.checked_sub(self.base_index + 1)? as usize)
+        self.entries
+            .get(index.checked_sub(self.base_index + 1)? as usize)
     }
 
     /// The number of stored entries up to and including `zxid`.
@@ -92,7 +100,10 @@ impl TxnLog {
     }
 
     pub(super) fn entries_after(&self, zxid: Zxid) -> Vec<Entry> {
-        self.entries.iter_from(self.count_up_to(zxid)).cloned().collect()
+        self.entries
+            .iter_from(self.count_up_to(zxid))
+            .cloned()
+            .collect()
     }
 
     /// The entries in order, from the base on.
@@ -101,7 +112,10 @@ impl TxnLog {
     }
 
     pub(super) fn push(&mut self, entry: Entry) {
-        assert!(entry.zxid > self.last_zxid() && entry.index == self.last_index() + 1, "a log grows in order");
+        assert!(
+            entry.zxid > self.last_zxid() && entry.index == self.last_index() + 1,
+            "a log grows in order"
+        );
         self.entries.push(entry);
     }
 

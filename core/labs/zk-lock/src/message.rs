@@ -7,7 +7,8 @@ use borsh::BorshSerialize;
 use lightcone_trace::NodeId;
 use std::rc::Rc;
 
-/// A candidate with its current epoch and last zxid. Votes are compared in field order; the highest wins.
+/// A candidate with its current epoch and last zxid. Votes are compared in field order; the highest
+/// wins.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, BorshSerialize)]
 pub struct Vote {
     pub(super) epoch: u32,
@@ -42,13 +43,17 @@ pub enum Message {
     /// From a client to the file.
     Access(FileRequest),
     /// The file's reply to the access `(token, n)`.
-    Accessed { token: Zxid, n: u32, verdict: AccessResult },
+    Accessed {
+        token: Zxid,
+        n: u32,
+        verdict: AccessResult,
+    },
 }
 
 /// Messages between a leader and its followers, in order of phase.
 ///
-/// In all variants, `epoch` is the leader's epoch, `committed` the leader's last committed zxid, and `last` the
-/// follower's last logged zxid.
+/// In all variants, `epoch` is the leader's epoch, `committed` the leader's last committed zxid,
+/// and `last` the follower's last logged zxid.
 #[derive(Clone, Debug, BorshSerialize)]
 pub enum Zab {
     /// FOLLOWERINFO: the follower's accepted epoch (CEPOCH in the paper).
@@ -58,7 +63,8 @@ pub enum Zab {
     /// ACKEPOCH: the follower has accepted the new epoch.
     AckEpoch {
         epoch: u32,
-        /// True if the follower had not accepted this epoch before. Only then does it count towards the majority.
+        /// True if the follower had not accepted this epoch before. Only then does it count towards
+        /// the majority.
         fresh: bool,
         /// The last epoch in which the follower completed synchronisation.
         current: u32,
@@ -93,10 +99,15 @@ pub enum Zab {
     },
     /// REQUEST: a client's write, forwarded to the leader.
     Forward { epoch: u32, origin: Origin, op: Op },
-    /// Asks the leader to resume a session, or to open one if `origin.session` is 0. `origin.cxid` is unused.
+    /// Asks the leader to resume a session, or to open one if `origin.session` is 0. `origin.cxid`
+    /// is unused.
     Validate { epoch: u32, origin: Origin },
     /// The leader's reply to `Forward` or `Validate`.
-    Answered { epoch: u32, origin: Origin, word: SessionVerdict },
+    Answered {
+        epoch: u32,
+        origin: Origin,
+        word: SessionVerdict,
+    },
 }
 
 /// The leader's verdict on a client's session.
@@ -200,7 +211,8 @@ pub enum Push {
     Event {
         watch: Watch,
         happened: WatchEvent,
-        /// When the triggering transaction was proposed; `None` if the change was detected on reconnect.
+        /// When the triggering transaction was proposed; `None` if the change was detected on
+        /// reconnect.
         since_us: Option<u64>,
     },
 }

@@ -49,7 +49,10 @@ impl Note {
     pub(super) const fn milestone(&self) -> Option<&'static str> {
         match self {
             Note::Accessed(access) if !access.accepted => Some("rejected"),
-            Note::Session { event: SessionEvent::Expired, .. } => Some("expired"),
+            Note::Session {
+                event: SessionEvent::Expired,
+                ..
+            } => Some("expired"),
             _ => None,
         }
     }
@@ -213,8 +216,8 @@ pub struct LockNote {
     pub(super) session: SessionId,
     /// True if the lock has been granted at some point.
     pub(super) was_granted: bool,
-    /// Time from request to grant. `held_us` runs from grant to end, and `handover_us` from the transaction that freed
-    /// the lock to the grant.
+    /// Time from request to grant. `held_us` runs from grant to end, and `handover_us` from the
+    /// transaction that freed the lock to the grant.
     pub(super) waited_us: Option<u64>,
     pub(super) held_us: Option<u64>,
     pub(super) handover_us: Option<u64>,

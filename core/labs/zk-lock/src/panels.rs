@@ -30,15 +30,27 @@ fn as_file<'a>(process: &'a ProcessView<'_, ZkLock>) -> Option<&'a File> {
 }
 
 /// The established leader with the highest epoch.
-pub(super) fn current_leader<'a>(ctx: &Ctx, processes: &'a [ProcessView<'_, ZkLock>]) -> Option<(NodeId, &'a Server)> {
-    let servers =
-        (0..).zip(&processes[..ctx.setup.servers.count()]).filter_map(|(i, process)| Some((i, as_server(process)?)));
-    servers.filter(|(_, s)| s.state() == ServerState::Leading && s.is_serving()).max_by_key(|(_, s)| s.current_epoch)
+pub(super) fn current_leader<'a>(
+    ctx: &Ctx,
+    processes: &'a [ProcessView<'_, ZkLock>],
+) -> Option<(NodeId, &'a Server)> {
+    let servers = (0..)
+        .zip(&processes[..ctx.setup.servers.count()])
+        .filter_map(|(i, process)| Some((i, as_server(process)?)));
+    servers
+        .filter(|(_, s)| s.state() == ServerState::Leading && s.is_serving())
+        .max_by_key(|(_, s)| s.current_epoch)
 }
 
 /// The server with the highest applied index, and therefore the latest tree.
-pub(super) fn most_applied_server<'a>(ctx: &Ctx, processes: &'a [ProcessView<'_, ZkLock>]) -> Option<&'a Server> {
-    processes[..ctx.setup.servers.count()].iter().filter_map(as_server).max_by_key(|server| server.applied)
+pub(super) fn most_applied_server<'a>(
+    ctx: &Ctx,
+    processes: &'a [ProcessView<'_, ZkLock>],
+) -> Option<&'a Server> {
+    processes[..ctx.setup.servers.count()]
+        .iter()
+        .filter_map(as_server)
+        .max_by_key(|server| server.applied)
 }
 
 fn name_or_dash(ctx: &Ctx, node: Option<NodeId>) -> String {
@@ -75,9 +87,18 @@ pub(super) fn fields(ctx: &Ctx, process: &ProcessView<'_, ZkLock>) -> Vec<Field>
         ];
     }
     vec![
-        Field::new("accepted epoch on disk", process.durable.accepted_epoch.to_string()),
-        Field::new("current epoch on disk", process.durable.current_epoch.to_string()),
-        Field::new("log on disk", format!("up to {}", process.durable.log.last_zxid())),
+        Field::new(
+            "accepted epoch on disk",
+            process.durable.accepted_epoch.to_string(),
+        ),
+        Field::new(
+            "current epoch on disk",
+            process.durable.current_epoch.to_string(),
+        ),
+        Field::new(
+            "log on disk",
+            format!("up to {}", process.durable.log.last_zxid()),
+        ),
     ]
 }
 
@@ -102,17 +123,36 @@ fn server_fields(ctx: &Ctx, server: &Server) -> Vec<Field> {
 
 /// A suffix for a lock that is held more than once.
 fn hold_count_suffix(attempt: &LockAttempt) -> String {
-    if attempt.hold_count > 1 { format!(" ×{}", attempt.hold_count) } else { String::new() }
+    if attempt.hold_count > 1 {
+        format!(" ×{}", attempt.hold_count)
+    } else {
+        String::new()
+    }
 }
 
 fn client_fields(ctx: &Ctx, client: &Client) -> Vec<Field> {
     let held = client.locks.values().filter(|a| a.is_held()).map(|a| {
-        let token = a.node.as_ref().map_or_else(String::new, |node| format!(" ({})", node.token));
-        format!("{} {}{token}{}", a.path, a.mode.name(), hold_count_suffix(a))
+        let token = a
+            .node
+            .as_ref()
+            .map_or_else(String::new, |node| format!(" ({})", node.token));
+        format!(
+            "{} {}{token}{}",
+            a.path,
+            a.mode.name(),
+            hold_count_suffix(a)
+        )
     });
     let held: Vec<String> = held.collect();
     let mut fields = vec![
-        Field::new("session", if client.session == 0 { "–".into() } else { client.session.to_string() }),
+        Field::new(
+            "session",
+            if client.session == 0 {
+                "–".into()
+            } else {
+                client.session.to_string()
+            },
+        ),
         Field::new(
             "server",
             match client.state {
@@ -122,10 +162,20 @@ fn client_fields(ctx: &Ctx, client: &Client) -> Vec<Field> {
             },
         ),
         Field::new("last zxid", client.last_zxid.to_string()),
-        Field::new("holds", if held.is_empty() { "–".into() } else { held.join(", ") }),
+        Field::new(
+            "holds",
+            if held.is_empty() {
+                "–".into()
+            } else {
+                held.join(", ")
+            },
+        ),
     ];
     for attempt in client.locks.values().filter(|a| !a.is_held()) {
-        fields.push(Field::new("wants", format!("{}: {}", attempt.path, phase_text(&attempt.phase))));
+        fields.push(Field::new(
+            "wants",
+            format!("{}: {}", attempt.path, phase_text(&attempt.phase)),
+        ));
     }
     if let Some(active_job) = &client.active_job {
         let step = match active_job.phase {
@@ -136,7 +186,10 @@ fn client_fields(ctx: &Ctx, client: &Client) -> Vec<Field> {
             JobPhase::Unlock | JobPhase::UnlockForRetry => "unlocking",
             JobPhase::Backoff => "backing off",
         };
-        fields.push(Field::new("request", format!("{}: {step}", active_job.job.name())));
+        fields.push(Field::new(
+            "request",
+            format!("{}: {step}", active_job.job.name()),
+        ));
     }
     if !client.jobs.is_empty() {
         fields.push(Field::new("pending", format!("{} more", client.jobs.len())));
@@ -164,7 +217,12 @@ pub(super) fn band(process: &ProcessView<'_, ZkLock>) -> Option<Band> {
         });
     }
     let file = as_file(process)?;
-    Some(Band { word: "counter", number: u32::try_from(file.counter).ok(), tone: 5, ..Band::default() })
+    Some(Band {
+        word: "counter",
+        number: u32::try_from(file.counter).ok(),
+        tone: 5,
+        ..Band::default()
+    })
 }
 
 /// Shows the held locks if there are any, otherwise the first pending attempt.
@@ -173,10 +231,22 @@ fn client_band(client: &Client) -> Option<Band> {
     let lock = |path: &Path| InlineString::new(tree::node_name(path));
     let mut held = client.locks.values().filter(|a| a.is_held());
     if let Some((attempt, node)) = held.find_map(|a| Some((a, a.node.as_ref()?))) {
-        let others = held.map(|other| &other.path).filter(|path| **path != attempt.path);
+        let others = held
+            .map(|other| &other.path)
+            .filter(|path| **path != attempt.path);
         let number = number(node.seq).filter(|_| others.clone().next().is_none());
-        let about = InlineString::list([&attempt.path].into_iter().chain(others).map(|path| tree::node_name(path)));
-        return Some(Band { word: "holds", about, number, tone: 2 });
+        let about = InlineString::list(
+            [&attempt.path]
+                .into_iter()
+                .chain(others)
+                .map(|path| tree::node_name(path)),
+        );
+        return Some(Band {
+            word: "holds",
+            about,
+            number,
+            tone: 2,
+        });
     }
     if let Some(attempt) = client.locks.values().next() {
         let number = attempt.node.as_ref().and_then(|node| number(node.seq));
@@ -185,14 +255,27 @@ fn client_band(client: &Client) -> Option<Band> {
             Some(EndReason::Unlock(_)) => ("releases", 4),
             Some(_) => ("gives up", 4),
         };
-        return Some(Band { word, about: lock(&attempt.path), number, tone });
+        return Some(Band {
+            word,
+            about: lock(&attempt.path),
+            number,
+            tone,
+        });
     }
     let disconnected = client.session == 0 || client.state != ConnectionState::Connected;
-    disconnected.then_some(Band { word: "away", tone: 4, ..Band::default() })
+    disconnected.then_some(Band {
+        word: "away",
+        tone: 4,
+        ..Band::default()
+    })
 }
 
-/// One badge per server. A leader shows which servers have logged all proposals; a looking server shows the votes.
-pub(super) fn badges(ctx: &Ctx, processes: &[ProcessView<'_, ZkLock>]) -> Vec<(NodeId, Vec<Badge>)> {
+/// One badge per server. A leader shows which servers have logged all proposals; a looking server
+/// shows the votes.
+pub(super) fn badges(
+    ctx: &Ctx,
+    processes: &[ProcessView<'_, ZkLock>],
+) -> Vec<(NodeId, Vec<Badge>)> {
     let servers = &processes[..ctx.setup.servers.count()];
     let server_badges = |(me, processes): (usize, &ProcessView<'_, ZkLock>)| {
         let server = as_server(processes)?;
@@ -207,32 +290,53 @@ pub(super) fn badges(ctx: &Ctx, processes: &[ProcessView<'_, ZkLock>]) -> Vec<(N
                     };
                     let name = ctx.name(other).to_string();
                     let tooltip = format!("{name} votes for {} too", ctx.name(server.vote.leader));
-                    Badge { sign, name, says: tooltip }
+                    Badge {
+                        sign,
+                        name,
+                        says: tooltip,
+                    }
                 })
                 .collect(),
             // Show no badges while all proposals are committed.
-            Role::Leading(_) if server.is_serving() && server.committed == server.log.last_zxid() => return None,
+            Role::Leading(_)
+                if server.is_serving() && server.committed == server.log.last_zxid() =>
+            {
+                return None;
+            }
             Role::Leading(leader_state) => (0..servers.len() as NodeId)
                 .map(|other| {
                     let is_up_to_date = |zxid| zxid >= server.log.last_zxid();
                     let sign = match leader_state.followers.get(&other) {
                         _ if usize::from(other) == me => BadgeStatus::Have,
-                        Some(follower) if is_up_to_date(follower.acked) && server.is_serving() => BadgeStatus::Have,
+                        Some(follower) if is_up_to_date(follower.acked) && server.is_serving() => {
+                            BadgeStatus::Have
+                        }
                         Some(_) => BadgeStatus::Coming,
                         None => BadgeStatus::Open,
                     };
                     let name = ctx.name(other).to_string();
                     let tooltip = format!("{name} has {} on disk", server.log.last_zxid());
-                    Badge { sign, name, says: tooltip }
+                    Badge {
+                        sign,
+                        name,
+                        says: tooltip,
+                    }
                 })
                 .collect(),
         };
         Some((me as NodeId, badges))
     };
-    servers.iter().enumerate().filter_map(server_badges).collect()
+    servers
+        .iter()
+        .enumerate()
+        .filter_map(server_badges)
+        .collect()
 }
 
-pub(super) fn views(prefix: &TracePrefix<'_, ZkLock>, processes: &[ProcessView<'_, ZkLock>]) -> Vec<Panel> {
+pub(super) fn views(
+    prefix: &TracePrefix<'_, ZkLock>,
+    processes: &[ProcessView<'_, ZkLock>],
+) -> Vec<Panel> {
     let ctx = prefix.ctx;
     let mut panels = vec![
         queue::panel(prefix, processes),
@@ -243,7 +347,13 @@ pub(super) fn views(prefix: &TracePrefix<'_, ZkLock>, processes: &[ProcessView<'
         ensemble::epochs_panel(ctx, processes),
     ];
     // A rejection must be visible without scrolling.
-    panels
-        .insert(if file::has_stale_access(ctx, processes) { 0 } else { 2 }, file::access_log_panel(prefix, processes));
+    panels.insert(
+        if file::has_stale_access(ctx, processes) {
+            0
+        } else {
+            2
+        },
+        file::access_log_panel(prefix, processes),
+    );
     panels
 }

@@ -1,4 +1,5 @@
-//! The queues of all locks, as an observer of the trace sees them. A change counts once the first server applies it.
+//! The queues of all locks, as an observer of the trace sees them. A change counts once the first
+//! server applies it.
 
 use super::tree::{self, Path, SessionId, TreeChange};
 use super::{Entry, Zxid};
@@ -25,26 +26,38 @@ pub(super) struct Queues {
 }
 
 impl Queues {
-    /// Returns the nodes that a transaction creates or deletes, or `None` if another server has applied it before.
+    /// Returns the nodes that a transaction creates or deletes, or `None` if another server has
+    /// applied it before.
     pub(super) fn apply(&mut self, entry: &Entry) -> Option<Vec<QueueNode>> {
         if entry.zxid <= self.applied {
             return None;
         }
         self.applied = entry.zxid;
         let deleted = match &entry.txn.change {
-            TreeChange::Create { path, .. } => return Some(self.insert(entry, path).into_iter().collect()),
+            TreeChange::Create { path, .. } => {
+                return Some(self.insert(entry, path).into_iter().collect());
+            }
             TreeChange::Delete { path } => std::slice::from_ref(path),
             TreeChange::Close { deleted, .. } => deleted,
             _ => &[],
         };
-        Some(self.nodes.extract_if(.., |node| deleted.contains(&node.path)).collect())
+        Some(
+            self.nodes
+                .extract_if(.., |node| deleted.contains(&node.path))
+                .collect(),
+        )
     }
 
     fn insert(&mut self, entry: &Entry, path: &Path) -> Option<QueueNode> {
-        let (position, origin) = (tree::parse_queue_position(tree::node_name(path))?, entry.txn.origin?);
+        let (position, origin) = (
+            tree::parse_queue_position(tree::node_name(path))?,
+            entry.txn.origin?,
+        );
         let lock = tree::parent(path)?;
         // The read node of a downgrade has the number and the token of its write node.
-        let write_node = self.of_lock(lock).find(|other| other.seq == position.seq && other.session == origin.session);
+        let write_node = self
+            .of_lock(lock)
+            .find(|other| other.seq == position.seq && other.session == origin.session);
         let node = QueueNode {
             lock: lock.into(),
             token: write_node.map_or(entry.zxid, |write| write.token),
@@ -54,7 +67,10 @@ impl Queues {
             seq: position.seq,
             is_shared: position.shared,
         };
-        self.nodes.insert(self.nodes.partition_point(|other| other.seq <= node.seq), node.clone());
+        self.nodes.insert(
+            self.nodes.partition_point(|other| other.seq <= node.seq),
+            node.clone(),
+        );
         Some(node)
     }
 
@@ -62,12 +78,16 @@ impl Queues {
         self.nodes.iter().find(|node| *node.path == *path)
     }
 
-    pub(super) fn of_lock<'a>(&'a self, lock: &'a str) -> impl DoubleEndedIterator<Item = &'a QueueNode> {
+    pub(super) fn of_lock<'a>(
+        &'a self,
+        lock: &'a str,
+    ) -> impl DoubleEndedIterator<Item = &'a QueueNode> {
         self.nodes.iter().filter(move |node| *node.lock == *lock)
     }
 
     /// The nearest lower node that conflicts with this one.
     pub(super) fn predecessor<'a>(&'a self, node: &'a QueueNode) -> Option<&'a QueueNode> {
-        self.of_lock(&node.lock).rfind(|other| other.seq < node.seq && !(other.is_shared && node.is_shared))
+        self.of_lock(&node.lock)
+            .rfind(|other| other.seq < node.seq && !(other.is_shared && node.is_shared))
     }
 }

@@ -3,7 +3,8 @@
 use crate::file::FileOp;
 use crate::labels::{change_text, vote_text};
 use crate::note::{
-    AccessNote, DOWNGRADE_REASON, LockNote, LockStatus, PersistNote, RejectReason, SessionEvent, StatusNote, VoteNote,
+    AccessNote, DOWNGRADE_REASON, LockNote, LockStatus, PersistNote, RejectReason, SessionEvent,
+    StatusNote, VoteNote,
 };
 use crate::tree::TreeChange;
 use crate::{Ctx, Entry, Note, ServerState, SessionVerdict};
@@ -19,7 +20,11 @@ const BROADCAST_SOURCE: &str = "Zab §4.3";
 const FENCING_SOURCE: &str = "Kleppmann 2016, How to do distributed locking";
 
 /// Explains an event and cites the source.
-pub(super) fn rule_for_event(ctx: &Ctx, node: NodeId, note: &Note) -> Option<(String, &'static str)> {
+pub(super) fn rule_for_event(
+    ctx: &Ctx,
+    node: NodeId,
+    note: &Note,
+) -> Option<(String, &'static str)> {
     let name = ctx.name(node);
     match note {
         Note::Heard(vote_note) => Some((self::vote_reason(ctx, name, vote_note), ELECTION_SOURCE)),
@@ -27,24 +32,36 @@ pub(super) fn rule_for_event(ctx: &Ctx, node: NodeId, note: &Note) -> Option<(St
         Note::Outdone { by } => {
             let by = ctx.name(*by);
             let description = format!(
-                "{by} has a later epoch or transaction than {name}. A leader must have every transaction that might be committed, so {name} steps down."
+                "{by} has a later epoch or transaction than {name}. A leader must have every \
+                 transaction that might be committed, so {name} steps down."
             );
             Some((description, "Zab §4.1, step l.1.2"))
         }
         Note::Saved(saved) => Some(self::persist_reason(name, saved)),
         Note::Applied(entry) => Some((apply_reason(ctx, name, entry), BROADCAST_SOURCE)),
-        Note::Session { session, client, event } => Some(self::session_reason(ctx, *session, *client, *event)),
+        Note::Session {
+            session,
+            client,
+            event,
+        } => Some(self::session_reason(ctx, *session, *client, *event)),
         Note::Ruled(origin, verdict) => {
             let client = ctx.name(origin.client);
             let description = match verdict {
                 SessionVerdict::Valid => {
-                    format!("Session {} is open and now belongs to this connection from {client}.", origin.session)
+                    format!(
+                        "Session {} is open and now belongs to this connection from {client}.",
+                        origin.session
+                    )
                 }
                 SessionVerdict::Expired => {
-                    format!("{client}'s session {} has ended, as recorded in the log.", origin.session)
+                    format!(
+                        "{client}'s session {} has ended, as recorded in the log.",
+                        origin.session
+                    )
                 }
                 SessionVerdict::Moved => format!(
-                    "{client}'s session {} has moved to a new connection. Requests from the old one are rejected so that they cannot take effect out of order.",
+                    "{client}'s session {} has moved to a new connection. Requests from the old \
+                     one are rejected so that they cannot take effect out of order.",
                     origin.session
                 ),
             };
@@ -54,16 +71,29 @@ pub(super) fn rule_for_event(ctx: &Ctx, node: NodeId, note: &Note) -> Option<(St
         Note::Notified { path, count } => {
             let path = labels::quote_name(path);
             let description = match count {
-                1 => format!("{path} or its children changed, triggering one watch. A watch fires only once."),
-                _ => format!("{path} or its children changed, triggering {count} watches. Each fires only once."),
+                1 => format!(
+                    "{path} or its children changed, triggering one watch. A watch fires only \
+                     once."
+                ),
+                _ => format!(
+                    "{path} or its children changed, triggering {count} watches. Each fires only \
+                     once."
+                ),
             };
             Some((description, "ZooKeeper programmer's guide, Watches"))
         }
         Note::Connection(connection) => Some((
-            format!("Session {}: {}.", connection.status.name(), reword_stored_reason(connection.reason)),
+            format!(
+                "Session {}: {}.",
+                connection.status.name(),
+                reword_stored_reason(connection.reason)
+            ),
             SESSIONS_SOURCE,
         )),
-        Note::Nested(nested) => Some((self::hold_count_reason(ctx, name, nested.acquired), CURATOR_SOURCE)),
+        Note::Nested(nested) => Some((
+            self::hold_count_reason(ctx, name, nested.acquired),
+            CURATOR_SOURCE,
+        )),
         Note::Lock(state) if state.reason == DOWNGRADE_REASON => {
             Some((downgrade_reason(ctx, name, state), CURATOR_SOURCE))
         }
@@ -73,7 +103,8 @@ pub(super) fn rule_for_event(ctx: &Ctx, node: NodeId, note: &Note) -> Option<(St
     }
 }
 
-/// The wording of a reason stored in a note. The stored strings enter the trace hash, so they cannot be reworded.
+/// The wording of a reason stored in a note. The stored strings enter the trace hash, so they
+/// cannot be reworded.
 fn reword_stored_reason(stored: &'static str) -> &'static str {
     match stored {
         "it starts" => "it has just started",
@@ -89,7 +120,9 @@ fn reword_stored_reason(stored: &'static str) -> &'static str {
         "nothing was heard of the server for too long" | "nothing is heard of the server" => {
             "the server has been silent for too long"
         }
-        "the server takes it for another session" => "the server has a different session on this connection",
+        "the server takes it for another session" => {
+            "the server has a different session on this connection"
+        }
         "a server has taken it in" => "a server has accepted the client",
         "its session is over" => "its session has ended",
         plain => plain,
@@ -99,9 +132,12 @@ fn reword_stored_reason(stored: &'static str) -> &'static str {
 fn vote_reason(ctx: &Ctx, name: &str, vote_note: &VoteNote) -> String {
     let vote = vote_text(ctx, vote_note.received);
     match vote_note.sender_round.cmp(&vote_note.own_round) {
-        Ordering::Less => format!("The vote is from an earlier election round, so {name} replies with its own vote."),
+        Ordering::Less => format!(
+            "The vote is from an earlier election round, so {name} replies with its own vote."
+        ),
         Ordering::Greater => format!(
-            "The vote is from a later round. {name} joins that round, discards the votes it has collected and votes for {}.",
+            "The vote is from a later round. {name} joins that round, discards the votes it has \
+             collected and votes for {}.",
             vote_text(ctx, vote_note.after)
         ),
         Ordering::Equal if vote_note.after != vote_note.before => {
@@ -110,7 +146,9 @@ fn vote_reason(ctx: &Ctx, name: &str, vote_note: &VoteNote) -> String {
                 vote_text(ctx, vote_note.before)
             )
         }
-        Ordering::Equal => format!("{vote} does not beat {name}'s current vote, so {name} keeps its vote."),
+        Ordering::Equal => {
+            format!("{vote} does not beat {name}'s current vote, so {name} keeps its vote.")
+        }
     }
 }
 
@@ -118,15 +156,20 @@ fn status_reason(ctx: &Ctx, name: &str, status: &StatusNote) -> Option<(String, 
     let reason = reword_stored_reason(status.reason);
     let description = match (status.state, status.serving, status.leader) {
         (ServerState::Looking, ..) => {
-            format!("{name} is looking for a leader: {reason}. It serves no clients until it finds one.")
+            format!(
+                "{name} is looking for a leader: {reason}. It serves no clients until it finds \
+                 one."
+            )
         }
         (ServerState::Leading, false, _) => {
             format!(
-                "{name} is elected: {reason}. Before it can lead, a majority must accept a new epoch and synchronise with it."
+                "{name} is elected: {reason}. Before it can lead, a majority must accept a new \
+                 epoch and synchronise with it."
             )
         }
         (ServerState::Leading, true, _) => format!(
-            "{name} is the leader of epoch {}: {reason}. Its whole log, up to {}, is committed, and it starts serving clients.",
+            "{name} is the leader of epoch {}: {reason}. Its whole log, up to {}, is committed, \
+             and it starts serving clients.",
             status.epoch, status.last_zxid
         ),
         (ServerState::Following, false, Some(leader)) => {
@@ -134,13 +177,18 @@ fn status_reason(ctx: &Ctx, name: &str, status: &StatusNote) -> Option<(String, 
         }
         (ServerState::Following, true, Some(leader)) => {
             format!(
-                "{name} is part of a majority that has synchronised with {}, so it starts serving clients.",
+                "{name} is part of a majority that has synchronised with {}, so it starts serving \
+                 clients.",
                 ctx.name(leader)
             )
         }
         (ServerState::Following, _, None) => return None,
     };
-    let source = if status.serving { "Zab §4.2" } else { ELECTION_SOURCE };
+    let source = if status.serving {
+        "Zab §4.2"
+    } else {
+        ELECTION_SOURCE
+    };
     Some((description, source))
 }
 
@@ -148,30 +196,38 @@ fn persist_reason(name: &str, saved: &PersistNote) -> (String, &'static str) {
     match saved {
         PersistNote::Accepted(epoch) => (
             format!(
-                "{name} saves epoch {epoch} to disk before announcing that it accepts it. It will never follow a leader with a lower epoch."
+                "{name} saves epoch {epoch} to disk before announcing that it accepts it. It will \
+                 never follow a leader with a lower epoch."
             ),
             "Zab §4.1",
         ),
-        PersistNote::Current(epoch) => {
-            (format!("{name} has the complete initial history of epoch {epoch}."), "Zab §4.2")
-        }
-        PersistNote::Entries(_) => {
-            ("A transaction is written to disk before it is acknowledged.".into(), BROADCAST_SOURCE)
-        }
+        PersistNote::Current(epoch) => (
+            format!("{name} has the complete initial history of epoch {epoch}."),
+            "Zab §4.2",
+        ),
+        PersistNote::Entries(_) => (
+            "A transaction is written to disk before it is acknowledged.".into(),
+            BROADCAST_SOURCE,
+        ),
         PersistNote::Truncated(zxid) => (
             format!(
-                "{name} discards its transactions after {zxid}. The leader does not have them, so they were never committed."
+                "{name} discards its transactions after {zxid}. The leader does not have them, so \
+                 they were never committed."
             ),
             "Zab §4.2",
         ),
         PersistNote::Snapshot(zxid, true) => (
             format!(
-                "The leader has compacted the transactions that {name} is missing, so {name} installs the whole tree as of {zxid}."
+                "The leader has compacted the transactions that {name} is missing, so {name} \
+                 installs the whole tree as of {zxid}."
             ),
             "Zab §4.2",
         ),
         PersistNote::Snapshot(zxid, false) => (
-            format!("The snapshot covers all transactions up to {zxid}, so they can be removed from the log."),
+            format!(
+                "The snapshot covers all transactions up to {zxid}, so they can be removed from \
+                 the log."
+            ),
             "ZooKeeper snapshots",
         ),
     }
@@ -181,32 +237,51 @@ fn apply_reason(ctx: &Ctx, name: &str, entry: &Entry) -> String {
     let text = change_text(ctx, &entry.txn.change);
     match &entry.txn.change {
         TreeChange::Failed(_) => format!(
-            "The request fails on every server at this point in the log: {text}. Failures are transactions too, which keeps each client's requests in order."
+            "The request fails on every server at this point in the log: {text}. Failures are \
+             transactions too, which keeps each client's requests in order."
         ),
-        TreeChange::Close { deleted, expired: true, .. } => format!(
-            "The leader has not heard from the client within the session timeout. At this point in the log, every server deletes the session and its ephemeral nodes ({} in total).",
+        TreeChange::Close {
+            deleted,
+            expired: true,
+            ..
+        } => format!(
+            "The leader has not heard from the client within the session timeout. At this point \
+             in the log, every server deletes the session and its ephemeral nodes ({} in total).",
             deleted.len()
         ),
         _ if ctx.setup.broken.commit_without_quorum => format!(
-            "Broken on purpose: {} counts as committed before a majority has it on disk, and {name} applies it.",
+            "Broken on purpose: {} counts as committed before a majority has it on disk, and \
+             {name} applies it.",
             entry.zxid
         ),
         _ => format!(
-            "{} is committed: a majority has it on disk. {name} has applied all earlier transactions.",
+            "{} is committed: a majority has it on disk. {name} has applied all earlier \
+             transactions.",
             entry.zxid
         ),
     }
 }
 
-fn session_reason(ctx: &Ctx, session: u32, client: NodeId, event: SessionEvent) -> (String, &'static str) {
+fn session_reason(
+    ctx: &Ctx,
+    session: u32,
+    client: NodeId,
+    event: SessionEvent,
+) -> (String, &'static str) {
     let client = ctx.name(client);
     let description = match event {
-        SessionEvent::Opened => format!("{client} now has session {session}, which is valid on every server."),
+        SessionEvent::Opened => {
+            format!("{client} now has session {session}, which is valid on every server.")
+        }
         SessionEvent::Expired if ctx.setup.local_expiry => format!(
-            "{client}'s session {session} has expired. {client} already knows this from its own clock, or will as soon as it resumes."
+            "{client}'s session {session} has expired. {client} already knows this from its own \
+             clock, or will as soon as it resumes."
         ),
         SessionEvent::Expired => {
-            format!("{client}'s session {session} has expired. {client} finds out when it next hears from a server.")
+            format!(
+                "{client}'s session {session} has expired. {client} finds out when it next hears \
+                 from a server."
+            )
         }
         SessionEvent::Closed => format!("{client} has closed session {session}."),
     };
@@ -217,31 +292,42 @@ fn rejection_reason(name: &str, rejection: &RejectReason) -> String {
     match rejection {
         RejectReason::NoLeader => format!("{name} has no leader, so it cannot serve clients."),
         RejectReason::Behind { seen, applied } => format!(
-            "The client has seen {seen}, but {name} has only applied up to {applied} and would serve it stale data."
+            "The client has seen {seen}, but {name} has only applied up to {applied} and would \
+             serve it stale data."
         ),
         RejectReason::NoConnection => {
             format!(
-                "{name} does not recognise this connection: it has since restarted or lost its leader, or the client has reconnected."
+                "{name} does not recognise this connection: it has since restarted or lost its \
+                 leader, or the client has reconnected."
             )
         }
     }
 }
 
 fn lock_reason(name: &str, state: &LockNote) -> (String, &'static str) {
-    let LockNote { path, seq, token, .. } = state;
+    let LockNote {
+        path, seq, token, ..
+    } = state;
     let path = labels::quote_name(path);
     let description = match state.status {
         LockStatus::Waiting => format!(
-            "{name}'s node has sequence number {seq} in the queue for {path}. The zxid that created it, {token}, is its fencing token."
+            "{name}'s node has sequence number {seq} in the queue for {path}. The zxid that \
+             created it, {token}, is its fencing token."
         ),
         LockStatus::Granted => {
-            format!("No conflicting node has a number below {seq}, so {name} holds {path} with token {token}.")
+            format!(
+                "No conflicting node has a number below {seq}, so {name} holds {path} with token \
+                 {token}."
+            )
         }
         LockStatus::Released => {
             format!("{name} sends a request to delete its node and stops using token {token}.")
         }
         LockStatus::Lost => {
-            format!("{name} loses its place in the queue (number {seq}): {}.", reword_stored_reason(state.reason))
+            format!(
+                "{name} loses its place in the queue (number {seq}): {}.",
+                reword_stored_reason(state.reason)
+            )
         }
     };
     (description, RECIPE_SOURCE)
@@ -252,18 +338,39 @@ fn hold_count_reason(ctx: &Ctx, name: &str, acquired: bool) -> String {
         true if ctx.setup.broken.no_hold_count => {
             format!("Broken on purpose: {name} locks again without keeping a hold count.")
         }
-        true => format!("{name} already holds this lock, so it increments its hold count without asking a server."),
-        false => format!("{name} has acquired the lock more times than it has released it, so it keeps its node."),
+        true => format!(
+            "{name} already holds this lock, so it increments its hold count without asking a \
+             server."
+        ),
+        false => format!(
+            "{name} has acquired the lock more times than it has released it, so it keeps its \
+             node."
+        ),
     }
 }
 
-fn downgrade_reason(ctx: &Ctx, name: &str, LockNote { status, seq, token, .. }: &LockNote) -> String {
+fn downgrade_reason(
+    ctx: &Ctx,
+    name: &str,
+    LockNote {
+        status, seq, token, ..
+    }: &LockNote,
+) -> String {
     if *status == LockStatus::Granted {
-        format!("{name} holds the write lock, so it gets the read lock without waiting. It keeps token {token}.")
+        format!(
+            "{name} holds the write lock, so it gets the read lock without waiting. It keeps \
+             token {token}."
+        )
     } else if ctx.setup.broken.downgrade_requeues {
-        format!("Broken on purpose: {name}'s read node gets the new number {seq}, behind any waiting writers.")
+        format!(
+            "Broken on purpose: {name}'s read node gets the new number {seq}, behind any waiting \
+             writers."
+        )
     } else {
-        format!("{name}'s read node reuses number {seq} from its write node, so it is ahead of any waiting writers.")
+        format!(
+            "{name}'s read node reuses number {seq} from its write node, so it is ahead of any \
+             waiting writers."
+        )
     }
 }
 
@@ -271,23 +378,30 @@ fn access_reason(ctx: &Ctx, access: &AccessNote) -> (String, &'static str) {
     let (client, token) = (ctx.name(access.client), access.request.token);
     let description = if !access.accepted {
         let readers = if access.request.op.is_read() {
-            " The client may instead be sharing the lock with a later reader, but the file cannot tell from tokens alone."
+            " The client may instead be sharing the lock with a later reader, but the file cannot \
+             tell from tokens alone."
         } else {
             ""
         };
         format!(
-            "The file has already seen token {}, which is higher than {token}. This usually means that {client} has lost its lock without noticing.{readers}",
+            "The file has already seen token {}, which is higher than {token}. This usually means \
+             that {client} has lost its lock without noticing.{readers}",
             access.fence
         )
     } else if token < access.fence {
-        format!("The file has already seen token {}, but accepts the lower token {token} anyway.", access.fence)
+        format!(
+            "The file has already seen token {}, but accepts the lower token {token} anyway.",
+            access.fence
+        )
     } else if access.request.op == FileOp::Read {
         format!(
-            "The file has seen no token higher than {token}. Reads count too, so it rejects lower tokens from now on."
+            "The file has seen no token higher than {token}. Reads count too, so it rejects lower \
+             tokens from now on."
         )
     } else {
         format!(
-            "The file has seen no token higher than {token}. It cannot tell whether {client} still holds the lock, only that no later holder has accessed it."
+            "The file has seen no token higher than {token}. It cannot tell whether {client} \
+             still holds the lock, only that no later holder has accessed it."
         )
     };
     (description, FENCING_SOURCE)

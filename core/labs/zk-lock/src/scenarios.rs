@@ -1,4 +1,5 @@
-//! The built-in scenarios, in the order in which they are shown. Each is declared in `scenarios/ID.json`.
+//! The built-in scenarios, in the order in which they are shown. Each is declared in
+//! `scenarios/ID.json`.
 
 use lightcone_spec::{BuiltinScenario, ScreenHints, Topic, builtin_scenarios};
 
@@ -47,14 +48,45 @@ pub(crate) const SCREEN: ScreenHints = ScreenHints {
     table: "File access log",
     request_heading: "Send a request",
     topics: &[
-        Topic { title: "Basics", scenarios: &["intro", "counter", "text-file", "holder-crash", "predecessor", "herd"] },
+        Topic {
+            title: "Basics",
+            scenarios: &[
+                "intro",
+                "counter",
+                "text-file",
+                "holder-crash",
+                "predecessor",
+                "herd",
+            ],
+        },
         Topic {
             title: "Fencing tokens",
-            scenarios: &["sleeper", "sleeper-local", "late-append", "late-append-local", "two-believe"],
+            scenarios: &[
+                "sleeper",
+                "sleeper-local",
+                "late-append",
+                "late-append-local",
+                "two-believe",
+            ],
         },
-        Topic { title: "Kinds of locks", scenarios: &["readers-writers", "reentrant", "downgrade", "data-watch"] },
-        Topic { title: "Sessions", scenarios: &["connection-loss", "close", "moved", "behind", "own-timeouts"] },
-        Topic { title: "Server failures", scenarios: &["leader-crash", "minority", "snapshot"] },
+        Topic {
+            title: "Kinds of locks",
+            scenarios: &["readers-writers", "reentrant", "downgrade", "data-watch"],
+        },
+        Topic {
+            title: "Sessions",
+            scenarios: &[
+                "connection-loss",
+                "close",
+                "moved",
+                "behind",
+                "own-timeouts",
+            ],
+        },
+        Topic {
+            title: "Server failures",
+            scenarios: &["leader-crash", "minority", "snapshot"],
+        },
         Topic {
             title: "Broken lock recipes",
             scenarios: &[

@@ -2,7 +2,9 @@
 
 use super::file::FileOp;
 use super::tree::{self, Op, TreeChange};
-use super::{Message, OpResult, Push, ServerState, ToClient, ToServer, Zab, ZkLock, as_client, as_server};
+use super::{
+    Message, OpResult, Push, ServerState, ToClient, ToServer, Zab, ZkLock, as_client, as_server,
+};
 use lightcone_protocol::{DynamicRole, ProcessView, ScriptProfile};
 
 pub(super) const PROFILE: ScriptProfile = {
@@ -68,8 +70,14 @@ pub(super) fn message_name(message: &Message) -> &'static str {
             ToClient::Expired => "Expired",
             ToClient::Closed => "Disconnected",
             ToClient::SessionClosed => "SessionClosed",
-            ToClient::Push { what: Push::Answer { .. }, .. } => "Reply",
-            ToClient::Push { what: Push::Event { .. }, .. } => "WatchEvent",
+            ToClient::Push {
+                what: Push::Answer { .. },
+                ..
+            } => "Reply",
+            ToClient::Push {
+                what: Push::Event { .. },
+                ..
+            } => "WatchEvent",
         },
         Message::Access(request) => match request.op {
             FileOp::Read => "Read",
@@ -114,16 +122,28 @@ fn operation_name(op: &Op) -> &'static str {
 
 pub(super) fn message_payloads(message: &Message) -> Vec<String> {
     match message {
-        Message::ToServer { says: ToServer::Request { op, .. }, .. } | Message::Zab(Zab::Forward { op, .. }) => {
-            operation_payloads(op)
+        Message::ToServer {
+            says: ToServer::Request { op, .. },
+            ..
         }
-        Message::Zab(Zab::Proposal { entries, .. }) => {
-            entries.iter().flat_map(|entry| change_payloads(&entry.txn.change)).collect()
-        }
-        Message::ToClient { says: ToClient::Push { what, .. }, .. } => match what {
+        | Message::Zab(Zab::Forward { op, .. }) => operation_payloads(op),
+        Message::Zab(Zab::Proposal { entries, .. }) => entries
+            .iter()
+            .flat_map(|entry| change_payloads(&entry.txn.change))
+            .collect(),
+        Message::ToClient {
+            says: ToClient::Push { what, .. },
+            ..
+        } => match what {
             Push::Event { watch, .. } => znode_payloads(&watch.path, ""),
-            Push::Answer { result: OpResult::Created(path, _), .. } => znode_payloads(path, ""),
-            Push::Answer { result: OpResult::Data(data, _), .. } if !data.is_empty() => vec![data.to_string()],
+            Push::Answer {
+                result: OpResult::Created(path, _),
+                ..
+            } => znode_payloads(path, ""),
+            Push::Answer {
+                result: OpResult::Data(data, _),
+                ..
+            } if !data.is_empty() => vec![data.to_string()],
             Push::Answer { .. } => Vec::new(),
         },
         Message::Access(request) => match &request.op {
@@ -149,7 +169,9 @@ fn operation_payloads(op: &Op) -> Vec<String> {
 
 fn change_payloads(change: &TreeChange) -> Vec<String> {
     match change {
-        TreeChange::Create { path, data, .. } | TreeChange::Set { path, data } => znode_payloads(path, data),
+        TreeChange::Create { path, data, .. } | TreeChange::Set { path, data } => {
+            znode_payloads(path, data)
+        }
         TreeChange::Delete { path } => znode_payloads(path, ""),
         _ => Vec::new(),
     }
@@ -157,16 +179,23 @@ fn change_payloads(change: &TreeChange) -> Vec<String> {
 
 /// Includes the parent, because a user names a lock but not the nodes in its queue.
 fn znode_payloads(path: &str, data: &str) -> Vec<String> {
-    let parent = tree::parent(path).filter(|parent| *parent != tree::ROOT).unwrap_or_default();
-    [path, parent, data].into_iter().filter(|text| !text.is_empty()).map(String::from).collect()
+    let parent = tree::parent(path)
+        .filter(|parent| *parent != tree::ROOT)
+        .unwrap_or_default();
+    [path, parent, data]
+        .into_iter()
+        .filter(|text| !text.is_empty())
+        .map(String::from)
+        .collect()
 }
 
 pub(super) fn has_role(process: &ProcessView<'_, ZkLock>, role: DynamicRole) -> bool {
     match role {
-        DynamicRole::Leader => as_server(process).is_some_and(|server| server.state() == ServerState::Leading),
-        DynamicRole::Holder => {
-            as_client(process).is_some_and(|client| client.locks.values().any(|lock| lock.is_held()))
+        DynamicRole::Leader => {
+            as_server(process).is_some_and(|server| server.state() == ServerState::Leading)
         }
+        DynamicRole::Holder => as_client(process)
+            .is_some_and(|client| client.locks.values().any(|lock| lock.is_held())),
         _ => false,
     }
 }

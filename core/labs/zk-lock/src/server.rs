@@ -9,7 +9,8 @@ pub(super) mod sessions;
 use super::note::{PersistNote, SessionEvent, StatusNote};
 use super::tree::{Tree, TreeChange};
 use super::{
-    Ctx, Disk, Effects, Entry, Message, Note, ServerState, Snapshot, Timer, TxnLog, Vote, Write, Zab, ZkLock, Zxid,
+    Ctx, Disk, Effects, Entry, Message, Note, ServerState, Snapshot, Timer, TxnLog, Vote, Write,
+    Zab, ZkLock, Zxid,
 };
 use clients::Connection;
 use election::ElectionState;
@@ -70,7 +71,13 @@ pub(super) enum Role {
 /// Starts from what is on disk.
 pub(super) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk, out: &mut Effects) -> Server {
     let (applied, tree) = match &disk.snapshot {
-        Some(snapshot) => (LogPosition { index: snapshot.index, zxid: snapshot.zxid }, snapshot.tree.clone()),
+        Some(snapshot) => (
+            LogPosition {
+                index: snapshot.index,
+                zxid: snapshot.zxid,
+            },
+            snapshot.tree.clone(),
+        ),
         None => (LogPosition::default(), Tree::new(ctx.setup.first_sequence)),
     };
     let mut server = Server {
@@ -88,21 +95,46 @@ pub(super) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk, out: &mut Effects) -> Ser
         connections: BTreeMap::new(),
         recorded_status: None,
     };
-    election::start_election(StepContext { ctx, me, now_us: out.now_us() }, &mut server, "it starts", out);
+    election::start_election(
+        StepContext {
+            ctx,
+            me,
+            now_us: out.now_us(),
+        },
+        &mut server,
+        "it starts",
+        out,
+    );
     server
 }
 
 /// Handles one input.
-pub(super) fn step(ctx: &Ctx, me: NodeId, server: &mut Server, input: Input<'_, ZkLock>, out: &mut Effects) {
-    let cx = StepContext { ctx, me, now_us: out.now_us() };
+pub(super) fn step(
+    ctx: &Ctx,
+    me: NodeId,
+    server: &mut Server,
+    input: Input<'_, ZkLock>,
+    out: &mut Effects,
+) {
+    let cx = StepContext {
+        ctx,
+        me,
+        now_us: out.now_us(),
+    };
     server.last_step_us = cx.now_us;
     match input {
         Input::Message { from, message } => match message {
-            Message::Notification { round, vote, stands: sender_state } => {
+            Message::Notification {
+                round,
+                vote,
+                stands: sender_state,
+            } => {
                 election::on_notification(cx, server, from, *round, *vote, *sender_state, out);
             }
             Message::Zab(zab) => on_zab(cx, server, from, zab, out),
-            Message::ToServer { conn, says: body } => clients::on_client_message(cx, server, from, *conn, body, out),
+            Message::ToServer { conn, says: body } => {
+                clients::on_client_message(cx, server, from, *conn, body, out)
+            }
             Message::ToClient { .. } | Message::Access(_) | Message::Accessed { .. } => {
                 unreachable!("these messages are never sent to a server")
             }
@@ -118,22 +150,50 @@ pub(super) fn step(ctx: &Ctx, me: NodeId, server: &mut Server, input: Input<'_, 
     server.record_status(cx, "", out);
 }
 
-fn on_zab(cx: StepContext<'_, ZkLock>, server: &mut Server, from: NodeId, zab: &Zab, out: &mut Effects) {
+fn on_zab(
+    cx: StepContext<'_, ZkLock>,
+    server: &mut Server,
+    from: NodeId,
+    zab: &Zab,
+    out: &mut Effects,
+) {
     match zab {
-        Zab::FollowerInfo { accepted } => leading::on_follower_info(cx, server, from, *accepted, out),
+        Zab::FollowerInfo { accepted } => {
+            leading::on_follower_info(cx, server, from, *accepted, out)
+        }
         Zab::AckEpoch { .. } => leading::on_ack_epoch(cx, server, from, zab, out),
-        Zab::AckLeader { epoch, last } => leading::on_ack_leader(cx, server, from, *epoch, *last, out),
+        Zab::AckLeader { epoch, last } => {
+            leading::on_ack_leader(cx, server, from, *epoch, *last, out)
+        }
         Zab::Ack { epoch, last } => leading::on_ack(cx, server, from, *epoch, *last, out),
-        Zab::Pong { epoch, last, sessions } => leading::on_pong(cx, server, from, *epoch, *last, sessions, out),
-        Zab::Forward { epoch, origin, op } => sessions::on_forward(cx, server, from, *epoch, *origin, op, out),
-        Zab::Validate { epoch, origin } => sessions::on_validate(cx, server, from, *epoch, *origin, out),
+        Zab::Pong {
+            epoch,
+            last,
+            sessions,
+        } => leading::on_pong(cx, server, from, *epoch, *last, sessions, out),
+        Zab::Forward { epoch, origin, op } => {
+            sessions::on_forward(cx, server, from, *epoch, *origin, op, out)
+        }
+        Zab::Validate { epoch, origin } => {
+            sessions::on_validate(cx, server, from, *epoch, *origin, out)
+        }
         Zab::LeaderInfo { epoch } => following::on_leader_info(cx, server, from, *epoch, out),
         Zab::Sync(sync) => following::on_sync(cx, server, from, sync, out),
-        Zab::UpToDate { epoch, committed } => following::on_up_to_date(cx, server, from, *epoch, *committed, out),
+        Zab::UpToDate { epoch, committed } => {
+            following::on_up_to_date(cx, server, from, *epoch, *committed, out)
+        }
         Zab::Proposal { .. } => following::on_proposal(cx, server, from, zab, out),
-        Zab::Commit { epoch, committed } => following::on_commit(cx, server, from, *epoch, *committed, false, out),
-        Zab::Ping { epoch, committed } => following::on_commit(cx, server, from, *epoch, *committed, true, out),
-        Zab::Answered { epoch, origin, word } => {
+        Zab::Commit { epoch, committed } => {
+            following::on_commit(cx, server, from, *epoch, *committed, false, out)
+        }
+        Zab::Ping { epoch, committed } => {
+            following::on_commit(cx, server, from, *epoch, *committed, true, out)
+        }
+        Zab::Answered {
+            epoch,
+            origin,
+            word,
+        } => {
             if server.is_following(from, *epoch) {
                 clients::on_session_verdict(server, *origin, *word, out);
             }
@@ -141,7 +201,8 @@ fn on_zab(cx: StepContext<'_, ZkLock>, server: &mut Server, from: NodeId, zab: &
     }
 }
 
-/// Starts an election if the leader is silent, or if this server was elected but has too few followers.
+/// Starts an election if the leader is silent, or if this server was elected but has too few
+/// followers.
 fn on_sync_timeout(cx: StepContext<'_, ZkLock>, server: &mut Server, out: &mut Effects) {
     match &server.role {
         Role::Looking(_) => {}
@@ -203,27 +264,49 @@ impl Server {
     }
 
     /// Emits a `state` record if the server's status has changed.
-    pub(super) fn record_status(&mut self, cx: StepContext<'_, ZkLock>, reason: &'static str, out: &mut Effects) {
+    pub(super) fn record_status(
+        &mut self,
+        cx: StepContext<'_, ZkLock>,
+        reason: &'static str,
+        out: &mut Effects,
+    ) {
         let (state, leader, serving) = (self.state(), self.leader(cx.me), self.is_serving());
-        let status = RecordedStatus { state, leader, serving };
+        let status = RecordedStatus {
+            state,
+            leader,
+            serving,
+        };
         if self.recorded_status != Some(status) {
             self.recorded_status = Some(status);
             let (epoch, last_zxid) = (self.current_epoch, self.log.last_zxid());
-            out.state(Note::Stands(Box::new(StatusNote { state, epoch, last_zxid, leader, serving, reason })));
+            out.state(Note::Stands(Box::new(StatusNote {
+                state,
+                epoch,
+                last_zxid,
+                leader,
+                serving,
+                reason,
+            })));
         }
     }
 
     /// Sets and persists the accepted epoch.
     fn accept_epoch(&mut self, epoch: u32, out: &mut Effects) {
         self.accepted_epoch = epoch;
-        out.persist(Note::Saved(PersistNote::Accepted(epoch)), Write::Accepted(epoch));
+        out.persist(
+            Note::Saved(PersistNote::Accepted(epoch)),
+            Write::Accepted(epoch),
+        );
     }
 
     /// Sets and persists the current epoch during synchronisation.
     fn enter_epoch(&mut self, epoch: u32, out: &mut Effects) {
         if self.current_epoch != epoch {
             self.current_epoch = epoch;
-            out.persist(Note::Saved(PersistNote::Current(epoch)), Write::Current(epoch));
+            out.persist(
+                Note::Saved(PersistNote::Current(epoch)),
+                Write::Current(epoch),
+            );
         }
     }
 
@@ -232,16 +315,24 @@ impl Server {
         if entries.is_empty() {
             return;
         }
-        entries.iter().for_each(|entry| self.log.push(entry.clone()));
+        entries
+            .iter()
+            .for_each(|entry| self.log.push(entry.clone()));
         let entries: Rc<[Entry]> = entries.into();
-        out.persist(Note::Saved(PersistNote::Entries(Rc::clone(&entries))), Write::Append(entries));
+        out.persist(
+            Note::Saved(PersistNote::Entries(Rc::clone(&entries))),
+            Write::Append(entries),
+        );
     }
 
     /// Removes all transactions after `zxid`, in memory and on disk.
     fn truncate(&mut self, cx: StepContext<'_, ZkLock>, zxid: Zxid, out: &mut Effects) {
         if self.log.last_zxid() > zxid {
             self.log.truncate(zxid);
-            out.persist(Note::Saved(PersistNote::Truncated(zxid)), Write::Truncate(zxid));
+            out.persist(
+                Note::Saved(PersistNote::Truncated(zxid)),
+                Write::Truncate(zxid),
+            );
         }
         if self.applied.zxid > zxid {
             // Applied transactions are truncated only if they were committed without a majority.
@@ -252,19 +343,39 @@ impl Server {
     /// Resets the tree to the last snapshot.
     fn reset_to_snapshot(&mut self, cx: StepContext<'_, ZkLock>) {
         let (applied, tree) = match &self.snapshot {
-            Some(snapshot) => (LogPosition { index: snapshot.index, zxid: snapshot.zxid }, snapshot.tree.clone()),
-            None => (LogPosition::default(), Tree::new(cx.ctx.setup.first_sequence)),
+            Some(snapshot) => (
+                LogPosition {
+                    index: snapshot.index,
+                    zxid: snapshot.zxid,
+                },
+                snapshot.tree.clone(),
+            ),
+            None => (
+                LogPosition::default(),
+                Tree::new(cx.ctx.setup.first_sequence),
+            ),
         };
         (self.applied, self.tree, self.committed) = (applied, tree, applied.zxid);
     }
 
     /// Replaces the log and tree with a snapshot and persists it.
-    fn install_snapshot(&mut self, cx: StepContext<'_, ZkLock>, snapshot: &Rc<Snapshot>, out: &mut Effects) {
+    fn install_snapshot(
+        &mut self,
+        cx: StepContext<'_, ZkLock>,
+        snapshot: &Rc<Snapshot>,
+        out: &mut Effects,
+    ) {
         self.log.install(snapshot);
         self.snapshot = Some(Rc::clone(snapshot));
         self.reset_to_snapshot(cx);
-        let write = Write::Snapshot { snapshot: Rc::clone(snapshot), installed: true };
-        out.persist(Note::Saved(PersistNote::Snapshot(snapshot.zxid, true)), write);
+        let write = Write::Snapshot {
+            snapshot: Rc::clone(snapshot),
+            installed: true,
+        };
+        out.persist(
+            Note::Saved(PersistNote::Snapshot(snapshot.zxid, true)),
+            write,
+        );
     }
 
     /// Applies committed transactions in order and notifies this server's clients.
@@ -272,18 +383,47 @@ impl Server {
         if !self.is_serving() {
             return;
         }
-        while let Some(entry) = self.log.entry(self.applied.index + 1).filter(|e| e.zxid <= self.committed).cloned() {
-            self.applied = LogPosition { index: entry.index, zxid: entry.zxid };
-            let events = self.tree.apply(entry.zxid, &entry.txn.change, cx.ctx.setup.first_sequence);
+        while let Some(entry) = self
+            .log
+            .entry(self.applied.index + 1)
+            .filter(|e| e.zxid <= self.committed)
+            .cloned()
+        {
+            self.applied = LogPosition {
+                index: entry.index,
+                zxid: entry.zxid,
+            };
+            let events =
+                self.tree
+                    .apply(entry.zxid, &entry.txn.change, cx.ctx.setup.first_sequence);
             out.deliver(Note::Applied(Box::new(entry.clone())), None);
             match &entry.txn.change {
-                TreeChange::Open { session, client, .. } => {
+                TreeChange::Open {
+                    session, client, ..
+                } => {
                     let (session, client) = (*session, *client);
-                    out.state(Note::Session { session, client, event: SessionEvent::Opened });
+                    out.state(Note::Session {
+                        session,
+                        client,
+                        event: SessionEvent::Opened,
+                    });
                 }
-                TreeChange::Close { session, client, expired, .. } => {
-                    let event = if *expired { SessionEvent::Expired } else { SessionEvent::Closed };
-                    out.state(Note::Session { session: *session, client: *client, event });
+                TreeChange::Close {
+                    session,
+                    client,
+                    expired,
+                    ..
+                } => {
+                    let event = if *expired {
+                        SessionEvent::Expired
+                    } else {
+                        SessionEvent::Closed
+                    };
+                    out.state(Note::Session {
+                        session: *session,
+                        client: *client,
+                        event,
+                    });
                 }
                 _ => {}
             }
@@ -303,11 +443,21 @@ impl Server {
         self.log.compact(&snapshot);
         self.snapshot = Some(Rc::clone(&snapshot));
         let note = Note::Saved(PersistNote::Snapshot(snapshot.zxid, false));
-        out.persist(note, Write::Snapshot { snapshot, installed: false });
+        out.persist(
+            note,
+            Write::Snapshot {
+                snapshot,
+                installed: false,
+            },
+        );
     }
 
     fn take_snapshot(&self) -> Snapshot {
-        Snapshot { zxid: self.applied.zxid, index: self.applied.index, tree: self.tree.clone() }
+        Snapshot {
+            zxid: self.applied.zxid,
+            index: self.applied.index,
+            tree: self.tree.clone(),
+        }
     }
 }
 

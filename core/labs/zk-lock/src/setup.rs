@@ -17,14 +17,18 @@ pub(super) const DEFAULT_LOCK_PATH: &str = "/lock";
 const LINES_MAX: usize = 100;
 /// Maximum initial counter value, far from overflow.
 const COUNTER_MAX: u64 = 1_000_000_000;
-/// Upper limit on the ping interval, which is otherwise a third of the session timeout, as in ZooKeeper.
+/// Upper limit on the ping interval, which is otherwise a third of the session timeout, as in
+/// ZooKeeper.
 const PING_US_MAX: u64 = 1_000_000;
 
-/// Maximum period of routine traffic. It must be below 3 s, the time without progress after which liveness is checked.
+/// Maximum period of routine traffic. It must be below 3 s, the time without progress after which
+/// liveness is checked.
 pub(super) const PERIOD_US_MAX: u64 = 500_000;
-/// The longest session timeout that a server grants, in ticks (ZooKeeper's default `maxSessionTimeout`).
+/// The longest session timeout that a server grants, in ticks (ZooKeeper's default
+/// `maxSessionTimeout`).
 pub(super) const SESSION_TICKS_MAX: u64 = 20;
-/// The shortest session timeout (`minSessionTimeout`). The leader learns of session activity only once per tick.
+/// The shortest session timeout (`minSessionTimeout`). The leader learns of session activity only
+/// once per tick.
 const SESSION_TICKS_MIN: u64 = 2;
 
 /// The range of session timeouts that a client may ask for.
@@ -34,7 +38,9 @@ pub(super) const SESSION_RANGE_US: (u64, u64) = (30_000, 60_000_000);
 const RANDOM_NODE_PATHS: [&str; 3] = ["/node", "/node/a", "/node/b"];
 
 /// How a lock is held.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, BorshSerialize, strum::IntoStaticStr)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, BorshSerialize, strum::IntoStaticStr,
+)]
 #[strum(const_into_str, serialize_all = "kebab-case")]
 pub enum LockMode {
     Shared,
@@ -130,7 +136,8 @@ pub struct Setup {
     pub(super) broken: Switches,
 }
 
-/// One client's connection settings. The servers read its timeout from here, not from its connection request.
+/// One client's connection settings. The servers read its timeout from here, not from its
+/// connection request.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct ClientSetup {
     /// The server to try first.
@@ -147,12 +154,14 @@ impl ClientSetup {
         (self.session_us / 3).min(PING_US_MAX)
     }
 
-    /// How long a client waits for any message before it drops the connection (ZooKeeper's read timeout).
+    /// How long a client waits for any message before it drops the connection (ZooKeeper's read
+    /// timeout).
     pub(super) fn read_timeout_us(self) -> u64 {
         self.session_us / 3 * 2
     }
 
-    /// The connection timeout per server. As in ZooKeeper, a client can try all servers within one session timeout.
+    /// The connection timeout per server. As in ZooKeeper, a client can try all servers within one
+    /// session timeout.
     pub(super) fn connect_timeout_us(self, servers: Servers) -> u64 {
         self.session_us / servers.count() as u64
     }
@@ -194,8 +203,8 @@ impl Setup {
 
 pub(super) fn parse(values: Values<'_>, broken: &[&'static str]) -> Result<Setup, InvalidValue> {
     let is_on = |name| broken.contains(&name);
-    let (initial_counter, initial_lines) =
-        parse_initial_file(&values.json("file")).map_err(|e| InvalidValue::from_input_error("file", e))?;
+    let (initial_counter, initial_lines) = parse_initial_file(&values.json("file"))
+        .map_err(|e| InvalidValue::from_input_error("file", e))?;
     let servers = Servers(values.count("servers"));
     if servers.count().is_multiple_of(2) {
         return Err(InvalidValue::new(
@@ -214,7 +223,9 @@ pub(super) fn parse(values: Values<'_>, broken: &[&'static str]) -> Result<Setup
         snapshot_every: values.int("snapshot_every") as u32,
         watch_all: values.text("watch") == "all",
         local_expiry: values.flag("local_expiry"),
-        reentrant: values.flag("reentrant") || is_on("no-hold-count") || is_on("downgrade-requeues"),
+        reentrant: values.flag("reentrant")
+            || is_on("no-hold-count")
+            || is_on("downgrade-requeues"),
         first_sequence: values.int("first_sequence") as i64,
         initial_counter,
         initial_lines,
@@ -237,17 +248,24 @@ pub(super) fn parse(values: Values<'_>, broken: &[&'static str]) -> Result<Setup
 }
 
 /// Parses `{"c1": {"server": "zk2", "session_ms": 500}}` and fills in the defaults.
-fn parse_client_setups(values: Values<'_>, servers: Servers) -> Result<Vec<ClientSetup>, InputError> {
+fn parse_client_setups(
+    values: Values<'_>,
+    servers: Servers,
+) -> Result<Vec<ClientSetup>, InputError> {
     let (payload, tick_us) = (values.json("per_client"), values.int("tick_ms"));
     let mut object = JsonValue::parse(payload.json())?.object()?;
     let mut clients = Vec::new();
     for i in 0..values.count("clients") {
-        let (mut server, mut requested_session_us) = ((i % servers.count()) as NodeId, values.int("session_ms"));
+        let (mut server, mut requested_session_us) =
+            ((i % servers.count()) as NodeId, values.int("session_ms"));
         if let Some(overrides) = object.take(&format!("c{}", i + 1)) {
             let mut overrides = overrides.object()?;
             if let Some(selected) = overrides.take("server") {
                 let name = selected.string()?;
-                match servers.all().find(|server| name == format!("zk{}", server + 1)) {
+                match servers
+                    .all()
+                    .find(|server| name == format!("zk{}", server + 1))
+                {
                     Some(found) => server = found,
                     None => return selected.error(format!("there is no server {name}")),
                 }
@@ -257,8 +275,13 @@ fn parse_client_setups(values: Values<'_>, servers: Servers) -> Result<Vec<Clien
             }
             overrides.finish()?;
         }
-        let session_us = requested_session_us.clamp(SESSION_TICKS_MIN * tick_us, SESSION_TICKS_MAX * tick_us);
-        clients.push(ClientSetup { server, requested_session_us, session_us });
+        let session_us =
+            requested_session_us.clamp(SESSION_TICKS_MIN * tick_us, SESSION_TICKS_MAX * tick_us);
+        clients.push(ClientSetup {
+            server,
+            requested_session_us,
+            session_us,
+        });
     }
     object.finish()?;
     Ok(clients)
@@ -268,7 +291,9 @@ fn parse_client_setups(values: Values<'_>, servers: Servers) -> Result<Vec<Clien
 fn parse_initial_file(payload: &Payload) -> Result<(u64, Vec<Rc<str>>), InputError> {
     let doc = JsonValue::parse(payload.json())?;
     let mut object = doc.object()?;
-    let counter = object.take("counter").map_or(Ok(0), |counter| counter.int(0, COUNTER_MAX))?;
+    let counter = object
+        .take("counter")
+        .map_or(Ok(0), |counter| counter.int(0, COUNTER_MAX))?;
     let mut lines: Vec<Rc<str>> = Vec::new();
     if let Some(value) = object.take("lines") {
         for line in value.list()? {
@@ -289,11 +314,21 @@ fn parse_initial_file(payload: &Payload) -> Result<(u64, Vec<Rc<str>>), InputErr
 pub(super) fn processes(setup: &Setup) -> Vec<ProcessInfo> {
     let servers = process_names::numbered("zk", "server", setup.servers.count());
     let clients = process_names::numbered("c", "client", setup.clients);
-    servers.chain(clients).chain([ProcessInfo { name: "file".into(), role: "file" }]).collect()
+    servers
+        .chain(clients)
+        .chain([ProcessInfo {
+            name: "file".into(),
+            role: "file",
+        }])
+        .collect()
 }
 
 pub(super) fn parse_mode(text: &str) -> LockMode {
-    if text == "shared" { LockMode::Shared } else { LockMode::Exclusive }
+    if text == "shared" {
+        LockMode::Shared
+    } else {
+        LockMode::Exclusive
+    }
 }
 
 /// Reads an argument that must be an absolute path.
@@ -302,13 +337,20 @@ fn parse_path(args: Values<'_>, name: &'static str) -> Result<Rc<str>, InvalidVa
     if tree::is_valid_path(&text) {
         Ok(text.into())
     } else {
-        Err(InvalidValue::new(name, format!("expected a path such as \"/lock\", found \"{text}\"")))
+        Err(InvalidValue::new(
+            name,
+            format!("expected a path such as \"/lock\", found \"{text}\""),
+        ))
     }
 }
 
 /// Reads the `path` argument; `None` if it is empty.
 fn parse_optional_path(args: Values<'_>) -> Result<Option<Rc<str>>, InvalidValue> {
-    if args.text("path").is_empty() { Ok(None) } else { parse_path(args, "path").map(Some) }
+    if args.text("path").is_empty() {
+        Ok(None)
+    } else {
+        parse_path(args, "path").map(Some)
+    }
 }
 
 /// Reads the `version` argument; `None` for "any".
@@ -317,9 +359,10 @@ fn parse_version(args: Values<'_>) -> Result<Option<u32>, InvalidValue> {
         "any" => Ok(None),
         text => match text.parse() {
             Ok(version) => Ok(Some(version)),
-            Err(_) => {
-                Err(InvalidValue::new("version", format!("expected a whole number or \"any\", found \"{text}\"")))
-            }
+            Err(_) => Err(InvalidValue::new(
+                "version",
+                format!("expected a whole number or \"any\", found \"{text}\""),
+            )),
         },
     }
 }
@@ -334,27 +377,62 @@ pub(super) fn parse_request(operation: &str, args: Values<'_>) -> Result<Job, In
         },
         "cancel" => Job::Cancel(parse_path(args, "path")?),
         "unlock" => Job::Unlock(parse_path(args, "path")?, args.flag("shared")),
-        "increment" => Job::Increment { times: args.int("times") as u32, path: parse_optional_path(args)? },
-        "append" => Job::Append { text: args.text("text").into(), path: parse_optional_path(args)? },
-        "read" => Job::Read { path: parse_optional_path(args)? },
-        "write" => Job::Write { text: args.text("text").into(), path: parse_optional_path(args)? },
+        "increment" => Job::Increment {
+            times: args.int("times") as u32,
+            path: parse_optional_path(args)?,
+        },
+        "append" => Job::Append {
+            text: args.text("text").into(),
+            path: parse_optional_path(args)?,
+        },
+        "read" => Job::Read {
+            path: parse_optional_path(args)?,
+        },
+        "write" => Job::Write {
+            text: args.text("text").into(),
+            path: parse_optional_path(args)?,
+        },
         "create" => {
-            let kind = CreateFlags { ephemeral: args.flag("ephemeral"), sequential: args.flag("sequential") };
+            let kind = CreateFlags {
+                ephemeral: args.flag("ephemeral"),
+                sequential: args.flag("sequential"),
+            };
             // The number completes a sequential name, so "/queue/" is a valid prefix.
             let is_prefix = kind.sequential && tree::is_valid_path(&(args.text("path") + "0"));
-            let path = if is_prefix { args.text("path").into() } else { parse_path(args, "path")? };
-            Job::Tree(Op::Create { path, data: args.text("data").into(), kind })
+            let path = if is_prefix {
+                args.text("path").into()
+            } else {
+                parse_path(args, "path")?
+            };
+            Job::Tree(Op::Create {
+                path,
+                data: args.text("data").into(),
+                kind,
+            })
         }
         "set" => Job::Tree(Op::Set {
             path: parse_path(args, "path")?,
             data: args.text("data").into(),
             version: parse_version(args)?,
         }),
-        "get" if args.flag("watch") => Job::Tree(Op::GetAndWatch { path: parse_path(args, "path")? }),
-        "get" => Job::Tree(Op::Get { path: parse_path(args, "path")? }),
-        "ls" => Job::Tree(Op::List { path: parse_path(args, "path")?, watch: args.flag("watch") }),
-        "stat" => Job::Tree(Op::Exists { path: parse_path(args, "path")?, watch: args.flag("watch") }),
-        "delete" => Job::Tree(Op::Delete { path: parse_path(args, "path")?, version: parse_version(args)? }),
+        "get" if args.flag("watch") => Job::Tree(Op::GetAndWatch {
+            path: parse_path(args, "path")?,
+        }),
+        "get" => Job::Tree(Op::Get {
+            path: parse_path(args, "path")?,
+        }),
+        "ls" => Job::Tree(Op::List {
+            path: parse_path(args, "path")?,
+            watch: args.flag("watch"),
+        }),
+        "stat" => Job::Tree(Op::Exists {
+            path: parse_path(args, "path")?,
+            watch: args.flag("watch"),
+        }),
+        "delete" => Job::Tree(Op::Delete {
+            path: parse_path(args, "path")?,
+            version: parse_version(args)?,
+        }),
         "sync" => Job::Tree(Op::Sync),
         "close" => Job::Tree(Op::Close),
         other => unreachable!("{other} is not in the table of operations"),
@@ -362,14 +440,33 @@ pub(super) fn parse_request(operation: &str, args: Values<'_>) -> Result<Job, In
 }
 
 /// Generates an argument for a random request.
-pub(super) fn random_argument(operation: &'static str, param: &'static str, bits: u64) -> Option<Value> {
+pub(super) fn random_argument(
+    operation: &'static str,
+    param: &'static str,
+    bits: u64,
+) -> Option<Value> {
     match param {
-        "path" if matches!(operation, "increment" | "append" | "read" | "write") => Some(Value::Text(String::new())),
-        "path" if matches!(operation, "lock" | "cancel" | "unlock") => Some(Value::Text(DEFAULT_LOCK_PATH.into())),
+        "path" if matches!(operation, "increment" | "append" | "read" | "write") => {
+            Some(Value::Text(String::new()))
+        }
+        "path" if matches!(operation, "lock" | "cancel" | "unlock") => {
+            Some(Value::Text(DEFAULT_LOCK_PATH.into()))
+        }
         "path" => Some(Value::Text(RANDOM_NODE_PATHS[(bits % 3) as usize].into())),
         // One request in three is shared, so that queues contain both modes.
-        "mode" => Some(Value::Text(if bits.is_multiple_of(3) { "shared" } else { "exclusive" }.into())),
-        "timeout_ms" => Some(Value::Int(if bits.is_multiple_of(4) { 200_000 + bits % 800_000 } else { 0 })),
+        "mode" => Some(Value::Text(
+            if bits.is_multiple_of(3) {
+                "shared"
+            } else {
+                "exclusive"
+            }
+            .into(),
+        )),
+        "timeout_ms" => Some(Value::Int(if bits.is_multiple_of(4) {
+            200_000 + bits % 800_000
+        } else {
+            0
+        })),
         "blocking" => Some(Value::Bool(!bits.is_multiple_of(5))),
         "times" => Some(Value::Int(1 + bits % 3)),
         "version" => Some(Value::Text("any".into())),

@@ -13,18 +13,39 @@ use lightcone_trace::{Action, NodeId};
 /// The situations offered in the current state.
 pub(super) fn situations(ctx: &Ctx, processes: &[ProcessView<'_, ZkLock>]) -> Vec<Situation> {
     let leader = current_leader(ctx, processes).map(|(leader, _)| leader);
-    let holder = processes.iter().position(|process| has_role(process, DynamicRole::Holder)).map(|i| i as NodeId);
-    let holder_server = holder.and_then(|h| as_client(&processes[usize::from(h)])).map(|c| c.picker.server);
-    let down: Vec<NodeId> =
-        (0..).zip(processes).filter(|(_, process)| process.state.is_none()).map(|(node, _)| node).collect();
+    let holder = processes
+        .iter()
+        .position(|process| has_role(process, DynamicRole::Holder))
+        .map(|i| i as NodeId);
+    let holder_server = holder
+        .and_then(|h| as_client(&processes[usize::from(h)]))
+        .map(|c| c.picker.server);
+    let down: Vec<NodeId> = (0..)
+        .zip(processes)
+        .filter(|(_, process)| process.state.is_none())
+        .map(|(node, _)| node)
+        .collect();
     let actions_or = |actions: Vec<Action>, reason: &str| {
-        if actions.is_empty() { SituationSetup::Cannot(reason.into()) } else { SituationSetup::Acts(actions) }
+        if actions.is_empty() {
+            SituationSetup::Cannot(reason.into())
+        } else {
+            SituationSetup::Acts(actions)
+        }
     };
-    let on_leader =
-        |action: &dyn Fn(NodeId) -> Action| actions_or(leader.map(action).into_iter().collect(), "there is no leader");
-    let on_holder =
-        |action: &dyn Fn(NodeId) -> Action| actions_or(holder.map(action).into_iter().collect(), "nobody holds a lock");
-    let server = holder_server.filter(|server| as_server(&processes[usize::from(*server)]).is_some());
+    let on_leader = |action: &dyn Fn(NodeId) -> Action| {
+        actions_or(
+            leader.map(action).into_iter().collect(),
+            "there is no leader",
+        )
+    };
+    let on_holder = |action: &dyn Fn(NodeId) -> Action| {
+        actions_or(
+            holder.map(action).into_iter().collect(),
+            "nobody holds a lock",
+        )
+    };
+    let server =
+        holder_server.filter(|server| as_server(&processes[usize::from(*server)]).is_some());
     let situation = |name, says, how| Situation { name, says, how };
     vec![
         situation(
@@ -39,7 +60,8 @@ pub(super) fn situations(ctx: &Ctx, processes: &[ProcessView<'_, ZkLock>]) -> Ve
         ),
         situation(
             "Isolate lock holder",
-            "Isolates the lock holder. Once its session expires, two clients may both think they hold the lock.",
+            "Isolates the lock holder. Once its session expires, two clients may both think they \
+             hold the lock.",
             on_holder(&|node| Action::Partition(vec![vec![node]])),
         ),
         situation(
@@ -63,7 +85,10 @@ pub(super) fn situations(ctx: &Ctx, processes: &[ProcessView<'_, ZkLock>]) -> Ve
         situation(
             "Restart all",
             "Every crashed process restarts from its state on disk.",
-            actions_or(down.into_iter().map(Action::Restart).collect(), "all processes are running"),
+            actions_or(
+                down.into_iter().map(Action::Restart).collect(),
+                "all processes are running",
+            ),
         ),
         situation(
             "Stale write",
@@ -83,36 +108,63 @@ pub(super) fn timing_advice(setup: &Setup, link: LinkSettings) -> TimingAdvice {
     let ms = |us: u64| format!("{} ms", millis_text(us / 1000 * 1000));
     let (min_sync_us, max_sync_us) = setup.sync_timeout_us();
     // The client with the shortest timeout is the first to fail.
-    let client =
-        setup.per_client.iter().min_by_key(|client| client.session_us).expect("the setup requires at least one client");
+    let client = setup
+        .per_client
+        .iter()
+        .min_by_key(|client| client.session_us)
+        .expect("the setup requires at least one client");
     let round_trip_us = 2 * link.delay.p95_us();
     let numbers = vec![
-        Field::new("client pings", format!("every {}", ms(client.ping_interval_us()))),
-        Field::new("connection times out", format!("after {}", ms(client.read_timeout_us()))),
-        Field::new("session expires", format!("after {}", ms(client.session_us))),
-        Field::new("leader failure is detected", format!("after {} to {}", ms(min_sync_us), ms(max_sync_us))),
+        Field::new(
+            "client pings",
+            format!("every {}", ms(client.ping_interval_us())),
+        ),
+        Field::new(
+            "connection times out",
+            format!("after {}", ms(client.read_timeout_us())),
+        ),
+        Field::new(
+            "session expires",
+            format!("after {}", ms(client.session_us)),
+        ),
+        Field::new(
+            "leader failure is detected",
+            format!("after {} to {}", ms(min_sync_us), ms(max_sync_us)),
+        ),
         Field::new("round trip", format!("rarely over {}", ms(round_trip_us))),
     ];
     let (mark, says) = if round_trip_us >= client.read_timeout_us() {
-        (Highlight::Bad, "A round trip takes longer than the client's timeout, so connections keep dropping.")
+        (
+            Highlight::Bad,
+            "A round trip takes longer than the client's timeout, so connections keep dropping.",
+        )
     } else if 2 * round_trip_us >= client.connect_timeout_us(setup.servers) {
         (
             Highlight::Bad,
-            "Opening a session takes longer than the connection timeout, so clients keep switching servers and rarely connect.",
+            "Opening a session takes longer than the connection timeout, so clients keep \
+             switching servers and rarely connect.",
         )
     } else if round_trip_us >= min_sync_us {
-        (Highlight::Bad, "A round trip takes longer than the servers' timeout, so leaders are short-lived.")
+        (
+            Highlight::Bad,
+            "A round trip takes longer than the servers' timeout, so leaders are short-lived.",
+        )
     } else if link.loss_ppm > 300_000 {
-        (Highlight::Held, "So many messages are lost that healthy connections and leaders time out.")
+        (
+            Highlight::Held,
+            "So many messages are lost that healthy connections and leaders time out.",
+        )
     } else if client.session_us / 3 * 2 <= max_sync_us {
         (
             Highlight::Held,
-            "A session can expire before a server notices that it is isolated. Until it does, its clients may see stale lock state.",
+            "A session can expire before a server notices that it is isolated. Until it does, its \
+             clients may see stale lock state.",
         )
     } else {
         (
             Highlight::Plain,
-            "Stable: a crashed holder's lock is freed after about one session timeout. Recovery from a leader crash is faster.",
+            "Stable: a crashed holder's lock is freed after about one session timeout. Recovery \
+             from a leader crash is faster.",
         )
     };
     let (mark, says) = match setup.per_client.iter().find_map(shortened_session_warning) {
@@ -120,7 +172,12 @@ pub(super) fn timing_advice(setup: &Setup, link: LinkSettings) -> TimingAdvice {
         Some(warning) => (Highlight::Bad, format!("{warning} {says}")),
         None => (mark, says.into()),
     };
-    TimingAdvice { title: "Timing", numbers, says, mark }
+    TimingAdvice {
+        title: "Timing",
+        numbers,
+        says,
+        mark,
+    }
 }
 
 /// A warning if the servers grant a shorter session timeout than the settings ask for.
@@ -130,7 +187,10 @@ fn shortened_session_warning(client: &ClientSetup) -> Option<String> {
     }
     let needed_tick_us = client.requested_session_us.div_ceil(SESSION_TICKS_MAX);
     let advice = if needed_tick_us <= PERIOD_US_MAX {
-        format!("Set tick_ms to {} to get the full timeout.", millis_text(needed_tick_us))
+        format!(
+            "Set tick_ms to {} to get the full timeout.",
+            millis_text(needed_tick_us)
+        )
     } else {
         format!(
             "Even the maximum tick_ms ({}) allows only {} ms.",
@@ -138,8 +198,12 @@ fn shortened_session_warning(client: &ClientSetup) -> Option<String> {
             millis_text(SESSION_TICKS_MAX * PERIOD_US_MAX)
         )
     };
-    let (granted, requested) = (millis_text(client.session_us), millis_text(client.requested_session_us));
+    let (granted, requested) = (
+        millis_text(client.session_us),
+        millis_text(client.requested_session_us),
+    );
     Some(format!(
-        "The session timeout is {granted} ms, not {requested} ms: ZooKeeper grants at most {SESSION_TICKS_MAX} ticks. {advice}"
+        "The session timeout is {granted} ms, not {requested} ms: ZooKeeper grants at most \
+         {SESSION_TICKS_MAX} ticks. {advice}"
     ))
 }

@@ -4,8 +4,8 @@ use super::Timer;
 use super::scenarios::SCENARIOS;
 use super::setup::{PERIOD_US_MAX, SESSION_RANGE_US, TEXT_BYTES_MAX};
 use lightcone_spec::{
-    DiagramStyle, LabSpec, NodeSelection, Operation, Param, ParamType, Phases, Rule, Switch, TimerSpec, WorkloadPreset,
-    WorkloadSettings, WorkloadSpec,
+    DiagramStyle, LabSpec, NodeSelection, Operation, Param, ParamType, Phases, Rule, Switch,
+    TimerSpec, WorkloadPreset, WorkloadSettings, WorkloadSpec,
 };
 
 /// Five servers tolerate two crashes.
@@ -28,38 +28,69 @@ const fn millis_param(
 }
 
 pub(super) static SETTINGS: [Param; 13] = [
-    Param::int("servers", 1..=SERVERS_MAX, "3", "Number of servers: 1, 3 or 5."),
+    Param::int(
+        "servers",
+        1..=SERVERS_MAX,
+        "3",
+        "Number of servers: 1, 3 or 5.",
+    ),
     Param::int("clients", 1..=CLIENTS_MAX, "3", "Number of clients."),
     millis_param(
         "session_ms",
         SESSION_RANGE_US.0,
         SESSION_RANGE_US.1,
         "2000",
-        "A client that is silent for this long loses its session and its ephemeral nodes. The servers limit the timeout to between 2 and 20 ticks.",
+        "A client that is silent for this long loses its session and its ephemeral nodes. The \
+         servers limit the timeout to between 2 and 20 ticks.",
     ),
     Param::new(
         "watch",
         ParamType::Choice(&["predecessor", "all"]),
         "\"predecessor\"",
-        "A waiting client watches either its predecessor or the whole queue. With the whole queue, every change wakes every waiter (the herd effect).",
+        "A waiting client watches either its predecessor or the whole queue. With the whole \
+         queue, every change wakes every waiter (the herd effect).",
     ),
-    Param::new("file", ParamType::Json, "{\"counter\":0,\"lines\":[]}", "The file's initial counter and lines."),
+    Param::new(
+        "file",
+        ParamType::Json,
+        "{\"counter\":0,\"lines\":[]}",
+        "The file's initial counter and lines.",
+    ),
     Param::new(
         "local_expiry",
         ParamType::Bool,
         "false",
-        "A client also expires its session using its own clock. Typical clients wait until a server tells them.",
+        "A client also expires its session using its own clock. Typical clients wait until a \
+         server tells them.",
     ),
     millis_param(
         "tick_ms",
         1_000,
         PERIOD_US_MAX,
         "100",
-        "The servers' time unit. The leader pings once per tick, and a follower times out after 4 to 6 ticks.",
+        "The servers' time unit. The leader pings once per tick, and a follower times out after 4 \
+         to 6 ticks.",
     ),
-    millis_param("retry_ms", 1_000, PERIOD_US_MAX, "150", "A client retries after 1 to 1.5 times this interval."),
-    millis_param("work_ms", 1, DURATION_US_MAX, "20", "How long a client works between reading and writing."),
-    Param::int("snapshot_every", 0..=100_000, "50", "Transactions between snapshots; 0 means no snapshots."),
+    millis_param(
+        "retry_ms",
+        1_000,
+        PERIOD_US_MAX,
+        "150",
+        "A client retries after 1 to 1.5 times this interval.",
+    ),
+    millis_param(
+        "work_ms",
+        1,
+        DURATION_US_MAX,
+        "20",
+        "How long a client works between reading and writing.",
+    ),
+    Param::int(
+        "snapshot_every",
+        0..=100_000,
+        "50",
+        "Transactions between snapshots; 0 means no snapshots.",
+    ),
     Param::int(
         "first_sequence",
         0..=4_000_000_000,
@@ -70,64 +101,139 @@ pub(super) static SETTINGS: [Param; 13] = [
         "per_client",
         ParamType::Json,
         "{}",
-        "Each client's initial server and session timeout, such as {\"c1\": {\"server\": \"zk2\", \"session_ms\": 500}}.",
+        "Each client's initial server and session timeout, such as {\"c1\": {\"server\": \"zk2\", \
+         \"session_ms\": 500}}.",
     ),
     Param::new(
         "reentrant",
         ParamType::Bool,
         "false",
-        "As in Curator, a client can acquire a lock it already holds. To downgrade, a writer locks in shared mode, then unlocks.",
+        "As in Curator, a client can acquire a lock it already holds. To downgrade, a writer \
+         locks in shared mode, then unlocks.",
     ),
 ];
 
-const LOCK_PATH: Param =
-    Param::new("path", ParamType::Text { max_bytes: PATH_BYTES_MAX }, "\"/lock\"", "The lock's path.");
-const NODE_PATH: Param =
-    Param::new("path", ParamType::Text { max_bytes: PATH_BYTES_MAX }, "\"/node\"", "The node's path.");
+const LOCK_PATH: Param = Param::new(
+    "path",
+    ParamType::Text {
+        max_bytes: PATH_BYTES_MAX,
+    },
+    "\"/lock\"",
+    "The lock's path.",
+);
+const NODE_PATH: Param = Param::new(
+    "path",
+    ParamType::Text {
+        max_bytes: PATH_BYTES_MAX,
+    },
+    "\"/node\"",
+    "The node's path.",
+);
 const JOB_LOCK_PATH: Param = Param::new(
     "path",
-    ParamType::Text { max_bytes: PATH_BYTES_MAX },
+    ParamType::Text {
+        max_bytes: PATH_BYTES_MAX,
+    },
     "\"\"",
     "The lock to use. Defaults to a lock that the client holds, or /lock if it holds none.",
 );
-const DATA: Param = Param::new("data", ParamType::Text { max_bytes: TEXT_BYTES_MAX }, "\"\"", "The node's data.");
+const DATA: Param = Param::new(
+    "data",
+    ParamType::Text {
+        max_bytes: TEXT_BYTES_MAX,
+    },
+    "\"\"",
+    "The node's data.",
+);
 const VERSION: Param = Param::new(
     "version",
     ParamType::Text { max_bytes: 12 },
     "\"any\"",
     "The node's expected version; `any` skips the check.",
 );
-const TEXT: Param =
-    Param::new("text", ParamType::Text { max_bytes: TEXT_BYTES_MAX }, "\"a line\"", "The line to write.");
-const WATCH: Param = Param::new("watch", ParamType::Bool, "false", "Notify the client of the next change.");
+const TEXT: Param = Param::new(
+    "text",
+    ParamType::Text {
+        max_bytes: TEXT_BYTES_MAX,
+    },
+    "\"a line\"",
+    "The line to write.",
+);
+const WATCH: Param = Param::new(
+    "watch",
+    ParamType::Bool,
+    "false",
+    "Notify the client of the next change.",
+);
 
 pub(super) static LOCK_ARGS: [Param; 4] = [
     LOCK_PATH,
-    Param::new("mode", ParamType::Choice(&["exclusive", "shared"]), "\"exclusive\"", "The lock mode."),
-    Param::millis("timeout_ms", 0..=DURATION_US_MAX, "0", "Maximum time to wait; 0 means no limit."),
-    Param::new("blocking", ParamType::Bool, "true", "Wait if the lock is taken."),
+    Param::new(
+        "mode",
+        ParamType::Choice(&["exclusive", "shared"]),
+        "\"exclusive\"",
+        "The lock mode.",
+    ),
+    Param::millis(
+        "timeout_ms",
+        0..=DURATION_US_MAX,
+        "0",
+        "Maximum time to wait; 0 means no limit.",
+    ),
+    Param::new(
+        "blocking",
+        ParamType::Bool,
+        "true",
+        "Wait if the lock is taken.",
+    ),
 ];
 static UNLOCK_ARGS: [Param; 2] = [
     LOCK_PATH,
-    Param::new("shared", ParamType::Bool, "false", "Release the shared lock, even if an exclusive one is also held."),
+    Param::new(
+        "shared",
+        ParamType::Bool,
+        "false",
+        "Release the shared lock, even if an exclusive one is also held.",
+    ),
 ];
 static CANCEL_ARGS: [Param; 1] = [LOCK_PATH];
-pub(super) static INCREMENT_ARGS: [Param; 2] =
-    [Param::int("times", 1..=1_000, "1", "Number of increments."), JOB_LOCK_PATH];
+pub(super) static INCREMENT_ARGS: [Param; 2] = [
+    Param::int("times", 1..=1_000, "1", "Number of increments."),
+    JOB_LOCK_PATH,
+];
 static WRITE_ARGS: [Param; 2] = [TEXT, JOB_LOCK_PATH];
 static READ_ARGS: [Param; 1] = [JOB_LOCK_PATH];
 static CREATE_ARGS: [Param; 4] = [
     NODE_PATH,
     DATA,
-    Param::new("ephemeral", ParamType::Bool, "false", "Delete the node when the session ends."),
-    Param::new("sequential", ParamType::Bool, "false", "Append a sequence number to the name."),
+    Param::new(
+        "ephemeral",
+        ParamType::Bool,
+        "false",
+        "Delete the node when the session ends.",
+    ),
+    Param::new(
+        "sequential",
+        ParamType::Bool,
+        "false",
+        "Append a sequence number to the name.",
+    ),
 ];
 static SET_ARGS: [Param; 3] = [NODE_PATH, DATA, VERSION];
 static READ_NODE_ARGS: [Param; 2] = [NODE_PATH, WATCH];
 static DELETE_ARGS: [Param; 2] = [NODE_PATH, VERSION];
 
-const fn client_operation(name: &'static str, args: &'static [Param], description: &'static str) -> Operation {
-    Operation { name, at: &["client"], args, says: description }
+const fn client_operation(
+    name: &'static str,
+    args: &'static [Param],
+    description: &'static str,
+) -> Operation {
+    Operation {
+        name,
+        at: &["client"],
+        args,
+        says: description,
+    }
 }
 
 static OPERATIONS: [Operation; 15] = [
@@ -143,9 +249,21 @@ static OPERATIONS: [Operation; 15] = [
         &INCREMENT_ARGS,
         "Lock, read the counter, add one, write it back and unlock, one or more times.",
     ),
-    client_operation("append", &WRITE_ARGS, "Append a line to the file while holding a lock."),
-    client_operation("read", &READ_ARGS, "Read the file while holding a shared lock."),
-    client_operation("write", &WRITE_ARGS, "Replace the file's text with one line while holding a lock."),
+    client_operation(
+        "append",
+        &WRITE_ARGS,
+        "Append a line to the file while holding a lock.",
+    ),
+    client_operation(
+        "read",
+        &READ_ARGS,
+        "Read the file while holding a shared lock.",
+    ),
+    client_operation(
+        "write",
+        &WRITE_ARGS,
+        "Replace the file's text with one line while holding a lock.",
+    ),
     client_operation("create", &CREATE_ARGS, "Create a node."),
     client_operation("set", &SET_ARGS, "Change a node's data."),
     client_operation("get", &READ_NODE_ARGS, "Read a node's data."),
@@ -153,16 +271,25 @@ static OPERATIONS: [Operation; 15] = [
     client_operation("stat", &READ_NODE_ARGS, "Check whether a node exists."),
     client_operation("delete", &DELETE_ARGS, "Delete a node."),
     client_operation("sync", &[], "Catch up with everything committed so far."),
-    client_operation("close", &[], "End the session. Pending requests fail; a later request opens a new session."),
+    client_operation(
+        "close",
+        &[],
+        "End the session. Pending requests fail; a later request opens a new session.",
+    ),
 ];
 
 static RULES: [Rule; 10] = [
     Rule::safety(
         "mutual-exclusion",
-        "A lock is granted only after every conflicting node ahead in the queue is gone: released, removed with its session or deleted manually.",
+        "A lock is granted only after every conflicting node ahead in the queue is gone: \
+         released, removed with its session or deleted manually.",
         "ZooKeeper recipes, Locks and Shared Locks",
     ),
-    Rule::safety("fifo-grants", "Exclusive locks are granted in token order.", "ZooKeeper recipes, Locks"),
+    Rule::safety(
+        "fifo-grants",
+        "Exclusive locks are granted in token order.",
+        "ZooKeeper recipes, Locks",
+    ),
     Rule::safety(
         "no-stale-access",
         "The file never accepts a token lower than one it has already seen.",
@@ -185,7 +312,8 @@ static RULES: [Rule; 10] = [
     ),
     Rule::safety(
         "no-orphan-lock",
-        "No client keeps a lock that it was never told about, or gets one that it requested before it was closed.",
+        "No client keeps a lock that it was never told about, or gets one that it requested \
+         before it was closed.",
         "ZooKeeper recipes, recoverable errors and the guid",
     ),
     Rule::liveness(
@@ -195,12 +323,14 @@ static RULES: [Rule; 10] = [
     ),
     Rule::liveness(
         "stuck",
-        "Eventually there is a leader, all servers have applied the same transactions, and no client waits needlessly.",
+        "Eventually there is a leader, all servers have applied the same transactions, and no \
+         client waits needlessly.",
         lightcone_lab_common::labels::LIVENESS_SOURCE,
     ),
     Rule::safety(
         "balanced-unlock",
-        "A client releases a reentrant lock only after unlocking it as many times as it has locked it.",
+        "A client releases a reentrant lock only after unlocking it as many times as it has \
+         locked it.",
         "Apache Curator, InterProcessMutex",
     ),
 ];
@@ -215,7 +345,8 @@ static SWITCHES: [Switch; 13] = [
     Switch::safety(
         "fence-writes-only",
         "no-lost-increment",
-        "Reads carry no token, so a former holder's write can slip in between the new holder's read and write.",
+        "Reads carry no token, so a former holder's write can slip in between the new holder's \
+         read and write.",
         "broken-fence-writes",
     ),
     Switch::safety(
@@ -227,13 +358,15 @@ static SWITCHES: [Switch; 13] = [
     Switch::safety(
         "sort-by-name",
         "mutual-exclusion",
-        "The queue is sorted by node name, which starts with a guid, instead of by sequence number.",
+        "The queue is sorted by node name, which starts with a guid, instead of by sequence \
+         number.",
         "broken-sort",
     ),
     Switch::safety(
         "sequence-wraps",
         "fifo-grants",
-        "Sequence numbers are signed 32-bit integers, as in ZooKeeper: 2147483647 wraps around to −2147483648.",
+        "Sequence numbers are signed 32-bit integers, as in ZooKeeper: 2147483647 wraps around to \
+         −2147483648.",
         "broken-wrap",
     ),
     Switch::liveness(
@@ -251,7 +384,8 @@ static SWITCHES: [Switch; 13] = [
     Switch::liveness(
         "no-guid",
         "stuck",
-        "After losing its connection, a client cannot recognise its node. It creates another and orphans the first.",
+        "After losing its connection, a client cannot recognise its node. It creates another and \
+         orphans the first.",
         "broken-guid",
     ),
     Switch::liveness(
@@ -269,7 +403,8 @@ static SWITCHES: [Switch; 13] = [
     Switch::safety(
         "close-keeps-waiting",
         "no-orphan-lock",
-        "Closing a client does not cancel its pending requests: they are requeued in a new session.",
+        "Closing a client does not cancel its pending requests: they are requeued in a new \
+         session.",
         "broken-close",
     ),
     Switch::safety(
@@ -281,7 +416,8 @@ static SWITCHES: [Switch; 13] = [
     Switch::safety(
         "downgrade-requeues",
         "mutual-exclusion",
-        "Locks are reentrant, but in a downgrade the read node joins the end of the queue, behind waiting writers.",
+        "Locks are reentrant, but in a downgrade the read node joins the end of the queue, behind \
+         waiting writers.",
         "broken-downgrade",
     ),
 ];
@@ -294,8 +430,20 @@ static COUNTER_WORKLOAD: [WorkloadSpec; 1] = [WorkloadSpec {
     args: &[("times", "1")],
 }];
 static READ_WRITE_WORKLOAD: [WorkloadSpec; 2] = [
-    WorkloadSpec { operation: "append", at: NodeSelection::All, count: 20, every_us: 60_000, args: &[] },
-    WorkloadSpec { operation: "read", at: NodeSelection::All, count: 60, every_us: 20_000, args: &[] },
+    WorkloadSpec {
+        operation: "append",
+        at: NodeSelection::All,
+        count: 20,
+        every_us: 60_000,
+        args: &[],
+    },
+    WorkloadSpec {
+        operation: "read",
+        at: NodeSelection::All,
+        count: 60,
+        every_us: 20_000,
+        args: &[],
+    },
 ];
 
 static WORKLOAD_PRESETS: [WorkloadPreset; 3] = [
@@ -307,7 +455,8 @@ static WORKLOAD_PRESETS: [WorkloadPreset; 3] = [
     },
     WorkloadPreset {
         name: "Herd",
-        says: "All clients increment the counter and watch the whole queue, so every change wakes them all.",
+        says: "All clients increment the counter and watch the whole queue, so every change wakes \
+               them all.",
         sets: Some(("watch", "\"all\"")),
         groups: &COUNTER_WORKLOAD,
     },
@@ -343,27 +492,32 @@ impl Timer {
 static TIMERS: [TimerSpec; 12] = [
     TimerSpec::new(
         "election",
-        "The server is still looking for a leader. It resends its vote in case another server missed it.",
+        "The server is still looking for a leader. It resends its vote in case another server \
+         missed it.",
         "ZooKeeper, FastLeaderElection",
     ),
     TimerSpec::new(
         "decide",
-        "A majority agrees with this server's vote and no better vote has arrived, so the election is decided.",
+        "A majority agrees with this server's vote and no better vote has arrived, so the \
+         election is decided.",
         "ZooKeeper, FastLeaderElection",
     ),
     TimerSpec::new(
         "patience",
-        "A follower has not heard from its leader for too long, or a new leader has too few followers. The server starts a new election.",
+        "A follower has not heard from its leader for too long, or a new leader has too few \
+         followers. The server starts a new election.",
         "Zab §4",
     ),
     TimerSpec::new(
         "tick",
-        "On every tick, the leader pings its followers and steps down unless a majority replies. Followers report their last transaction and their active sessions.",
+        "On every tick, the leader pings its followers and steps down unless a majority replies. \
+         Followers report their last transaction and their active sessions.",
         "ZooKeeper, tickTime",
     ),
     TimerSpec::new(
         "expiry",
-        "The leader checks for sessions whose clients have been silent for too long. It expires each one through a transaction, so all servers agree on when it ended.",
+        "The leader checks for sessions whose clients have been silent for too long. It expires \
+         each one through a transaction, so all servers agree on when it ended.",
         "ZooKeeper, sessions",
     ),
     TimerSpec::new(
@@ -373,32 +527,38 @@ static TIMERS: [TimerSpec; 12] = [
     ),
     TimerSpec::new(
         "ping",
-        "The client pings its server to keep its session alive. Otherwise it would lose its ephemeral nodes and its place in every queue.",
+        "The client pings its server to keep its session alive. Otherwise it would lose its \
+         ephemeral nodes and its place in every queue.",
         "ZooKeeper, sessions",
     ),
     TimerSpec::new(
         "silence",
-        "The client has not heard from its server for too long. It treats the connection as lost and tries another server. Its session may still be valid.",
+        "The client has not heard from its server for too long. It treats the connection as lost \
+         and tries another server. Its session may still be valid.",
         "ZooKeeper, sessions",
     ),
     TimerSpec::new(
         "session",
-        "According to the client's own clock, its session has expired. It gives up its locks without waiting to be told.",
+        "According to the client's own clock, its session has expired. It gives up its locks \
+         without waiting to be told.",
         "the local_expiry setting",
     ),
     TimerSpec::new(
         "timeout",
-        "The lock request has timed out. The client deletes its node so that it does not block others.",
+        "The lock request has timed out. The client deletes its node so that it does not block \
+         others.",
         "ZooKeeper recipes, locks",
     ),
     TimerSpec::new(
         "file",
-        "The file has not replied. The client cannot tell whether its access succeeded, so it retries with the same request number.",
+        "The file has not replied. The client cannot tell whether its access succeeded, so it \
+         retries with the same request number.",
         "at-most-once requests",
     ),
     TimerSpec::new(
         "work",
-        "The client has finished its work and now writes the result, or it has finished backing off after a rejected write.",
+        "The client has finished its work and now writes the result, or it has finished backing \
+         off after a rejected write.",
         "the work_ms setting",
     ),
 ];
@@ -406,7 +566,8 @@ static TIMERS: [TimerSpec; 12] = [
 pub(super) static SPEC: LabSpec = LabSpec {
     id: "zk-lock",
     title: "ZooKeeper locks",
-    says: "Servers use Zab to replicate a tree of nodes. Clients queue in the tree for a lock that protects a shared file.",
+    says: "Servers use Zab to replicate a tree of nodes. Clients queue in the tree for a lock \
+           that protects a shared file.",
     setup: &SETTINGS,
     operations: &OPERATIONS,
     rules: &RULES,
@@ -415,12 +576,23 @@ pub(super) static SPEC: LabSpec = LabSpec {
     timers: &TIMERS,
     buffers_on_disk: false,
     moments: &["vote", "broadcast"],
-    phases: Some(Phases { word: "epoch", leads: "leading", stands: &["looking"], follows: &["following"] }),
+    phases: Some(Phases {
+        word: "epoch",
+        leads: "leading",
+        stands: &["looking"],
+        follows: &["following"],
+    }),
     series: &super::panels::charts::SERIES,
     loads: WorkloadSettings {
         named: &WORKLOAD_PRESETS,
         drawn: &["mode"],
-        metrics: &["grants", "waiting_us_mean", "holding_us_mean", "handover_us_mean", "watch_notifications"],
+        metrics: &[
+            "grants",
+            "waiting_us_mean",
+            "holding_us_mean",
+            "handover_us_mean",
+            "watch_notifications",
+        ],
         panel: None,
     },
     exercises: lightcone_spec::ExerciseSettings {
@@ -428,7 +600,16 @@ pub(super) static SPEC: LabSpec = LabSpec {
         operations: &["lock", "unlock"],
         ..lightcone_spec::ExerciseSettings::DEFAULT
     },
-    sorts: &["vote", "synchronisation", "broadcast", "to the leader", "client", "file", "server ping", "client ping"],
+    sorts: &[
+        "vote",
+        "synchronisation",
+        "broadcast",
+        "to the leader",
+        "client",
+        "file",
+        "server ping",
+        "client ping",
+    ],
     diagram: DiagramStyle {
         span_us: 700_000,
         compress_time: true,

@@ -23,11 +23,16 @@ fn play(text: &str) -> Run {
 
 /// The lines of a trace.
 fn trace_lines(run: &Run) -> Vec<Value> {
-    (0..run.trace().len()).map(|id| serde_json::from_str(&run.json_line(id)).expect("a line is JSON")).collect()
+    (0..run.trace().len())
+        .map(|id| serde_json::from_str(&run.json_line(id)).expect("a line is JSON"))
+        .collect()
 }
 
 /// The labels of a process's records of one kind.
 fn labels(run: &Run, node: &str, kind: &str) -> Vec<String> {
-    let own = trace_lines(run).into_iter().filter(|line| line["node"] == node && line["kind"] == kind);
-    own.map(|line| lightcone_test_support::json_string(&line["label"])).collect()
+    let own = trace_lines(run)
+        .into_iter()
+        .filter(|line| line["node"] == node && line["kind"] == kind);
+    own.map(|line| lightcone_test_support::json_string(&line["label"]))
+        .collect()
 }

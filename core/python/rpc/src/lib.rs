@@ -1,8 +1,9 @@
 //! The calls between the simulator and the Python interpreter, encoded with Borsh.
 //!
-//! The simulator owns each process's memory as bytes, so it can copy it for snapshots and branches, and the interpreter
-//! can live in another WebAssembly instance and be replaced at any time. The interpreter keeps the objects of the latest
-//! memories alive, but only as a cache: a call has the same result without them.
+//! The simulator owns each process's memory as bytes, so it can copy it for snapshots and branches,
+//! and the interpreter can live in another WebAssembly instance and be replaced at any time. The
+//! interpreter keeps the objects of the latest memories alive, but only as a cache: a call has the
+//! same result without them.
 
 use borsh::{BorshDeserialize, BorshSerialize};
 
@@ -45,7 +46,8 @@ pub struct Request<C = Call> {
     pub program: u32,
     /// The sender passes a reference, which has the same encoding.
     pub call: C,
-    /// Whether the program is a tests file, which should be out of reach of the program that it judges.
+    /// Whether the program is a tests file, which should be out of reach of the program that it
+    /// judges.
     pub is_tests: bool,
     /// Whether the caller can handle [`StopReason::Pending`] and [`StopReason::NotStarted`].
     pub can_wait: bool,
@@ -61,7 +63,13 @@ impl Request {
     pub fn header(encoded: &[u8]) -> Option<RequestHeader> {
         let (program, call): (u32, u8) = BorshDeserialize::deserialize(&mut &*encoded).ok()?;
         let [is_tests, can_wait] = encoded.last_chunk()?.map(|flag| flag == 1);
-        Some(RequestHeader { program, is_load: call == 0, is_trace: call == 1, is_tests, can_wait })
+        Some(RequestHeader {
+            program,
+            is_load: call == 0,
+            is_trace: call == 1,
+            is_tests,
+            can_wait,
+        })
     }
 }
 
@@ -78,27 +86,51 @@ pub struct RequestHeader {
 /// What the interpreter is asked to do.
 #[derive(Clone, Debug, BorshSerialize, BorshDeserialize)]
 pub enum Call {
-    /// Runs the module and its scenario functions. Returns the program's description as a JSON `String`.
+    /// Runs the module and its scenario functions. Returns the program's description as a JSON
+    /// `String`.
     Load { source: String, role: Role },
     /// Runs one handler line by line. Returns its course as a JSON `String`.
     Trace(Step),
     /// Runs one handler. Returns [`HandlerResult`].
     Step(Step),
-    /// Evaluates the rules with these indices, counting safety rules, liveness rules, then assumptions. Returns a `Vec<Verdict>`.
-    Check { environment: Environment, rules: Vec<u32>, processes: Vec<SavedProcess>, observations: Observations },
-    /// Lists a process's attributes for scripts. Returns their names and values as a `Vec<(String, String)>`.
+    /// Evaluates the rules with these indices, counting safety rules, liveness rules, then
+    /// assumptions. Returns a `Vec<Verdict>`.
+    Check {
+        environment: Environment,
+        rules: Vec<u32>,
+        processes: Vec<SavedProcess>,
+        observations: Observations,
+    },
+    /// Lists a process's attributes for scripts. Returns their names and values as a
+    /// `Vec<(String, String)>`.
     Inspect(SavedProcess),
     /// Lists a process's attributes for the debugger, as a JSON `String`.
     Variables(SavedProcess),
-    /// Copies a process as data without code. Returns a [`SavedProcess`] that only a tests file can read.
-    Export { environment: Environment, node: u16, process: SavedProcess },
-    /// Repeats a handler. Returns a `Vec<u64>` with a hash of the disk before it, at each message, delivery and reply,
-    /// and after it.
+    /// Copies a process as data without code. Returns a [`SavedProcess`] that only a tests file can
+    /// read.
+    Export {
+        environment: Environment,
+        node: u16,
+        process: SavedProcess,
+    },
+    /// Repeats a handler. Returns a `Vec<u64>` with a hash of the disk before it, at each message,
+    /// delivery and reply, and after it.
     DiskVersions(Step),
-    /// Evaluates the table or ring with an index among the views. `messages` and the returned `String` are JSON.
-    View { environment: Environment, view: u32, processes: Vec<SavedProcess>, messages: String },
+    /// Evaluates the table or ring with an index among the views. `messages` and the returned
+    /// `String` are JSON.
+    View {
+        environment: Environment,
+        view: u32,
+        processes: Vec<SavedProcess>,
+        messages: String,
+    },
     /// Returns a `bool`: whether a process has passed the cut with an index among the views.
-    Cut { environment: Environment, view: u32, node: u16, memory: Memory },
+    Cut {
+        environment: Environment,
+        view: u32,
+        node: u16,
+        memory: Memory,
+    },
 }
 
 impl Call {
@@ -106,11 +138,14 @@ impl Call {
     pub fn memories_mut(&mut self) -> Vec<&mut Memory> {
         match self {
             Call::Load { .. } => Vec::new(),
-            Call::Trace(step) | Call::Step(step) | Call::DiskVersions(step) => vec![&mut step.memory],
-            Call::Cut { memory, .. } => vec![memory],
-            Call::Check { processes, .. } | Call::View { processes, .. } => {
-                processes.iter_mut().map(|process| &mut process.memory).collect()
+            Call::Trace(step) | Call::Step(step) | Call::DiskVersions(step) => {
+                vec![&mut step.memory]
             }
+            Call::Cut { memory, .. } => vec![memory],
+            Call::Check { processes, .. } | Call::View { processes, .. } => processes
+                .iter_mut()
+                .map(|process| &mut process.memory)
+                .collect(),
             Call::Inspect(process) | Call::Variables(process) | Call::Export { process, .. } => {
                 vec![&mut process.memory]
             }
@@ -185,14 +220,16 @@ impl<T> From<Result<T, Failure>> for Response<T> {
     }
 }
 
-/// Processor time for one operation, such as a regular expression or a call of another built-in function.
+/// Processor time for one operation, such as a regular expression or a call of another built-in
+/// function.
 pub const OPERATION_SECONDS_MAX: u64 = 3;
 /// Processor time for one call. It is several times what the counted limits allow.
 pub const CALL_SECONDS_MAX: u64 = 30;
 /// Growth of the interpreter's memory during one call.
 pub const CALL_MEGABYTES_MAX: usize = 256;
 
-/// Why a call has no result. Unlike a [`Failure`], this depends on the machine, so it is never part of a run.
+/// Why a call has no result. Unlike a [`Failure`], this depends on the machine, so it is never part
+/// of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub enum StopReason {
     OperationTime,
@@ -212,14 +249,25 @@ impl StopReason {
 
     /// A sentence for the user, without the full stop.
     pub fn describe(self, line: u32) -> String {
-        let code = if line == 0 { "copying or showing the program's variables".into() } else { format!("line {line}") };
+        let code = if line == 0 {
+            "copying or showing the program's variables".into()
+        } else {
+            format!("line {line}")
+        };
         match self {
             StopReason::OperationTime => {
-                format!("Stopped: {code} exceeded the limit of {OPERATION_SECONDS_MAX} s for one operation")
+                format!(
+                    "Stopped: {code} exceeded the limit of {OPERATION_SECONDS_MAX} s for one \
+                     operation"
+                )
             }
-            StopReason::CallTime => format!("Stopped: {code} exceeded the limit of {CALL_SECONDS_MAX} s for one event"),
+            StopReason::CallTime => {
+                format!("Stopped: {code} exceeded the limit of {CALL_SECONDS_MAX} s for one event")
+            }
             StopReason::Memory => {
-                format!("Stopped: {code} exceeded the limit of {CALL_MEGABYTES_MAX} MB for one event")
+                format!(
+                    "Stopped: {code} exceeded the limit of {CALL_MEGABYTES_MAX} MB for one event"
+                )
             }
             StopReason::Pending => format!("Still running: {code} is slow"),
             StopReason::NotStarted => "Not run: this program did not finish last time".into(),
@@ -240,7 +288,10 @@ pub struct Environment {
 
 impl Environment {
     pub fn clock(&self, node: u16) -> Clock {
-        self.clocks.get(usize::from(node)).copied().unwrap_or_default()
+        self.clocks
+            .get(usize::from(node))
+            .copied()
+            .unwrap_or_default()
     }
 }
 
@@ -378,8 +429,13 @@ pub struct Failure {
 impl Failure {
     /// The interpreter panicked or overflowed its stack.
     pub fn interpreter_crash(line: u32) -> Failure {
-        let error = "RuntimeError: this code needs more memory, time or nesting than the interpreter has".into();
-        Failure { line: line.max(1), error }
+        let error = "RuntimeError: this code needs more memory, time or nesting than the \
+                     interpreter has"
+            .into();
+        Failure {
+            line: line.max(1),
+            error,
+        }
     }
 }
 

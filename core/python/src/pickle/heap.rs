@@ -1,6 +1,8 @@
 //! Keeps a pickle up to date with objects that stay alive and change.
 
-use super::tracked_object::{Child, RecordContext, TrackedObject, ValueWriter, too_deep_error, too_large_error};
+use super::tracked_object::{
+    Child, RecordContext, TrackedObject, ValueWriter, too_deep_error, too_large_error,
+};
 use super::{BYTES_MAX, DEPTH_MAX, Pickler, Root};
 use crate::write_barrier::Writes;
 use lightcone_python_rpc::Pickle;
@@ -8,8 +10,8 @@ use rustpython_vm::builtins::{PyDict, PyList};
 use rustpython_vm::{AsObject, PyObject, PyObjectRef, PyResult, VirtualMachine};
 use std::collections::BTreeMap;
 
-/// The size with every shared container written out in full, as `repr` and JSON do. A value that contains copies of
-/// itself doubles this with every event, while its pickle stays small.
+/// The size with every shared container written out in full, as `repr` and JSON do. A value that
+/// contains copies of itself doubles this with every event, while its pickle stays small.
 const EXPANDED_BYTES_MAX: usize = 16 << 20;
 /// What each further reference to an object counts towards the limits.
 const REFERENCE_BYTES: usize = 5;
@@ -96,7 +98,9 @@ impl Saved {
 fn is_shown_in_full(value: &PyObject, vm: &VirtualMachine) -> bool {
     value.dict().is_none()
         || value.downcastable::<PyDict>()
-        || value.class().has_attr(vm.ctx.intern_str("__dataclass_fields__"))
+        || value
+            .class()
+            .has_attr(vm.ctx.intern_str("__dataclass_fields__"))
 }
 
 impl Default for Heap {
@@ -135,8 +139,14 @@ impl RecordContext for Heap {
 impl Heap {
     pub(crate) fn set_root(&mut self, root: Root, value: Option<PyObjectRef>, vm: &VirtualMachine) {
         let new_list = || TrackedObject::new(vm.ctx.new_list(Vec::new()).into());
-        let list = &self.slots[root as usize].tracked.get_or_insert_with(new_list).object;
-        *list.downcast_ref::<PyList>().expect("a root is a list").borrow_vec_mut() = Vec::from_iter(value);
+        let list = &self.slots[root as usize]
+            .tracked
+            .get_or_insert_with(new_list)
+            .object;
+        *list
+            .downcast_ref::<PyList>()
+            .expect("a root is a list")
+            .borrow_vec_mut() = Vec::from_iter(value);
     }
 
     /// Whether it has never been saved.
@@ -154,19 +164,32 @@ impl Heap {
         if writes.is_everything || self.shares_opaque_objects {
             return self.records.values().copied().collect();
         }
-        let written = writes.addresses.iter().filter_map(|address| self.records.get(address));
+        let written = writes
+            .addresses
+            .iter()
+            .filter_map(|address| self.records.get(address));
         written.chain(&self.opaque_records).copied().collect()
     }
 
     fn is_unchanged(&self, record: u32, pickler: &Pickler, vm: &VirtualMachine) -> bool {
-        matches!(self.tracked(record as usize).find_change(pickler, vm), Ok(None))
+        matches!(
+            self.tracked(record as usize).find_change(pickler, vm),
+            Ok(None)
+        )
     }
 
     /// Whether no object has changed since [`Heap::save`].
     pub(crate) fn is_saved(&self, writes: &Writes, pickler: &Pickler, vm: &VirtualMachine) -> bool {
-        let is_saved = self.written_records(writes).into_iter().all(|record| self.is_unchanged(record, pickler, vm));
+        let is_saved = self
+            .written_records(writes)
+            .into_iter()
+            .all(|record| self.is_unchanged(record, pickler, vm));
         debug_assert!(
-            !is_saved || self.records.values().all(|record| self.is_unchanged(*record, pickler, vm)),
+            !is_saved
+                || self
+                    .records
+                    .values()
+                    .all(|record| self.is_unchanged(*record, pickler, vm)),
             "the write barrier has missed a change"
         );
         is_saved
@@ -176,26 +199,48 @@ impl Heap {
     pub(crate) fn pickle(&self) -> Pickle {
         let mut patches = Vec::new();
         for (record, slot) in (0..).zip(&self.slots) {
-            slot.tracked.iter().for_each(|tracked| tracked.write_patch(record, 0, 0, &mut patches));
+            slot.tracked
+                .iter()
+                .for_each(|tracked| tracked.write_patch(record, 0, 0, &mut patches));
         }
         patches
     }
 
-    /// Records all changes, and forgets the objects that are no longer reachable. After an error, the heap is unusable.
-    pub(crate) fn save(&mut self, writes: &Writes, pickler: &Pickler, vm: &VirtualMachine) -> PyResult<Saved> {
+    /// Records all changes, and forgets the objects that are no longer reachable. After an error,
+    /// the heap is unusable.
+    pub(crate) fn save(
+        &mut self,
+        writes: &Writes,
+        pickler: &Pickler,
+        vm: &VirtualMachine,
+    ) -> PyResult<Saved> {
         self.pass += 1;
         for record in self.written_records(writes) {
             self.slots[record as usize].written_pass = self.pass;
         }
         self.opaque_records.clear();
         self.shares_opaque_objects = false;
-        let mut pass = Pass { saved: Saved { patches: Vec::with_capacity(256), ..Saved::default() }, pickler, vm };
+        let mut pass = Pass {
+            saved: Saved {
+                patches: Vec::with_capacity(256),
+                ..Saved::default()
+            },
+            pickler,
+            vm,
+        };
         let mut root_count = 0;
         for root in 0..ROOT_COUNT {
             if self.slots[root].tracked.is_some() {
                 root_count += 1;
                 self.slots[root].written_pass = self.pass;
-                self.visit(root, Position { depth: 0, is_in_opaque: false }, &mut pass)?;
+                self.visit(
+                    root,
+                    Position {
+                        depth: 0,
+                        is_in_opaque: false,
+                    },
+                    &mut pass,
+                )?;
             }
         }
         if pass.saved.object_count as usize - root_count < self.records.len() {
@@ -214,27 +259,47 @@ impl Heap {
     }
 
     fn tracked(&self, record: usize) -> &TrackedObject {
-        self.slots[record].tracked.as_ref().expect("a record that is referred to is not free")
+        self.slots[record]
+            .tracked
+            .as_ref()
+            .expect("a record that is referred to is not free")
     }
 
-    fn update_record(&mut self, record: usize, Pass { saved, pickler, vm }: &mut Pass<'_>) -> PyResult<()> {
+    fn update_record(
+        &mut self,
+        record: usize,
+        Pass { saved, pickler, vm }: &mut Pass<'_>,
+    ) -> PyResult<()> {
         if self.slots[record].written_pass != self.pass && !self.tracked(record).is_new() {
-            debug_assert!(self.is_unchanged(record as u32, pickler, vm), "the write barrier has missed a change");
+            debug_assert!(
+                self.is_unchanged(record as u32, pickler, vm),
+                "the write barrier has missed a change"
+            );
         } else if let Some(change) = self.tracked(record).find_change(pickler, vm)? {
-            let mut tracked = self.slots[record].tracked.take().expect("it has just been compared");
-            let writer = ValueWriter { context: self, pickler, vm };
+            let mut tracked = self.slots[record]
+                .tracked
+                .take()
+                .expect("it has just been compared");
+            let writer = ValueWriter {
+                context: self,
+                pickler,
+                vm,
+            };
             tracked.apply_change(change, record as u32, writer, &mut saved.patches)?;
             self.slots[record].tracked = Some(tracked);
         }
         Ok(())
     }
 
-    /// Updates the records of an object and of all that it refers to. It reads no unchanged object, which would be slow
-    /// because they are scattered in memory.
+    /// Updates the records of an object and of all that it refers to. It reads no unchanged object,
+    /// which would be slow because they are scattered in memory.
     fn visit(
         &mut self,
         record: usize,
-        Position { depth, is_in_opaque }: Position,
+        Position {
+            depth,
+            is_in_opaque,
+        }: Position,
         pass: &mut Pass<'_>,
     ) -> PyResult<()> {
         let vm = pass.vm;
@@ -246,7 +311,10 @@ impl Heap {
         self.update_record(record, pass)?;
         let (tracked, saved) = (self.tracked(record), &mut pass.saved);
         let (child_count, argument_count) = (tracked.children.len(), tracked.argument_count());
-        let (is_in_opaque, expanded_before) = (is_in_opaque || tracked.is_opaque(vm), saved.expanded_bytes());
+        let (is_in_opaque, expanded_before) = (
+            is_in_opaque || tracked.is_opaque(vm),
+            saved.expanded_bytes(),
+        );
         saved.mix(tracked.hash);
         saved.bytes += tracked.size();
         if depth + tracked.height as usize > DEPTH_MAX + 1 {
@@ -261,15 +329,32 @@ impl Heap {
         saved.object_count += 1;
         for index in 0..child_count {
             self.slots[record].is_in_arguments = index < argument_count;
-            let Child { record: child, depth: child_depth } = self.tracked(record).children[index];
-            self.visit(child as usize, Position { depth: depth + child_depth as usize, is_in_opaque }, pass)?;
+            let Child {
+                record: child,
+                depth: child_depth,
+            } = self.tracked(record).children[index];
+            self.visit(
+                child as usize,
+                Position {
+                    depth: depth + child_depth as usize,
+                    is_in_opaque,
+                },
+                pass,
+            )?;
         }
         let slot = &mut self.slots[record];
-        (slot.is_in_arguments, slot.expanded_bytes) = (false, pass.saved.expanded_bytes() - expanded_before);
+        (slot.is_in_arguments, slot.expanded_bytes) =
+            (false, pass.saved.expanded_bytes() - expanded_before);
         Ok(())
     }
 
-    fn revisit(&self, record: usize, is_counted: bool, saved: &mut Saved, vm: &VirtualMachine) -> PyResult<()> {
+    fn revisit(
+        &self,
+        record: usize,
+        is_counted: bool,
+        saved: &mut Saved,
+        vm: &VirtualMachine,
+    ) -> PyResult<()> {
         let (slot, object) = (&self.slots[record], &self.tracked(record).object);
         if slot.is_in_arguments {
             return Err(vm.new_type_error(format!("a {} contains itself", object.class().name())));
@@ -279,10 +364,15 @@ impl Heap {
             return Ok(());
         }
         saved.bytes += REFERENCE_BYTES;
-        saved.shared_bytes +=
-            if slot.expanded_bytes > 0 && is_shown_in_full(object, vm) { slot.expanded_bytes } else { 0 };
+        saved.shared_bytes += if slot.expanded_bytes > 0 && is_shown_in_full(object, vm) {
+            slot.expanded_bytes
+        } else {
+            0
+        };
         if saved.expanded_bytes() > EXPANDED_BYTES_MAX {
-            return Err(vm.new_overflow_error("with all its copies, the value exceeds the limit of 16 MB"));
+            return Err(
+                vm.new_overflow_error("with all its copies, the value exceeds the limit of 16 MB")
+            );
         }
         Ok(())
     }

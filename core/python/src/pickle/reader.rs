@@ -27,9 +27,19 @@ struct Reader<'a> {
 }
 
 /// Builds only the objects that are reachable from `root`.
-pub(super) fn read_root(root: Root, pickle: &[u8], constants: &[PyObjectRef], vm: &VirtualMachine) -> PyResult {
+pub(super) fn read_root(
+    root: Root,
+    pickle: &[u8],
+    constants: &[PyObjectRef],
+    vm: &VirtualMachine,
+) -> PyResult {
     let records = apply_patches(pickle);
-    let mut reader = Reader { records: &records, objects: vec![None; records.len()], constants, vm };
+    let mut reader = Reader {
+        records: &records,
+        objects: vec![None; records.len()],
+        constants,
+        vm,
+    };
     let (_, mut cursor) = reader.open_record(root as usize);
     reader.read_value(&mut cursor)
 }
@@ -42,7 +52,10 @@ fn apply_patches(mut pickle: &[u8]) -> Vec<Record> {
     let mut records = Vec::new();
     while !pickle.is_empty() {
         let patch: Patch<Vec<u8>, Vec<u32>> = read_borsh(&mut pickle);
-        records.resize_with(records.len().max(patch.record as usize + 1), Record::default);
+        records.resize_with(
+            records.len().max(patch.record as usize + 1),
+            Record::default,
+        );
         let record = &mut records[patch.record as usize];
         splice(&mut record.bytes, patch.kept_bytes, patch.bytes);
         splice(&mut record.children, patch.kept_children, patch.children);
@@ -72,16 +85,29 @@ impl<'a> Reader<'a> {
             ValueHeader::Int(int) => vm.new_pyobj(int),
             ValueHeader::Float(bits) => vm.new_pyobj(f64::from_bits(bits)),
             ValueHeader::Text(length) => {
-                let bytes = cursor.bytes.split_off(..length as usize).expect("a pickle is complete");
+                let bytes = cursor
+                    .bytes
+                    .split_off(..length as usize)
+                    .expect("a pickle is complete");
                 vm.new_pyobj(str::from_utf8(bytes).expect("a pickled string is valid UTF-8"))
             }
-            ValueHeader::Tuple(count) => {
-                vm.ctx.new_tuple((0..count).map(|_| self.read_value(cursor)).collect::<PyResult<_>>()?).into()
-            }
+            ValueHeader::Tuple(count) => vm
+                .ctx
+                .new_tuple(
+                    (0..count)
+                        .map(|_| self.read_value(cursor))
+                        .collect::<PyResult<_>>()?,
+                )
+                .into(),
             ValueHeader::Constant(index) => self.constants[index as usize].clone(),
             ValueHeader::Child => {
-                let record = *cursor.children.split_off_first().expect("a pickle is complete") as usize;
-                self.objects[record].clone().map_or_else(|| self.read_object(record), Ok)?
+                let record = *cursor
+                    .children
+                    .split_off_first()
+                    .expect("a pickle is complete") as usize;
+                self.objects[record]
+                    .clone()
+                    .map_or_else(|| self.read_object(record), Ok)?
             }
         })
     }
@@ -94,7 +120,11 @@ impl<'a> Reader<'a> {
 
     fn read_entries(&mut self, dict: &Py<PyDict>, mut cursor: Cursor<'_>) -> PyResult<()> {
         while !cursor.bytes.is_empty() {
-            dict.set_item(&*self.read_value(&mut cursor)?, self.read_value(&mut cursor)?, self.vm)?;
+            dict.set_item(
+                &*self.read_value(&mut cursor)?,
+                self.read_value(&mut cursor)?,
+                self.vm,
+            )?;
         }
         Ok(())
     }
@@ -103,7 +133,10 @@ impl<'a> Reader<'a> {
         let (vm, (kind, mut cursor)) = (self.vm, self.open_record(record));
         Ok(match kind {
             ObjectKind::List => {
-                let (list, mut items) = (self.register(record, vm.ctx.new_list(Vec::new())), Vec::new());
+                let (list, mut items) = (
+                    self.register(record, vm.ctx.new_list(Vec::new())),
+                    Vec::new(),
+                );
                 while !cursor.bytes.is_empty() {
                     items.push(self.read_value(&mut cursor)?);
                 }
@@ -125,13 +158,20 @@ impl<'a> Reader<'a> {
             ObjectKind::Instance(class) => {
                 let class: PyTypeRef = self.constants[class as usize].clone().try_into_value(vm)?;
                 let attributes = vm.ctx.new_dict();
-                let instance = self.register(record, vm.ctx.new_base_object(class, Some(attributes.clone())));
+                let instance = self.register(
+                    record,
+                    vm.ctx.new_base_object(class, Some(attributes.clone())),
+                );
                 self.read_entries(&attributes, cursor)?;
                 instance
             }
             ObjectKind::Reduced => {
-                let (function, args) = (self.read_value(&mut cursor)?, self.read_value(&mut cursor)?);
-                let object = self.register(record, function.call(vm.extract_elements_with(&args, Ok)?, vm)?);
+                let (function, args) =
+                    (self.read_value(&mut cursor)?, self.read_value(&mut cursor)?);
+                let object = self.register(
+                    record,
+                    function.call(vm.extract_elements_with(&args, Ok)?, vm)?,
+                );
                 let state = self.read_value(&mut cursor)?;
                 if !vm.is_none(&state) {
                     runtime_function("_values", "build", vm)?.call((object.clone(), state), vm)?;

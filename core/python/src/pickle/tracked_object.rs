@@ -2,7 +2,9 @@
 
 use super::{BYTES_MAX, DEPTH_MAX, ObjectKind, Patch, Pickler, ValueHeader, append_borsh};
 use crate::native::runtime_function;
-use rustpython_vm::builtins::{PyBaseExceptionRef, PyDict, PyFloat, PyInt, PyList, PySet, PyStr, PyTuple, PyTypeRef};
+use rustpython_vm::builtins::{
+    PyBaseExceptionRef, PyDict, PyFloat, PyInt, PyList, PySet, PyStr, PyTuple, PyTypeRef,
+};
 use rustpython_vm::object::Traverse;
 use rustpython_vm::{AsObject, PyObject, PyObjectRef, PyResult, VirtualMachine};
 use xxhash_rust::xxh64::xxh64;
@@ -57,7 +59,9 @@ pub(super) trait RecordContext {
 }
 
 pub(super) fn too_deep_error(vm: &VirtualMachine) -> PyBaseExceptionRef {
-    vm.new_recursion_error(format!("the value is nested more than {DEPTH_MAX} levels deep"))
+    vm.new_recursion_error(format!(
+        "the value is nested more than {DEPTH_MAX} levels deep"
+    ))
 }
 
 pub(super) fn too_large_error(vm: &VirtualMachine) -> PyBaseExceptionRef {
@@ -74,7 +78,8 @@ fn kind_of(object: &PyObject, pickler: &Pickler, vm: &VirtualMachine) -> ObjectK
         ObjectKind::Dict
     } else {
         let index = pickler.indices.get(&class.get_id());
-        let plain_index = index.filter(|index| **index < pickler.plain_class_count && object.dict().is_some());
+        let plain_index =
+            index.filter(|index| **index < pickler.plain_class_count && object.dict().is_some());
         plain_index.map_or(ObjectKind::Reduced, |index| ObjectKind::Instance(*index))
     }
 }
@@ -82,7 +87,9 @@ fn kind_of(object: &PyObject, pickler: &Pickler, vm: &VirtualMachine) -> ObjectK
 /// Whether an object of the kind [`ObjectKind::Reduced`] cannot change.
 fn is_immutable(object: &PyObject, vm: &VirtualMachine) -> bool {
     let types = &vm.ctx.types;
-    [types.int_type, types.bytes_type, types.frozenset_type].iter().any(|class| object.class().is(*class))
+    [types.int_type, types.bytes_type, types.frozenset_type]
+        .iter()
+        .any(|class| object.class().is(*class))
         || (object.downcastable::<PyTuple>() && object.dict().is_none())
 }
 
@@ -91,14 +98,19 @@ fn is_same_reduction(old: &PyObject, new: &PyObject, depth: usize, vm: &VirtualM
     let types = &vm.ctx.types;
     let is_class = |class| old.class().is(class) && new.class().is(class);
     // Only its container and this function refer to it, so the program cannot change it.
-    let is_temporary = || [types.list_type, types.dict_type].into_iter().any(is_class) && new.strong_count() <= 2;
+    let is_temporary =
+        || [types.list_type, types.dict_type].into_iter().any(is_class) && new.strong_count() <= 2;
     if old.is(new) {
         true
     } else if [types.int_type, types.str_type].into_iter().any(is_class) {
         vm.bool_eq(old, new).unwrap_or(false)
     } else if depth < REDUCTION_DEPTH_MAX && (is_class(types.tuple_type) || is_temporary()) {
         let (old, new) = (old.gc_get_referents(), new.gc_get_referents());
-        old.len() == new.len() && old.iter().zip(&new).all(|(old, new)| is_same_reduction(old, new, depth + 1, vm))
+        old.len() == new.len()
+            && old
+                .iter()
+                .zip(&new)
+                .all(|(old, new)| is_same_reduction(old, new, depth + 1, vm))
     } else {
         false
     }
@@ -107,12 +119,27 @@ fn is_same_reduction(old: &PyObject, new: &PyObject, depth: usize, vm: &VirtualM
 impl TrackedObject {
     pub(super) fn new(object: PyObjectRef) -> TrackedObject {
         let (items, bytes, children) = Default::default();
-        TrackedObject { object, class: None, kind: ObjectKind::Reduced, items, bytes, children, hash: 0, height: 0 }
+        TrackedObject {
+            object,
+            class: None,
+            kind: ObjectKind::Reduced,
+            items,
+            bytes,
+            children,
+            hash: 0,
+            height: 0,
+        }
     }
 
-    /// What counts towards the limit of a value's size. Trace hashes cover the event at which that is exceeded.
+    /// What counts towards the limit of a value's size. Trace hashes cover the event at which that
+    /// is exceeded.
     pub(super) fn size(&self) -> usize {
-        self.bytes.len() - self.children.len() + if self.kind == ObjectKind::Reduced { 0 } else { size_of::<u32>() }
+        self.bytes.len() - self.children.len()
+            + if self.kind == ObjectKind::Reduced {
+                0
+            } else {
+                size_of::<u32>()
+            }
     }
 
     pub(super) fn is_new(&self) -> bool {
@@ -126,15 +153,29 @@ impl TrackedObject {
 
     /// How many of the first children are needed to create the object.
     pub(super) fn argument_count(&self) -> usize {
-        if self.kind == ObjectKind::Reduced { self.items[1].children as usize } else { 0 }
+        if self.kind == ObjectKind::Reduced {
+            self.items[1].children as usize
+        } else {
+            0
+        }
     }
 
     /// `None` if the record is up to date.
-    pub(super) fn find_change(&self, pickler: &Pickler, vm: &VirtualMachine) -> PyResult<Option<Change>> {
+    pub(super) fn find_change(
+        &self,
+        pickler: &Pickler,
+        vm: &VirtualMachine,
+    ) -> PyResult<Option<Change>> {
         let object = &*self.object;
-        let is_same_class = self.class.as_ref().is_some_and(|class| object.class().is(class));
-        let (kind, known) =
-            if is_same_class { (self.kind, &*self.items) } else { (kind_of(object, pickler, vm), &[][..]) };
+        let is_same_class = self
+            .class
+            .as_ref()
+            .is_some_and(|class| object.class().is(class));
+        let (kind, known) = if is_same_class {
+            (self.kind, &*self.items)
+        } else {
+            (kind_of(object, pickler, vm), &[][..])
+        };
         let (mut kept, mut added) = (0, Vec::new());
         let mut compare = |value: &PyObject| {
             if added.is_empty() && known.get(kept).is_some_and(|item| item.value.is(value)) {
@@ -148,22 +189,40 @@ impl TrackedObject {
                 .downcast_ref::<PyList>()
                 .iter()
                 .for_each(|list| list.borrow_vec().iter().for_each(|v| compare(v))),
-            ObjectKind::Set => object.downcast_ref::<PySet>().iter().for_each(|set| PySet::traverse(set, &mut compare)),
-            ObjectKind::Dict => {
-                object.downcast_ref::<PyDict>().iter().for_each(|dict| PyDict::traverse(dict, &mut compare))
-            }
-            ObjectKind::Instance(_) => object.dict().iter().for_each(|dict| PyDict::traverse(dict, &mut compare)),
+            ObjectKind::Set => object
+                .downcast_ref::<PySet>()
+                .iter()
+                .for_each(|set| PySet::traverse(set, &mut compare)),
+            ObjectKind::Dict => object
+                .downcast_ref::<PyDict>()
+                .iter()
+                .for_each(|dict| PyDict::traverse(dict, &mut compare)),
+            ObjectKind::Instance(_) => object
+                .dict()
+                .iter()
+                .for_each(|dict| PyDict::traverse(dict, &mut compare)),
             ObjectKind::Reduced if is_same_class && is_immutable(object, vm) => return Ok(None),
             ObjectKind::Reduced => {
-                let reduced = runtime_function("_values", "reduce", vm)?.call((object.to_owned(),), vm)?;
+                let reduced =
+                    runtime_function("_values", "reduce", vm)?.call((object.to_owned(),), vm)?;
                 added = vm.extract_elements_with(&reduced, Ok)?;
-                if is_same_class && known.iter().zip(&added).all(|(old, new)| is_same_reduction(&old.value, new, 0, vm))
+                if is_same_class
+                    && known
+                        .iter()
+                        .zip(&added)
+                        .all(|(old, new)| is_same_reduction(&old.value, new, 0, vm))
                 {
                     return Ok(None);
                 }
             }
         }
-        Ok((!is_same_class || kept < known.len() || !added.is_empty()).then_some(Change { kind, kept, added }))
+        Ok(
+            (!is_same_class || kept < known.len() || !added.is_empty()).then_some(Change {
+                kind,
+                kept,
+                added,
+            }),
+        )
     }
 
     /// Brings the record up to date, and appends the patch for that to `patches`.
@@ -175,7 +234,10 @@ impl TrackedObject {
         patches: &mut Vec<u8>,
     ) -> PyResult<()> {
         self.items.truncate(kept);
-        let (kept_bytes, kept_children) = self.items.last().map_or((0, 0), |item| (item.bytes, item.children));
+        let (kept_bytes, kept_children) = self
+            .items
+            .last()
+            .map_or((0, 0), |item| (item.bytes, item.children));
         self.bytes.truncate(kept_bytes as usize);
         self.children.truncate(kept_children as usize);
         (self.class, self.kind) = (Some(self.object.class().to_owned()), kind);
@@ -202,12 +264,14 @@ impl TrackedObject {
         Ok(())
     }
 
-    /// The copy of an iterator is detached from its dict or set, that of an exception has no traceback, and that of an
-    /// instance has a `__dict__` of its own.
+    /// The copy of an iterator is detached from its dict or set, that of an exception has no
+    /// traceback, and that of an instance has a `__dict__` of its own.
     fn has_inexact_copy(&self, vm: &VirtualMachine) -> bool {
         let object = &self.object;
         match self.kind {
-            ObjectKind::Instance(_) => object.dict().is_some_and(|dict| dict.as_object().strong_count() > 2),
+            ObjectKind::Instance(_) => object
+                .dict()
+                .is_some_and(|dict| dict.as_object().strong_count() > 2),
             ObjectKind::Reduced => {
                 object.class().slots.iternext.load().is_some()
                     || object.fast_isinstance(vm.ctx.exceptions.base_exception_type)
@@ -216,10 +280,29 @@ impl TrackedObject {
         }
     }
 
-    pub(super) fn write_patch(&self, record: u32, kept_bytes: u32, kept_children: u32, patches: &mut Vec<u8>) {
+    pub(super) fn write_patch(
+        &self,
+        record: u32,
+        kept_bytes: u32,
+        kept_children: u32,
+        patches: &mut Vec<u8>,
+    ) {
         let bytes = &self.bytes[kept_bytes as usize..];
-        let children = Vec::from_iter(self.children[kept_children as usize..].iter().map(|child| child.record));
-        append_borsh(Patch { record, kept_bytes, kept_children, bytes, children }, patches);
+        let children = Vec::from_iter(
+            self.children[kept_children as usize..]
+                .iter()
+                .map(|child| child.record),
+        );
+        append_borsh(
+            Patch {
+                record,
+                kept_bytes,
+                kept_children,
+                bytes,
+                children,
+            },
+            patches,
+        );
     }
 }
 
@@ -231,7 +314,12 @@ pub(super) struct ValueWriter<'a, C> {
 
 impl<C: RecordContext> ValueWriter<'_, C> {
     /// Appends a value to a record, and returns the depth of its deepest part.
-    fn write_value(&mut self, value: &PyObject, depth: u32, to: &mut TrackedObject) -> PyResult<u32> {
+    fn write_value(
+        &mut self,
+        value: &PyObject,
+        depth: u32,
+        to: &mut TrackedObject,
+    ) -> PyResult<u32> {
         let (vm, mut deepest) = (self.vm, depth);
         if depth as usize > DEPTH_MAX + 1 {
             return Err(too_deep_error(vm));
@@ -243,7 +331,10 @@ impl<C: RecordContext> ValueWriter<'_, C> {
             let text = text.to_string_lossy();
             append_borsh(ValueHeader::Text(text.len() as u32), &mut to.bytes);
             to.bytes.extend(text.as_bytes());
-        } else if let Some(int) = value.downcast_ref_if_exact::<PyInt>(vm).and_then(|n| n.as_bigint().try_into().ok()) {
+        } else if let Some(int) = value
+            .downcast_ref_if_exact::<PyInt>(vm)
+            .and_then(|n| n.as_bigint().try_into().ok())
+        {
             append_borsh(ValueHeader::Int(int), &mut to.bytes);
         } else if let Some(float) = value.downcast_ref_if_exact::<PyFloat>(vm) {
             // A list contains a NaN only if it is the same object.
@@ -260,8 +351,15 @@ impl<C: RecordContext> ValueWriter<'_, C> {
             append_borsh(ValueHeader::Constant(*index), &mut to.bytes);
         } else {
             append_borsh(ValueHeader::Child, &mut to.bytes);
-            to.children.push(Child { record: self.context.record_of(value), depth });
+            to.children.push(Child {
+                record: self.context.record_of(value),
+                depth,
+            });
         }
-        if to.bytes.len() > BYTES_MAX { Err(too_large_error(vm)) } else { Ok(deepest) }
+        if to.bytes.len() > BYTES_MAX {
+            Err(too_large_error(vm))
+        } else {
+            Ok(deepest)
+        }
     }
 }

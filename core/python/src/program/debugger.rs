@@ -10,9 +10,18 @@ use std::rc::Rc;
 
 impl Program {
     /// `None` without the pickle, here and below.
-    pub(crate) fn variables(&self, saved: &SavedProcess, vm: &VirtualMachine) -> Option<Result<String, Failure>> {
+    pub(crate) fn variables(
+        &self,
+        saved: &SavedProcess,
+        vm: &VirtualMachine,
+    ) -> Option<Result<String, Failure>> {
         let function = if saved.is_up { "of_process" } else { "of_disk" };
-        self.display(saved, ("_variables", function), |listed| json::to_json(&listed, vm), vm)
+        self.display(
+            saved,
+            ("_variables", function),
+            |listed| json::to_json(&listed, vm),
+            vm,
+        )
     }
 
     /// The names and values of a process's attributes.
@@ -24,9 +33,23 @@ impl Program {
         let text = |value: PyObjectRef| Ok(json::one_line(&value.str(vm)?.to_string_lossy()));
         let to_texts = |listed: PyObjectRef| {
             let entries = listed.try_into_value::<PyDictRef>(vm)?.into_iter();
-            entries.map(|(name, value)| Ok((text(name)?, text(value)?))).collect()
+            entries
+                .map(|(name, value)| Ok((text(name)?, text(value)?)))
+                .collect()
         };
-        self.display(saved, ("_values", if saved.is_up { "attributes" } else { "disk_entries" }), to_texts, vm)
+        self.display(
+            saved,
+            (
+                "_values",
+                if saved.is_up {
+                    "attributes"
+                } else {
+                    "disk_entries"
+                },
+            ),
+            to_texts,
+            vm,
+        )
     }
 
     /// Passes a copy of a process to a function of the runtime, and converts the result.
@@ -49,30 +72,51 @@ impl Program {
     }
 
     /// Repeats a handler in a copy of the program that reports each line.
-    pub(crate) fn trace(&self, mut step: Step, vm: &VirtualMachine) -> Option<Result<String, Failure>> {
+    pub(crate) fn trace(
+        &self,
+        mut step: Step,
+        vm: &VirtualMachine,
+    ) -> Option<Result<String, Failure>> {
         let pickle = step.memory.pickle.take()?;
         Some(self.trace_copy(step, &pickle, vm))
     }
 
-    fn trace_copy(&self, step: Step, pickle: &[u8], vm: &VirtualMachine) -> Result<String, Failure> {
+    fn trace_copy(
+        &self,
+        step: Step,
+        pickle: &[u8],
+        vm: &VirtualMachine,
+    ) -> Result<String, Failure> {
         if self.traced.get().is_none() {
             let copy = Program::run_module(self.source.clone(), self.role.clone(), true, vm)?;
             self.traced.get_or_init(|| Rc::new(copy));
             limits::reset_usage();
         }
         let traced = self.traced.get().expect("the copy has just been loaded");
-        let Step { environment, node, random, input, .. } = step;
+        let Step {
+            environment,
+            node,
+            random,
+            input,
+            ..
+        } = step;
         api::begin_call(environment, random);
         let trace = || {
             let objects = traced.load_for_handler(node, &input, pickle, vm)?;
-            let (process, tracer) =
-                (traced.activate_process(node, &input, objects, vm)?, traced.object.get_attr("tracer", vm)?);
+            let (process, tracer) = (
+                traced.activate_process(node, &input, objects, vm)?,
+                traced.object.get_attr("tracer", vm)?,
+            );
             vm.call_method(&tracer, "begin", ())?;
-            let handled =
-                traced.bind_handler(&process, node, &input, vm).and_then(|bound| bound.handler.call(bound.args, vm));
+            let handled = traced
+                .bind_handler(&process, node, &input, vm)
+                .and_then(|bound| bound.handler.call(bound.args, vm));
             // The handler may have used up its steps, and showing a value may need some.
             limits::reset_usage();
-            json::to_json(&*vm.call_method(&tracer, "finish", (process, handled.err()))?, vm)
+            json::to_json(
+                &*vm.call_method(&tracer, "finish", (process, handled.err()))?,
+                vm,
+            )
         };
         let result = catch_failure(trace(), 1, vm);
         api::end_call();

@@ -8,7 +8,9 @@ use rustpython_vm::{AsObject, PyResult, VirtualMachine};
 
 /// Reads what [`Program::export`] has written.
 pub(super) fn import(bytes: &[u8], vm: &VirtualMachine) -> PyResult {
-    decode::<PlainValue>(bytes).expect("a tests file gets only exported processes").to_python(vm)
+    decode::<PlainValue>(bytes)
+        .expect("a tests file gets only exported processes")
+        .to_python(vm)
 }
 
 impl Program {
@@ -24,14 +26,19 @@ impl Program {
         api::begin_call(environment, 0);
         let exported = match is_up {
             true => self.export_memory(node, pickle, vm),
-            false => self.load_disk(pickle, vm).and_then(|disk| Exporter::export(&disk, None, vm)),
+            false => self
+                .load_disk(pickle, vm)
+                .and_then(|disk| Exporter::export(&disk, None, vm)),
         };
         let exported = catch_failure(exported, 1, vm);
         api::end_call();
-        Some(
-            exported
-                .map(|value| SavedProcess { is_up, memory: Memory { fingerprint: 0, pickle: Some(encode(&value)) } }),
-        )
+        Some(exported.map(|value| SavedProcess {
+            is_up,
+            memory: Memory {
+                fingerprint: 0,
+                pickle: Some(encode(&value)),
+            },
+        }))
     }
 
     fn export_memory(&self, node: u16, pickle: &[u8], vm: &VirtualMachine) -> PyResult<PlainValue> {
@@ -41,16 +48,24 @@ impl Program {
             self.reset_globals(Some(node.into()), restored.variables, vm)?;
         }
         for name in &self.class_attributes {
-            // A property may be undefined in some states. A rule that reads it then reports it as missing.
+            // A property may be undefined in some states. A rule that reads it then reports it as
+            // missing.
             if let Ok(value) = process.get_attr(name, vm) {
                 attributes.set_item(&**name, value, vm)?;
             }
         }
-        for (name, value) in process.dict().map(|dict| dict.items_vec()).unwrap_or_default() {
+        for (name, value) in process
+            .dict()
+            .map(|dict| dict.items_vec())
+            .unwrap_or_default()
+        {
             attributes.set_item(&*name, value, vm)?;
         }
         let attributes = Exporter::export(attributes.as_object(), Some(&process), vm)?;
-        let [tag, class] = ["object".into(), process.class().name().to_string()].map(PlainValue::Text);
-        Ok(PlainValue::Other(Box::new(PlainValue::Tuple(vec![tag, class, attributes]))))
+        let [tag, class] =
+            ["object".into(), process.class().name().to_string()].map(PlainValue::Text);
+        Ok(PlainValue::Other(Box::new(PlainValue::Tuple(vec![
+            tag, class, attributes,
+        ]))))
     }
 }

@@ -20,17 +20,31 @@ const FAILED_EFFECTS_MAX: usize = 100;
 pub(super) struct BoundHandler {
     pub(super) handler: PyObjectRef,
     pub(super) args: FuncArgs,
-    /// The program's own method that `handler` is or calls. Errors without a line are reported at its first one.
+    /// The program's own method that `handler` is or calls. Errors without a line are reported at
+    /// its first one.
     user_method: PyObjectRef,
 }
 
 impl Program {
     /// Runs one handler. `None` if that needs the pickle.
     pub(crate) fn step(self: &Rc<Self>, step: Step, vm: &VirtualMachine) -> Option<HandlerResult> {
-        let Step { environment, node, random, input, memory, revision } = step;
+        let Step {
+            environment,
+            node,
+            random,
+            input,
+            memory,
+            revision,
+        } = step;
         let is_start = matches!(input, Input::Start);
-        let live = self.take_live(node.into(), memory.fingerprint).filter(|_| memory.pickle.is_none() && !is_start);
-        let pickle = if live.is_some() { None } else { Some(memory.pickle?) };
+        let live = self
+            .take_live(node.into(), memory.fingerprint)
+            .filter(|_| memory.pickle.is_none() && !is_start);
+        let pickle = if live.is_some() {
+            None
+        } else {
+            Some(memory.pickle?)
+        };
         api::begin_call(environment, random);
         self.take_writes();
         let objects = match &live {
@@ -38,17 +52,23 @@ impl Program {
             None => self.load_for_handler(node, &input, pickle.as_deref().unwrap_or_default(), vm),
         };
         // Until a handler is found, an error belongs to the line that sent the message.
-        let mut line = if let Input::Message { line, .. } = input { line } else { 1 };
+        let mut line = if let Input::Message { line, .. } = input {
+            line
+        } else {
+            1
+        };
         let mut process = None;
-        let handled = objects.and_then(|objects| self.activate_process(node, &input, objects, vm)).and_then(|active| {
-            let bound = self.bind_handler(process.insert(active), node, &input, vm)?;
-            line = first_line(&bound.user_method, vm).unwrap_or(line);
-            let result = bound.handler.call(bound.args, vm)?;
-            if !vm.is_none(&result) {
-                runtime_function("_errors", "check_result", vm)?.call((result,), vm)?;
-            }
-            api::report_state(vm)
-        });
+        let handled = objects
+            .and_then(|objects| self.activate_process(node, &input, objects, vm))
+            .and_then(|active| {
+                let bound = self.bind_handler(process.insert(active), node, &input, vm)?;
+                line = first_line(&bound.user_method, vm).unwrap_or(line);
+                let result = bound.handler.call(bound.args, vm)?;
+                if !vm.is_none(&result) {
+                    runtime_function("_errors", "check_result", vm)?.call((result,), vm)?;
+                }
+                api::report_state(vm)
+            });
         if api::take_has_read_identity() && live.is_some() {
             api::end_call();
             return None;
@@ -56,12 +76,20 @@ impl Program {
         let saves_disk = limits::exceeded_limit().is_none();
         let saved = handled.and_then(|()| {
             let process = process.as_deref().expect("a handler has run");
-            self.save_process(node, process, live, revision, vm).or_else(|error| {
-                let attributes = process.dict().map(|dict| dict.items_vec()).unwrap_or_default();
-                let culprit = attributes.into_iter().find(|(_, value)| self.pickler.dump(value, vm).is_err());
-                let args = (culprit.map(|(name, _)| name), error, line);
-                Err(self.call_method("cannot_save", args, vm)?.try_into_value(vm)?)
-            })
+            self.save_process(node, process, live, revision, vm)
+                .or_else(|error| {
+                    let attributes = process
+                        .dict()
+                        .map(|dict| dict.items_vec())
+                        .unwrap_or_default();
+                    let culprit = attributes
+                        .into_iter()
+                        .find(|(_, value)| self.pickler.dump(value, vm).is_err());
+                    let args = (culprit.map(|(name, _)| name), error, line);
+                    Err(self
+                        .call_method("cannot_save", args, vm)?
+                        .try_into_value(vm)?)
+                })
         });
         let disk = match (&process, &saved) {
             (Some(process), Ok(_)) if own_disk(process, vm).is_some() => DiskUpdate::InMemory,
@@ -70,19 +98,45 @@ impl Program {
         };
         let memory = catch_failure(saved, line, vm);
         let mut effects = api::end_call();
-        effects.iter_mut().filter(|(own_line, _)| *own_line == 0).for_each(|(own_line, _)| *own_line = line);
+        effects
+            .iter_mut()
+            .filter(|(own_line, _)| *own_line == 0)
+            .for_each(|(own_line, _)| *own_line = line);
         if memory.is_err() {
             effects.truncate(FAILED_EFFECTS_MAX);
         }
         if node == 0 && is_start && pickle.is_some_and(|disk| disk.is_empty()) {
-            effects.splice(..0, self.printed.iter().cloned().map(|(line, text)| (line, Effect::Print { text })));
+            effects.splice(
+                ..0,
+                self.printed
+                    .iter()
+                    .cloned()
+                    .map(|(line, text)| (line, Effect::Print { text })),
+            );
         }
-        Some(HandlerResult { line, effects, disk, memory })
+        Some(HandlerResult {
+            line,
+            effects,
+            disk,
+            memory,
+        })
     }
 
-    /// Repeats a handler on a copy of its process, to find out when it writes to the disk. `None` without the pickle.
-    pub(crate) fn disk_versions(self: &Rc<Self>, step: Step, vm: &VirtualMachine) -> Option<Result<Vec<u64>, Failure>> {
-        let Step { environment, node, random, input, memory, .. } = step;
+    /// Repeats a handler on a copy of its process, to find out when it writes to the disk. `None`
+    /// without the pickle.
+    pub(crate) fn disk_versions(
+        self: &Rc<Self>,
+        step: Step,
+        vm: &VirtualMachine,
+    ) -> Option<Result<Vec<u64>, Failure>> {
+        let Step {
+            environment,
+            node,
+            random,
+            input,
+            memory,
+            ..
+        } = step;
         let pickle = memory.pickle?;
         api::begin_call(environment, random);
         let repeat = || {
@@ -102,11 +156,14 @@ impl Program {
 
     /// 0 if the process has no disk that can be saved.
     pub(crate) fn disk_hash(&self, process: &PyObject, vm: &VirtualMachine) -> u64 {
-        self.pickle_disk(process, vm).map_or(0, |pickle| xxh64(&pickle, 0))
+        self.pickle_disk(process, vm)
+            .map_or(0, |pickle| xxh64(&pickle, 0))
     }
 
     fn pickle_disk(&self, process: &PyObject, vm: &VirtualMachine) -> PyResult<Vec<u8>> {
-        process.get_attr("disk", vm).and_then(|disk| self.pickler.dump_as(Root::Disk, &disk, vm))
+        process
+            .get_attr("disk", vm)
+            .and_then(|disk| self.pickler.dump_as(Root::Disk, &disk, vm))
     }
 
     /// Creates a process from its disk, or copies it from its memory.
@@ -119,7 +176,10 @@ impl Program {
     ) -> PyResult<ProcessObjects> {
         if matches!(input, Input::Start) {
             let process = self.call_method("create", (node, self.load_disk(pickle, vm)?), vm)?;
-            return Ok(ProcessObjects { process, variables: None });
+            return Ok(ProcessObjects {
+                process,
+                variables: None,
+            });
         }
         self.load_process(pickle, vm)
     }
@@ -133,9 +193,25 @@ impl Program {
         vm: &VirtualMachine,
     ) -> PyResult {
         self.reset_globals(Some(node.into()), variables, vm)?;
-        let state = if matches!(input, Input::Start) { "null".into() } else { api::state_json(&process, vm)? };
-        let request = if let Input::Request { id, .. } = input { Some(*id) } else { None };
-        api::begin_handler(RunningHandler { program: Rc::clone(self), process: process.clone(), node, request }, state);
+        let state = if matches!(input, Input::Start) {
+            "null".into()
+        } else {
+            api::state_json(&process, vm)?
+        };
+        let request = if let Input::Request { id, .. } = input {
+            Some(*id)
+        } else {
+            None
+        };
+        api::begin_handler(
+            RunningHandler {
+                program: Rc::clone(self),
+                process: process.clone(),
+                node,
+                request,
+            },
+            state,
+        );
         Ok(process)
     }
 
@@ -147,9 +223,25 @@ impl Program {
         revision: u64,
         vm: &VirtualMachine,
     ) -> PyResult<MemoryUpdate> {
-        let variables = self.variables.as_ref().map(|_| self.call_method("save", (), vm)).transpose()?;
-        let mut live = LiveProcess::with_objects(live, ProcessObjects { process: process.to_owned(), variables });
-        let update = live.save(own_disk(process, vm), Some(revision), &self.take_writes(), &self.pickler, vm)?;
+        let variables = self
+            .variables
+            .as_ref()
+            .map(|_| self.call_method("save", (), vm))
+            .transpose()?;
+        let mut live = LiveProcess::with_objects(
+            live,
+            ProcessObjects {
+                process: process.to_owned(),
+                variables,
+            },
+        );
+        let update = live.save(
+            own_disk(process, vm),
+            Some(revision),
+            &self.take_writes(),
+            &self.pickler,
+            vm,
+        )?;
         self.keep_alive(node.into(), live);
         Ok(update)
     }
@@ -157,7 +249,9 @@ impl Program {
     /// The disk outlasts a handler that fails.
     fn save_disk(&self, process: &PyObject, vm: &VirtualMachine) -> DiskUpdate {
         let pickle = self.pickle_disk(process, vm);
-        pickle.map_or(DiskUpdate::Unchanged, |pickle| DiskUpdate::Separate(fresh_pickle(pickle)))
+        pickle.map_or(DiskUpdate::Unchanged, |pickle| {
+            DiskUpdate::Separate(fresh_pickle(pickle))
+        })
     }
 
     pub(super) fn bind_handler(
@@ -171,29 +265,54 @@ impl Program {
             Input::Start => {
                 let user_method = self.call_method("start_method", (node,), vm)?;
                 let handler = self.object.get_attr("start", vm)?;
-                return Ok(BoundHandler { handler, args: (process.clone(), node).into_args(vm), user_method });
+                return Ok(BoundHandler {
+                    handler,
+                    args: (process.clone(), node).into_args(vm),
+                    user_method,
+                });
             }
-            Input::Message { from, kind, fields, .. } => {
-                ("on_", kind, Some(self.names[usize::from(*from)].clone()), self.pickler.load(fields, vm)?)
+            Input::Message {
+                from, kind, fields, ..
+            } => (
+                "on_",
+                kind,
+                Some(self.names[usize::from(*from)].clone()),
+                self.pickler.load(fields, vm)?,
+            ),
+            Input::Timeout { name, fields } => {
+                ("after_", name, None, self.pickler.load(fields, vm)?)
             }
-            Input::Timeout { name, fields } => ("after_", name, None, self.pickler.load(fields, vm)?),
-            Input::Request { operation, args, .. } => ("", operation, None, json::from_json(args, vm)?),
+            Input::Request {
+                operation, args, ..
+            } => ("", operation, None, json::from_json(args, vm)?),
         };
         if let Some(adapter) = &self.adapter {
             let (handler, args) = adapter.bind(process, prefix, name, sender, fields, vm)?;
-            return Ok(BoundHandler { user_method: handler.clone(), handler, args: args.into() });
+            return Ok(BoundHandler {
+                user_method: handler.clone(),
+                handler,
+                args: args.into(),
+            });
         }
         let mut args = FuncArgs::from(Vec::from_iter(sender.map(PyObjectRef::from)));
         for (name, value) in fields.try_into_value::<PyDictRef>(vm)? {
             args.kwargs.insert(name.try_into_value(vm)?, value);
         }
         let handler = self.find_handler(process, prefix, name, vm)?;
-        Ok(BoundHandler { user_method: handler.clone(), handler, args })
+        Ok(BoundHandler {
+            user_method: handler.clone(),
+            handler,
+            args,
+        })
     }
 }
 
 /// `self.disk`, unless the program has made it a property or deleted it.
 pub(super) fn own_disk(process: &PyObject, vm: &VirtualMachine) -> Option<PyObjectRef> {
     let name = vm.ctx.intern_str("disk");
-    process.dict().filter(|_| !process.class().has_attr(name))?.get_item_opt(name, vm).ok()?
+    process
+        .dict()
+        .filter(|_| !process.class().has_attr(name))?
+        .get_item_opt(name, vm)
+        .ok()?
 }

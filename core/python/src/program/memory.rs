@@ -1,7 +1,9 @@
-//! Keeps the objects of each process alive between calls, so that an event costs only what it changes.
+//! Keeps the objects of each process alive between calls, so that an event costs only what it
+//! changes.
 //!
-//! The simulator may go back to any earlier memory, and the objects are then copied from its pickle. A run must not
-//! depend on when that happens, so objects are kept only while no code can tell them from a copy.
+//! The simulator may go back to any earlier memory, and the objects are then copied from its
+//! pickle. A run must not depend on when that happens, so objects are kept only while no code can
+//! tell them from a copy.
 
 use super::{Program, export};
 use crate::pickle::{Heap, Pickler, Root};
@@ -34,19 +36,33 @@ struct PickleRevision {
 /// A pickle that no heap belongs to.
 pub(super) fn fresh_pickle(bytes: Pickle) -> MemoryUpdate {
     let hash = xxh64(&bytes, 0);
-    MemoryUpdate { fingerprint: hash, revision: hash, is_patch: false, bytes }
+    MemoryUpdate {
+        fingerprint: hash,
+        revision: hash,
+        is_patch: false,
+        bytes,
+    }
 }
 
 impl LiveProcess {
     /// `earlier` is the same process before a handler.
-    pub(super) fn with_objects(earlier: Option<LiveProcess>, objects: ProcessObjects) -> LiveProcess {
+    pub(super) fn with_objects(
+        earlier: Option<LiveProcess>,
+        objects: ProcessObjects,
+    ) -> LiveProcess {
         match earlier {
             Some(earlier) => LiveProcess { objects, ..earlier },
-            None => LiveProcess { objects, heap: Heap::default(), fingerprint: 0, pickle: None },
+            None => LiveProcess {
+                objects,
+                heap: Heap::default(),
+                fingerprint: 0,
+                pickle: None,
+            },
         }
     }
 
-    /// Records the changes. `revision` is the pickle that the simulator has; without it, the result is not passed on.
+    /// Records the changes. `revision` is the pickle that the simulator has; without it, the result
+    /// is not passed on.
     pub(super) fn save(
         &mut self,
         disk: Option<PyObjectRef>,
@@ -56,19 +72,35 @@ impl LiveProcess {
         vm: &VirtualMachine,
     ) -> PyResult<MemoryUpdate> {
         let ProcessObjects { process, variables } = self.objects.clone();
-        let value = variables.map_or(process.clone(), |variables| vm.new_pyobj((process, variables)));
+        let value = variables.map_or(process.clone(), |variables| {
+            vm.new_pyobj((process, variables))
+        });
         let is_new = self.heap.is_empty();
         self.heap.set_root(Root::Value, Some(value), vm);
         self.heap.set_root(Root::Disk, disk, vm);
         let saved = self.heap.save(writes, pickler, vm)?;
         // Replacing a pickle when it has doubled keeps the cost for each event constant.
-        let is_short = |base: &PickleRevision| base.length + saved.patches.len() <= 2 * saved.complete_bytes();
-        let base = self.pickle.filter(|base| Some(base.revision) == revision).filter(is_short);
-        let bytes = if base.is_some() || is_new { saved.patches } else { self.heap.pickle() };
+        let is_short =
+            |base: &PickleRevision| base.length + saved.patches.len() <= 2 * saved.complete_bytes();
+        let base = self
+            .pickle
+            .filter(|base| Some(base.revision) == revision)
+            .filter(is_short);
+        let bytes = if base.is_some() || is_new {
+            saved.patches
+        } else {
+            self.heap.pickle()
+        };
         let extended = match base {
             Some(base) if bytes.is_empty() => base,
-            Some(base) => PickleRevision { revision: xxh64(&bytes, base.revision), length: base.length + bytes.len() },
-            None => PickleRevision { revision: xxh64(&bytes, 0), length: bytes.len() },
+            Some(base) => PickleRevision {
+                revision: xxh64(&bytes, base.revision),
+                length: base.length + bytes.len(),
+            },
+            None => PickleRevision {
+                revision: xxh64(&bytes, 0),
+                length: bytes.len(),
+            },
         };
         (self.fingerprint, self.pickle) = (saved.fingerprint, revision.map(|_| extended));
         Ok(MemoryUpdate {
@@ -96,9 +128,14 @@ impl Program {
         writes
     }
 
-    /// While code uses a process, it is not in the table. So a panic leaves no half-changed one behind.
+    /// While code uses a process, it is not in the table. So a panic leaves no half-changed one
+    /// behind.
     pub(super) fn take_live(&self, node: usize, fingerprint: u64) -> Option<LiveProcess> {
-        self.live.borrow_mut().get_mut(node)?.take().filter(|live| live.fingerprint == fingerprint)
+        self.live
+            .borrow_mut()
+            .get_mut(node)?
+            .take()
+            .filter(|live| live.fingerprint == fingerprint)
     }
 
     pub(super) fn keep_alive(&self, node: usize, live: LiveProcess) {
@@ -107,15 +144,28 @@ impl Program {
         }
     }
 
-    pub(super) fn load_process(&self, pickle: &[u8], vm: &VirtualMachine) -> PyResult<ProcessObjects> {
+    pub(super) fn load_process(
+        &self,
+        pickle: &[u8],
+        vm: &VirtualMachine,
+    ) -> PyResult<ProcessObjects> {
         if matches!(self.role, Role::Tests { .. }) {
-            return Ok(ProcessObjects { process: export::import(pickle, vm)?, variables: None });
+            return Ok(ProcessObjects {
+                process: export::import(pickle, vm)?,
+                variables: None,
+            });
         }
         let loaded = self.pickler.load(pickle, vm)?;
         if self.variables.is_none() {
-            return Ok(ProcessObjects { process: loaded, variables: None });
+            return Ok(ProcessObjects {
+                process: loaded,
+                variables: None,
+            });
         }
-        Ok(ProcessObjects { process: loaded.get_item(&0, vm)?, variables: Some(loaded.get_item(&1, vm)?) })
+        Ok(ProcessObjects {
+            process: loaded.get_item(&0, vm)?,
+            variables: Some(loaded.get_item(&1, vm)?),
+        })
     }
 
     pub(super) fn load_disk(&self, pickle: &[u8], vm: &VirtualMachine) -> PyResult {
@@ -126,14 +176,27 @@ impl Program {
         }
     }
 
-    /// Gives a process its class variables as attributes, and returns the names that it did not have.
-    pub(super) fn attach_variables(&self, objects: &ProcessObjects, vm: &VirtualMachine) -> PyResult<Vec<PyObjectRef>> {
-        let Some(variables) = &objects.variables else { return Ok(Vec::new()) };
-        self.call_method("attach", (objects.process.clone(), variables.clone()), vm)?.try_into_value(vm)
+    /// Gives a process its class variables as attributes, and returns the names that it did not
+    /// have.
+    pub(super) fn attach_variables(
+        &self,
+        objects: &ProcessObjects,
+        vm: &VirtualMachine,
+    ) -> PyResult<Vec<PyObjectRef>> {
+        let Some(variables) = &objects.variables else {
+            return Ok(Vec::new());
+        };
+        self.call_method("attach", (objects.process.clone(), variables.clone()), vm)?
+            .try_into_value(vm)
     }
 
     /// A copy of a process, or of its disk if it is down, for display.
-    pub(super) fn load_for_reading(&self, is_up: bool, pickle: &[u8], vm: &VirtualMachine) -> PyResult {
+    pub(super) fn load_for_reading(
+        &self,
+        is_up: bool,
+        pickle: &[u8],
+        vm: &VirtualMachine,
+    ) -> PyResult {
         if !is_up {
             return self.load_disk(pickle, vm);
         }

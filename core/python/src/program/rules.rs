@@ -25,23 +25,29 @@ impl Program {
         saved: &[SavedProcess],
         vm: &VirtualMachine,
     ) -> Option<Vec<RuleVerdict>> {
-        let rules = rules.iter().filter_map(|index| self.rules.get(*index as usize));
+        let rules = rules
+            .iter()
+            .filter_map(|index| self.rules.get(*index as usize));
         let verdicts = rules.map(|rule| self.check_rule(rule, saved, vm)).collect();
         api::end_call();
         verdicts
     }
 
-    fn check_rule(&self, rule: &Rule, saved: &[SavedProcess], vm: &VirtualMachine) -> Option<RuleVerdict> {
+    fn check_rule(
+        &self,
+        rule: &Rule,
+        saved: &[SavedProcess],
+        vm: &VirtualMachine,
+    ) -> Option<RuleVerdict> {
         let take = |(node, saved): (usize, &SavedProcess)| {
-            self.take_live(node, saved.memory.fingerprint).filter(|_| saved.is_up)
+            self.take_live(node, saved.memory.fingerprint)
+                .filter(|_| saved.is_up)
         };
         let live: Vec<Option<LiveProcess>> = saved.iter().enumerate().map(take).collect();
         let is_needed = |saved: &SavedProcess| saved.is_up || rule.takes_disks;
-        if saved
-            .iter()
-            .zip(&live)
-            .any(|(saved, live)| live.is_none() && is_needed(saved) && saved.memory.pickle.is_none())
-        {
+        if saved.iter().zip(&live).any(|(saved, live)| {
+            live.is_none() && is_needed(saved) && saved.memory.pickle.is_none()
+        }) {
             live.into_iter()
                 .enumerate()
                 .filter_map(|(node, live)| Some((node, live?)))
@@ -52,17 +58,30 @@ impl Program {
         limits::reset_usage();
         api::begin_rule();
         self.take_writes();
-        let result =
-            self.rule_arguments(rule, saved, live, &mut borrowed, vm).and_then(|args| self.evaluate(rule, args, vm));
+        let result = self
+            .rule_arguments(rule, saved, live, &mut borrowed, vm)
+            .and_then(|args| self.evaluate(rule, args, vm));
         if api::take_has_read_identity() && uses_live {
             return self.check_rule(rule, saved, vm);
         }
-        let line = if result.is_err() { first_line(&rule.function, vm) } else { None };
-        let verdict = catch_failure(result, line.unwrap_or(1), vm).unwrap_or_else(RuleVerdict::Failed);
+        let line = if result.is_err() {
+            first_line(&rule.function, vm)
+        } else {
+            None
+        };
+        let verdict =
+            catch_failure(result, line.unwrap_or(1), vm).unwrap_or_else(RuleVerdict::Failed);
         let writes = self.take_writes();
-        for BorrowedProcess { node, live, attached } in borrowed {
+        for BorrowedProcess {
+            node,
+            live,
+            attached,
+        } in borrowed
+        {
             if let Some(attributes) = live.objects.process.dict() {
-                attached.iter().for_each(|name| _ = attributes.del_item(&**name, vm));
+                attached
+                    .iter()
+                    .for_each(|name| _ = attributes.del_item(&**name, vm));
             }
             if live.is_saved(&writes, &self.pickler, vm) {
                 self.keep_alive(node, live);
@@ -81,7 +100,10 @@ impl Program {
         vm: &VirtualMachine,
     ) -> PyResult<Vec<PyDictRef>> {
         self.reset_globals(None, None, vm)?;
-        let (processes, disks) = (vm.ctx.new_dict(), rule.takes_disks.then(|| vm.ctx.new_dict()));
+        let (processes, disks) = (
+            vm.ctx.new_dict(),
+            rule.takes_disks.then(|| vm.ctx.new_dict()),
+        );
         for (node, ((name, saved), live)) in self.names.iter().zip(saved).zip(live).enumerate() {
             let pickle = saved.memory.pickle.as_deref().unwrap_or_default();
             if !saved.is_up {
@@ -90,11 +112,17 @@ impl Program {
                 }
                 continue;
             }
-            let objects =
-                live.as_ref().map_or_else(|| self.load_process(pickle, vm), |live| Ok(live.objects.clone()))?;
+            let objects = live.as_ref().map_or_else(
+                || self.load_process(pickle, vm),
+                |live| Ok(live.objects.clone()),
+            )?;
             let live = live.or_else(|| self.track(&objects, vm));
             let attached = self.attach_variables(&objects, vm)?;
-            borrowed.extend(live.map(|live| BorrowedProcess { node, live, attached }));
+            borrowed.extend(live.map(|live| BorrowedProcess {
+                node,
+                live,
+                attached,
+            }));
             if let Some(disks) = &disks {
                 disks.set_item(&**name, objects.process.get_attr("disk", vm)?, vm)?;
             }
@@ -107,28 +135,55 @@ impl Program {
     fn track(&self, objects: &ProcessObjects, vm: &VirtualMachine) -> Option<LiveProcess> {
         let can_keep = self.has_exact_copies && !matches!(self.role, Role::Tests { .. });
         let mut live = can_keep.then(|| LiveProcess::with_objects(None, objects.clone()))?;
-        live.save(own_disk(&objects.process, vm), None, &Writes::default(), &self.pickler, vm).ok().map(|_| live)
+        live.save(
+            own_disk(&objects.process, vm),
+            None,
+            &Writes::default(),
+            &self.pickler,
+            vm,
+        )
+        .ok()
+        .map(|_| live)
     }
 
-    fn evaluate(&self, rule: &Rule, args: Vec<PyDictRef>, vm: &VirtualMachine) -> PyResult<RuleVerdict> {
+    fn evaluate(
+        &self,
+        rule: &Rule,
+        args: Vec<PyDictRef>,
+        vm: &VirtualMachine,
+    ) -> PyResult<RuleVerdict> {
         let processes = args[0].clone();
-        let result = match rule.function.call(Vec::from_iter(args.into_iter().map(PyObjectRef::from)), vm) {
+        let result = match rule
+            .function
+            .call(Vec::from_iter(args.into_iter().map(PyObjectRef::from)), vm)
+        {
             Ok(result) => result,
             Err(error) => {
-                match self.call_method("missing_process", (error.clone(), processes), vm)?.try_into_value(vm)? {
+                match self
+                    .call_method("missing_process", (error.clone(), processes), vm)?
+                    .try_into_value(vm)?
+                {
                     Some(name) => return Ok(RuleVerdict::Skipped(name)),
                     None => self.call_method("rule_raised", (error,), vm)?,
                 }
             }
         };
-        // These are true whatever they contain, as in `return False, "why"` or a generator without `all`.
-        if [vm.ctx.types.tuple_type, vm.ctx.types.generator_type].iter().any(|class| result.class().is(*class)) {
+        // These are true whatever they contain, as in `return False, "why"` or a generator without
+        // `all`.
+        if [vm.ctx.types.tuple_type, vm.ctx.types.generator_type]
+            .iter()
+            .any(|class| result.class().is(*class))
+        {
             let class = result.class().name();
-            return Err(vm.new_type_error(format!("a rule returns True, False or a sentence, not a {class}")));
+            return Err(vm.new_type_error(format!(
+                "a rule returns True, False or a sentence, not a {class}"
+            )));
         }
         Ok(match result.downcast_ref::<PyStr>() {
             Some(sentence) if sentence.is_empty() => RuleVerdict::Holds,
-            Some(sentence) => RuleVerdict::Violated(Some(json::one_line(&sentence.to_string_lossy()))),
+            Some(sentence) => {
+                RuleVerdict::Violated(Some(json::one_line(&sentence.to_string_lossy())))
+            }
             None if vm.is_none(&result) || result.clone().is_true(vm)? => RuleVerdict::Holds,
             None => RuleVerdict::Violated(None),
         })

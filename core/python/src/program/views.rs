@@ -1,4 +1,5 @@
-//! Evaluates a program's views. They get copies of the processes, so whatever they change is discarded.
+//! Evaluates a program's views. They get copies of the processes, so whatever they change is
+//! discarded.
 
 use super::{Program, catch_failure};
 use crate::{api, json, limits};
@@ -15,7 +16,10 @@ impl Program {
         messages: &str,
         vm: &VirtualMachine,
     ) -> Option<Result<String, Failure>> {
-        let pickles = saved.iter().map(|saved| saved.memory.pickle.as_ref()).collect::<Option<Vec<_>>>()?;
+        let pickles = saved
+            .iter()
+            .map(|saved| saved.memory.pickle.as_ref())
+            .collect::<Option<Vec<_>>>()?;
         let content = |view: &PyObject| {
             self.reset_globals(None, None, vm)?;
             let (processes, disks) = (vm.ctx.new_dict(), vm.ctx.new_dict());
@@ -28,7 +32,14 @@ impl Program {
                     disks.set_item(&**name, copy, vm)?;
                 }
             }
-            json::to_json(&*vm.call_method(view, "content", (processes, disks, json::from_json(messages, vm)?))?, vm)
+            json::to_json(
+                &*vm.call_method(
+                    view,
+                    "content",
+                    (processes, disks, json::from_json(messages, vm)?),
+                )?,
+                vm,
+            )
         };
         Some(self.with_view(environment, view, content, vm))
     }
@@ -44,7 +55,12 @@ impl Program {
         let pickle = memory.pickle.as_ref()?;
         let is_past = |view: &PyObject| {
             self.reset_globals(Some(node.into()), None, vm)?;
-            vm.call_method(view, "is_past_cut", (self.load_for_reading(true, pickle, vm)?,))?.is_true(vm)
+            vm.call_method(
+                view,
+                "is_past_cut",
+                (self.load_for_reading(true, pickle, vm)?,),
+            )?
+            .is_true(vm)
         };
         Some(self.with_view(environment, view, is_past, vm))
     }

@@ -28,12 +28,13 @@ fn meter(freed: usize, allocated: usize) {
     }
 }
 
-/// The system's allocator. It stops a call before the allocation that would exceed the limit, since Rust aborts if an
-/// allocation fails.
+/// The system's allocator. It stops a call before the allocation that would exceed the limit, since
+/// Rust aborts if an allocation fails.
 #[derive(Debug)]
 pub struct MeteredAllocator;
 
-// SAFETY: every method passes its arguments on to the system allocator unchanged, and stop handlers do not unwind.
+// SAFETY: every method passes its arguments on to the system allocator unchanged, and stop handlers
+// do not unwind.
 unsafe impl GlobalAlloc for MeteredAllocator {
     #[inline]
     unsafe fn alloc(&self, layout: Layout) -> *mut u8 {

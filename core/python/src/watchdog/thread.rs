@@ -18,7 +18,8 @@ fn poll_forever() {
     loop {
         let before = ProcessTime::now();
         std::thread::sleep(POLL_INTERVAL);
-        // Processor time does not grow on a busy machine. The minimum keeps it from growing with the number of threads.
+        // Processor time does not grow on a busy machine. The minimum keeps it from growing with
+        // the number of threads.
         let elapsed_ms = before.elapsed().min(POLL_INTERVAL).as_millis() as u64;
         let threads = THREADS.lock().unwrap_or_else(PoisonError::into_inner);
         timers.resize(threads.len(), CallTimer::default());

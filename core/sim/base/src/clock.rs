@@ -28,11 +28,15 @@ impl Relation {
     }
 }
 
-/// Compares two clocks of the same processes, component by component. Missing components count as zero.
+/// Compares two clocks of the same processes, component by component. Missing components count as
+/// zero.
 pub fn compare(a: &[u32], b: &[u32]) -> Relation {
     let (mut less, mut greater) = (false, false);
     for i in 0..a.len().max(b.len()) {
-        let (x, y) = (a.get(i).copied().unwrap_or(0), b.get(i).copied().unwrap_or(0));
+        let (x, y) = (
+            a.get(i).copied().unwrap_or(0),
+            b.get(i).copied().unwrap_or(0),
+        );
         less |= x < y;
         greater |= x > y;
     }
@@ -60,5 +64,9 @@ pub fn format_vector(clock: &[u32]) -> String {
 
 /// Like [`format_vector`], but formats a scalar clock (one component) as a plain number.
 pub fn format_compact(clock: &[u32]) -> String {
-    if let [number] = clock { number.to_string() } else { format_vector(clock) }
+    if let [number] = clock {
+        number.to_string()
+    } else {
+        format_vector(clock)
+    }
 }

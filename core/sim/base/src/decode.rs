@@ -1,4 +1,5 @@
-//! Turns the bytes of a file into text. The page and the command line read every input through this module.
+//! Turns the bytes of a file into text. The page and the command line read every input through this
+//! module.
 
 mod binary;
 mod encoding;
@@ -12,8 +13,8 @@ use std::io::Write;
 
 /// The largest text that is held in memory, in bytes after decompression.
 pub const BYTES_MAX: usize = 256 << 20;
-/// Deflate expands data at most about a thousandfold, so slices of this size overshoot the limit by only a few
-/// megabytes.
+/// Deflate expands data at most about a thousandfold, so slices of this size overshoot the limit by
+/// only a few megabytes.
 const SLICE_BYTES: usize = 4_096;
 const GZIP_MAGIC: [u8; 2] = [0x1f, 0x8b];
 
@@ -29,13 +30,19 @@ pub struct DecodedText {
 pub fn decode(bytes: &[u8]) -> Result<DecodedText, String> {
     let (mut decoder, mut text) = (Decoder::default(), String::new());
     decoder.push(bytes, true, &mut text)?;
-    Ok(DecodedText { text, notes: decoder.notes() })
+    Ok(DecodedText {
+        text,
+        notes: decoder.notes(),
+    })
 }
 
 /// Checks a file's size against [`BYTES_MAX`], so that a caller can refuse it without reading it.
 pub fn check_size(bytes: u64) -> Result<(), String> {
     if bytes > BYTES_MAX as u64 {
-        return Err(format!("this file is too large: the limit is {} MiB of uncompressed text", BYTES_MAX >> 20));
+        return Err(format!(
+            "this file is too large: the limit is {} MiB of uncompressed text",
+            BYTES_MAX >> 20
+        ));
     }
     Ok(())
 }
@@ -60,7 +67,8 @@ enum Compression {
     Gzip(Box<MultiGzDecoder<Vec<u8>>>),
 }
 
-// `Decoder` was released as unwind safe. With the zlib-rs backend, which calamine enables, that is no longer inferred.
+// `Decoder` was released as unwind safe. With the zlib-rs backend, which calamine enables, that is
+// no longer inferred.
 impl std::panic::UnwindSafe for Compression {}
 
 impl Default for Compression {
@@ -70,8 +78,8 @@ impl Default for Compression {
 }
 
 impl Decoder {
-    /// Appends the text of the next piece to `out`. A caller that empties `out` between pieces can read a file of any
-    /// size.
+    /// Appends the text of the next piece to `out`. A caller that empties `out` between pieces can
+    /// read a file of any size.
     ///
     /// # Errors
     /// If the file is not text, is damaged, or makes `out` longer than [`BYTES_MAX`].
@@ -114,8 +122,11 @@ impl Decoder {
             }
             Compression::None => self.transcoder.push(slice, false, out),
             Compression::Gzip(gzip) => {
-                gzip.write_all(slice).and_then(|()| gzip.flush()).map_err(gzip_error)?;
-                self.transcoder.push(&std::mem::take(gzip.get_mut()), false, out)
+                gzip.write_all(slice)
+                    .and_then(|()| gzip.flush())
+                    .map_err(gzip_error)?;
+                self.transcoder
+                    .push(&std::mem::take(gzip.get_mut()), false, out)
             }
         }
     }

@@ -5,11 +5,14 @@ pub fn quoted(text: &str) -> String {
     format!("\"{text}\"")
 }
 
-/// Truncates text for display, adding … if it was longer. Control characters, including newlines, become spaces.
+/// Truncates text for display, adding … if it was longer. Control characters, including newlines,
+/// become spaces.
 pub fn shorten(text: &str, chars_max: usize) -> String {
     let end = text.char_indices().nth(chars_max).map(|(end, _)| end);
-    let mut short: String =
-        text[..end.unwrap_or(text.len())].chars().map(|c| if c.is_control() { ' ' } else { c }).collect();
+    let mut short: String = text[..end.unwrap_or(text.len())]
+        .chars()
+        .map(|c| if c.is_control() { ' ' } else { c })
+        .collect();
     if end.is_some() {
         short.push('…');
     }
@@ -24,7 +27,12 @@ pub fn identifier_to_words(identifier: &str) -> String {
 /// The text with its first letter in upper case.
 pub fn capitalised(text: &str) -> String {
     let mut chars = text.chars();
-    chars.next().into_iter().flat_map(char::to_uppercase).chain(chars).collect()
+    chars
+        .next()
+        .into_iter()
+        .flat_map(char::to_uppercase)
+        .chain(chars)
+        .collect()
 }
 
 /// Formats a number with thousands separators.
@@ -43,21 +51,32 @@ pub fn with_thousands(number: u64) -> String {
 /// A count with its noun: "1 process", "1,200 processes".
 pub fn pluralize(count: impl Into<u64>, singular: &str, plural: &str) -> String {
     let count: u64 = count.into();
-    format!("{} {}", with_thousands(count), if count == 1 { singular } else { plural })
+    format!(
+        "{} {}",
+        with_thousands(count),
+        if count == 1 { singular } else { plural }
+    )
 }
 
-/// If all of `text` matches the template `from`, fills the template `to` with what each `{}` matched. There, `{-}`
-/// drops its value.
+/// If all of `text` matches the template `from`, fills the template `to` with what each `{}`
+/// matched. There, `{-}` drops its value.
 pub fn rewrite_by_template(text: &str, from: &str, to: &str) -> Option<String> {
     let to = to.replace("{-}", "{}\0");
     let (mut from, mut to) = (from.split("{}").peekable(), to.split("{}"));
     let mut rest = text.strip_prefix(from.next()?)?;
     let mut result = to.next()?.to_string();
     while let Some(literal) = from.next() {
-        let (value, after) =
-            if from.peek().is_some() { rest.split_once(literal)? } else { (rest.strip_suffix(literal)?, "") };
+        let (value, after) = if from.peek().is_some() {
+            rest.split_once(literal)?
+        } else {
+            (rest.strip_suffix(literal)?, "")
+        };
         let literal = to.next()?;
-        result.extend(literal.strip_prefix('\0').map_or([value, literal], |literal| ["", literal]));
+        result.extend(
+            literal
+                .strip_prefix('\0')
+                .map_or([value, literal], |literal| ["", literal]),
+        );
         rest = after;
     }
     rest.is_empty().then_some(result)

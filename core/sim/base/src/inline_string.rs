@@ -38,7 +38,8 @@ impl InlineString {
     }
 
     pub fn as_str(&self) -> &str {
-        str::from_utf8(&self.bytes[..usize::from(self.len)]).expect("an inline string ends on a character boundary")
+        str::from_utf8(&self.bytes[..usize::from(self.len)])
+            .expect("an inline string ends on a character boundary")
     }
 
     pub const fn is_empty(&self) -> bool {
@@ -47,7 +48,10 @@ impl InlineString {
 
     /// Appends a character if at least `reserved_bytes` bytes remain after it.
     fn try_push(&mut self, character: char, reserved_bytes: usize) -> bool {
-        let (from, to) = (usize::from(self.len), usize::from(self.len) + character.len_utf8());
+        let (from, to) = (
+            usize::from(self.len),
+            usize::from(self.len) + character.len_utf8(),
+        );
         if to + reserved_bytes > BYTES_MAX {
             return false;
         }

@@ -1,9 +1,9 @@
 //! Strict reading and canonical writing of JSON.
 //!
-//! Reading goes through `serde_json`'s raw values, one level at a time: every value knows its path, an
-//! unknown or repeated key is an error, numbers are read from their decimal text (no float ever), and a
-//! payload keeps its source text. Writing is a thin builder, because a trace must come out byte for byte
-//! the same everywhere.
+//! Reading goes through `serde_json`'s raw values, one level at a time: every value knows its path,
+//! an unknown or repeated key is an error, numbers are read from their decimal text (no float
+//! ever), and a payload keeps its source text. Writing is a thin builder, because a trace must come
+//! out byte for byte the same everywhere.
 
 mod humanize;
 mod repair;
@@ -37,7 +37,10 @@ pub struct InputError {
 
 impl InputError {
     pub fn new(path: impl Into<String>, message: impl Into<String>) -> InputError {
-        InputError { path: path.into(), what: message.into() }
+        InputError {
+            path: path.into(),
+            what: message.into(),
+        }
     }
 }
 
@@ -95,7 +98,10 @@ impl<'de: 'a, 'a> Deserialize<'de> for RawFields<'a> {
                 let mut pairs: Vec<(String, &'de RawValue)> = Vec::new();
                 while let Some((key, value)) = map.next_entry::<String, &'de RawValue>()? {
                     if pairs.iter().any(|(k, _)| *k == key) {
-                        return Err(de::Error::custom(format!("the key {} appears twice", quote(&key))));
+                        return Err(de::Error::custom(format!(
+                            "the key {} appears twice",
+                            quote(&key)
+                        )));
                     }
                     pairs.push((key, value));
                 }
@@ -133,7 +139,10 @@ impl<'a> JsonValue<'a> {
     pub fn parse(text: &'a str) -> Result<JsonValue<'a>, InputError> {
         let text = text.strip_prefix('\u{feff}').unwrap_or(text);
         match serde_json::from_str::<&RawValue>(text) {
-            Ok(raw) => Ok(JsonValue { path: "$".into(), raw: raw.get() }),
+            Ok(raw) => Ok(JsonValue {
+                path: "$".into(),
+                raw: raw.get(),
+            }),
             Err(e) => Err(InputError::new("$", format!("this is not valid JSON: {e}"))),
         }
     }
@@ -144,7 +153,10 @@ impl<'a> JsonValue<'a> {
 
     /// The same value under another path.
     pub fn with_path(self, path: String) -> JsonValue<'a> {
-        JsonValue { path, raw: self.raw }
+        JsonValue {
+            path,
+            raw: self.raw,
+        }
     }
 
     pub fn error<T>(&self, message: impl Into<String>) -> Result<T, InputError> {
@@ -180,10 +192,17 @@ impl<'a> JsonValue<'a> {
             Ok(pairs) => {
                 let path = self.path.clone();
                 let fields = pairs.0.into_iter().map(|(key, raw)| {
-                    let doc = JsonValue { path: format!("{path}.{key}"), raw: raw.get() };
+                    let doc = JsonValue {
+                        path: format!("{path}.{key}"),
+                        raw: raw.get(),
+                    };
                     Some((key, doc))
                 });
-                Ok(ObjectReader { fields: fields.collect(), requested_keys: Vec::new(), path })
+                Ok(ObjectReader {
+                    fields: fields.collect(),
+                    requested_keys: Vec::new(),
+                    path,
+                })
             }
             Err(e) => self.error(message_without_position(&e)),
         }
@@ -196,8 +215,10 @@ impl<'a> JsonValue<'a> {
         }
         match serde_json::from_str::<RawItems<'a>>(self.raw) {
             Ok(items) => {
-                let doc =
-                    |(i, raw): (usize, &'a RawValue)| JsonValue { path: format!("{}[{i}]", self.path), raw: raw.get() };
+                let doc = |(i, raw): (usize, &'a RawValue)| JsonValue {
+                    path: format!("{}[{i}]", self.path),
+                    raw: raw.get(),
+                };
                 Ok(items.0.into_iter().enumerate().map(doc).collect())
             }
             Err(e) => self.error(message_without_position(&e)),
@@ -224,14 +245,17 @@ impl<'a> JsonValue<'a> {
     /// Reads an integer in `min..=max`.
     pub fn int(&self, min: u64, max: u64) -> Result<u64, InputError> {
         match self.scaled(0) {
-            Some(ScaledNumber::Integer(n)) if (i128::from(min)..=i128::from(max)).contains(&n) => Ok(n as u64),
+            Some(ScaledNumber::Integer(n)) if (i128::from(min)..=i128::from(max)).contains(&n) => {
+                Ok(n as u64)
+            }
             _ => self.type_error(&format!("a whole number from {min} to {max}")),
         }
     }
 
     /// Reads milliseconds with at most three decimals and returns µs in `min_us..=max_us`.
     ///
-    /// Rounding errors of up to 0.001 µs are tolerated, because programs write `0.35000000000000003` for 0.35.
+    /// Rounding errors of up to 0.001 µs are tolerated, because programs write
+    /// `0.35000000000000003` for 0.35.
     pub fn millis(&self, min_us: u64, max_us: u64) -> Result<u64, InputError> {
         let range = || format!("from {} to {}", millis_text(min_us), millis_text(max_us));
         let scaled = match self.scaled(3) {
@@ -239,8 +263,14 @@ impl<'a> JsonValue<'a> {
             other => other,
         };
         match scaled {
-            Some(ScaledNumber::Integer(n)) if (i128::from(min_us)..=i128::from(max_us)).contains(&n) => Ok(n as u64),
-            Some(ScaledNumber::Fractional) => self.type_error("milliseconds with at most three decimal places"),
+            Some(ScaledNumber::Integer(n))
+                if (i128::from(min_us)..=i128::from(max_us)).contains(&n) =>
+            {
+                Ok(n as u64)
+            }
+            Some(ScaledNumber::Fractional) => {
+                self.type_error("milliseconds with at most three decimal places")
+            }
             Some(_) => self.type_error(&format!("milliseconds {}", range())),
             None => self.type_error(&format!("a number of milliseconds {}", range())),
         }
@@ -267,10 +297,15 @@ impl<'a> JsonValue<'a> {
     pub fn payload(&self) -> Result<Payload, InputError> {
         let (text, depth) = minify(self.raw);
         if depth > PAYLOAD_DEPTH_MAX {
-            return self.error(format!("this value is nested {depth} levels deep; the limit is {PAYLOAD_DEPTH_MAX}"));
+            return self.error(format!(
+                "this value is nested {depth} levels deep; the limit is {PAYLOAD_DEPTH_MAX}"
+            ));
         }
         if text.len() > PAYLOAD_BYTES_MAX {
-            return self.error(format!("this value is {} bytes long; the limit is {PAYLOAD_BYTES_MAX}", text.len()));
+            return self.error(format!(
+                "this value is {} bytes long; the limit is {PAYLOAD_BYTES_MAX}",
+                text.len()
+            ));
         }
         Ok(Payload(text.into()))
     }
@@ -278,7 +313,11 @@ impl<'a> JsonValue<'a> {
     /// The exact value times 10^`places`; `None` if it is not a number.
     fn scaled(&self, places: i64) -> Option<ScaledNumber> {
         let (digits, exponent) = split_decimal(self.raw)?;
-        Some(apply_exponent(digits, exponent.saturating_add(places), false))
+        Some(apply_exponent(
+            digits,
+            exponent.saturating_add(places),
+            false,
+        ))
     }
 
     /// The value times 10^`places`, rounded if it is within 0.001 of an integer.
@@ -297,7 +336,11 @@ impl<'a> JsonValue<'a> {
 
     fn scaled_truncated(&self, places: i64) -> Option<ScaledNumber> {
         let (digits, exponent) = split_decimal(self.raw)?;
-        Some(apply_exponent(digits, exponent.saturating_add(places), true))
+        Some(apply_exponent(
+            digits,
+            exponent.saturating_add(places),
+            true,
+        ))
     }
 }
 
@@ -314,7 +357,14 @@ fn split_decimal(raw: &str) -> Option<(String, i64)> {
         return None;
     }
     let (mantissa, exponent) = match raw.split_once(['e', 'E']) {
-        Some((m, e)) => (m, e.parse::<i64>().unwrap_or(if e.starts_with('-') { i64::MIN / 4 } else { i64::MAX / 4 })),
+        Some((m, e)) => (
+            m,
+            e.parse::<i64>().unwrap_or(if e.starts_with('-') {
+                i64::MIN / 4
+            } else {
+                i64::MAX / 4
+            }),
+        ),
         None => (raw, 0),
     };
     let (negative, mantissa) = match mantissa.strip_prefix('-') {
@@ -330,7 +380,14 @@ fn split_decimal(raw: &str) -> Option<(String, i64)> {
     if trimmed.is_empty() {
         return Some(("0".into(), 0));
     }
-    Some((if negative { format!("-{trimmed}") } else { trimmed.into() }, exponent))
+    Some((
+        if negative {
+            format!("-{trimmed}")
+        } else {
+            trimmed.into()
+        },
+        exponent,
+    ))
 }
 
 fn apply_exponent(digits: String, exponent: i64, truncate: bool) -> ScaledNumber {
@@ -342,7 +399,9 @@ fn apply_exponent(digits: String, exponent: i64, truncate: bool) -> ScaledNumber
             return ScaledNumber::Overflow;
         }
         let zeros = "0".repeat(exponent as usize);
-        return format!("{digits}{zeros}").parse().map_or(ScaledNumber::Overflow, ScaledNumber::Integer);
+        return format!("{digits}{zeros}")
+            .parse()
+            .map_or(ScaledNumber::Overflow, ScaledNumber::Integer);
     }
     if !truncate {
         return ScaledNumber::Fractional;
@@ -351,7 +410,9 @@ fn apply_exponent(digits: String, exponent: i64, truncate: bool) -> ScaledNumber
     if keep <= i64::from(digits.starts_with('-')) {
         return ScaledNumber::Integer(if digits.starts_with('-') { -1 } else { 0 });
     }
-    digits[..keep as usize].parse().map_or(ScaledNumber::Overflow, ScaledNumber::Integer)
+    digits[..keep as usize]
+        .parse()
+        .map_or(ScaledNumber::Overflow, ScaledNumber::Integer)
 }
 
 fn message_without_position(e: &serde_json::Error) -> String {
@@ -400,19 +461,28 @@ impl<'a> ObjectReader<'a> {
 
     /// The keys that have not been taken, in order.
     pub fn keys(&self) -> Vec<String> {
-        self.fields.iter().flatten().map(|(k, _)| k.clone()).collect()
+        self.fields
+            .iter()
+            .flatten()
+            .map(|(k, _)| k.clone())
+            .collect()
     }
 
     /// Removes and returns an optional field.
     pub fn take(&mut self, key: &str) -> Option<JsonValue<'a>> {
         self.requested_keys.push(key.to_string());
-        let slot = self.fields.iter_mut().find(|f| f.as_ref().is_some_and(|(k, _)| k == key))?;
+        let slot = self
+            .fields
+            .iter_mut()
+            .find(|f| f.as_ref().is_some_and(|(k, _)| k == key))?;
         slot.take().map(|(_, doc)| doc)
     }
 
     /// Removes and returns a required field.
     pub fn need(&mut self, key: &str) -> Result<JsonValue<'a>, InputError> {
-        self.take(key).ok_or_else(|| InputError::new(self.path.clone(), format!("the key \"{key}\" is missing")))
+        self.take(key).ok_or_else(|| {
+            InputError::new(self.path.clone(), format!("the key \"{key}\" is missing"))
+        })
     }
 
     /// Fails if any key has not been taken.

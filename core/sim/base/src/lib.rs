@@ -9,7 +9,13 @@
 //! - [`table`]: text tables and CSV
 //! - [`decode`]: decoding files to text
 //! - [`ids`]: numeric ids
-#![cfg_attr(not(test), deny(clippy::float_arithmetic, reason = "results must be the same on every platform"))]
+#![cfg_attr(
+    not(test),
+    deny(
+        clippy::float_arithmetic,
+        reason = "results must be the same on every platform"
+    )
+)]
 
 pub mod clock;
 mod compat;

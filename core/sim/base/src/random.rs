@@ -1,11 +1,11 @@
 //! Randomness as a pure function of seed, purpose and counter.
 //!
-//! There is no hidden generator state: the delay of the fifth message from A to B depends only on the seed, on "delay
-//! of link A→B" and on "fifth". Two runs that differ in one action therefore draw the same numbers wherever they still
-//! do the same thing, and can be compared.
+//! There is no hidden generator state: the delay of the fifth message from A to B depends only on
+//! the seed, on "delay of link A→B" and on "fifth". Two runs that differ in one action therefore
+//! draw the same numbers wherever they still do the same thing, and can be compared.
 //!
-//! The mixing step is the finaliser of SplitMix64 (Steele, Lea, Flood, "Fast splittable pseudorandom number
-//! generators", OOPSLA 2014), applied once for each word of the key.
+//! The mixing step is the finaliser of SplitMix64 (Steele, Lea, Flood, "Fast splittable
+//! pseudorandom number generators", OOPSLA 2014), applied once for each word of the key.
 
 /// What a number is drawn for. The discriminant is part of every recorded run: never renumber.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -51,13 +51,17 @@ pub const fn random_u64(seed: u64, purpose: Purpose, key_a: u32, key_b: u32, cou
     splitmix64(splitmix64(splitmix64(seed ^ (purpose as u64).rotate_left(56)) ^ key) ^ count)
 }
 
-/// Maps 64 uniform bits onto `min..=max` (Lemire's multiply-shift; the bias is below 2⁻⁶⁴ of the range).
+/// Maps 64 uniform bits onto `min..=max` (Lemire's multiply-shift; the bias is below 2⁻⁶⁴ of the
+/// range).
 ///
 /// # Panics
 /// When `min > max`.
 #[inline]
 pub fn in_range(bits: u64, min: u64, max: u64) -> u64 {
-    assert!(min <= max, "cannot draw a number from the empty range {min}..={max}");
+    assert!(
+        min <= max,
+        "cannot draw a number from the empty range {min}..={max}"
+    );
     let width = u128::from(max - min) + 1;
     min + ((u128::from(bits) * width) >> 64) as u64
 }
@@ -69,8 +73,8 @@ pub fn chance(bits: u64, parts_per_million: u32) -> bool {
 
 /// An exponentially distributed integer, from 64 uniform bits. At most about 44 times the mean.
 ///
-/// −ln(u) is computed in integer arithmetic (the binary logarithm bit by bit, by repeated squaring), so the result is
-/// the same on every platform.
+/// −ln(u) is computed in integer arithmetic (the binary logarithm bit by bit, by repeated
+/// squaring), so the result is the same on every platform.
 pub fn exponential(bits: u64, mean: u64) -> u64 {
     // u = (bits | 1) / 2^64 in (0, 1]; log2(u) = e − 64 + log2(m), with m in [1, 2).
     let u = bits | 1;
@@ -105,7 +109,11 @@ impl Rng {
     /// A uniform number in `min..=max`.
     pub fn range(&mut self, min: u64, max: u64) -> u64 {
         self.draws += 1;
-        in_range(random_u64(self.seed, Purpose::Explore, 1, 0, self.draws), min, max)
+        in_range(
+            random_u64(self.seed, Purpose::Explore, 1, 0, self.draws),
+            min,
+            max,
+        )
     }
 
     /// True with a probability of `percent` %.

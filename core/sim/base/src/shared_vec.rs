@@ -1,13 +1,13 @@
 //! An append-only list whose clones share their common prefix.
 //!
-//! A branch of a run shares everything up to the fork, at the cost of one pointer per full block. Snapshots store
-//! positions in the run's logs instead of their contents.
+//! A branch of a run shares everything up to the fork, at the cost of one pointer per full block.
+//! Snapshots store positions in the run's logs instead of their contents.
 
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-/// Block size of logs that are cloned with every snapshot. A clone copies the last block; with 2,048 items that took a
-/// quarter of a long run's time.
+/// Block size of logs that are cloned with every snapshot. A clone copies the last block; with
+/// 2,048 items that took a quarter of a long run's time.
 const SMALL_BLOCK_LEN: usize = 256;
 /// Block size of logs that are cloned only when a run branches.
 const LARGE_BLOCK_LEN: usize = 2048;
@@ -22,13 +22,19 @@ pub struct SharedVec<T, const BLOCK: usize = SMALL_BLOCK_LEN> {
     tail: Vec<T>,
     /// Number of leading blocks that were discarded and are now empty.
     discarded_blocks: usize,
-    /// Items kept from discarded blocks, sorted by position. A map per item type would bloat the binary.
+    /// Items kept from discarded blocks, sorted by position. A map per item type would bloat the
+    /// binary.
     retained: Vec<(usize, T)>,
 }
 
 impl<T, const BLOCK: usize> Default for SharedVec<T, BLOCK> {
     fn default() -> Self {
-        SharedVec { full_blocks: Vec::new(), tail: Vec::new(), discarded_blocks: 0, retained: Vec::new() }
+        SharedVec {
+            full_blocks: Vec::new(),
+            tail: Vec::new(),
+            discarded_blocks: 0,
+            retained: Vec::new(),
+        }
     }
 }
 
@@ -95,8 +101,13 @@ impl<T: Clone, const BLOCK: usize> SharedVec<T, BLOCK> {
     /// Up to `len` items from `start`, stopping at the end of the block.
     pub fn slice_in_block(&self, start: usize, len: usize) -> &[T] {
         let (block, offset) = (start / BLOCK, start % BLOCK);
-        let items = self.full_blocks.get(block).map_or(self.tail.as_slice(), |b| b.as_slice());
-        items.get(offset..items.len().min(offset + len)).unwrap_or_default()
+        let items = self
+            .full_blocks
+            .get(block)
+            .map_or(self.tail.as_slice(), |b| b.as_slice());
+        items
+            .get(offset..items.len().min(offset + len))
+            .unwrap_or_default()
     }
 
     /// The item at `position`. Panics if it is out of bounds or was discarded.
@@ -104,7 +115,9 @@ impl<T: Clone, const BLOCK: usize> SharedVec<T, BLOCK> {
     pub fn at(&self, position: usize) -> &T {
         let block = position / BLOCK;
         if block < self.full_blocks.len() {
-            self.full_blocks[block].get(position % BLOCK).unwrap_or_else(|| self.retained_item(position))
+            self.full_blocks[block]
+                .get(position % BLOCK)
+                .unwrap_or_else(|| self.retained_item(position))
         } else {
             &self.tail[position - self.full_blocks.len() * BLOCK]
         }
@@ -112,8 +125,13 @@ impl<T: Clone, const BLOCK: usize> SharedVec<T, BLOCK> {
 
     #[cold]
     fn retained_item(&self, position: usize) -> &T {
-        let index = self.retained.binary_search_by_key(&position, |(position, _)| *position);
-        index.map_or_else(|_| panic!("item {position} is needed but was discarded"), |index| &self.retained[index].1)
+        let index = self
+            .retained
+            .binary_search_by_key(&position, |(position, _)| *position);
+        index.map_or_else(
+            |_| panic!("item {position} is needed but was discarded"),
+            |index| &self.retained[index].1,
+        )
     }
 
     pub fn get(&self, position: usize) -> Option<&T> {
@@ -125,12 +143,14 @@ impl<T: Clone, const BLOCK: usize> SharedVec<T, BLOCK> {
         self.discarded_blocks * BLOCK
     }
 
-    /// Discards the full blocks before `before`, except for the items in `retain`. Items kept by an earlier call are
-    /// dropped unless they are listed again.
+    /// Discards the full blocks before `before`, except for the items in `retain`. Items kept by an
+    /// earlier call are dropped unless they are listed again.
     pub fn discard_before(&mut self, before: usize, retain: &BTreeSet<usize>) {
         let blocks = (before / BLOCK).clamp(self.discarded_blocks, self.full_blocks.len());
-        self.retained =
-            retain.range(..blocks * BLOCK).map(|position| (*position, self.at(*position).clone())).collect();
+        self.retained = retain
+            .range(..blocks * BLOCK)
+            .map(|position| (*position, self.at(*position).clone()))
+            .collect();
         self.full_blocks[self.discarded_blocks..blocks].fill(Rc::default());
         self.discarded_blocks = blocks;
     }
@@ -159,7 +179,11 @@ impl<T: Clone, const BLOCK: usize> SharedVec<T, BLOCK> {
         let (mut low, mut high) = (self.first_position(), self.len());
         while low < high {
             let middle = low + (high - low) / 2;
-            if predicate(self.at(middle)) { low = middle + 1 } else { high = middle }
+            if predicate(self.at(middle)) {
+                low = middle + 1
+            } else {
+                high = middle
+            }
         }
         low
     }

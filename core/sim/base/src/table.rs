@@ -25,17 +25,26 @@ impl TextTable {
     }
 }
 
-/// A CSV file. Excel reads UTF-8 only after a byte order mark; plain ASCII gets none, since the mark confuses simple
-/// scripts.
+/// A CSV file. Excel reads UTF-8 only after a byte order mark; plain ASCII gets none, since the
+/// mark confuses simple scripts.
 pub fn csv(rows: impl Iterator<Item = impl AsRef<[String]>>) -> String {
     let text: String = rows.map(|cells| csv_line(cells.as_ref())).collect();
-    if text.is_ascii() { text } else { format!("\u{feff}{text}") }
+    if text.is_ascii() {
+        text
+    } else {
+        format!("\u{feff}{text}")
+    }
 }
 
-/// A line of CSV (RFC 4180, with a plain line end). An apostrophe keeps a spreadsheet from running a cell as a formula.
+/// A line of CSV (RFC 4180, with a plain line end). An apostrophe keeps a spreadsheet from running
+/// a cell as a formula.
 pub fn csv_line(cells: &[String]) -> String {
     let escape_cell = |(column, text): (usize, &String)| {
-        let text = if column == 0 { text.clone() } else { escape_inner_formulas(text) };
+        let text = if column == 0 {
+            text.clone()
+        } else {
+            escape_inner_formulas(text)
+        };
         let text = if text.starts_with(FORMULA_PREFIXES) || text.starts_with(['\t', '\r']) {
             format!("'{text}")
         } else {
@@ -47,11 +56,18 @@ pub fn csv_line(cells: &[String]) -> String {
             text
         }
     };
-    cells.iter().enumerate().map(escape_cell).collect::<Vec<_>>().join(",") + "\n"
+    cells
+        .iter()
+        .enumerate()
+        .map(escape_cell)
+        .collect::<Vec<_>>()
+        .join(",")
+        + "\n"
 }
 
-/// A spreadsheet that splits at semicolons or tabs honours only the first cell's quotes, because the others start in
-/// the middle of what it takes for a cell. In those, any separator may begin a formula.
+/// A spreadsheet that splits at semicolons or tabs honours only the first cell's quotes, because
+/// the others start in the middle of what it takes for a cell. In those, any separator may begin a
+/// formula.
 fn escape_inner_formulas(text: &str) -> String {
     let mut escaped = String::with_capacity(text.len());
     for part in text.split_inclusive(OTHER_SEPARATORS) {
@@ -82,23 +98,37 @@ pub fn read_csv(text: &str, delimiter: u8) -> Vec<CsvRow<'_>> {
     // The first byte of the previous row, up to which the lines have been counted.
     let mut counted_bytes = 0;
     loop {
-        let (result, read, written) = reader.read_field(&text.as_bytes()[end..], &mut cell[filled..]);
+        let (result, read, written) =
+            reader.read_field(&text.as_bytes()[end..], &mut cell[filled..]);
         (end, filled) = (end + read, filled + written);
         let record_end = match result {
             ReadFieldResult::InputEmpty => continue,
             ReadFieldResult::Field { record_end } => record_end,
             ReadFieldResult::End | ReadFieldResult::OutputFull => return rows,
         };
-        cells.push(String::from_utf8_lossy(&cell[..std::mem::take(&mut filled)]).trim().to_string());
+        cells.push(
+            String::from_utf8_lossy(&cell[..std::mem::take(&mut filled)])
+                .trim()
+                .to_string(),
+        );
         if record_end {
             let source = text[start..end].trim_start_matches(['\r', '\n']);
             let skipped = &text[counted_bytes..end - source.len()];
             line += skipped.matches(['\r', '\n']).count() - skipped.matches("\r\n").count();
             (counted_bytes, start) = (end - source.len(), end);
-            cells.truncate(cells.iter().rposition(|cell| !cell.is_empty()).map_or(0, |last| last + 1));
+            cells.truncate(
+                cells
+                    .iter()
+                    .rposition(|cell| !cell.is_empty())
+                    .map_or(0, |last| last + 1),
+            );
             if !cells.is_empty() {
                 let source = source.trim_end_matches(['\r', '\n']);
-                rows.push(CsvRow { line, source, cells: std::mem::take(&mut cells) });
+                rows.push(CsvRow {
+                    line,
+                    source,
+                    cells: std::mem::take(&mut cells),
+                });
             }
         }
     }

@@ -1,7 +1,7 @@
 //! A textbook-style table with one row per access.
 //!
-//! The columns follow Culler & Singh 1999, Figure 5.13, and Solihin 2015, §7: the access, the line's resulting state in
-//! each cache, the bus transactions, and the source of the data.
+//! The columns follow Culler & Singh 1999, Figure 5.13, and Solihin 2015, §7: the access, the
+//! line's resulting state in each cache, the bus transactions, and the source of the data.
 
 use super::{BusOutcome, LineState, SnoopingBus, Transaction};
 use lightcone_base::table::TextTable;
@@ -28,8 +28,14 @@ pub struct AccessRow {
 /// Placeholder for no bus transaction or no supplier.
 const EMPTY_CELL: &str = "none";
 
-/// Builds the table. `time_header` is the first column's header, and `with_values` adds the value columns.
-pub fn access_table(time_header: &str, caches: &[String], with_values: bool, rows: &[AccessRow]) -> TextTable {
+/// Builds the table. `time_header` is the first column's header, and `with_values` adds the value
+/// columns.
+pub fn access_table(
+    time_header: &str,
+    caches: &[String],
+    with_values: bool,
+    rows: &[AccessRow],
+) -> TextTable {
     let mut columns = vec![time_header.to_string(), "access".into()];
     columns.extend(caches.iter().cloned());
     columns.extend(["bus", "data from", "also"].map(String::from));
@@ -38,9 +44,9 @@ pub fn access_table(time_header: &str, caches: &[String], with_values: bool, row
     }
     TextTable {
         title: "Accesses".into(),
-        says:
-            "For each access: the resulting state of its line in each cache, the bus transaction and the data source."
-                .into(),
+        says: "For each access: the resulting state of its line in each cache, the bus \
+               transaction and the data source."
+            .into(),
         columns,
         rows: rows.iter().map(AccessRow::cells).collect(),
     }
@@ -54,11 +60,21 @@ impl AccessRow {
         access: super::Access,
         outcome: BusOutcome,
     ) -> AccessRow {
-        let super::Access { processor, address, .. } = access;
-        let states = (0..snooping_bus.processors()).map(|p| Some(snooping_bus.state(p, address))).collect();
-        let evicted = outcome.evicted.map(|(line, state)| (snooping_bus.base(line), state));
-        let write_back = evicted.filter(|(_, state)| state.is_dirty()).map(|_| Transaction::WriteBack);
-        let bus = [write_back, outcome.asked, outcome.then].into_iter().flatten();
+        let super::Access {
+            processor, address, ..
+        } = access;
+        let states = (0..snooping_bus.processors())
+            .map(|p| Some(snooping_bus.state(p, address)))
+            .collect();
+        let evicted = outcome
+            .evicted
+            .map(|(line, state)| (snooping_bus.base(line), state));
+        let write_back = evicted
+            .filter(|(_, state)| state.is_dirty())
+            .map(|_| Transaction::WriteBack);
+        let bus = [write_back, outcome.asked, outcome.then]
+            .into_iter()
+            .flatten();
         let fetched = bus.clone().any(Transaction::needs_data);
         AccessRow {
             when: number.to_string(),
@@ -70,17 +86,29 @@ impl AccessRow {
                 None if fetched => "memory".into(),
                 None => String::new(),
             },
-            also: evicted.map_or_else(String::new, |(line, state)| describe_eviction(&format!("{line:#x}"), state)),
+            also: evicted.map_or_else(String::new, |(line, state)| {
+                describe_eviction(&format!("{line:#x}"), state)
+            }),
             values: None,
         }
     }
 
     pub fn cells(&self) -> Vec<String> {
         let state = |state: &Option<LineState>| state.map_or("down", LineState::letter).to_string();
-        let or_placeholder = |text: String| if text.is_empty() { EMPTY_CELL.into() } else { text };
+        let or_placeholder = |text: String| {
+            if text.is_empty() {
+                EMPTY_CELL.into()
+            } else {
+                text
+            }
+        };
         let mut cells = vec![self.when.clone(), self.access.clone()];
         cells.extend(self.states.iter().map(state));
-        cells.extend([or_placeholder(self.bus.join(" ")), or_placeholder(self.from.clone()), self.also.clone()]);
+        cells.extend([
+            or_placeholder(self.bus.join(" ")),
+            or_placeholder(self.from.clone()),
+            self.also.clone(),
+        ]);
         if let Some((value, memory)) = &self.values {
             cells.extend([value.clone(), memory.clone()]);
         }

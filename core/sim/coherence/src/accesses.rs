@@ -19,7 +19,8 @@ pub struct Access {
 /// An escape record of a Dinero trace.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum DineroEscape {
-    /// Label 3, an access of unknown type: it loads the line like a read, but is not counted as one.
+    /// Label 3, an access of unknown type: it loads the line like a read, but is not counted as
+    /// one.
     Misc,
     /// Label 4: the processor's cache writes its dirty lines back and becomes empty.
     Flush,
@@ -50,9 +51,16 @@ impl Access {
 
 /// Parses a hexadecimal address of at most 64 bits, with or without `0x`.
 pub fn parse_hex_address(text: &str) -> Option<u64> {
-    let digits = text.strip_prefix("0x").or_else(|| text.strip_prefix("0X")).unwrap_or(text);
+    let digits = text
+        .strip_prefix("0x")
+        .or_else(|| text.strip_prefix("0X"))
+        .unwrap_or(text);
     // `from_str_radix` would accept a sign.
-    digits.bytes().all(|b| b.is_ascii_hexdigit()).then(|| u64::from_str_radix(digits, 16).ok()).flatten()
+    digits
+        .bytes()
+        .all(|b| b.is_ascii_hexdigit())
+        .then(|| u64::from_str_radix(digits, 16).ok())
+        .flatten()
 }
 
 /// A compact list of accesses: ten bytes each.
@@ -73,7 +81,8 @@ impl AccessList {
         }
         self.addresses.push(access.address);
         self.escapes.push(access.escape);
-        self.processor_and_write.push((access.processor << 1) as u8 | u8::from(access.write));
+        self.processor_and_write
+            .push((access.processor << 1) as u8 | u8::from(access.write));
         self.processors = self.processors.max(access.processor + 1);
         true
     }

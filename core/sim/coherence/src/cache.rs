@@ -25,9 +25,21 @@ pub struct Cache<K, V> {
 impl<K: Clone + Default + PartialEq, V: Clone + Default> Cache<K, V> {
     /// An empty cache. Panics if `sets` or `ways` is 0.
     pub fn new(sets: usize, ways: usize) -> Cache<K, V> {
-        assert!(sets > 0 && ways > 0, "a cache has a place for one line at least");
-        let empty = CacheSlot { key: K::default(), state: LineState::I, value: V::default(), last_used: 0 };
-        Cache { ways, slots: vec![empty; sets * ways], use_counter: 0 }
+        assert!(
+            sets > 0 && ways > 0,
+            "a cache has a place for one line at least"
+        );
+        let empty = CacheSlot {
+            key: K::default(),
+            state: LineState::I,
+            value: V::default(),
+            last_used: 0,
+        };
+        Cache {
+            ways,
+            slots: vec![empty; sets * ways],
+            use_counter: 0,
+        }
     }
 
     pub fn sets(&self) -> impl Iterator<Item = &[CacheSlot<K, V>]> {
@@ -38,18 +50,30 @@ impl<K: Clone + Default + PartialEq, V: Clone + Default> Cache<K, V> {
     #[inline]
     pub fn find(&self, set: usize, key: &K) -> Option<usize> {
         let first = set * self.ways;
-        let found = self.slots[first..first + self.ways].iter().position(|w| w.key == *key && w.state.is_valid());
+        let found = self.slots[first..first + self.ways]
+            .iter()
+            .position(|w| w.key == *key && w.state.is_valid());
         found.map(|way| first + way)
     }
 
-    /// The slot for a new line: its own invalidated slot, else any invalid one, else the least recently used.
+    /// The slot for a new line: its own invalidated slot, else any invalid one, else the least
+    /// recently used.
     pub fn victim(&self, set: usize, key: &K) -> usize {
         let first = set * self.ways;
         let ways = &self.slots[first..first + self.ways];
         let is_free = |w: &CacheSlot<K, V>| !w.state.is_valid();
-        let same_line = ways.iter().position(|w| is_free(w) && w.last_used > 0 && w.key == *key);
-        let oldest = || (0..ways.len()).min_by_key(|&way| ways[way].last_used).expect("a set has a way");
-        first + same_line.or_else(|| ways.iter().position(is_free)).unwrap_or_else(oldest)
+        let same_line = ways
+            .iter()
+            .position(|w| is_free(w) && w.last_used > 0 && w.key == *key);
+        let oldest = || {
+            (0..ways.len())
+                .min_by_key(|&way| ways[way].last_used)
+                .expect("a set has a way")
+        };
+        first
+            + same_line
+                .or_else(|| ways.iter().position(is_free))
+                .unwrap_or_else(oldest)
     }
 
     #[inline]
@@ -69,7 +93,12 @@ impl<K: Clone + Default + PartialEq, V: Clone + Default> Cache<K, V> {
     /// Stores a line and marks it as most recently used.
     #[inline]
     pub fn put(&mut self, slot: usize, key: K, state: LineState, value: V) {
-        self.slots[slot] = CacheSlot { key, state, value, last_used: self.slots[slot].last_used };
+        self.slots[slot] = CacheSlot {
+            key,
+            state,
+            value,
+            last_used: self.slots[slot].last_used,
+        };
         self.touch(slot);
     }
 
@@ -132,7 +161,10 @@ impl CacheConfig {
     }
 
     pub const fn rules(&self) -> CoherenceConfig {
-        CoherenceConfig { family: self.family, supplier: self.supplier }
+        CoherenceConfig {
+            family: self.family,
+            supplier: self.supplier,
+        }
     }
 }
 
@@ -145,27 +177,37 @@ pub struct CacheGeometry {
 }
 
 impl CacheGeometry {
-    /// `size` and `line` are in bytes. Fails if the cache is too large, or the line size or set count is not a power of
-    /// two.
+    /// `size` and `line` are in bytes. Fails if the cache is too large, or the line size or set
+    /// count is not a power of two.
     pub fn new(size: u64, ways: u64, line: u64) -> Result<CacheGeometry, String> {
         if !line.is_power_of_two() {
             return Err(format!("the line size must be a power of two, not {line}"));
         }
         if ways == 0 || size == 0 || size > SIZE_BYTES_MAX {
-            return Err(format!("a cache needs at least one way and a size of 1 to {SIZE_BYTES_MAX} bytes"));
+            return Err(format!(
+                "a cache needs at least one way and a size of 1 to {SIZE_BYTES_MAX} bytes"
+            ));
         }
-        let set_bytes = ways
-            .checked_mul(line)
-            .filter(|set_bytes| size.is_multiple_of(*set_bytes) && (size / set_bytes).is_power_of_two());
+        let set_bytes = ways.checked_mul(line).filter(|set_bytes| {
+            size.is_multiple_of(*set_bytes) && (size / set_bytes).is_power_of_two()
+        });
         let Some(set_bytes) = set_bytes else {
             return Err(format!(
-                "the number of sets must be a power of two, but size / (ways × line) is {size} / ({ways} × {line})"
+                "the number of sets must be a power of two, but size / (ways × line) is {size} / \
+                 ({ways} × {line})"
             ));
         };
         if size / line > LINES_MAX {
-            return Err(format!("a cache can have at most {LINES_MAX} lines, not {}", size / line));
+            return Err(format!(
+                "a cache can have at most {LINES_MAX} lines, not {}",
+                size / line
+            ));
         }
-        Ok(CacheGeometry { line_bits: line.trailing_zeros(), sets: size / set_bytes, ways })
+        Ok(CacheGeometry {
+            line_bits: line.trailing_zeros(),
+            sets: size / set_bytes,
+            ways,
+        })
     }
 
     /// Number of sets.

@@ -1,13 +1,18 @@
 //! The names that methods had in released versions, for code outside this repository.
 
 use crate::{
-    Access, AccessRow, BusOutcome, Cache, CacheEvent, CacheGeometry, CacheSlot, CoherenceProtocol, Counters,
-    DataSource, LineState, SnoopingBus, Transaction,
+    Access, AccessRow, BusOutcome, Cache, CacheEvent, CacheGeometry, CacheSlot, CoherenceProtocol,
+    Counters, DataSource, LineState, SnoopingBus, Transaction,
 };
 
 #[doc(hidden)]
 impl AccessRow {
-    pub fn of_access(snooping_bus: &SnoopingBus, number: u64, access: Access, outcome: BusOutcome) -> AccessRow {
+    pub fn of_access(
+        snooping_bus: &SnoopingBus,
+        number: u64,
+        access: Access,
+        outcome: BusOutcome,
+    ) -> AccessRow {
         Self::from_access(snooping_bus, number, access, outcome)
     }
 }

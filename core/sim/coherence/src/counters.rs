@@ -5,8 +5,8 @@ use lightcone_base::json::JsonObject;
 
 /// The counters of one cache.
 ///
-/// The requesting cache counts accesses, misses, cache-to-cache transfers, memory transactions and bus requests. The
-/// snooping cache counts interventions, invalidations and flushes.
+/// The requesting cache counts accesses, misses, cache-to-cache transfers, memory transactions and
+/// bus requests. The snooping cache counts interventions, invalidations and flushes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Counters {
     pub reads: u64,
@@ -131,7 +131,8 @@ impl Counters {
         }
     }
 
-    /// Like [`Counters::named_values`], plus `wt` (words written through) for write-through and Firefly.
+    /// Like [`Counters::named_values`], plus `wt` (words written through) for write-through and
+    /// Firefly.
     pub fn named_values_for(&self, protocol: CoherenceProtocol) -> Vec<(&'static str, u64)> {
         let mut values = self.named_values().to_vec();
         if protocol.writes_through() || protocol.is_write_update() {

@@ -1,12 +1,20 @@
-//! Snooping cache coherence, independent of the simulator: states, transitions, caches and counters.
+//! Snooping cache coherence, independent of the simulator: states, transitions, caches and
+//! counters.
 //!
-//! MESI follows Papamarcos & Patel 1984 ("A Low-Overhead Coherence Solution for Multiprocessors with Private Cache
-//! Memories"), with the names of Culler & Singh 1999, §5.3.2. It includes the bus upgrade: a write to a shared line
-//! invalidates the other copies without fetching data. [`CoherenceProtocol`] lists the variants, and [`Supplier`] selects the
-//! source of clean lines.
+//! MESI follows Papamarcos & Patel 1984 ("A Low-Overhead Coherence Solution for Multiprocessors
+//! with Private Cache Memories"), with the names of Culler & Singh 1999, §5.3.2. It includes the
+//! bus upgrade: a write to a shared line invalidates the other copies without fetching data.
+//! [`CoherenceProtocol`] lists the variants, and [`Supplier`] selects the source of clean lines.
 //!
-//! The simulated bus and `lightcone-memory-trace` share the same [`lookup_transition`], [`Cache`] and [`Counters`].
-#![cfg_attr(not(test), deny(clippy::float_arithmetic, reason = "results must be the same on every platform"))]
+//! The simulated bus and `lightcone-memory-trace` share the same [`lookup_transition`], [`Cache`]
+//! and [`Counters`].
+#![cfg_attr(
+    not(test),
+    deny(
+        clippy::float_arithmetic,
+        reason = "results must be the same on every platform"
+    )
+)]
 
 mod access_table;
 mod accesses;
@@ -17,13 +25,15 @@ mod snooping_bus;
 mod transitions;
 
 pub use access_table::{AccessRow, access_table, describe_eviction};
-pub use accesses::{ACCESSES_MAX, Access, AccessList, DineroEscape, PROCESSORS_MAX, parse_hex_address};
+pub use accesses::{
+    ACCESSES_MAX, Access, AccessList, DineroEscape, PROCESSORS_MAX, parse_hex_address,
+};
 pub use cache::{Cache, CacheConfig, CacheGeometry, CacheSlot, LINES_MAX, SIZE_BYTES_MAX};
 pub use counters::{Counters, DataSource};
 pub use snooping_bus::{BusOutcome, CachedLine, SnoopingBus};
 pub use transitions::{
-    CacheAction, CoherenceConfig, CoherenceProtocol, PROTOCOLS, SUPPLIERS, Supplier, Transition, WRITE_POLICIES,
-    config_from_names, lookup_transition, supplies_line,
+    CacheAction, CoherenceConfig, CoherenceProtocol, PROTOCOLS, SUPPLIERS, Supplier, Transition,
+    WRITE_POLICIES, config_from_names, lookup_transition, supplies_line,
 };
 
 use borsh::BorshSerialize;
@@ -53,8 +63,15 @@ impl LineState {
     pub const COUNT: usize = 7;
 
     /// All states, in the order of the table.
-    pub const ALL: [LineState; LineState::COUNT] =
-        [LineState::M, LineState::O, LineState::E, LineState::F, LineState::S, LineState::V, LineState::I];
+    pub const ALL: [LineState; LineState::COUNT] = [
+        LineState::M,
+        LineState::O,
+        LineState::E,
+        LineState::F,
+        LineState::S,
+        LineState::V,
+        LineState::I,
+    ];
 
     pub const fn letter(self) -> &'static str {
         match self {
@@ -86,7 +103,9 @@ impl LineState {
     }
 
     pub fn from_letter(letter: &str) -> Option<LineState> {
-        LineState::ALL.into_iter().find(|state| state.letter() == letter)
+        LineState::ALL
+            .into_iter()
+            .find(|state| state.letter() == letter)
     }
 
     /// Whether it is newer than memory.
@@ -102,7 +121,17 @@ impl LineState {
 
 /// An input to a line's state machine: a processor access, a snooped transaction or an eviction.
 #[derive(
-    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, BorshSerialize, VariantArray, strum::IntoStaticStr,
+    Clone,
+    Copy,
+    Debug,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Hash,
+    BorshSerialize,
+    VariantArray,
+    strum::IntoStaticStr,
 )]
 #[strum(const_into_str)]
 pub enum CacheEvent {
@@ -127,7 +156,8 @@ pub enum CacheEvent {
 
 impl CacheEvent {
     /// All events, in the order of the table.
-    pub const ALL: [CacheEvent; CacheEvent::VARIANTS.len()] = *CacheEvent::VARIANTS.first_chunk().unwrap();
+    pub const ALL: [CacheEvent; CacheEvent::VARIANTS.len()] =
+        *CacheEvent::VARIANTS.first_chunk().unwrap();
 
     pub const fn name(self) -> &'static str {
         self.into_str()
@@ -136,7 +166,17 @@ impl CacheEvent {
 
 /// A bus transaction.
 #[derive(
-    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, BorshSerialize, VariantArray, strum::IntoStaticStr,
+    Clone,
+    Copy,
+    Debug,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Hash,
+    BorshSerialize,
+    VariantArray,
+    strum::IntoStaticStr,
 )]
 #[strum(const_into_str)]
 pub enum Transaction {
@@ -157,7 +197,8 @@ pub enum Transaction {
 }
 
 impl Transaction {
-    pub const ALL: [Transaction; Transaction::VARIANTS.len()] = *Transaction::VARIANTS.first_chunk().unwrap();
+    pub const ALL: [Transaction; Transaction::VARIANTS.len()] =
+        *Transaction::VARIANTS.first_chunk().unwrap();
 
     pub const fn name(self) -> &'static str {
         self.into_str()
@@ -166,7 +207,8 @@ impl Transaction {
     /// The event that other caches see; `None` for a write-back.
     pub const fn snoop_event(self) -> Option<CacheEvent> {
         match self {
-            // In a rescue, the other holders keep their state; only an owner would change, and there is none.
+            // In a rescue, the other holders keep their state; only an owner would change, and
+            // there is none.
             Transaction::BusRd | Transaction::Rescue => Some(CacheEvent::BusRd),
             Transaction::BusWr => Some(CacheEvent::BusWr),
             Transaction::BusRdX => Some(CacheEvent::BusRdX),
@@ -183,6 +225,9 @@ impl Transaction {
 
     /// Whether the transaction fetches the line.
     pub const fn needs_data(self) -> bool {
-        matches!(self, Transaction::BusRd | Transaction::BusRdX | Transaction::Rescue)
+        matches!(
+            self,
+            Transaction::BusRd | Transaction::BusRdX | Transaction::Rescue
+        )
     }
 }

@@ -1,8 +1,8 @@
 //! Caches on a shared bus that serve one access at a time. Models no timing, messages or data.
 
 use super::{
-    Access, Cache, CacheAction, CacheEvent, CacheGeometry, CoherenceConfig, Counters, DataSource, DineroEscape,
-    LineState, Transaction, lookup_transition, supplies_line,
+    Access, Cache, CacheAction, CacheEvent, CacheGeometry, CoherenceConfig, Counters, DataSource,
+    DineroEscape, LineState, Transaction, lookup_transition, supplies_line,
 };
 
 /// Caches on a bus that is always free.
@@ -30,7 +30,8 @@ pub struct CachedLine {
 pub struct BusOutcome {
     /// The bus transaction, if any, not counting a write-back to make room.
     pub asked: Option<Transaction>,
-    /// The second bus transaction: the write-through or update after a write miss has fetched the line.
+    /// The second bus transaction: the write-through or update after a write miss has fetched the
+    /// line.
     pub then: Option<Transaction>,
     /// Line number and state of the evicted line.
     pub evicted: Option<(u64, LineState)>,
@@ -38,7 +39,12 @@ pub struct BusOutcome {
     pub from: Option<usize>,
 }
 
-const HIT: BusOutcome = BusOutcome { asked: None, then: None, evicted: None, from: None };
+const HIT: BusOutcome = BusOutcome {
+    asked: None,
+    then: None,
+    evicted: None,
+    from: None,
+};
 
 /// The result of snooping the other caches.
 #[derive(Clone, Copy, Debug, Default)]
@@ -50,10 +56,22 @@ struct SnoopResult {
 
 impl SnoopingBus {
     /// One empty cache per processor. If `config` is just a family, caches supply clean lines.
-    pub fn new(processors: usize, geometry: CacheGeometry, config: impl Into<CoherenceConfig>) -> SnoopingBus {
+    pub fn new(
+        processors: usize,
+        geometry: CacheGeometry,
+        config: impl Into<CoherenceConfig>,
+    ) -> SnoopingBus {
         let empty = Cache::new(geometry.sets(), geometry.ways());
-        let (caches, counters) = (vec![empty; processors], vec![Counters::default(); processors]);
-        SnoopingBus { geometry, config: config.into(), caches, counters }
+        let (caches, counters) = (
+            vec![empty; processors],
+            vec![Counters::default(); processors],
+        );
+        SnoopingBus {
+            geometry,
+            config: config.into(),
+            caches,
+            counters,
+        }
     }
 
     pub fn rules(&self) -> CoherenceConfig {
@@ -78,7 +96,9 @@ impl SnoopingBus {
     pub fn state(&self, processor: usize, address: u64) -> LineState {
         let line = self.geometry.line(address);
         let cache = &self.caches[processor];
-        cache.find(self.geometry.set(line), &line).map_or(LineState::I, |slot| cache.at(slot).state)
+        cache
+            .find(self.geometry.set(line), &line)
+            .map_or(LineState::I, |slot| cache.at(slot).state)
     }
 
     /// The ways of a cache set; `None` for a way that was never used.
@@ -87,8 +107,11 @@ impl SnoopingBus {
         let ways = self.geometry.ways();
         let cached_line = |slot: usize| {
             let way = cache.at(slot);
-            let cached_line =
-                CachedLine { line: self.geometry.base_address(way.key), state: way.state, rank: cache.lru_rank(slot) };
+            let cached_line = CachedLine {
+                line: self.geometry.base_address(way.key),
+                state: way.state,
+                rank: cache.lru_rank(slot),
+            };
             cache.was_used(slot).then_some(cached_line)
         };
         (set * ways..(set + 1) * ways).map(cached_line).collect()
@@ -96,25 +119,47 @@ impl SnoopingBus {
 
     /// Carries out one record of a trace.
     #[inline]
-    pub fn serve(&mut self, Access { processor, write, address, escape }: Access) -> BusOutcome {
+    pub fn serve(
+        &mut self,
+        Access {
+            processor,
+            write,
+            address,
+            escape,
+        }: Access,
+    ) -> BusOutcome {
         match escape {
             None => self.access(processor, write, address),
             Some(DineroEscape::Misc) => {
-                let Counters { reads, read_misses, .. } = self.counters[processor];
+                let Counters {
+                    reads, read_misses, ..
+                } = self.counters[processor];
                 let outcome = self.access(processor, false, address);
-                self.counters[processor] = Counters { reads, read_misses, ..self.counters[processor] };
+                self.counters[processor] = Counters {
+                    reads,
+                    read_misses,
+                    ..self.counters[processor]
+                };
                 outcome
             }
             Some(DineroEscape::Flush) => {
-                let was_dirty = self.flush(processor).iter().any(|(_, state)| state.is_dirty());
-                BusOutcome { asked: was_dirty.then_some(Transaction::WriteBack), ..HIT }
+                let was_dirty = self
+                    .flush(processor)
+                    .iter()
+                    .any(|(_, state)| state.is_dirty());
+                BusOutcome {
+                    asked: was_dirty.then_some(Transaction::WriteBack),
+                    ..HIT
+                }
             }
         }
     }
 
     /// Evicts every line of a cache, and returns the lines with the states they had.
     pub fn flush(&mut self, processor: usize) -> Vec<(u64, LineState)> {
-        (0..self.caches[processor].slot_count()).filter_map(|slot| self.evict(processor, slot)).collect()
+        (0..self.caches[processor].slot_count())
+            .filter_map(|slot| self.evict(processor, slot))
+            .collect()
     }
 
     /// Performs a read or write. Panics if the processor is out of range.
@@ -122,30 +167,51 @@ impl SnoopingBus {
     pub fn access(&mut self, processor: usize, write: bool, address: u64) -> BusOutcome {
         let line = self.geometry.line(address);
         let set = self.geometry.set(line);
-        let event = if write { CacheEvent::PrWr } else { CacheEvent::PrRd };
+        let event = if write {
+            CacheEvent::PrWr
+        } else {
+            CacheEvent::PrRd
+        };
         let cache = &mut self.caches[processor];
-        let Some(slot) = cache.find(set, &line) else { return self.handle_miss(processor, write, line, set) };
-        let entry = lookup_transition(self.config.family, cache.at(slot).state, event).expect(ACCESS_ALWAYS_DEFINED);
+        let Some(slot) = cache.find(set, &line) else {
+            return self.handle_miss(processor, write, line, set);
+        };
+        let entry = lookup_transition(self.config.family, cache.at(slot).state, event)
+            .expect(ACCESS_ALWAYS_DEFINED);
         cache.set_state(slot, entry.to);
         cache.touch(slot);
         self.counters[processor].record_access(write, None);
         match entry.does {
             CacheAction::Ask(transaction) => {
-                let SnoopResult { is_shared, supplier } = self.snoop(processor, transaction, line, set);
-                self.caches[processor].set_state(slot, self.config.family.after_write(entry.to, is_shared));
+                let SnoopResult {
+                    is_shared,
+                    supplier,
+                } = self.snoop(processor, transaction, line, set);
+                self.caches[processor]
+                    .set_state(slot, self.config.family.after_write(entry.to, is_shared));
                 self.counters[processor].record_request(transaction);
                 if transaction.needs_data() {
-                    self.counters[processor].record_fetch(supplier.map_or(DataSource::Memory, |_| DataSource::Cache));
+                    self.counters[processor]
+                        .record_fetch(supplier.map_or(DataSource::Memory, |_| DataSource::Cache));
                 }
-                BusOutcome { asked: Some(transaction), from: supplier, ..HIT }
+                BusOutcome {
+                    asked: Some(transaction),
+                    from: supplier,
+                    ..HIT
+                }
             }
             _ => HIT,
         }
     }
 
     fn handle_miss(&mut self, processor: usize, write: bool, line: u64, set: usize) -> BusOutcome {
-        let event = if write { CacheEvent::PrWr } else { CacheEvent::PrRd };
-        let entry = lookup_transition(self.config.family, LineState::I, event).expect(ACCESS_ALWAYS_DEFINED);
+        let event = if write {
+            CacheEvent::PrWr
+        } else {
+            CacheEvent::PrRd
+        };
+        let entry = lookup_transition(self.config.family, LineState::I, event)
+            .expect(ACCESS_ALWAYS_DEFINED);
         let CacheAction::Ask(transaction) = entry.does else {
             unreachable!("the transition for a miss starts a bus transaction")
         };
@@ -154,16 +220,30 @@ impl SnoopingBus {
             self.snoop(processor, transaction, line, set);
             self.counters[processor].record_access(write, Some(DataSource::No));
             self.counters[processor].record_request(transaction);
-            return BusOutcome { asked: Some(transaction), ..HIT };
+            return BusOutcome {
+                asked: Some(transaction),
+                ..HIT
+            };
         }
         let evicted = self.evict(processor, self.caches[processor].victim(set, &line));
-        let SnoopResult { is_shared, supplier } = self.snoop(processor, transaction, line, set);
+        let SnoopResult {
+            is_shared,
+            supplier,
+        } = self.snoop(processor, transaction, line, set);
         let protocol = self.config.family;
-        let to = if write { protocol.after_write(entry.to, is_shared) } else { protocol.after_read(is_shared) };
+        let to = if write {
+            protocol.after_write(entry.to, is_shared)
+        } else {
+            protocol.after_read(is_shared)
+        };
         let cache = &mut self.caches[processor];
         let slot = cache.victim(set, &line);
         cache.put(slot, line, to, ());
-        let source = if supplier.is_some() { DataSource::Cache } else { DataSource::Memory };
+        let source = if supplier.is_some() {
+            DataSource::Cache
+        } else {
+            DataSource::Memory
+        };
         self.counters[processor].record_access(write, Some(source));
         self.counters[processor].record_request(transaction);
         let mut follow_up = None;
@@ -175,7 +255,12 @@ impl SnoopingBus {
             self.counters[processor].record_request(second);
             follow_up = Some(second);
         }
-        BusOutcome { asked: Some(transaction), then: follow_up, evicted, from: supplier }
+        BusOutcome {
+            asked: Some(transaction),
+            then: follow_up,
+            evicted,
+            from: supplier,
+        }
     }
 
     fn evict(&mut self, processor: usize, slot: usize) -> Option<(u64, LineState)> {
@@ -194,24 +279,41 @@ impl SnoopingBus {
     }
 
     /// Lets all other caches see a transaction.
-    fn snoop(&mut self, processor: usize, transaction: Transaction, line: u64, set: usize) -> SnoopResult {
-        let event = transaction.snoop_event().expect("a write-back is not snooped");
+    fn snoop(
+        &mut self,
+        processor: usize,
+        transaction: Transaction,
+        line: u64,
+        set: usize,
+    ) -> SnoopResult {
+        let event = transaction
+            .snoop_event()
+            .expect("a write-back is not snooped");
         let mut result = SnoopResult::default();
         let mut has_required_supplier = false;
         for other in (0..self.caches.len()).filter(|&other| other != processor) {
             let cache = &mut self.caches[other];
-            let Some(slot) = cache.find(set, &line) else { continue };
+            let Some(slot) = cache.find(set, &line) else {
+                continue;
+            };
             result.is_shared = true;
             let old_state = cache.at(slot).state;
-            let entry = lookup_transition(self.config.family, old_state, event)
-                .expect("the requester of an upgrade or update has a copy, so no other is exclusive");
-            if matches!(entry.does, CacheAction::Flush | CacheAction::Supply) && !has_required_supplier {
+            let entry = lookup_transition(self.config.family, old_state, event).expect(
+                "the requester of an upgrade or update has a copy, so no other is exclusive",
+            );
+            if matches!(entry.does, CacheAction::Flush | CacheAction::Supply)
+                && !has_required_supplier
+            {
                 (result.supplier, has_required_supplier) = (Some(other), true);
             } else if result.supplier.is_none() && supplies_line(self.config, old_state, event) {
                 result.supplier = Some(other);
             }
             cache.set_state(slot, entry.to);
-            self.counters[other].record_snoop(old_state, entry.to, entry.does == CacheAction::Flush);
+            self.counters[other].record_snoop(
+                old_state,
+                entry.to,
+                entry.does == CacheAction::Flush,
+            );
         }
         result
     }

@@ -1,15 +1,19 @@
 //! The state transition tables of the coherence protocols.
 //!
 //! - MSI and MESI: Papamarcos & Patel 1984; Culler & Singh 1999, §5.3.1 and §5.3.2.
-//! - MOESI: Sweazey & Smith 1986 ("A Class of Compatible Cache Consistency Protocols and their Support by the IEEE
-//!   Futurebus"), with the invalidating choice in each cell, as in AMD's "AMD64 Architecture Programmer's Manual",
-//!   volume 2, §7.3. When another cache reads a modified line, its holder becomes the owner and memory is not written.
-//! - MESIF: Goodman & Hum 2009 ("MESIF: A Two-Hop Cache Coherency Protocol for Point-to-Point Interconnects"), on a
-//!   bus. The most recent requester of a shared line holds it in F and is its only supplier.
-//! - Write-through with invalidation, states V and I: Culler & Singh 1999, §5.3.1; with and without write-allocate.
+//! - MOESI: Sweazey & Smith 1986 ("A Class of Compatible Cache Consistency Protocols and their
+//!   Support by the IEEE Futurebus"), with the invalidating choice in each cell, as in AMD's "AMD64
+//!   Architecture Programmer's Manual", volume 2, §7.3. When another cache reads a modified line,
+//!   its holder becomes the owner and memory is not written.
+//! - MESIF: Goodman & Hum 2009 ("MESIF: A Two-Hop Cache Coherency Protocol for Point-to-Point
+//!   Interconnects"), on a bus. The most recent requester of a shared line holds it in F and is its
+//!   only supplier.
+//! - Write-through with invalidation, states V and I: Culler & Singh 1999, §5.3.1; with and without
+//!   write-allocate.
 //! - MOSI is MOESI without E. MSI-RdX is MSI without BusUpgr.
-//! - Firefly, the write-update protocol of the DEC Firefly workstation. Its states valid-exclusive, shared and dirty
-//!   are called E, S and M here. I only means that the line is absent, since nothing is ever invalidated.
+//! - Firefly, the write-update protocol of the DEC Firefly workstation. Its states valid-exclusive,
+//!   shared and dirty are called E, S and M here. I only means that the line is absent, since
+//!   nothing is ever invalidated.
 
 use super::{CacheEvent, LineState, Transaction};
 
@@ -41,7 +45,8 @@ pub enum CoherenceProtocol {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, strum::IntoStaticStr)]
 #[strum(const_into_str, serialize_all = "kebab-case")]
 pub enum Supplier {
-    /// Any cache that holds the line, as in the Illinois protocol. In MESIF, only the one in E or F.
+    /// Any cache that holds the line, as in the Illinois protocol. In MESIF, only the one in E or
+    /// F.
     #[default]
     Cache,
     Memory,
@@ -57,7 +62,10 @@ pub struct CoherenceConfig {
 
 impl From<CoherenceProtocol> for CoherenceConfig {
     fn from(protocol: CoherenceProtocol) -> CoherenceConfig {
-        CoherenceConfig { family: protocol, supplier: Supplier::default() }
+        CoherenceConfig {
+            family: protocol,
+            supplier: Supplier::default(),
+        }
     }
 }
 
@@ -87,18 +95,29 @@ pub fn config_from_names(
 ) -> Result<CoherenceConfig, (usize, String)> {
     let has_name = |family: &CoherenceProtocol| family.name().eq_ignore_ascii_case(protocol);
     let family = PROTOCOLS.into_iter().find(has_name).unwrap_or_default();
-    let supplier = if supplier == "memory" { Supplier::Memory } else { Supplier::Cache };
+    let supplier = if supplier == "memory" {
+        Supplier::Memory
+    } else {
+        Supplier::Cache
+    };
     let family = match (family, write_policy) {
         (family, "back") => family,
         _ if !matches!(family, CoherenceProtocol::Mesi | CoherenceProtocol::Msi) => {
             let reason = "write-through uses only the states V and I, so protocol";
-            return Err((1, format!("{reason} {protocol} does not apply; leave it out")));
+            return Err((
+                1,
+                format!("{reason} {protocol} does not apply; leave it out"),
+            ));
         }
         (_, "through-allocate") => CoherenceProtocol::ThroughAllocate,
         _ => CoherenceProtocol::Through,
     };
     if family == CoherenceProtocol::Mesif && supplier == Supplier::Memory {
-        return Err((2, "the supplier must be \"cache\" in MESIF, where the cache in F supplies clean lines".into()));
+        return Err((
+            2,
+            "the supplier must be \"cache\" in MESIF, where the cache in F supplies clean lines"
+                .into(),
+        ));
     }
     Ok(CoherenceConfig { family, supplier })
 }
@@ -132,7 +151,11 @@ impl CoherenceProtocol {
 
     /// The names of the protocol and the write policy, as used in settings.
     pub fn settings(self) -> (String, &'static str) {
-        let protocol = if self.writes_through() { CoherenceProtocol::default() } else { self };
+        let protocol = if self.writes_through() {
+            CoherenceProtocol::default()
+        } else {
+            self
+        };
         let write_policy = match self {
             CoherenceProtocol::Through => "through",
             CoherenceProtocol::ThroughAllocate => "through-allocate",
@@ -170,9 +193,14 @@ impl CoherenceProtocol {
         }
     }
 
-    /// The state after a write that used the bus, given the state `state_if_unshared` from the [`lookup_transition`].
+    /// The state after a write that used the bus, given the state `state_if_unshared` from the
+    /// [`lookup_transition`].
     pub const fn after_write(self, state_if_unshared: LineState, is_shared: bool) -> LineState {
-        if self.is_write_update() && is_shared { LineState::S } else { state_if_unshared }
+        if self.is_write_update() && is_shared {
+            LineState::S
+        } else {
+            state_if_unshared
+        }
     }
 
     /// Whether a write updates the other copies instead of invalidating them.
@@ -187,12 +215,19 @@ impl CoherenceProtocol {
 
     /// The state of a plain shared copy: S, or V with write-through.
     pub const fn shared_state(self) -> LineState {
-        if self.writes_through() { LineState::V } else { LineState::S }
+        if self.writes_through() {
+            LineState::V
+        } else {
+            LineState::S
+        }
     }
 
     /// Whether each write goes to memory at once.
     pub const fn writes_through(self) -> bool {
-        matches!(self, CoherenceProtocol::Through | CoherenceProtocol::ThroughAllocate)
+        matches!(
+            self,
+            CoherenceProtocol::Through | CoherenceProtocol::ThroughAllocate
+        )
     }
 }
 
@@ -221,8 +256,8 @@ pub enum CacheAction {
 /// An entry of the transition table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Transition {
-    /// The next state. Assumes that no other cache has the line: see [`CoherenceProtocol::after_read`] and
-    /// [`CoherenceProtocol::after_write`].
+    /// The next state. Assumes that no other cache has the line: see
+    /// [`CoherenceProtocol::after_read`] and [`CoherenceProtocol::after_write`].
     pub to: LineState,
     /// What the cache does besides changing state.
     pub does: CacheAction,
@@ -232,7 +267,8 @@ const fn transition_to(to: LineState, action: CacheAction) -> Option<Transition>
     Some(Transition { to, does: action })
 }
 
-/// The transition table; `None` for impossible cases. Each family uses only the rows of its own states.
+/// The transition table; `None` for impossible cases. Each family uses only the rows of its own
+/// states.
 ///
 /// | state | PrRd | PrWr | BusRd | BusRdX | BusUpgr | BusWr | evict |
 /// | --- | --- | --- | --- | --- | --- | --- | --- |
@@ -244,13 +280,19 @@ const fn transition_to(to: LineState, action: CacheAction) -> Option<Transition>
 /// | V | hit | BusWr, stays V | stays V | – | – | → I | silent |
 /// | I | BusRd → E or S | BusRdX → M | – | – | – | – | – |
 ///
-/// A read miss ends in E if no other cache has the line, otherwise in S (MESIF: F). MSI always uses S, and
-/// write-through V. With write-through, a write miss issues BusWr; write-allocate issues BusRd → V first.
+/// A read miss ends in E if no other cache has the line, otherwise in S (MESIF: F). MSI always uses
+/// S, and write-through V. With write-through, a write miss issues BusWr; write-allocate issues
+/// BusRd → V first.
 ///
-/// MOSI treats M as MOESI does. MSI-RdX issues BusRdX in place of BusUpgr. In Firefly, a write in S issues BusUpd and
-/// ends in E if no other copy is left; a write miss issues BusRd, followed by BusUpd if the line is shared.
+/// MOSI treats M as MOESI does. MSI-RdX issues BusRdX in place of BusUpgr. In Firefly, a write in S
+/// issues BusUpd and ends in E if no other copy is left; a write miss issues BusRd, followed by
+/// BusUpd if the line is shared.
 #[inline]
-pub const fn lookup_transition(protocol: CoherenceProtocol, state: LineState, event: CacheEvent) -> Option<Transition> {
+pub const fn lookup_transition(
+    protocol: CoherenceProtocol,
+    state: LineState,
+    event: CacheEvent,
+) -> Option<Transition> {
     use CacheAction::{Ask, Flush, Hit, Nothing, Supply};
     use CacheEvent::{BusRd, BusRdX, BusUpd, BusUpgr, BusWr, Evict, PrRd, PrWr};
     use LineState::{E, F, I, M, O, S, V};
@@ -334,8 +376,14 @@ pub const fn supplies_line(config: CoherenceConfig, state: LineState, event: Cac
         return false;
     }
     match lookup_transition(config.family, state, event) {
-        Some(Transition { does: CacheAction::Flush | CacheAction::Supply, .. }) => true,
-        Some(_) => matches!(config.supplier, Supplier::Cache) && !matches!(config.family, CoherenceProtocol::Mesif),
+        Some(Transition {
+            does: CacheAction::Flush | CacheAction::Supply,
+            ..
+        }) => true,
+        Some(_) => {
+            matches!(config.supplier, Supplier::Cache)
+                && !matches!(config.family, CoherenceProtocol::Mesif)
+        }
         None => false,
     }
 }

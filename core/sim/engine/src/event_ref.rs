@@ -1,5 +1,5 @@
-//! Textual references to events: `receive P2 #1`, `send P1 "m2"`, `deliver P3 last`, `receive P3 from P1`.
-//! A step can also name a time: `at 40 ms`, `P2 at 40 ms`.
+//! Textual references to events: `receive P2 #1`, `send P1 "m2"`, `deliver P3 last`,
+//! `receive P3 from P1`. A step can also name a time: `at 40 ms`, `P2 at 40 ms`.
 
 use crate::Run;
 use lightcone_base::json::JsonValue;
@@ -23,14 +23,18 @@ pub fn tokenize(line: &str) -> Result<Vec<Token>, String> {
     while !rest.is_empty() {
         let len = if rest.starts_with('"') {
             let len = quoted_len(rest).ok_or_else(|| format!("missing closing quote in {rest}"))?;
-            let text = JsonValue::parse(&rest[..len]).and_then(|doc| doc.string()).map_err(|e| e.what)?;
+            let text = JsonValue::parse(&rest[..len])
+                .and_then(|doc| doc.string())
+                .map_err(|e| e.what)?;
             found.push(Token::Text(text));
             len
         } else if rest.starts_with(',') {
             found.push(Token::Comma);
             1
         } else {
-            let len = rest.find(|c: char| c.is_whitespace() || c == ',' || c == '"').unwrap_or(rest.len());
+            let len = rest
+                .find(|c: char| c.is_whitespace() || c == ',' || c == '"')
+                .unwrap_or(rest.len());
             found.push(Token::Word(rest[..len].to_string()));
             len
         };
@@ -95,7 +99,8 @@ impl EventRef {
     /// Parses exactly one reference.
     pub fn parse(line: &str) -> Result<EventRef, String> {
         let list = Self::parse_list(&tokenize(line)?)?;
-        let [one] = <[EventRef; 1]>::try_from(list).map_err(|_| format!("expected exactly one event: {line}"))?;
+        let [one] = <[EventRef; 1]>::try_from(list)
+            .map_err(|_| format!("expected exactly one event: {line}"))?;
         Ok(one)
     }
 
@@ -104,17 +109,36 @@ impl EventRef {
         let record = run.trace().record(id);
         // A process whose name would be read as a keyword or as several words is left out.
         let is_readable = |name: &&String| {
-            EventRef::parse(&format!("send {name}")).is_ok_and(|parsed| parsed.node.as_ref() == Some(name))
+            EventRef::parse(&format!("send {name}"))
+                .is_ok_and(|parsed| parsed.node.as_ref() == Some(name))
         };
-        let node = run.names().get(usize::from(record.node)).filter(is_readable).cloned();
-        let event = EventRef { kind: record.kind, node, from: None, label_text: None, ordinal: Ordinal::Last };
-        let number = (0..=id).filter(|&earlier| event.matches_ignoring_label(run, earlier)).count();
-        EventRef { ordinal: Ordinal::Number(number), ..event }
+        let node = run
+            .names()
+            .get(usize::from(record.node))
+            .filter(is_readable)
+            .cloned();
+        let event = EventRef {
+            kind: record.kind,
+            node,
+            from: None,
+            label_text: None,
+            ordinal: Ordinal::Last,
+        };
+        let number = (0..=id)
+            .filter(|&earlier| event.matches_ignoring_label(run, earlier))
+            .count();
+        EventRef {
+            ordinal: Ordinal::Number(number),
+            ..event
+        }
     }
 
     /// Parses comma-separated references.
     pub fn parse_list(tokens: &[Token]) -> Result<Vec<EventRef>, String> {
-        tokens.split(|t| *t == Token::Comma).map(Self::from_tokens).collect()
+        tokens
+            .split(|t| *t == Token::Comma)
+            .map(Self::from_tokens)
+            .collect()
     }
 
     fn from_tokens(tokens: &[Token]) -> Result<EventRef, String> {
@@ -123,13 +147,26 @@ impl EventRef {
         };
         let kinds = || RecordKind::ALL.map(RecordKind::name).join(", ");
         let kind = RecordKind::ALL.into_iter().find(|k| k.name() == kind);
-        let kind = kind
-            .ok_or_else(|| format!("unknown event kind {}; expected one of {}", format_token(&tokens[0]), kinds()))?;
-        let mut event = EventRef { kind, node: None, from: None, label_text: None, ordinal: Ordinal::Number(1) };
+        let kind = kind.ok_or_else(|| {
+            format!(
+                "unknown event kind {}; expected one of {}",
+                format_token(&tokens[0]),
+                kinds()
+            )
+        })?;
+        let mut event = EventRef {
+            kind,
+            node: None,
+            from: None,
+            label_text: None,
+            ordinal: Ordinal::Number(1),
+        };
         let mut rest = rest.iter();
         while let Some(token) = rest.next() {
             match token {
-                Token::Text(text) if event.label_text.is_none() => event.label_text = Some(text.clone()),
+                Token::Text(text) if event.label_text.is_none() => {
+                    event.label_text = Some(text.clone())
+                }
                 Token::Word(word) if word == "last" => event.ordinal = Ordinal::Last,
                 Token::Word(word) if word == "from" => match rest.next() {
                     Some(Token::Word(node)) => event.from = Some(node.clone()),
@@ -137,10 +174,17 @@ impl EventRef {
                 },
                 Token::Word(word) if word.starts_with('#') => {
                     let n = word[1..].parse().ok().filter(|n| *n > 0);
-                    event.ordinal = Ordinal::Number(n.ok_or_else(|| format!("expected #1 or higher, found {word}"))?);
+                    event.ordinal = Ordinal::Number(
+                        n.ok_or_else(|| format!("expected #1 or higher, found {word}"))?,
+                    );
                 }
                 Token::Word(word) if event.node.is_none() => event.node = Some(word.clone()),
-                other => return Err(format!("unexpected {} in an event description", format_token(other))),
+                other => {
+                    return Err(format!(
+                        "unexpected {} in an event description",
+                        format_token(other)
+                    ));
+                }
             }
         }
         Ok(event)
@@ -160,9 +204,12 @@ impl EventRef {
         let (trace, names) = (run.trace(), run.names());
         let record = trace.record(id);
         let name = |node: u16| names.get(usize::from(node)).filter(|_| node != NO_NODE);
-        let name_matches = |wanted: &Option<String>, node: u16| wanted.is_none() || name(node) == wanted.as_ref();
+        let name_matches =
+            |wanted: &Option<String>, node: u16| wanted.is_none() || name(node) == wanted.as_ref();
         let sender = || match record.kind {
-            RecordKind::Receive | RecordKind::Drop if record.message != NONE => trace.message(record.message).from,
+            RecordKind::Receive | RecordKind::Drop if record.message != NONE => {
+                trace.message(record.message).from
+            }
             _ => NO_NODE,
         };
         record.kind == self.kind
@@ -170,16 +217,24 @@ impl EventRef {
             && (self.from.is_none() || name_matches(&self.from, sender()))
     }
 
-    /// All matching events, ignoring the ordinal. A text that no label contains may be in a label's former wording.
+    /// All matching events, ignoring the ordinal. A text that no label contains may be in a label's
+    /// former wording.
     pub fn all(&self, run: &Run) -> Vec<RecordId> {
         let candidates = (0..run.trace().len()).filter(|&id| self.matches_ignoring_label(run, id));
-        let Some(text) = &self.label_text else { return candidates.collect() };
-        let found: Vec<RecordId> = candidates.clone().filter(|&id| run.label(id).contains(text)).collect();
+        let Some(text) = &self.label_text else {
+            return candidates.collect();
+        };
+        let found: Vec<RecordId> = candidates
+            .clone()
+            .filter(|&id| run.label(id).contains(text))
+            .collect();
         let spec = run.scenario().lab.spec();
         if !found.is_empty() || spec.former.is_empty() {
             return found;
         }
-        candidates.filter(|&id| LegacyName::reword(spec.former, spec.id, &run.label(id)).contains(text)).collect()
+        candidates
+            .filter(|&id| LegacyName::reword(spec.former, spec.id, &run.label(id)).contains(text))
+            .collect()
     }
 
     /// The event referred to, if it exists.
@@ -193,7 +248,8 @@ impl EventRef {
 
     /// Like [`Self::find`], with an error message if there is no such event.
     pub fn require(&self, run: &Run) -> Result<RecordId, String> {
-        self.find(run).ok_or_else(|| format!("there is no event “{self}” in this run"))
+        self.find(run)
+            .ok_or_else(|| format!("there is no event “{self}” in this run"))
     }
 }
 
@@ -204,23 +260,42 @@ pub fn find_step_event(reference: &str, run: &Run) -> Result<RecordId, String> {
         [process, "at", ms, "ms"] => (Some(process), ms),
         _ => return EventRef::parse(reference)?.require(run),
     };
-    let at_us = JsonValue::parse(ms).and_then(|doc| doc.millis(0, TIME_US_MAX)).map_err(|error| error.what)?;
+    let at_us = JsonValue::parse(ms)
+        .and_then(|doc| doc.millis(0, TIME_US_MAX))
+        .map_err(|error| error.what)?;
     let trace = run.trace();
     let is_candidate = |id: &RecordId| {
         let record = trace.record(*id);
         // These accompany another event, which is the one that the diagram marks.
-        let is_minor = matches!(record.kind, RecordKind::State | RecordKind::Persist | RecordKind::Act);
+        let is_minor = matches!(
+            record.kind,
+            RecordKind::State | RecordKind::Persist | RecordKind::Act
+        );
         !is_minor
-            && process.is_none_or(|process| run.names().get(usize::from(record.node)).is_some_and(|n| n == process))
+            && process.is_none_or(|process| {
+                run.names()
+                    .get(usize::from(record.node))
+                    .is_some_and(|n| n == process)
+            })
     };
-    let mut candidates = (trace.first()..trace.count_until(at_us)).rev().filter(is_candidate).peekable();
-    let latest = *candidates.peek().ok_or_else(|| format!("there is no event “{reference}” in this run"))?;
-    // Of several answers that arrive together, the one that completes a quorum matters, not the last.
+    let mut candidates = (trace.first()..trace.count_until(at_us))
+        .rev()
+        .filter(is_candidate)
+        .peekable();
+    let latest = *candidates
+        .peek()
+        .ok_or_else(|| format!("there is no event “{reference}” in this run"))?;
+    // Of several answers that arrive together, the one that completes a quorum matters, not the
+    // last.
     let moment = |id: RecordId| (trace.record(id).node, trace.record(id).at_us);
     let has_effect = |&id: &RecordId| {
-        trace.record(id).kind != RecordKind::Receive || (id + 1 < trace.len() && trace.record(id + 1).cause == id)
+        trace.record(id).kind != RecordKind::Receive
+            || (id + 1 < trace.len() && trace.record(id + 1).cause == id)
     };
-    Ok(candidates.take_while(|id| moment(*id) == moment(latest)).find(has_effect).unwrap_or(latest))
+    Ok(candidates
+        .take_while(|id| moment(*id) == moment(latest))
+        .find(has_effect)
+        .unwrap_or(latest))
 }
 
 /// Formats a token for an error message.

@@ -1,7 +1,7 @@
 //! Random runs, with workloads and faults biased towards breaking protocols.
 //!
-//! Faults come in pairs (crash and restart, partition and heal), overlap, and often interrupt a step. A run depends
-//! only on the seed and the lab's tables.
+//! Faults come in pairs (crash and restart, partition and heal), overlap, and often interrupt a
+//! step. A run depends only on the seed and the lab's tables.
 
 mod adversary;
 mod condition;
@@ -23,7 +23,9 @@ use crate::{Run, ViolationReport, run};
 use lightcone_base::random::Rng;
 use lightcone_protocol::{Lab, ProcessInfo};
 use lightcone_scenario::Scenario;
-use lightcone_spec::{Delay, Fields, LabSpec, LinkChange, LinkSettings, Operation, RuleKind, Setup};
+use lightcone_spec::{
+    Delay, Fields, LabSpec, LinkChange, LinkSettings, Operation, RuleKind, Setup,
+};
 use lightcone_trace::frame::Highlight;
 use lightcone_trace::{Action, ActionTime, NodeId, PlannedAction, Workload};
 use std::collections::BTreeMap;
@@ -84,27 +86,50 @@ fn random_scenario_with_span(
 }
 
 fn searched_operations(spec: &'static LabSpec) -> Vec<&'static Operation> {
-    spec.operations.iter().filter(|known| spec.program.is_none_or(|program| program.is_searched(known.name))).collect()
+    spec.operations
+        .iter()
+        .filter(|known| {
+            spec.program
+                .is_none_or(|program| program.is_searched(known.name))
+        })
+        .collect()
 }
 
 /// Says which operations random runs request, if they leave some out.
 fn describe_searched_operations(spec: &'static LabSpec) -> Option<String> {
-    let searched: Vec<&str> = searched_operations(spec).iter().map(|operation| operation.name).collect();
-    if spec.program.is_some_and(|program| program.takes_any_request() && program.requested_operations.is_none()) {
+    let searched: Vec<&str> = searched_operations(spec)
+        .iter()
+        .map(|operation| operation.name)
+        .collect();
+    if spec.program.is_some_and(|program| {
+        program.takes_any_request() && program.requested_operations.is_none()
+    }) {
         let requested = match searched[..] {
-            [] => "The search sends no local messages, because on_local_message names no type".into(),
+            [] => {
+                "The search sends no local messages, because on_local_message names no type".into()
+            }
             _ => format!(
-                "The search sends {} in any order and guesses their fields, so an error may come from input that your \
-                 program never gets",
+                "The search sends {} in any order and guesses their fields, so an error may come \
+                 from input that your program never gets",
                 searched.join(", ")
             ),
         };
-        return Some(format!("{requested}. Add a scenario, and it uses the messages of that scenario instead."));
+        return Some(format!(
+            "{requested}. Add a scenario, and it uses the messages of that scenario instead."
+        ));
     }
-    let omitted: Vec<&str> = spec.operations.iter().map(|o| o.name).filter(|name| !searched.contains(name)).collect();
+    let omitted: Vec<&str> = spec
+        .operations
+        .iter()
+        .map(|o| o.name)
+        .filter(|name| !searched.contains(name))
+        .collect();
     let requested = match searched[..] {
         [] => "The search makes no requests, because the scenarios make none".into(),
-        _ => format!("The search requests only the operations that the scenarios use: {}", searched.join(", ")),
+        _ => format!(
+            "The search requests only the operations that the scenarios use: {}",
+            searched.join(", ")
+        ),
     };
     (!omitted.is_empty()).then(|| format!("{requested}. It leaves out {}.", omitted.join(", ")))
 }
@@ -112,18 +137,33 @@ fn describe_searched_operations(spec: &'static LabSpec) -> Option<String> {
 /// Says what a search with random runs leaves out.
 pub fn describe_search_scope(spec: &'static LabSpec) -> Vec<String> {
     let assumptions = spec.program.map_or(&[][..], |program| program.assumptions);
-    let ignored = format!("The search ignores a run once it breaks an assumption: {}", assumptions.join(" "));
-    describe_searched_operations(spec).into_iter().chain((!assumptions.is_empty()).then_some(ignored)).collect()
+    let ignored = format!(
+        "The search ignores a run once it breaks an assumption: {}",
+        assumptions.join(" ")
+    );
+    describe_searched_operations(spec)
+        .into_iter()
+        .chain((!assumptions.is_empty()).then_some(ignored))
+        .collect()
 }
 
 /// Halves the delays until the lab's outlook says that the set-up's timing can work.
 fn reduce_delays_to_fit_timeouts(scenario: &Scenario, mut network: LinkSettings) -> LinkSettings {
     let machine = scenario.machine();
-    while machine.outlook(network).is_some_and(|advice| advice.mark == Highlight::Bad) {
+    while machine
+        .outlook(network)
+        .is_some_and(|advice| advice.mark == Highlight::Bad)
+    {
         network.delay = match network.delay {
             Delay::Constant(us) => Delay::Constant(us / 2),
-            Delay::Uniform { min_us, max_us } => Delay::Uniform { min_us: min_us / 2, max_us: max_us / 2 },
-            Delay::Exponential { min_us, mean_us } => Delay::Exponential { min_us: min_us / 2, mean_us: mean_us / 2 },
+            Delay::Uniform { min_us, max_us } => Delay::Uniform {
+                min_us: min_us / 2,
+                max_us: max_us / 2,
+            },
+            Delay::Exponential { min_us, mean_us } => Delay::Exponential {
+                min_us: min_us / 2,
+                mean_us: mean_us / 2,
+            },
         };
         if network.delay.p95_us() < DELAY_FLOOR_US {
             break;
@@ -136,13 +176,30 @@ fn random_network(rng: &mut Rng) -> LinkSettings {
     let min_us = rng.range(500, 15_000);
     let spread_us = rng.range(0, 60_000);
     let delay = if rng.percent(25) {
-        Delay::Exponential { min_us, mean_us: min_us + spread_us / 2 }
+        Delay::Exponential {
+            min_us,
+            mean_us: min_us + spread_us / 2,
+        }
     } else {
-        Delay::Uniform { min_us, max_us: min_us + spread_us }
+        Delay::Uniform {
+            min_us,
+            max_us: min_us + spread_us,
+        }
     };
-    let mut ppm = |chance: u64, max: u64| if rng.percent(chance) { rng.range(1, max) as u32 * 10_000 } else { 0 };
+    let mut ppm = |chance: u64, max: u64| {
+        if rng.percent(chance) {
+            rng.range(1, max) as u32 * 10_000
+        } else {
+            0
+        }
+    };
     let (loss_ppm, duplicate_ppm) = (ppm(60, 30), ppm(40, 30));
-    LinkSettings { delay, loss_ppm, duplicate_ppm, fifo: rng.percent(15) }
+    LinkSettings {
+        delay,
+        loss_ppm,
+        duplicate_ppm,
+        fifo: rng.percent(15),
+    }
 }
 
 fn random_workload(
@@ -151,27 +208,50 @@ fn random_workload(
     processes: &[ProcessInfo],
     span_us: u64,
 ) -> Option<PlannedAction> {
-    let eligible_node = |(i, p): (usize, &ProcessInfo)| operation.is_taken_by(p.role).then_some(i as NodeId);
-    let nodes: Vec<NodeId> = processes.iter().enumerate().filter_map(eligible_node).collect();
+    let eligible_node =
+        |(i, p): (usize, &ProcessInfo)| operation.is_taken_by(p.role).then_some(i as NodeId);
+    let nodes: Vec<NodeId> = processes
+        .iter()
+        .enumerate()
+        .filter_map(eligible_node)
+        .collect();
     if nodes.is_empty() || rng.percent(15) {
         return None;
     }
     let count = rng.range(1, 10 * span_us.div_ceil(*SPAN_US.end()));
     let every_us = rng.range(100, (span_us / count).max(200));
     let when = ActionTime::At(rng.range(0, span_us / 2));
-    let workload = Workload { operation, nodes, count, every_us, args: Fields::default() };
-    Some(PlannedAction { when, act: Action::Workload(workload) })
+    let workload = Workload {
+        operation,
+        nodes,
+        count,
+        every_us,
+        args: Fields::default(),
+    };
+    Some(PlannedAction {
+        when,
+        act: Action::Workload(workload),
+    })
 }
 
-fn push_random_fault_pair(rng: &mut Rng, n: u64, scenario: &Scenario, actions: &mut Vec<PlannedAction>) {
+fn push_random_fault_pair(
+    rng: &mut Rng,
+    n: u64,
+    scenario: &Scenario,
+    actions: &mut Vec<PlannedAction>,
+) {
     let span_us = scenario.until_us;
     let node = rng.range(0, n - 1) as NodeId;
     let start_us = rng.range(0, span_us);
     let end = ActionTime::At(start_us + rng.range(1, span_us / 2));
-    // Half of the faults follow a specific record, so they often interrupt a step. The ids of a program's records
-    // depend on what it prints.
+    // Half of the faults follow a specific record, so they often interrupt a step. The ids of a
+    // program's records depend on what it prints.
     let is_anchored = rng.percent(50) && scenario.lab.spec().program.is_none();
-    let start = if is_anchored { ActionTime::After(rng.range(n, n + 250) as u32) } else { ActionTime::At(start_us) };
+    let start = if is_anchored {
+        ActionTime::After(rng.range(n, n + 250) as u32)
+    } else {
+        ActionTime::At(start_us)
+    };
     let mut plan = |when, action| actions.push(PlannedAction { when, act: action });
     match rng.range(0, 9) {
         0..=3 => {
@@ -191,17 +271,32 @@ fn push_random_fault_pair(rng: &mut Rng, n: u64, scenario: &Scenario, actions: &
             let to = ((u64::from(node) + rng.range(1, n - 1)) % n) as NodeId;
             let delay = Some(Delay::Constant(rng.range(1, 120_000)));
             let blocked = rng.percent(40).then_some(true);
-            let change = LinkChange { delay, blocked, ..LinkChange::default() };
-            plan(start, Action::Link { from: node, to, change });
+            let change = LinkChange {
+                delay,
+                blocked,
+                ..LinkChange::default()
+            };
+            plan(
+                start,
+                Action::Link {
+                    from: node,
+                    to,
+                    change,
+                },
+            );
             plan(end, Action::Heal);
         }
         _ => {}
     }
 }
 
-/// How many of `n` processes a run may crash for good. Most protocols survive only a few, so one is the most likely.
+/// How many of `n` processes a run may crash for good. Most protocols survive only a few, so one is
+/// the most likely.
 fn random_final_crash_count(rng: &mut Rng, n: usize) -> usize {
-    (1..FINAL_CRASHES_MAX).find(|_| rng.percent(60)).unwrap_or(FINAL_CRASHES_MAX).min(n - 1)
+    (1..FINAL_CRASHES_MAX)
+        .find(|_| rng.percent(60))
+        .unwrap_or(FINAL_CRASHES_MAX)
+        .min(n - 1)
 }
 
 /// Runs a scenario to its end and lets it settle.
@@ -211,7 +306,8 @@ pub fn run_and_settle(scenario: Scenario) -> Run {
     run
 }
 
-/// The `i`-th variant of a scenario: a different seed, plus a random workload and faults if it has no actions.
+/// The `i`-th variant of a scenario: a different seed, plus a random workload and faults if it has
+/// no actions.
 ///
 /// Only variant 0 keeps an order of messages that was chosen by holding them.
 pub fn scenario_variant(scenario: &Scenario, i: u64) -> Scenario {
@@ -219,14 +315,24 @@ pub fn scenario_variant(scenario: &Scenario, i: u64) -> Scenario {
     if scenario.acts.is_empty() {
         return random_scenario(scenario.lab, &scenario.setup, seed);
     }
-    if i == 0 { scenario.clone() } else { Scenario { seed, ..without_chosen_order(scenario) } }
+    if i == 0 {
+        scenario.clone()
+    } else {
+        Scenario {
+            seed,
+            ..without_chosen_order(scenario)
+        }
+    }
 }
 
-/// Removes what only fits one order of events: holding, its actions on messages, and what the user wrote about events.
+/// Removes what only fits one order of events: holding, its actions on messages, and what the user
+/// wrote about events.
 fn without_chosen_order(scenario: &Scenario) -> Scenario {
     let mut scenario = scenario.clone();
     if !std::mem::take(scenario.setup.hold_periods_mut()).is_empty() {
-        scenario.acts.retain(|planned| !matches!(planned.act, Action::Message { .. }));
+        scenario
+            .acts
+            .retain(|planned| !matches!(planned.act, Action::Message { .. }));
     }
     if scenario.last_script().is_some() {
         scenario.set_subtitle(None);
@@ -250,10 +356,19 @@ pub struct FailingRun {
     pub liveness: bool,
 }
 
-/// Makes a safety violation that appears during settling reproducible by a plain run: adds the settle action and ends
-/// the scenario at the violation. Other scenarios are unchanged. Also returns whether settling is still needed.
-pub fn make_self_contained(scenario: &Scenario, rule: &str, needs_settling: bool) -> (Scenario, bool) {
-    let is_liveness = scenario.lab.spec().rule(rule).is_some_and(|r| r.sort == RuleKind::Liveness);
+/// Makes a safety violation that appears during settling reproducible by a plain run: adds the
+/// settle action and ends the scenario at the violation. Other scenarios are unchanged. Also
+/// returns whether settling is still needed.
+pub fn make_self_contained(
+    scenario: &Scenario,
+    rule: &str,
+    needs_settling: bool,
+) -> (Scenario, bool) {
+    let is_liveness = scenario
+        .lab
+        .spec()
+        .rule(rule)
+        .is_some_and(|r| r.sort == RuleKind::Liveness);
     if !needs_settling || is_liveness {
         return (scenario.clone(), needs_settling);
     }
@@ -261,7 +376,13 @@ pub fn make_self_contained(scenario: &Scenario, rule: &str, needs_settling: bool
     match run.violations().iter().find(|v| v.rule == rule) {
         Some(violation) => {
             let until_us = run.trace().record(violation.id).at_us;
-            (Scenario { until_us, ..run.scenario().clone() }, false)
+            (
+                Scenario {
+                    until_us,
+                    ..run.scenario().clone()
+                },
+                false,
+            )
         }
         None => (scenario.clone(), needs_settling),
     }
@@ -274,23 +395,39 @@ pub fn try_variant(base: &Scenario, number: u64) -> Option<FailingRun> {
     check_settled_run(number, scenario, &run, &Limits::default())
 }
 
-/// Whether a generated run has left the protocol's assumptions before it violated any rule. Its violations then prove
-/// nothing. Faults do not count, since a search only uses those that it was allowed, unless they
-/// interrupt a program's handler where no real fault could.
+/// Whether a generated run has left the protocol's assumptions before it violated any rule. Its
+/// violations then prove nothing. Faults do not count, since a search only uses those that it was
+/// allowed, unless they interrupt a program's handler where no real fault could.
 pub fn is_outside_assumptions(run: &Run) -> bool {
-    let broken = run.broken_assumptions().iter().find(|assumption| !assumption.is_fault);
-    broken.is_some_and(|assumption| run.violations().first().is_none_or(|violation| assumption.record < violation.id))
-        || run.has_unfair_violation()
+    let broken = run
+        .broken_assumptions()
+        .iter()
+        .find(|assumption| !assumption.is_fault);
+    broken.is_some_and(|assumption| {
+        run.violations()
+            .first()
+            .is_none_or(|violation| assumption.record < violation.id)
+    }) || run.has_unfair_violation()
 }
 
 /// The first watched violation in a settled run.
-fn check_settled_run(number: u64, scenario: Scenario, run: &Run, limits: &Limits) -> Option<FailingRun> {
+fn check_settled_run(
+    number: u64,
+    scenario: Scenario,
+    run: &Run,
+    limits: &Limits,
+) -> Option<FailingRun> {
     let violation = limits.first_violation(run)?;
     let rule = scenario.lab.spec().rule(violation.rule);
     // A violation after the scenario's end can only be reproduced by settling.
     let late = run.trace().record(violation.id).at_us > scenario.until_us;
     let liveness = late || rule.is_some_and(|r| r.sort == RuleKind::Liveness);
-    Some(FailingRun { number, scenario, violation, liveness })
+    Some(FailingRun {
+        number,
+        scenario,
+        violation,
+        liveness,
+    })
 }
 
 #[cfg(test)]

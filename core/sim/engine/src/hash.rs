@@ -1,9 +1,10 @@
 //! The hash of a trace: XXH64 (seed 0) over the canonical encoding of every record.
 //!
-//! The encoding is [Borsh](https://borsh.io): fixed-width little-endian integers, and length-prefixed lists and
-//! strings. The process names come first. Each record then adds its fields, its vector stamp if new, its detail
-//! (actions as JSON, with payloads verbatim), its note and, for a send, each message. Labels and `data` derive from
-//! these, so hashing does not render them.
+//! The encoding is [Borsh](https://borsh.io): fixed-width little-endian integers, and
+//! length-prefixed lists and strings. The process names come first. Each record then adds its
+//! fields, its vector stamp if new, its detail (actions as JSON, with payloads verbatim), its note
+//! and, for a send, each message. Labels and `data` derive from these, so hashing does not render
+//! them.
 
 use super::record_store::RecordStore;
 use borsh::BorshSerialize;
@@ -56,7 +57,9 @@ impl TraceHasher {
         match store.detail(record) {
             None | Some(Detail::Note(_)) => {}
             Some(Detail::Timer(timer, _)) => self.encode(store.machine.timer_name(*timer)),
-            Some(Detail::Request(action, _) | Detail::Act(action)) => self.encode(&action.json(names)),
+            Some(Detail::Request(action, _) | Detail::Act(action)) => {
+                self.encode(&action.json(names))
+            }
             Some(Detail::Link(note)) => self.encode(note),
             Some(Detail::Refused(refusal)) => {
                 self.encode(&refusal.act.json(names));
@@ -78,7 +81,9 @@ impl TraceHasher {
 
     /// Encodes a record's fields, and its vector stamp on first use.
     fn encode_record_with_stamp(&mut self, trace: &Trace, record: &Record) {
-        let Some(vector) = trace.vector(record) else { return self.encode(record) };
+        let Some(vector) = trace.vector(record) else {
+            return self.encode(record);
+        };
         let first = self.stamp_count == 0;
         if first {
             self.latest_stamps = vec![0; vector.len()];
@@ -104,6 +109,8 @@ impl TraceHasher {
     }
 
     fn encode<T: BorshSerialize + ?Sized>(&mut self, value: &T) {
-        value.serialize(&mut self.bytes).expect("writing to a Vec cannot fail");
+        value
+            .serialize(&mut self.bytes)
+            .expect("writing to a Vec cannot fail");
     }
 }

@@ -1,12 +1,20 @@
 //! The simulator: turns a scenario into a run.
 //!
-//! The world (`sim`) pops the next event, runs a process's step and applies its effects one by one. The network decides
-//! each message's fate, and the record store keeps the results. A [`Run`] adds a cursor to seek, apply actions and
-//! fork. [`explore`] searches many runs for a violation, and [`shrink`] minimises a failing run.
+//! The world (`sim`) pops the next event, runs a process's step and applies its effects one by one.
+//! The network decides each message's fate, and the record store keeps the results. A [`Run`] adds
+//! a cursor to seek, apply actions and fork. [`explore`] searches many runs for a violation, and
+//! [`shrink`] minimises a failing run.
 //!
 //! This crate depends on no lab or view. Protocol-specific types stay behind
-//! [`DynProtocol`](lightcone_protocol::erased::DynProtocol) and [`DynState`](lightcone_protocol::erased::DynState).
-#![cfg_attr(not(test), deny(clippy::float_arithmetic, reason = "results must be the same on every platform"))]
+//! [`DynProtocol`](lightcone_protocol::erased::DynProtocol) and
+//! [`DynState`](lightcone_protocol::erased::DynState).
+#![cfg_attr(
+    not(test),
+    deny(
+        clippy::float_arithmetic,
+        reason = "results must be the same on every platform"
+    )
+)]
 
 mod compat;
 pub mod event_ref;
@@ -20,5 +28,7 @@ mod sim;
 pub mod story;
 
 pub use lightcone_protocol::erased::HintedRecord;
-pub use run::{HintSource, MessageInTransit, NOT_SETTLED, Obstacle, Run, ScenarioBuilder, ViolationReport, run};
+pub use run::{
+    HintSource, MessageInTransit, NOT_SETTLED, Obstacle, Run, ScenarioBuilder, ViolationReport, run,
+};
 pub use sim::RECORDS_MAX;

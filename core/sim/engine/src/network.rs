@@ -93,7 +93,11 @@ impl Network {
 
     /// Partitions the network, given each process's group.
     pub(super) fn partition(&mut self, groups: Vec<u16>) {
-        assert_eq!(groups.len(), self.process_count, "every process is in a group");
+        assert_eq!(
+            groups.len(),
+            self.process_count,
+            "every process is in a group"
+        );
         self.groups = Some(groups);
     }
 
@@ -110,9 +114,16 @@ impl Network {
     /// Ends all partitions, blocks, loss and duplication.
     pub(super) fn clear_faults(&mut self) {
         self.groups = None;
-        (self.default_settings.loss_ppm, self.default_settings.duplicate_ppm) = (0, 0);
+        (
+            self.default_settings.loss_ppm,
+            self.default_settings.duplicate_ppm,
+        ) = (0, 0);
         for link in &mut self.links {
-            (link.overrides.blocked, link.overrides.loss_ppm, link.overrides.duplicate_ppm) = (None, None, None);
+            (
+                link.overrides.blocked,
+                link.overrides.loss_ppm,
+                link.overrides.duplicate_ppm,
+            ) = (None, None, None);
         }
         self.update_link_settings();
     }
@@ -120,7 +131,11 @@ impl Network {
     /// 95th percentile of the delay on the slowest link.
     pub(super) fn slowest_delay_us(&self) -> u64 {
         let overridden_delays = self.links.iter().filter_map(|link| link.overrides.delay);
-        overridden_delays.chain([self.default_settings.delay]).map(Delay::p95_us).max().unwrap_or(0)
+        overridden_delays
+            .chain([self.default_settings.delay])
+            .map(Delay::p95_us)
+            .max()
+            .unwrap_or(0)
     }
 
     /// Whether `from` can currently reach `to`.
@@ -139,8 +154,15 @@ impl Network {
         self.draw_send_result(seed, from, to, now_us, u64::from(n))
     }
 
-    /// Decides the fate of an extra link-layer frame, without affecting the numbers or draws of messages.
-    pub(super) fn send_frame(&mut self, seed: u64, from: usize, to: usize, now_us: u64) -> SendResult {
+    /// Decides the fate of an extra link-layer frame, without affecting the numbers or draws of
+    /// messages.
+    pub(super) fn send_frame(
+        &mut self,
+        seed: u64,
+        from: usize,
+        to: usize,
+        now_us: u64,
+    ) -> SendResult {
         let link = &mut self.links[from * self.process_count + to];
         link.frame_count += 1;
         let count = FRAME_COUNTER_OFFSET | u64::from(link.frame_count);
@@ -148,22 +170,48 @@ impl Network {
     }
 
     #[inline(always)]
-    fn draw_send_result(&mut self, seed: u64, from: usize, to: usize, now_us: u64, count: u64) -> SendResult {
+    fn draw_send_result(
+        &mut self,
+        seed: u64,
+        from: usize,
+        to: usize,
+        now_us: u64,
+        count: u64,
+    ) -> SendResult {
         let link = &mut self.links[from * self.process_count + to];
         let settings = link.settings;
         let n = count as u32;
         let random_bits = |purpose| random_u64(seed, purpose, from as u32, to as u32, count);
-        let mut arrive_us = now_us + settings.delay.sample(random_bits(Purpose::Delay)).max(DELAY_US_MIN);
+        let mut arrive_us = now_us
+            + settings
+                .delay
+                .sample(random_bits(Purpose::Delay))
+                .max(DELAY_US_MIN);
         let lost = settings.loss_ppm > 0 && chance(random_bits(Purpose::Loss), settings.loss_ppm);
         if lost {
             // Lose it in the middle third of its flight, where the diagram marks the loss.
             let flight_us = arrive_us - now_us;
-            let point = in_range(random_bits(Purpose::LossPoint), flight_us / 3, flight_us - flight_us / 3);
-            return SendResult { arrive_us, lost_us: Some(now_us + point.max(1)), copy_us: None, sequence_number: n };
+            let point = in_range(
+                random_bits(Purpose::LossPoint),
+                flight_us / 3,
+                flight_us - flight_us / 3,
+            );
+            return SendResult {
+                arrive_us,
+                lost_us: Some(now_us + point.max(1)),
+                copy_us: None,
+                sequence_number: n,
+            };
         }
-        let copy = settings.duplicate_ppm > 0 && chance(random_bits(Purpose::Duplicate), settings.duplicate_ppm);
-        let mut copy_us =
-            copy.then(|| now_us + settings.delay.sample(random_bits(Purpose::CopyDelay)).max(DELAY_US_MIN));
+        let copy = settings.duplicate_ppm > 0
+            && chance(random_bits(Purpose::Duplicate), settings.duplicate_ppm);
+        let mut copy_us = copy.then(|| {
+            now_us
+                + settings
+                    .delay
+                    .sample(random_bits(Purpose::CopyDelay))
+                    .max(DELAY_US_MIN)
+        });
         if settings.fifo {
             arrive_us = arrive_us.max(link.last_arrival_us);
             copy_us = copy_us.map(|at| at.max(arrive_us));
@@ -175,8 +223,16 @@ impl Network {
             std::mem::swap(copy_us, &mut arrive_us);
         }
         // Track this on non-FIFO links too, since they may become FIFO later.
-        link.last_arrival_us = link.last_arrival_us.max(arrive_us).max(copy_us.unwrap_or(0));
-        SendResult { arrive_us, lost_us: None, copy_us, sequence_number: n }
+        link.last_arrival_us = link
+            .last_arrival_us
+            .max(arrive_us)
+            .max(copy_us.unwrap_or(0));
+        SendResult {
+            arrive_us,
+            lost_us: None,
+            copy_us,
+            sequence_number: n,
+        }
     }
 
     /// Draws the arrival time of a duplicate that the user requested.
@@ -194,7 +250,11 @@ impl Network {
     pub(super) fn keep_order(&mut self, from: usize, to: usize, arrive_us: u64) -> u64 {
         let link = &mut self.links[from * self.process_count + to];
         link.last_arrival_us = link.last_arrival_us.max(arrive_us);
-        if link.settings.fifo { link.last_arrival_us } else { arrive_us }
+        if link.settings.fifo {
+            link.last_arrival_us
+        } else {
+            arrive_us
+        }
     }
 
     pub(super) fn is_fifo(&self, from: usize, to: usize) -> bool {
@@ -210,14 +270,20 @@ mod tests {
     #[test]
     fn a_fifo_link_keeps_order_and_another_does_not() {
         let overtakes = |fifo| {
-            let settings = LinkSettings { fifo, duplicate_ppm: 300_000, ..LinkSettings::default() };
+            let settings = LinkSettings {
+                fifo,
+                duplicate_ppm: 300_000,
+                ..LinkSettings::default()
+            };
             let mut network = Network::new(2, settings);
             let mut last = 0;
             let mut count = 0;
             for i in 0..1000 {
                 let send_result = network.send(7, 0, 1, i * 1000);
                 count += u32::from(send_result.arrive_us < last);
-                last = last.max(send_result.copy_us.unwrap_or(0)).max(send_result.arrive_us);
+                last = last
+                    .max(send_result.copy_us.unwrap_or(0))
+                    .max(send_result.arrive_us);
             }
             count
         };
@@ -237,12 +303,37 @@ mod tests {
     #[test]
     fn a_reset_clears_old_overrides_and_applies_new_ones() {
         let mut network = Network::new(2, LinkSettings::default());
-        let slow = LinkChange { delay: Some(Delay::Constant(80_000)), blocked: Some(true), ..LinkChange::default() };
+        let slow = LinkChange {
+            delay: Some(Delay::Constant(80_000)),
+            blocked: Some(true),
+            ..LinkChange::default()
+        };
         network.change_link(0, 1, &slow);
-        network.change_link(0, 1, &LinkChange { reset: true, fifo: Some(true), ..LinkChange::default() });
-        assert_eq!(network.link_overrides(0, 1), LinkChange { fifo: Some(true), ..LinkChange::default() });
+        network.change_link(
+            0,
+            1,
+            &LinkChange {
+                reset: true,
+                fifo: Some(true),
+                ..LinkChange::default()
+            },
+        );
+        assert_eq!(
+            network.link_overrides(0, 1),
+            LinkChange {
+                fifo: Some(true),
+                ..LinkChange::default()
+            }
+        );
         assert!(network.is_reachable(0, 1));
-        network.change_link(0, 1, &LinkChange { reset: true, ..LinkChange::default() });
+        network.change_link(
+            0,
+            1,
+            &LinkChange {
+                reset: true,
+                ..LinkChange::default()
+            },
+        );
         assert_eq!(network.link_overrides(0, 1), LinkChange::default());
     }
 
@@ -251,8 +342,19 @@ mod tests {
         let mut network = Network::new(3, LinkSettings::default());
         assert!(!network.heal());
         network.partition(vec![0, 0, 1]);
-        network.change_link(0, 1, &LinkChange { blocked: Some(true), ..LinkChange::default() });
-        assert!(!network.is_reachable(0, 1) && network.is_reachable(1, 0) && !network.is_reachable(2, 0));
+        network.change_link(
+            0,
+            1,
+            &LinkChange {
+                blocked: Some(true),
+                ..LinkChange::default()
+            },
+        );
+        assert!(
+            !network.is_reachable(0, 1)
+                && network.is_reachable(1, 0)
+                && !network.is_reachable(2, 0)
+        );
         assert!(network.heal() && network.is_reachable(0, 1) && network.is_reachable(2, 0));
     }
 }

@@ -5,8 +5,8 @@ use lightcone_base::shared_vec::LargeSharedVec;
 use lightcone_protocol::erased::{DynProtocol, RecordsView};
 use lightcone_spec::Value;
 use lightcone_trace::{
-    Action, Detail, DropReason, LAYER_LINK, LinkEvent, MessageId, NO_NODE, NONE, NodeId, NoteId, Record, RecordId,
-    RecordKind, Refusal, RequestAction, Trace, Violation, drop_reason,
+    Action, Detail, DropReason, LAYER_LINK, LinkEvent, MessageId, NO_NODE, NONE, NodeId, NoteId,
+    Record, RecordId, RecordKind, Refusal, RequestAction, Trace, Violation, drop_reason,
 };
 use std::collections::BTreeMap;
 use std::iter;
@@ -42,7 +42,10 @@ impl RecordStore {
         for id in self.trace.first()..before {
             let record = self.trace.record(id);
             match record.kind {
-                RecordKind::Request => drop(self.operation_name(id).map(|name| self.open_requests.insert(id, name))),
+                RecordKind::Request => drop(
+                    self.operation_name(id)
+                        .map(|name| self.open_requests.insert(id, name)),
+                ),
                 RecordKind::Reply => drop(self.open_requests.remove(&record.cause)),
                 _ => {}
             }
@@ -92,7 +95,10 @@ impl RecordStore {
     }
 
     pub(crate) fn records(&self) -> RecordsView<'_> {
-        RecordsView { trace: &self.trace, details: &self.details }
+        RecordsView {
+            trace: &self.trace,
+            details: &self.details,
+        }
     }
 
     pub(crate) fn violation(&self, record: &Record) -> Option<&Violation> {
@@ -121,12 +127,19 @@ impl RecordStore {
 
     /// The label of [`RecordStore::describe`], with the user's names.
     pub(crate) fn display_label(&self, record: &Record) -> String {
-        if let Some(label) = self.note(record).and_then(|note| self.machine.display_note_label(record.kind, note)) {
+        if let Some(label) = self
+            .note(record)
+            .and_then(|note| self.machine.display_note_label(record.kind, note))
+        {
             return label;
         }
-        let (names, label_message) = (self.machine.display_names(), |id| self.machine.display_message_label(id));
+        let (names, label_message) = (self.machine.display_names(), |id| {
+            self.machine.display_message_label(id)
+        });
         match (record.kind, self.detail(record)) {
-            (RecordKind::Send, _) => self.send_label(record, names, label_message(record.message), &label_message),
+            (RecordKind::Send, _) => {
+                self.send_label(record, names, label_message(record.message), &label_message)
+            }
             (RecordKind::Receive, _) => label_message(record.message),
             (RecordKind::Drop, _) => drop_label(record, &label_message),
             (RecordKind::Link, _) => self.link_label(record, names, &mut JsonObject::new()),
@@ -134,20 +147,27 @@ impl RecordStore {
                 self.display_request(request).label(names)
             }
             (_, Some(Detail::Act(action))) => self.action_label(action, names, &label_message),
-            (_, Some(Detail::Refused(refusal))) => format!("refused: {}", self.display_reason(refusal)),
+            (_, Some(Detail::Refused(refusal))) => {
+                format!("refused: {}", self.display_reason(refusal))
+            }
             _ => self.describe_without_note(record, &mut JsonObject::new()),
         }
     }
 
     /// A request whose lists of processes have display names. It is good only for labels.
     pub(crate) fn display_request(&self, request: &RequestAction) -> RequestAction {
-        let (mut shown, ids, names) = (request.clone(), self.machine.names(), self.machine.display_names());
+        let (mut shown, ids, names) = (
+            request.clone(),
+            self.machine.names(),
+            self.machine.display_names(),
+        );
         let rename = |item: &JsonValue<'_>| {
             let id = item.string().ok()?;
             Some(quote(&names[ids.iter().position(|known| *known == id)?]))
         };
         for &arg in self.machine.process_list_args() {
-            if let Some(Value::Json(given)) = request.args.explicit_value(arg).filter(|_| ids != names)
+            if let Some(Value::Json(given)) =
+                request.args.explicit_value(arg).filter(|_| ids != names)
                 && let Ok(items) = JsonValue::parse(given.json()).and_then(|doc| doc.list())
                 && let Some(renamed) = items.iter().map(rename).collect::<Option<Vec<String>>>()
                 && let Ok(payload) = Payload::from_json(&list(renamed))
@@ -158,43 +178,59 @@ impl RecordStore {
         shown
     }
 
-    /// The reason is hashed, so it is stored with an id. The simulator names a process only as its subject.
+    /// The reason is hashed, so it is stored with an id. The simulator names a process only as its
+    /// subject.
     pub(crate) fn display_reason(&self, Refusal { reason, .. }: &Refusal) -> String {
         let rename = |(node, id): (NodeId, &String)| {
             let predicate = reason.strip_prefix(id)?;
-            let is_subject = [" is ", " has ", " crashed "].iter().any(|verb| predicate.starts_with(verb));
+            let is_subject = [" is ", " has ", " crashed "]
+                .iter()
+                .any(|verb| predicate.starts_with(verb));
             is_subject.then(|| format!("{}{predicate}", self.display_name(node)))
         };
-        (0..).zip(self.machine.names()).find_map(rename).unwrap_or_else(|| reason.clone())
+        (0..)
+            .zip(self.machine.names())
+            .find_map(rename)
+            .unwrap_or_else(|| reason.clone())
     }
 
     /// The label of a message, with the user's text in quotes.
     pub(crate) fn quoted_message_label(&self, id: MessageId) -> String {
-        self.machine.quoted_label(id).unwrap_or_else(|| self.machine.display_message_label(id))
+        self.machine
+            .quoted_label(id)
+            .unwrap_or_else(|| self.machine.display_message_label(id))
     }
 
     /// The label of a record, with the user's text in quotes.
     pub(crate) fn quoted_label(&self, record: &Record) -> String {
         let note_label = |note| {
             let plain = || self.machine.display_note_label(record.kind, note);
-            self.machine.quoted_note_label(record.kind, note).or_else(plain)
+            self.machine
+                .quoted_note_label(record.kind, note)
+                .or_else(plain)
         };
-        let (names, label_message) = (self.machine.display_names(), |id| self.quoted_message_label(id));
-        self.note(record).and_then(note_label).unwrap_or_else(|| match record.kind {
-            RecordKind::Send => self.send_label(record, names, label_message(record.message), &label_message),
-            RecordKind::Receive => label_message(record.message),
-            RecordKind::Drop if record.message != NONE && record.code & LAYER_LINK == 0 => {
-                describe_loss(record, &label_message(record.message))
-            }
-            RecordKind::Drop => drop_label(record, &label_message),
-            RecordKind::Act if let Some(action) = self.action(record) => {
-                self.action_label(action, names, &label_message)
-            }
-            RecordKind::Request if let Some(Action::Request(request)) = self.action(record) => {
-                self.display_request(request).plain_label(names)
-            }
-            _ => self.display_label(record),
-        })
+        let (names, label_message) = (self.machine.display_names(), |id| {
+            self.quoted_message_label(id)
+        });
+        self.note(record)
+            .and_then(note_label)
+            .unwrap_or_else(|| match record.kind {
+                RecordKind::Send => {
+                    self.send_label(record, names, label_message(record.message), &label_message)
+                }
+                RecordKind::Receive => label_message(record.message),
+                RecordKind::Drop if record.message != NONE && record.code & LAYER_LINK == 0 => {
+                    describe_loss(record, &label_message(record.message))
+                }
+                RecordKind::Drop => drop_label(record, &label_message),
+                RecordKind::Act if let Some(action) = self.action(record) => {
+                    self.action_label(action, names, &label_message)
+                }
+                RecordKind::Request if let Some(Action::Request(request)) = self.action(record) => {
+                    self.display_request(request).plain_label(names)
+                }
+                _ => self.display_label(record),
+            })
     }
 
     pub(crate) fn describe(&self, record: &Record) -> RecordDescription {
@@ -205,7 +241,10 @@ impl RecordStore {
         {
             label = note_label;
         }
-        RecordDescription { label, data_json: data.end() }
+        RecordDescription {
+            label,
+            data_json: data.end(),
+        }
     }
 
     fn describe_without_note(&self, record: &Record, data: &mut JsonObject) -> String {
@@ -235,13 +274,15 @@ impl RecordStore {
             }
             RecordKind::Link => self.link_label(record, self.machine.names(), data),
             RecordKind::Drop if record.code & LAYER_LINK != 0 => {
-                data.text("reason", drop_reason(record).name()).text("layer", "link");
+                data.text("reason", drop_reason(record).name())
+                    .text("layer", "link");
                 drop_label(record, &|id| self.message_label(id))
             }
             RecordKind::Drop => {
                 let message = self.trace.message(record.message);
                 data.text("reason", drop_reason(record).name());
-                data.text("from", self.node_name(message.from)).text("to", self.node_name(message.to));
+                data.text("from", self.node_name(message.from))
+                    .text("to", self.node_name(message.to));
                 if record.count > 1 {
                     data.int("copy", record.count);
                 }
@@ -252,16 +293,29 @@ impl RecordStore {
     }
 
     fn link_label(&self, record: &Record, names: &[String], data: &mut JsonObject) -> String {
-        let Some(Detail::Link(note)) = self.detail(record) else { return "link".into() };
+        let Some(Detail::Link(note)) = self.detail(record) else {
+            return "link".into();
+        };
         let peer = &names[usize::from(note.peer)];
         let (event, label) = match note.event {
             LinkEvent::Resent => ("resent", format!("resends frame {} to {peer}", note.n)),
-            LinkEvent::Duplicate => ("duplicate", format!("duplicate frame {} from {peer}", note.n)),
-            LinkEvent::Early => ("early", format!("buffers early frame {} from {peer}", note.n)),
-            LinkEvent::Ack => ("ack", format!("acknowledges frames up to {} from {peer}", note.n)),
+            LinkEvent::Duplicate => (
+                "duplicate",
+                format!("duplicate frame {} from {peer}", note.n),
+            ),
+            LinkEvent::Early => (
+                "early",
+                format!("buffers early frame {} from {peer}", note.n),
+            ),
+            LinkEvent::Ack => (
+                "ack",
+                format!("acknowledges frames up to {} from {peer}", note.n),
+            ),
             LinkEvent::Acked => ("acked", format!("{peer} has all frames up to {}", note.n)),
         };
-        data.text("event", event).text("peer", peer).int("n", note.n);
+        data.text("event", event)
+            .text("peer", peer)
+            .int("n", note.n);
         if note.message != NONE {
             data.int("message", note.message);
         }
@@ -277,12 +331,19 @@ impl RecordStore {
         label_message: &dyn Fn(MessageId) -> String,
     ) -> String {
         let ids = record.message..record.message + u32::from(record.count);
-        let to: Vec<&str> = ids.clone().map(|id| &*names[usize::from(self.trace.message(id).to)]).collect();
+        let to: Vec<&str> = ids
+            .clone()
+            .map(|id| &*names[usize::from(self.trace.message(id).to)])
+            .collect();
         let others: Vec<String> = ids.skip(1).map(label_message).collect();
         if others.iter().any(|other| *other != label) {
             // The event sends different messages, so label each one.
             let labels = iter::once(&label).chain(&others);
-            return labels.zip(to).map(|(label, to)| format!("{label} to {to}")).collect::<Vec<_>>().join(", ");
+            return labels
+                .zip(to)
+                .map(|(label, to)| format!("{label} to {to}"))
+                .collect::<Vec<_>>()
+                .join(", ");
         }
         if to.len() > 4 && to.len() + 1 == self.trace.width() {
             return format!("{label} to all");
@@ -291,8 +352,19 @@ impl RecordStore {
     }
 
     /// Describes an action, using `label_message` for messages that exist.
-    fn action_label(&self, action: &Action, names: &[String], label_message: &dyn Fn(MessageId) -> String) -> String {
-        let label_message = |id| if id < self.trace.message_count() { label_message(id) } else { id.to_string() };
+    fn action_label(
+        &self,
+        action: &Action,
+        names: &[String],
+        label_message: &dyn Fn(MessageId) -> String,
+    ) -> String {
+        let label_message = |id| {
+            if id < self.trace.message_count() {
+                label_message(id)
+            } else {
+                id.to_string()
+            }
+        };
         action.label_with(names, &label_message)
     }
 
@@ -317,12 +389,20 @@ impl RecordStore {
                 self.action_label(action, self.machine.names(), &|id| self.message_label(id))
             }
             Some(Detail::Refused(refusal)) => {
-                let Refusal { act: action, reason } = &**refusal;
-                data.raw("act", &action.json(self.machine.names())).text("reason", &refusal.stable_reason());
+                let Refusal {
+                    act: action,
+                    reason,
+                } = &**refusal;
+                data.raw("act", &action.json(self.machine.names()))
+                    .text("reason", &refusal.stable_reason());
                 format!("refused: {reason}")
             }
             Some(Detail::Violation(violation)) => {
-                let Violation { rule, explain, events } = &**violation;
+                let Violation {
+                    rule,
+                    explain,
+                    events,
+                } = &**violation;
                 data.text("rule", rule).text("explain", explain);
                 data.list("events", events.iter().map(u32::to_string));
                 format!("{rule} violated")
@@ -334,15 +414,32 @@ impl RecordStore {
     /// A record as one line of the trace format.
     pub(crate) fn json_line(&self, id: RecordId) -> String {
         let record = self.trace.record(id);
-        let RecordDescription { label, data_json: data } = self.describe(record);
+        let RecordDescription {
+            label,
+            data_json: data,
+        } = self.describe(record);
         let mut o = JsonObject::new();
         o.int("id", id).int("at_us", record.at_us);
-        o.raw("node", &if record.node == NO_NODE { "null".into() } else { quote(self.node_name(record.node)) });
+        o.raw(
+            "node",
+            &if record.node == NO_NODE {
+                "null".into()
+            } else {
+                quote(self.node_name(record.node))
+            },
+        );
         o.text("kind", record.kind.name());
         if matches!(record.kind, RecordKind::Receive | RecordKind::Drop) && record.message != NONE {
             let message = self.trace.message(record.message);
             o.int("message", record.message);
-            o.text("peer", self.node_name(if record.kind == RecordKind::Receive { message.from } else { message.to }));
+            o.text(
+                "peer",
+                self.node_name(if record.kind == RecordKind::Receive {
+                    message.from
+                } else {
+                    message.to
+                }),
+            );
         }
         if record.cause != NONE {
             o.int("cause", record.cause);
@@ -352,7 +449,8 @@ impl RecordStore {
             for (name, value) in self.machine.names().iter().zip(&vector) {
                 components.int(name, *value);
             }
-            o.int("lamport", record.lamport).raw("vector", &components.end());
+            o.int("lamport", record.lamport)
+                .raw("vector", &components.end());
         }
         o.text("label", &label).raw("data", &data);
         if record.kind == RecordKind::Send {
@@ -385,8 +483,15 @@ const fn drop_reason_text(reason: DropReason) -> &'static str {
 
 /// Without the quotes, "ok, counter 5 lost" would read like a lost update.
 fn describe_loss(record: &Record, label: &str) -> String {
-    let (open, close) = if label.starts_with('"') && label.ends_with('"') { ("", "") } else { ("“", "”") };
-    format!("the message {open}{label}{close} is lost: {}", drop_reason_text(drop_reason(record)))
+    let (open, close) = if label.starts_with('"') && label.ends_with('"') {
+        ("", "")
+    } else {
+        ("“", "”")
+    };
+    format!(
+        "the message {open}{label}{close} is lost: {}",
+        drop_reason_text(drop_reason(record))
+    )
 }
 
 fn drop_label(record: &Record, label_message: &dyn Fn(MessageId) -> String) -> String {

@@ -1,4 +1,5 @@
-//! A recorded run with a cursor: seek by snapshot and deterministic replay, apply actions, and fork.
+//! A recorded run with a cursor: seek by snapshot and deterministic replay, apply actions, and
+//! fork.
 
 mod builder;
 mod crash_points;
@@ -21,10 +22,14 @@ use super::hash::TraceHasher;
 use super::record_store::RecordStore;
 use super::sim::settle::SettleState;
 use super::sim::{ActionPlan, RunShared, World};
-use lightcone_protocol::{BrokenAssumption, Interrupt, Interruption, InterruptionKind, UncheckedRule};
+use lightcone_protocol::{
+    BrokenAssumption, Interrupt, Interruption, InterruptionKind, UncheckedRule,
+};
 use lightcone_scenario::Scenario;
 use lightcone_spec::RuleKind;
-use lightcone_trace::{Action, ActionTime, NodeId, PlannedAction, RecordId, RecordKind, Trace, Violation};
+use lightcone_trace::{
+    Action, ActionTime, NodeId, PlannedAction, RecordId, RecordKind, Trace, Violation,
+};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
@@ -32,13 +37,15 @@ use std::rc::Rc;
 const INITIAL_SNAPSHOT_INTERVAL: u32 = if cfg!(test) { 64 } else { 1024 };
 /// Records per batch in [`Run::play`].
 const BATCH_RECORDS: u32 = if cfg!(test) { 90 } else { 65_536 };
-/// Above this count, every other snapshot is dropped and their spacing doubles, which bounds their memory.
+/// Above this count, every other snapshot is dropped and their spacing doubles, which bounds their
+/// memory.
 const SNAPSHOTS_MAX: usize = 256;
 
 /// Why a liveness rule is among [`Run::unchecked_rules`] while the run is still going.
 pub const NOT_SETTLED: &str = "the run has not settled";
 
-/// A recorded run with a cursor. Records after the cursor are the known future; acting at the cursor replaces them.
+/// A recorded run with a cursor. Records after the cursor are the known future; acting at the
+/// cursor replaces them.
 #[derive(Clone)]
 pub struct Run {
     scenario: Scenario,
@@ -133,7 +140,8 @@ impl Run {
         self.cursor().now_us
     }
 
-    /// The earliest position of the cursor: 0, unless records were [discarded](Run::discard_before).
+    /// The earliest position of the cursor: 0, unless records were
+    /// [discarded](Run::discard_before).
     pub fn first_position(&self) -> u32 {
         // One past the first snapshot, because acting needs an earlier snapshot to replay from.
         match self.snapshots[0].record_count {
@@ -142,21 +150,32 @@ impl Run {
         }
     }
 
-    /// Discards history up to the last snapshot at or before `before`, except for what is still referenced. The cursor
-    /// can no longer go there. The rest of the run and its hash are unaffected.
+    /// Discards history up to the last snapshot at or before `before`, except for what is still
+    /// referenced. The cursor can no longer go there. The rest of the run and its hash are
+    /// unaffected.
     pub fn discard_before(&mut self, before: u32) {
         let before = before.min(self.position().saturating_sub(1));
-        let start = self.snapshots.iter().rposition(|s| s.record_count <= before).unwrap_or(0);
+        let start = self
+            .snapshots
+            .iter()
+            .rposition(|s| s.record_count <= before)
+            .unwrap_or(0);
         if start == 0 {
             return;
         }
         self.snapshots.drain(..start);
-        let Run { snapshots, store, discarded_hash, .. } = self;
+        let Run {
+            snapshots,
+            store,
+            discarded_hash,
+            ..
+        } = self;
         discarded_hash.hash_records_until(store, snapshots[0].record_count);
         snapshots[0].discard_before(store);
     }
 
-    /// Takes only a few snapshots per `keep` records, which is enough for runs that never seek backwards.
+    /// Takes only a few snapshots per `keep` records, which is enough for runs that never seek
+    /// backwards.
     pub fn space_out_snapshots(&mut self, keep: u32) {
         if keep < u32::MAX {
             self.snapshot_interval = self.snapshot_interval.max((keep / 4).next_power_of_two());
@@ -164,8 +183,13 @@ impl Run {
     }
 
     /// Plays to the end of the scenario in batches. After each batch, calls `on_batch` and then
-    /// [discards](Run::discard_before) old records, keeping at least `keep`. Stops at the first error from `on_batch`.
-    pub fn play<E>(&mut self, keep: u32, mut on_batch: impl FnMut(&Run) -> Result<(), E>) -> Result<(), E> {
+    /// [discards](Run::discard_before) old records, keeping at least `keep`. Stops at the first
+    /// error from `on_batch`.
+    pub fn play<E>(
+        &mut self,
+        keep: u32,
+        mut on_batch: impl FnMut(&Run) -> Result<(), E>,
+    ) -> Result<(), E> {
         self.space_out_snapshots(keep);
         loop {
             let finished = self.seek_time(self.scenario.until_us, BATCH_RECORDS);
@@ -181,28 +205,38 @@ impl Run {
     pub fn seek(&mut self, position: u32) {
         self.sought = None;
         self.advance_head_to(u64::MAX, position);
-        let position = position.min(self.head.record_count).max(self.first_position());
+        let position = position
+            .min(self.head.record_count)
+            .max(self.first_position());
         if position == self.head.record_count && !self.head.unrecorded_progress {
             self.cursor_world = None;
             return;
         }
-        let usable = |w: &&World| w.record_count < position || (w.record_count == position && !w.unrecorded_progress);
-        let cursor_position = self.cursor_world.as_ref().filter(usable).map_or(0, |w| w.record_count);
+        let usable = |w: &&World| {
+            w.record_count < position || (w.record_count == position && !w.unrecorded_progress)
+        };
+        let cursor_position = self
+            .cursor_world
+            .as_ref()
+            .filter(usable)
+            .map_or(0, |w| w.record_count);
         let snapshot = self
             .snapshots
             .iter()
             .rposition(|s| s.record_count <= position)
             .expect("the cursor is never before the first snapshot");
         let start = if cursor_position > self.snapshots[snapshot].record_count {
-            self.cursor_world.take().expect("only an existing cursor can be ahead of a snapshot")
+            self.cursor_world
+                .take()
+                .expect("only an existing cursor can be ahead of a snapshot")
         } else {
             self.snapshots[snapshot].clone()
         };
         self.cursor_world = Some(self.replay(start, position));
     }
 
-    /// Moves the cursor to just after the last record at or before `at_us`. Simulates at most `budget` new records, and
-    /// returns false if that was not enough.
+    /// Moves the cursor to just after the last record at or before `at_us`. Simulates at most
+    /// `budget` new records, and returns false if that was not enough.
     pub fn seek_time(&mut self, at_us: u64, budget: u32) -> bool {
         let goal = self.head.record_count.saturating_add(budget);
         let complete = self.head.now_us > at_us || !self.advance_head_to(at_us, goal);
@@ -215,7 +249,10 @@ impl Run {
         self.seek(position);
         self.sought = sought;
         // If that time was discarded, the cursor is already past it.
-        if let Some(mut world) = self.cursor_world.take_if(|world| world.record_count == position) {
+        if let Some(mut world) = self
+            .cursor_world
+            .take_if(|world| world.record_count == position)
+        {
             // Apply events that write no record, such as an arrival at a paused process.
             let Run { plan, store, .. } = self;
             let progressed = world.advance(&mut RunShared { plan, store }, at_us);
@@ -240,7 +277,10 @@ impl Run {
         let position = self.position();
         if position == self.head.record_count {
             // The cursor stays where it is while the head looks ahead.
-            let cursor_world = self.cursor_world.take().unwrap_or_else(|| self.head.clone());
+            let cursor_world = self
+                .cursor_world
+                .take()
+                .unwrap_or_else(|| self.head.clone());
             let progressed = self.advance_head(u64::MAX);
             self.cursor_world = Some(cursor_world);
             if !progressed {
@@ -250,7 +290,8 @@ impl Run {
         Some(self.store.trace.record(position).at_us)
     }
 
-    /// Performs an action at the cursor, at `at_us` or the cursor's time if that is later. Replaces all later records.
+    /// Performs an action at the cursor, at `at_us` or the cursor's time if that is later. Replaces
+    /// all later records.
     pub fn apply_action(&mut self, action: Action, at_us: u64) {
         let at_us = at_us.max(self.now_us());
         self.applied_action_count += 1;
@@ -259,48 +300,79 @@ impl Run {
         self.discard_future();
         let planned = PlannedAction { when, act: action };
         let position = self.head.record_count;
-        // Future actions with a time stay planned. Actions anchored to future records are dropped, because the record
-        // ids will change. An action in the middle of a step also replaces those anchored to the record at the cursor.
-        let first_stale_anchor = if let ActionTime::After(id) = when { id } else { position };
+        // Future actions with a time stay planned. Actions anchored to future records are dropped,
+        // because the record ids will change. An action in the middle of a step also replaces those
+        // anchored to the record at the cursor.
+        let first_stale_anchor = if let ActionTime::After(id) = when {
+            id
+        } else {
+            position
+        };
         self.plan.drop_anchored_from(first_stale_anchor);
-        self.scenario.acts.retain(|a| !matches!(a.when, ActionTime::After(id) if id >= first_stale_anchor));
+        self.scenario
+            .acts
+            .retain(|a| !matches!(a.when, ActionTime::After(id) if id >= first_stale_anchor));
         self.scenario.acts.push(planned.clone());
         let index = self.plan.push(&planned);
         self.scenario.until_us = self.scenario.until_us.max(at_us);
         if let ActionTime::After(_) = when {
             self.snapshots.retain(|s| s.record_count < position);
             if !self.head.try_insert_action(index) {
-                // Replay with the new plan, so that the action precedes any unrecorded progress since the last record.
-                let start = self.snapshots.last().expect("the cursor is never before the first snapshot").clone();
+                // Replay with the new plan, so that the action precedes any unrecorded progress
+                // since the last record.
+                let start = self
+                    .snapshots
+                    .last()
+                    .expect("the cursor is never before the first snapshot")
+                    .clone();
                 self.head = self.replay(start, position);
             }
         }
         self.advance_head(at_us);
     }
 
-    /// Indices into the scenario's actions of the timed actions after the cursor, in execution order.
+    /// Indices into the scenario's actions of the timed actions after the cursor, in execution
+    /// order.
     pub fn planned_action_indices(&self) -> Vec<usize> {
         let timed = |(index, action): (usize, &PlannedAction)| {
-            if let ActionTime::At(us) = action.when { Some((us, index)) } else { None }
+            if let ActionTime::At(us) = action.when {
+                Some((us, index))
+            } else {
+                None
+            }
         };
-        let mut timed: Vec<(u64, usize)> = self.scenario.acts.iter().enumerate().filter_map(timed).collect();
+        let mut timed: Vec<(u64, usize)> = self
+            .scenario
+            .acts
+            .iter()
+            .enumerate()
+            .filter_map(timed)
+            .collect();
         timed.sort_unstable();
-        timed.into_iter().skip(self.cursor().timed_actions_done()).map(|(_, index)| index).collect()
+        timed
+            .into_iter()
+            .skip(self.cursor().timed_actions_done())
+            .map(|(_, index)| index)
+            .collect()
     }
 
-    /// Removes the given [planned](Run::planned_action_indices) actions, and all records after the cursor.
+    /// Removes the given [planned](Run::planned_action_indices) actions, and all records after the
+    /// cursor.
     pub fn remove_planned_actions(&mut self, indices: &[usize]) {
         let performed_count = self.cursor().timed_actions_done();
         let planned = self.planned_action_indices();
         self.discard_future();
-        let removed: Vec<usize> =
-            (0..planned.len()).filter(|&n| indices.contains(&planned[n])).map(|n| performed_count + n).collect();
+        let removed: Vec<usize> = (0..planned.len())
+            .filter(|&n| indices.contains(&planned[n]))
+            .map(|n| performed_count + n)
+            .collect();
         self.plan.drop_timed(&removed);
         self.plan.drop_anchored_from(self.head.record_count);
         let (mut index, position) = (0, self.head.record_count);
         self.scenario.acts.retain(|action| {
             index += 1;
-            !indices.contains(&(index - 1)) && !matches!(action.when, ActionTime::After(id) if id >= position)
+            !indices.contains(&(index - 1))
+                && !matches!(action.when, ActionTime::After(id) if id >= position)
         });
     }
 
@@ -320,9 +392,9 @@ impl Run {
 
     /// Ends all faults, runs until only periodic traffic remains, then checks liveness.
     ///
-    /// Starts at the cursor or the scenario's end, whichever is later, and drops actions planned after that. Returns
-    /// false if the system is still active at the deadline: 120 s of virtual time, 20 min while there is progress, or
-    /// more on very slow links.
+    /// Starts at the cursor or the scenario's end, whichever is later, and drops actions planned
+    /// after that. Returns false if the system is still active at the deadline: 120 s of virtual
+    /// time, 20 min while there is progress, or more on very slow links.
     pub fn settle(&mut self) -> bool {
         self.settle_from(self.now_us().max(self.scenario.until_us))
     }
@@ -335,14 +407,18 @@ impl Run {
             ActionTime::After(id) => id < position,
         };
         self.scenario.acts.retain(is_performed);
-        // The remaining actions keep their indices, because a snapshot's pending jobs may refer to them.
+        // The remaining actions keep their indices, because a snapshot's pending jobs may refer to
+        // them.
         self.plan.drop_timed_after(now_us);
         self.plan.drop_anchored_from(position);
         // Settling ends holding by itself. The scenario has to say so too.
         let periods = self.scenario.setup.hold_periods_mut();
         periods.retain(|period| period.from_us <= now_us);
         if let Some(last) = periods.last_mut() {
-            last.until_us = Some(last.until_us.map_or(now_us, |until_us| until_us.min(now_us)));
+            last.until_us = Some(
+                last.until_us
+                    .map_or(now_us, |until_us| until_us.min(now_us)),
+            );
         }
         self.plan = std::mem::take(&mut self.plan).with_holding(periods);
         self.apply_action(Action::Settle, now_us);
@@ -351,7 +427,13 @@ impl Run {
         let end_us = self.head.now_us;
         while self.advance_head(end_us) {}
         self.scenario.until_us = self.scenario.until_us.max(self.head.now_us);
-        !matches!(self.head.settling, SettleState::Done { still_active: true, .. })
+        !matches!(
+            self.head.settling,
+            SettleState::Done {
+                still_active: true,
+                ..
+            }
+        )
     }
 
     /// Whether anything will happen after the cursor without another action.
@@ -359,15 +441,18 @@ impl Run {
         self.cursor().has_pending_events(&self.plan)
     }
 
-    /// If this is a program's scenario that calls `settle` and sets no end, moves the end to where the run has settled. The
-    /// cursor stays where it is.
+    /// If this is a program's scenario that calls `settle` and sets no end, moves the end to where
+    /// the run has settled. The cursor stays where it is.
     pub fn extend_until_settled(&mut self) {
         if !self.scenario.ends_when_settled() {
             return;
         }
         let mut ahead = self.fork();
         ahead.advance_head_to(self.scenario.until_us, u32::MAX);
-        while ahead.head.settling.is_in_progress() && ahead.interruption.is_none() && ahead.advance_head(u64::MAX) {}
+        while ahead.head.settling.is_in_progress()
+            && ahead.interruption.is_none()
+            && ahead.advance_head(u64::MAX)
+        {}
         if let SettleState::Done { checked_us, .. } = ahead.head.settling {
             self.extend(checked_us);
         }
@@ -380,7 +465,10 @@ impl Run {
 
     /// The records cited by violations before the cursor.
     pub fn cited_records(&self) -> Vec<RecordId> {
-        self.violations().into_iter().flat_map(|violation| violation.events).collect()
+        self.violations()
+            .into_iter()
+            .flat_map(|violation| violation.events)
+            .collect()
     }
 
     /// Whether a rule was broken before the cursor.
@@ -392,46 +480,74 @@ impl Run {
     pub fn violations(&self) -> Vec<ViolationReport> {
         let report = |id: RecordId| {
             let record = self.store.trace.record(id);
-            assert!(record.kind == RecordKind::Violation, "a violation points at its record");
-            let violation = self.store.violation(record).expect("a violation record has details");
+            assert!(
+                record.kind == RecordKind::Violation,
+                "a violation points at its record"
+            );
+            let violation = self
+                .store
+                .violation(record)
+                .expect("a violation record has details");
             let Violation { rule, events, .. } = violation;
-            ViolationReport { id, rule, explain: self.explain_violation(violation), events: events.clone() }
+            ViolationReport {
+                id,
+                rule,
+                explain: self.explain_violation(violation),
+                events: events.clone(),
+            }
         };
-        self.cursor().violations.iter().map(|violated| report(violated.record)).collect()
+        self.cursor()
+            .violations
+            .iter()
+            .map(|violated| report(violated.record))
+            .collect()
     }
 
-    /// The rules that were not violated before the cursor, but were not checked either. All others hold.
+    /// The rules that were not violated before the cursor, but were not checked either. All others
+    /// hold.
     pub fn unchecked_rules(&self) -> Vec<UncheckedRule> {
         let (world, machine) = (self.cursor(), &self.store.machine);
         let skipped = machine.unchecked(&*world.protocol_state);
-        let is_stopped = self.interruption.as_ref().is_some_and(|stop| stop.kind != InterruptionKind::Yielded);
-        let unviolated = machine
-            .spec()
-            .rules
-            .iter()
-            .filter(|rule| world.violations.iter().all(|violated| violated.rule != rule.name));
+        let is_stopped = self
+            .interruption
+            .as_ref()
+            .is_some_and(|stop| stop.kind != InterruptionKind::Yielded);
+        let unviolated = machine.spec().rules.iter().filter(|rule| {
+            world
+                .violations
+                .iter()
+                .all(|violated| violated.rule != rule.name)
+        });
         let unchecked = unviolated.filter_map(|rule| {
             let reason = if is_stopped {
                 "the run did not finish"
             } else if let Some(skipped) = skipped.iter().find(|skipped| skipped.rule == rule.name) {
                 &skipped.reason
-            } else if rule.sort == RuleKind::Liveness && !matches!(world.settling, SettleState::Done { .. }) {
+            } else if rule.sort == RuleKind::Liveness
+                && !matches!(world.settling, SettleState::Done { .. })
+            {
                 NOT_SETTLED
             } else {
                 return None;
             };
-            Some(UncheckedRule { rule: rule.name, reason: reason.into() })
+            Some(UncheckedRule {
+                rule: rule.name,
+                reason: reason.into(),
+            })
         });
         unchecked.collect()
     }
 
-    /// The assumptions that were broken before the cursor, in that order. After one, rules that hold are mere luck.
+    /// The assumptions that were broken before the cursor, in that order. After one, rules that
+    /// hold are mere luck.
     pub fn broken_assumptions(&self) -> &[BrokenAssumption] {
-        self.store.machine.broken_assumptions(&*self.cursor().protocol_state)
+        self.store
+            .machine
+            .broken_assumptions(&*self.cursor().protocol_state)
     }
 
-    /// Why the last attempt to simulate new records ended early, if it did. To its callers, such a run seems to have no
-    /// more events. The next seek tries again.
+    /// Why the last attempt to simulate new records ended early, if it did. To its callers, such a
+    /// run seems to have no more events. The next seek tries again.
     pub fn interruption(&self) -> Option<&Interruption> {
         self.interruption.as_ref()
     }
@@ -460,7 +576,9 @@ impl Run {
         let mut due = self.next_snapshot_position();
         let can_be_interrupted = self.store.machine.interrupt().is_some();
         while self.head.record_count < goal {
-            let Run { plan, store, head, .. } = self;
+            let Run {
+                plan, store, head, ..
+            } = self;
             let progressed = if can_be_interrupted {
                 self.advance_interruptibly(limit_us)
             } else {
@@ -486,19 +604,32 @@ impl Run {
     /// Advances the head, and undoes that if the protocol could not complete the event.
     fn advance_interruptibly(&mut self, limit_us: u64) -> bool {
         let before = self.head.record_count;
-        let Run { plan, store, head, .. } = self;
+        let Run {
+            plan, store, head, ..
+        } = self;
         if let Some(interrupt) = store.machine.interrupt() {
             interrupt.enable();
         }
         let progressed = head.advance(&mut RunShared { plan, store }, limit_us);
         let raised = store.machine.interrupt().and_then(Interrupt::disable);
-        let is_incomplete = raised.as_ref().is_some_and(|raised| raised.kind != InterruptionKind::Yielded);
+        let is_incomplete = raised
+            .as_ref()
+            .is_some_and(|raised| raised.kind != InterruptionKind::Yielded);
         // A seek that ends before the next event says nothing about that event.
-        if progressed || self.interruption.as_ref().is_some_and(|earlier| earlier.kind == InterruptionKind::Yielded) {
+        if progressed
+            || self
+                .interruption
+                .as_ref()
+                .is_some_and(|earlier| earlier.kind == InterruptionKind::Yielded)
+        {
             self.interruption = raised;
         }
         if is_incomplete {
-            let start = self.snapshots.last().expect("a run always has a snapshot").clone();
+            let start = self
+                .snapshots
+                .last()
+                .expect("a run always has a snapshot")
+                .clone();
             self.head = self.replay(start, before);
             self.head.truncate_store(&mut self.store);
         }
@@ -507,7 +638,8 @@ impl Run {
 
     /// The record count at which the next snapshot is due. The interval must be a power of two.
     fn next_snapshot_position(&self) -> u32 {
-        (self.snapshots.last().map_or(0, |s| s.record_count) | (self.snapshot_interval - 1)).saturating_add(1)
+        (self.snapshots.last().map_or(0, |s| s.record_count) | (self.snapshot_interval - 1))
+            .saturating_add(1)
     }
 
     fn halve_snapshots(&mut self) {
@@ -532,12 +664,14 @@ impl Run {
         world
     }
 
-    /// Chooses a time or an anchor record for an action, so that a replay puts it at the same point.
+    /// Chooses a time or an anchor record for an action, so that a replay puts it at the same
+    /// point.
     fn choose_action_time(&mut self, at_us: u64) -> ActionTime {
         let world = self.cursor();
         let at_us = at_us.max(world.now_us);
         let position = world.record_count;
-        if position > 0 && (world.is_mid_step() || self.next_us().is_some_and(|next| next <= at_us)) {
+        if position > 0 && (world.is_mid_step() || self.next_us().is_some_and(|next| next <= at_us))
+        {
             return ActionTime::After(position - 1);
         }
         ActionTime::At(at_us)
@@ -546,10 +680,13 @@ impl Run {
     /// Forgets the records after the cursor. Seeking forward simulates them again.
     pub fn discard_future(&mut self) {
         self.interruption = None;
-        let Some(world) = self.cursor_world.take() else { return };
+        let Some(world) = self.cursor_world.take() else {
+            return;
+        };
         let position = world.record_count;
         world.truncate_store(&mut self.store);
-        self.snapshots.retain(|s| s.record_count < position || s.record_count == 0);
+        self.snapshots
+            .retain(|s| s.record_count < position || s.record_count == 0);
         self.head = world;
     }
 }

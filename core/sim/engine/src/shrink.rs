@@ -1,10 +1,10 @@
-//! Minimises a failing run by delta debugging (Zeller and Hildebrandt, "Simplifying and isolating failure-inducing
-//! input", IEEE Transactions on Software Engineering 28(2), 2002).
+//! Minimises a failing run by delta debugging (Zeller and Hildebrandt, "Simplifying and isolating
+//! failure-inducing input", IEEE Transactions on Software Engineering 28(2), 2002).
 //!
-//! Random choices first become explicit actions: each request of a workload, each late or lost message. Actions are
-//! then removed in ever smaller chunks, and processes, settings, times and values are simplified, until nothing
-//! changes. A candidate is accepted if the first watched rule that it violates is still the same. A last pass retimes
-//! the run for readers.
+//! Random choices first become explicit actions: each request of a workload, each late or lost
+//! message. Actions are then removed in ever smaller chunks, and processes, settings, times and
+//! values are simplified, until nothing changes. A candidate is accepted if the first watched rule
+//! that it violates is still the same. A last pass retimes the run for readers.
 //!
 //! A [`Shrinker`] tries one candidate per step, so callers can pause or stop at any point.
 
@@ -27,7 +27,8 @@ pub const DEFAULT_BUDGET: u32 = 4_000;
 const RETIME_BUDGET_DIVISOR: u32 = 10;
 /// Up to this many actions, individual requests are kept even if workloads would be shorter.
 const EXPANDED_ACTIONS_MAX: usize = 12;
-/// A result with more actions gets another round, in which a single crash may replace all its faults.
+/// A result with more actions gets another round, in which a single crash may replace all its
+/// faults.
 const SMALL_ACTIONS_MAX: usize = 8;
 /// An explicit network is kept if it needs at most this many more actions than the random one.
 const EXPLICIT_EXTRA_ACTIONS_MAX: usize = 2;
@@ -129,10 +130,25 @@ impl MinimisedRun {
 }
 
 /// The initial passes. Those in `REPEATED_PASSES` then repeat until nothing changes.
-const INITIAL_PASSES: [Pass; 7] =
-    [Pass::Acts, Pass::Requests, Pass::Acts, Pass::Processes, Pass::Settings, Pass::Messages, Pass::Acts];
-const REPEATED_PASSES: [Pass; 8] =
-    [Pass::Messages, Pass::Acts, Pass::Pairs, Pass::Processes, Pass::Settings, Pass::Times, Pass::Values, Pass::End];
+const INITIAL_PASSES: [Pass; 7] = [
+    Pass::Acts,
+    Pass::Requests,
+    Pass::Acts,
+    Pass::Processes,
+    Pass::Settings,
+    Pass::Messages,
+    Pass::Acts,
+];
+const REPEATED_PASSES: [Pass; 8] = [
+    Pass::Messages,
+    Pass::Acts,
+    Pass::Pairs,
+    Pass::Processes,
+    Pass::Settings,
+    Pass::Times,
+    Pass::Values,
+    Pass::End,
+];
 /// The progress made in a round of passes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Progress {
@@ -203,7 +219,8 @@ impl Shrinker {
         Shrinker::with_limits(scenario, Limits::default(), budget)
     }
 
-    /// Like [`Shrinker::new`], but preserves the condition in `limits` or, without one, a violation of a watched rule.
+    /// Like [`Shrinker::new`], but preserves the condition in `limits` or, without one, a violation
+    /// of a watched rule.
     pub fn with_limits(scenario: &Scenario, mut limits: Limits, budget: u32) -> Option<Shrinker> {
         let original_run = run(scenario.clone());
         let candidate = Candidate::from_scenario(scenario, &original_run);
@@ -219,9 +236,17 @@ impl Shrinker {
             limits.watched = vec![rule];
         }
         let settle = result.needed_settling || candidate::is_liveness_rule(scenario, rule);
-        let before =
-            RunSize { acts: scenario.acts.len(), processes: original_run.names().len(), events: result.record_count };
-        let start = PassResult { pass: Pass::Start, tried: 1, kept: 1, size: before };
+        let before = RunSize {
+            acts: scenario.acts.len(),
+            processes: original_run.names().len(),
+            events: result.record_count,
+        };
+        let start = PassResult {
+            pass: Pass::Start,
+            tried: 1,
+            kept: 1,
+            size: before,
+        };
         let mut shrinker = Shrinker {
             rule,
             limits,
@@ -265,7 +290,11 @@ impl Shrinker {
     /// The size of the smallest failing run so far.
     pub fn size(&self) -> RunSize {
         let processes = self.best.base.processes().len();
-        RunSize { acts: self.best.actions.len(), processes, events: self.best_result.record_count }
+        RunSize {
+            acts: self.best.actions.len(),
+            processes,
+            events: self.best_result.record_count,
+        }
     }
 
     /// The results of the passes so far.
@@ -295,8 +324,11 @@ impl Shrinker {
 
     /// The smallest failing run so far.
     pub fn best_so_far(&self) -> MinimisedRun {
-        let (mut scenario, settle) =
-            make_self_contained(&self.best_result.scenario, self.rule, self.best_result.needed_settling);
+        let (mut scenario, settle) = make_self_contained(
+            &self.best_result.scenario,
+            self.rule,
+            self.best_result.needed_settling,
+        );
         if !self.best_result.needed_settling && self.limits.condition.is_none() {
             scenario.until_us = retime::readable_end_us(&self.best_result);
         }
@@ -304,7 +336,11 @@ impl Shrinker {
         after.acts += usize::from(settle != self.best_result.needed_settling);
         scenario.title = minimised_title(&scenario, self.rule, self.limits.condition.as_ref());
         MinimisedRun {
-            violation: self.best_result.violation.clone().expect("the best candidate always violates the rule"),
+            violation: self
+                .best_result
+                .violation
+                .clone()
+                .expect("the best candidate always violates the rule"),
             settle,
             before: self.original_size,
             after,
@@ -319,7 +355,9 @@ impl Shrinker {
         let reserve = self.budget / RETIME_BUDGET_DIVISOR;
         match self.phase {
             Phase::Shrinking => self.run_count >= self.budget - reserve,
-            Phase::Retiming | Phase::Done => self.run_count >= self.budget || self.tried_count >= reserve,
+            Phase::Retiming | Phase::Done => {
+                self.run_count >= self.budget || self.tried_count >= reserve
+            }
         }
     }
 
@@ -354,20 +392,45 @@ impl Shrinker {
 
     fn list_candidates(&self) -> Vec<Candidate> {
         let candidate = &self.best;
-        let until_us = if self.needs_settling { candidate.base.until_us } else { self.best_result.at_us };
+        let until_us = if self.needs_settling {
+            candidate.base.until_us
+        } else {
+            self.best_result.at_us
+        };
         match self.current_pass() {
             Pass::Requests if candidate.has_workloads() => {
-                vec![candidate::expand_workloads(candidate, &run(self.best_result.scenario.clone()), until_us)]
+                vec![candidate::expand_workloads(
+                    candidate,
+                    &run(self.best_result.scenario.clone()),
+                    until_us,
+                )]
             }
-            Pass::Messages if self.explicit_attempts < EXPLICIT_ATTEMPTS_MAX && candidate.has_random_network() => {
-                vec![candidate::with_explicit_network(candidate, &run(self.best_result.scenario.clone()), until_us)]
+            Pass::Messages
+                if self.explicit_attempts < EXPLICIT_ATTEMPTS_MAX
+                    && candidate.has_random_network() =>
+            {
+                vec![candidate::with_explicit_network(
+                    candidate,
+                    &run(self.best_result.scenario.clone()),
+                    until_us,
+                )]
             }
-            Pass::Pairs if self.was_stuck => {
-                [passes::with_single_crash(candidate, &self.best_result.run), passes::without_pairs(candidate)].concat()
-            }
-            Pass::Pairs => [passes::without_pairs(candidate), passes::slow_link_in_place_of_pairs(candidate)].concat(),
+            Pass::Pairs if self.was_stuck => [
+                passes::with_single_crash(candidate, &self.best_result.run),
+                passes::without_pairs(candidate),
+            ]
+            .concat(),
+            Pass::Pairs => [
+                passes::without_pairs(candidate),
+                passes::slow_link_in_place_of_pairs(candidate),
+            ]
+            .concat(),
             Pass::Processes => passes::fewer_processes(candidate),
-            Pass::Settings => [passes::without_holding(candidate), passes::simpler_settings(candidate)].concat(),
+            Pass::Settings => [
+                passes::without_holding(candidate),
+                passes::simpler_settings(candidate),
+            ]
+            .concat(),
             Pass::Times => passes::rounder_times(candidate, &self.action_times_us()),
             Pass::Values => passes::simpler_values(candidate),
             Pass::End if self.needs_settling => passes::earlier_end(candidate),
@@ -383,30 +446,52 @@ impl Shrinker {
             (Trigger::At(us), _) => us,
             (_, id) => id.map_or(0, |id| run.trace().record(id).at_us),
         };
-        self.best.actions.iter().zip(self.anchor_records(&run)).map(time).collect()
+        self.best
+            .actions
+            .iter()
+            .zip(self.anchor_records(&run))
+            .map(time)
+            .collect()
     }
 
     /// The record that each action is anchored to in `run`; `None` for timed actions.
     fn anchor_records(&self, run: &Run) -> Vec<Option<RecordId>> {
-        let anchored = self.best_result.scenario.acts.iter().filter_map(|a| match a.when {
-            ActionTime::After(id) if id < run.trace().len() => Some((id, &a.act)),
-            _ => None,
-        });
+        let anchored = self
+            .best_result
+            .scenario
+            .acts
+            .iter()
+            .filter_map(|a| match a.when {
+                ActionTime::After(id) if id < run.trace().len() => Some((id, &a.act)),
+                _ => None,
+            });
         let mut anchored: Vec<_> = anchored.collect();
         let anchor = |entry: &CandidateAction| {
-            let index = anchored.iter().position(|(_, action)| **action == entry.action);
-            index.filter(|_| matches!(entry.trigger, Trigger::AfterRecord { .. })).map(|index| anchored.remove(index).0)
+            let index = anchored
+                .iter()
+                .position(|(_, action)| **action == entry.action);
+            index
+                .filter(|_| matches!(entry.trigger, Trigger::AfterRecord { .. }))
+                .map(|index| anchored.remove(index).0)
         };
         self.best.actions.iter().map(anchor).collect()
     }
 
-    /// Re-anchors actions for the current pass: by time if it removes actions, by count if it changes timing.
+    /// Re-anchors actions for the current pass: by time if it removes actions, by count if it
+    /// changes timing.
     fn reanchor_actions(&mut self) {
-        if !self.best.actions.iter().any(|s| matches!(s.trigger, Trigger::AfterRecord { .. })) {
+        if !self
+            .best
+            .actions
+            .iter()
+            .any(|s| matches!(s.trigger, Trigger::AfterRecord { .. }))
+        {
             return;
         }
-        let by_time =
-            !matches!(self.current_pass(), Pass::Times | Pass::Values | Pass::Settings | Pass::Messages | Pass::Retime);
+        let by_time = !matches!(
+            self.current_pass(),
+            Pass::Times | Pass::Values | Pass::Settings | Pass::Messages | Pass::Retime
+        );
         let run = run(self.best_result.scenario.clone());
         let anchors = self.anchor_records(&run);
         for (entry, id) in self.best.actions.iter_mut().zip(anchors) {
@@ -416,7 +501,8 @@ impl Shrinker {
         }
     }
 
-    /// The best candidate without the next chunk of actions. Chunks halve in size, from all actions down to one.
+    /// The best candidate without the next chunk of actions. Chunks halve in size, from all actions
+    /// down to one.
     fn without_next_chunk(&mut self) -> Option<Candidate> {
         let n = self.best.actions.len();
         let Chunk { mut start, mut len } = self.next_chunk;
@@ -430,7 +516,10 @@ impl Shrinker {
         self.next_chunk = Chunk { start, len };
         let mut actions = self.best.actions.clone();
         actions.drain(start..(start + len).min(n));
-        Some(Candidate { base: self.best.base.clone(), actions })
+        Some(Candidate {
+            base: self.best.base.clone(),
+            actions,
+        })
     }
 
     fn run_candidate(&self, candidate: &Candidate) -> CandidateResult {
@@ -445,14 +534,18 @@ impl Shrinker {
         self.tried_count += 1;
         self.explicit_attempts += u32::from(self.current_pass() == Pass::Messages);
         let result = self.run_candidate(&candidate);
-        let same_rule = result.violation.as_ref().is_some_and(|v| v.rule == self.rule);
+        let same_rule = result
+            .violation
+            .as_ref()
+            .is_some_and(|v| v.rule == self.rule);
         // A fault that the protocol does not tolerate would violate the rule for another reason.
         let untolerated = self.tolerated.allows_scenario(&self.best_result.scenario)
             && !self.tolerated.allows_scenario(&result.scenario);
         if !same_rule
             || untolerated
             || result.run.has_unfair_violation() && !self.best_result.run.has_unfair_violation()
-            || self.current_pass() == Pass::Retime && !retime::is_clearer(&result, &self.best_result)
+            || self.current_pass() == Pass::Retime
+                && !retime::is_clearer(&result, &self.best_result)
         {
             self.rejected_count += 1;
             self.next_chunk.start += self.next_chunk.len;
@@ -474,7 +567,8 @@ impl Shrinker {
         self.trim_after_violation();
     }
 
-    /// Drops actions after the violation. Leaves some spare time, since a smaller run may fail later.
+    /// Drops actions after the violation. Leaves some spare time, since a smaller run may fail
+    /// later.
     fn trim_after_violation(&mut self) {
         if self.best_result.needed_settling {
             return;
@@ -482,7 +576,9 @@ impl Shrinker {
         let at_us = self.best_result.at_us;
         let end_us = at_us.saturating_add(at_us / 4 + 100_000);
         self.best.base.until_us = self.best.base.until_us.min(end_us);
-        self.best.actions.retain(|s| !matches!(s.trigger, Trigger::At(us) if us > at_us));
+        self.best
+            .actions
+            .retain(|s| !matches!(s.trigger, Trigger::At(us) if us > at_us));
     }
 
     fn begin_pass(&mut self) {
@@ -491,13 +587,21 @@ impl Shrinker {
         self.accepted_count = 0;
         self.rejected_count = 0;
         self.untried = None;
-        self.next_chunk = Chunk { start: 0, len: self.best.actions.len().max(1) };
+        self.next_chunk = Chunk {
+            start: 0,
+            len: self.best.actions.len().max(1),
+        };
     }
 
     fn finish_pass(&mut self) {
         let (tried, kept) = (self.tried_count, self.accepted_count);
         if tried > 0 {
-            self.pass_results.push(PassResult { pass: self.current_pass(), tried, kept, size: self.size() });
+            self.pass_results.push(PassResult {
+                pass: self.current_pass(),
+                tried,
+                kept,
+                size: self.size(),
+            });
         }
         if self.current_pass() == Pass::Acts {
             self.revert_explicit_network_if_larger();
@@ -513,7 +617,8 @@ impl Shrinker {
         }
         if self.pass_index == INITIAL_PASSES.len() + REPEATED_PASSES.len() {
             let (last, current) = (self.previous_round_progress, self.round_progress);
-            // Times and values could keep changing forever, so stop after two rounds without other progress.
+            // Times and values could keep changing forever, so stop after two rounds without other
+            // progress.
             let converged = current == Progress::None || current.max(last) == Progress::Simplified;
             if converged && !self.revert_workload_expansion_if_larger() {
                 let is_large = self.best.actions.len() > SMALL_ACTIONS_MAX;
@@ -534,7 +639,9 @@ impl Shrinker {
     /// Reverts to the random network if the explicit one needs too many actions to be readable.
     fn revert_explicit_network_if_larger(&mut self) {
         let before = self.before_explicit_network.take();
-        let max_actions = before.as_ref().map_or(0, |before| before.actions.len() + EXPLICIT_EXTRA_ACTIONS_MAX);
+        let max_actions = before.as_ref().map_or(0, |before| {
+            before.actions.len() + EXPLICIT_EXTRA_ACTIONS_MAX
+        });
         self.revert_if_larger(before, max_actions);
     }
 
@@ -544,11 +651,14 @@ impl Shrinker {
         self.revert_if_larger(before, EXPANDED_ACTIONS_MAX)
     }
 
-    /// Reverts to `before` if the best candidate has grown and has more than `max_actions` actions. Returns whether it
-    /// did.
+    /// Reverts to `before` if the best candidate has grown and has more than `max_actions` actions.
+    /// Returns whether it did.
     fn revert_if_larger(&mut self, before: Option<Candidate>, max_actions: usize) -> bool {
         let n = self.best.actions.len();
-        let Some(before) = before.filter(|before| n > max_actions && n > before.actions.len()) else { return false };
+        let Some(before) = before.filter(|before| n > max_actions && n > before.actions.len())
+        else {
+            return false;
+        };
         let result = self.run_candidate(&before);
         self.run_count += 1;
         (self.best, self.best_result) = (before, result);

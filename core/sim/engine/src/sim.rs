@@ -1,10 +1,10 @@
 //! The simulated world: virtual time, processes and the event queue.
 //!
-//! The simulator pops the next event, runs the process's step, then applies and records its effects one at a time. An
-//! action can fall between any two records, so a crash can interrupt a step.
+//! The simulator pops the next event, runs the process's step, then applies and records its effects
+//! one at a time. An action can fall between any two records, so a crash can interrupt a step.
 //!
-//! A clone of a [`World`] is a snapshot. It holds positions in the [`RecordStore`], not its contents. Protocol-specific
-//! state is opaque here: see [`lightcone_protocol`].
+//! A clone of a [`World`] is a snapshot. It holds positions in the [`RecordStore`], not its
+//! contents. Protocol-specific state is opaque here: see [`lightcone_protocol`].
 
 mod actions;
 mod discard;
@@ -21,12 +21,14 @@ use crate::network::Network;
 use crate::record_store::RecordStore;
 use hold::{HeldEvents, HoldChange};
 use lightcone_protocol::CrashNotice;
-use lightcone_protocol::erased::{DynInput, DynProtocol, DynRequest, DynState, PendingEffect, StepOutcome};
+use lightcone_protocol::erased::{
+    DynInput, DynProtocol, DynRequest, DynState, PendingEffect, StepOutcome,
+};
 use lightcone_spec::{HoldPeriod, LinkSettings};
 use lightcone_trace::frame::{Band, Status};
 use lightcone_trace::{
-    Action, ActionTime, Detail, DropReason, Message, MessageId, NONE, NodeId, PlannedAction, Record, RecordId,
-    RecordKind, TimerId, Workload,
+    Action, ActionTime, Detail, DropReason, Message, MessageId, NONE, NodeId, PlannedAction,
+    Record, RecordId, RecordKind, TimerId, Workload,
 };
 use pending_jobs::{PendingJobs, StepInProgress};
 use queue::{Event, EventKind, EventQueue};
@@ -131,7 +133,11 @@ enum Job {
 
 impl Job {
     fn as_input(&self) -> Option<&ProcessInput> {
-        if let Job::Input(_, input) = self { Some(input) } else { None }
+        if let Job::Input(_, input) = self {
+            Some(input)
+        } else {
+            None
+        }
     }
 }
 
@@ -200,7 +206,10 @@ impl ActionPlan {
     }
 
     pub(crate) fn with_holding(self, periods: &[HoldPeriod]) -> ActionPlan {
-        ActionPlan { hold_changes: HoldChange::all_of(periods), ..self }
+        ActionPlan {
+            hold_changes: HoldChange::all_of(periods),
+            ..self
+        }
     }
 
     /// Adds an action after any others with the same time, and returns its index.
@@ -259,7 +268,8 @@ pub(crate) struct World {
     stamp_count: u32,
     /// Number of band changes so far.
     band_change_count: u32,
-    /// True if something happened since the last record without producing one, such as an arrival at a paused process.
+    /// True if something happened since the last record without producing one, such as an arrival
+    /// at a paused process.
     pub(crate) unrecorded_progress: bool,
     booted_count: u16,
     pending_jobs: PendingJobs,
@@ -361,11 +371,19 @@ impl World {
             return self.timed_actions_done < plan.timed.len()
                 || self.in_flight().any(|flight| self.is_released(flight));
         }
-        let mut running = self.processes.iter().filter(|process| process.status == Status::Up);
+        let mut running = self
+            .processes
+            .iter()
+            .filter(|process| process.status == Status::Up);
         running.any(|process| process.armed_timers().next().is_some())
-            || self.in_flight().any(|flight| flight.kind == FlightKind::Message)
+            || self
+                .in_flight()
+                .any(|flight| flight.kind == FlightKind::Message)
             || self.has_undelivered_frames()
-            || self.workloads.iter().any(|active| active.issued_count < active.workload.count)
+            || self
+                .workloads
+                .iter()
+                .any(|active| active.issued_count < active.workload.count)
             || self.timed_actions_done < plan.timed.len()
     }
 
@@ -376,7 +394,8 @@ impl World {
             && plan.anchored.range(self.record_count..).next().is_none()
             && !self.is_mid_step();
         if is_finished {
-            (*plan, self.timed_actions_done, self.hold_changes_done) = (ActionPlan::default(), 0, 0);
+            (*plan, self.timed_actions_done, self.hold_changes_done) =
+                (ActionPlan::default(), 0, 0);
         }
     }
 
@@ -420,8 +439,8 @@ impl World {
         }
     }
 
-    /// Schedules an action directly after the last record. Returns false if that needs a replay, because there is
-    /// unrecorded progress or another action is anchored to the same record.
+    /// Schedules an action directly after the last record. Returns false if that needs a replay,
+    /// because there is unrecorded progress or another action is anchored to the same record.
     pub(crate) fn try_insert_action(&mut self, index: u32) -> bool {
         if self.unrecorded_progress || self.pending_jobs.starts_with_action() {
             return false;
@@ -451,7 +470,9 @@ impl World {
             self.hold_new_events();
         }
         let event_us = self.queue.next_us();
-        if self.settling.is_in_progress() && self.check_liveness_if_settled(shared, event_us, limit_us) {
+        if self.settling.is_in_progress()
+            && self.check_liveness_if_settled(shared, event_us, limit_us)
+        {
             return true;
         }
         if let Some(&change) = shared.plan.hold_changes.get(self.hold_changes_done)
@@ -462,8 +483,13 @@ impl World {
             return true;
         }
         match (event_us, action) {
-            (Some(at_us), _) if at_us <= limit_us && action.is_none_or(|action| at_us <= action.at_us) => {
-                let event = self.queue.pop().expect("the queue has the event whose time it just gave");
+            (Some(at_us), _)
+                if at_us <= limit_us && action.is_none_or(|action| at_us <= action.at_us) =>
+            {
+                let event = self
+                    .queue
+                    .pop()
+                    .expect("the queue has the event whose time it just gave");
                 self.handle_event(shared, event);
                 true
             }
@@ -502,18 +528,34 @@ impl World {
             }
             EventKind::Timer(node, slot) => {
                 let process = &self.processes[usize::from(node)];
-                let TimerSlot { timer, event_seq, is_armed, armed_us, .. } = process.timers[usize::from(slot)];
+                let TimerSlot {
+                    timer,
+                    event_seq,
+                    is_armed,
+                    armed_us,
+                    ..
+                } = process.timers[usize::from(slot)];
                 if is_armed && event_seq == event.seq {
                     self.now_us = event.at_us;
                     self.end_activity(shared, armed_us, true);
-                    self.handle_or_queue_input(shared, node, ProcessInput::Timeout { timer, event_seq, forced: false });
+                    self.handle_or_queue_input(
+                        shared,
+                        node,
+                        ProcessInput::Timeout {
+                            timer,
+                            event_seq,
+                            forced: false,
+                        },
+                    );
                 }
             }
             EventKind::Workload(index) => {
                 self.now_us = event.at_us;
                 self.issue_workload_request(shared, index as usize);
             }
-            EventKind::Resend(index) => self.handle_resend_timeout(shared, index, event.seq, event.at_us),
+            EventKind::Resend(index) => {
+                self.handle_resend_timeout(shared, index, event.seq, event.at_us)
+            }
         }
     }
 
@@ -523,7 +565,10 @@ impl World {
         self.free_flight_slots.push(slot);
         let reason = if flight.lost {
             Some(DropReason::Loss)
-        } else if !self.network.is_reachable(usize::from(flight.from), usize::from(flight.to)) {
+        } else if !self
+            .network
+            .is_reachable(usize::from(flight.from), usize::from(flight.to))
+        {
             Some(DropReason::Partition)
         } else if self.is_down(flight.to) {
             Some(DropReason::Crashed)
@@ -533,11 +578,20 @@ impl World {
         if let Some(reason) = reason {
             return self.record_loss(shared, &flight, reason);
         }
-        let Flight { message, copy, origin, .. } = flight;
+        let Flight {
+            message,
+            copy,
+            origin,
+            ..
+        } = flight;
         let input = match flight.kind {
             FlightKind::Message => ProcessInput::Message { message, copy },
             FlightKind::Data => ProcessInput::Frame { message, origin },
-            FlightKind::Ack(n) => ProcessInput::Ack { peer: flight.from, n, origin },
+            FlightKind::Ack(n) => ProcessInput::Ack {
+                peer: flight.from,
+                n,
+                origin,
+            },
         };
         self.handle_or_queue_input(shared, flight.to, input);
     }
@@ -548,14 +602,24 @@ impl World {
         }
         let (id, copy) = (flight.message, flight.copy);
         let send = shared.store.trace.message(id).send;
-        let record =
-            Record { cause: send, message: id, count: copy, code: reason as u8, ..self.blank_record(RecordKind::Drop) };
+        let record = Record {
+            cause: send,
+            message: id,
+            count: copy,
+            code: reason as u8,
+            ..self.blank_record(RecordKind::Drop)
+        };
         self.write_record(shared, record);
     }
 
     /// Passes an input to a process, or queues it if the process is paused.
     #[inline]
-    fn handle_or_queue_input(&mut self, shared: &mut RunShared<'_>, node: NodeId, input: ProcessInput) {
+    fn handle_or_queue_input(
+        &mut self,
+        shared: &mut RunShared<'_>,
+        node: NodeId,
+        input: ProcessInput,
+    ) {
         match self.processes[usize::from(node)].status {
             Status::Up => self.handle_input(shared, node, input),
             Status::Paused => self.processes[usize::from(node)].inbox.push_back(input),
@@ -565,31 +629,56 @@ impl World {
 
     fn handle_input(&mut self, shared: &mut RunShared<'_>, node: NodeId, input: ProcessInput) {
         match input {
-            ProcessInput::Message { message, copy } => self.handle_message(shared, node, message, copy),
+            ProcessInput::Message { message, copy } => {
+                self.handle_message(shared, node, message, copy)
+            }
             ProcessInput::Frame { message, origin } => self.handle_frame(shared, message, origin),
             ProcessInput::Ack { peer, n, origin } => self.handle_ack(shared, node, peer, n, origin),
             ProcessInput::Resend { to } => self.resend(shared, node, to),
-            ProcessInput::Timeout { timer, event_seq, forced } => {
-                self.handle_timeout(shared, node, timer, event_seq, forced)
+            ProcessInput::Timeout {
+                timer,
+                event_seq,
+                forced,
+            } => self.handle_timeout(shared, node, timer, event_seq, forced),
+            ProcessInput::Request { action, request } => {
+                self.handle_request(shared, node, action, &request)
             }
-            ProcessInput::Request { action, request } => self.handle_request(shared, node, action, &request),
             ProcessInput::Crash(crash, cause) => {
-                let StepOutcome { note, left } = self.step_protocol(shared, node, DynInput::Crash(crash));
+                let StepOutcome { note, left } =
+                    self.step_protocol(shared, node, DynInput::Crash(crash));
                 let detail = self.store_note(shared, note);
-                let record = Record { node, cause, detail, ..self.blank_record(RecordKind::Local) };
+                let record = Record {
+                    node,
+                    cause,
+                    detail,
+                    ..self.blank_record(RecordKind::Local)
+                };
                 self.begin_step(shared, record, left);
             }
         }
     }
 
     #[inline]
-    fn handle_message(&mut self, shared: &mut RunShared<'_>, node: NodeId, message: MessageId, copy: u16) {
+    fn handle_message(
+        &mut self,
+        shared: &mut RunShared<'_>,
+        node: NodeId,
+        message: MessageId,
+        copy: u16,
+    ) {
         let Message { from, send, .. } = *shared.store.trace.message(message);
-        let StepOutcome { note, left } = self.step_protocol(shared, node, DynInput::Message { from, message });
+        let StepOutcome { note, left } =
+            self.step_protocol(shared, node, DynInput::Message { from, message });
         self.merge_clocks(shared, usize::from(node), send);
         let detail = self.store_note(shared, note);
-        let record =
-            Record { node, cause: send, message, count: copy, detail, ..self.blank_record(RecordKind::Receive) };
+        let record = Record {
+            node,
+            cause: send,
+            message,
+            count: copy,
+            detail,
+            ..self.blank_record(RecordKind::Receive)
+        };
         self.begin_step(shared, record, left);
     }
 
@@ -602,10 +691,14 @@ impl World {
         forced: bool,
     ) {
         if !forced {
-            let armed = self.processes[usize::from(node)].timers.iter_mut().find(|t| t.timer == timer);
+            let armed = self.processes[usize::from(node)]
+                .timers
+                .iter_mut()
+                .find(|t| t.timer == timer);
             let armed = armed.expect("a timer that expires was armed");
             if !armed.is_armed || armed.event_seq != event_seq {
-                // The timer expired during a pause, and an earlier queued input has cancelled or restarted it.
+                // The timer expired during a pause, and an earlier queued input has cancelled or
+                // restarted it.
                 return;
             }
             armed.is_armed = false;
@@ -615,23 +708,52 @@ impl World {
         }
         let StepOutcome { note, left } = self.step_protocol(shared, node, DynInput::Timeout(timer));
         let detail = self.store_detail(shared, Detail::Timer(timer, note));
-        let record = Record { node, detail, code: u8::from(forced), ..self.blank_record(RecordKind::Timeout) };
+        let record = Record {
+            node,
+            detail,
+            code: u8::from(forced),
+            ..self.blank_record(RecordKind::Timeout)
+        };
         self.begin_step(shared, record, left);
     }
 
-    fn handle_request(&mut self, shared: &mut RunShared<'_>, node: NodeId, action: Arc<Action>, request: &DynRequest) {
-        let StepOutcome { note, left } =
-            self.step_protocol(shared, node, DynInput::Request { id: self.record_count, request });
+    fn handle_request(
+        &mut self,
+        shared: &mut RunShared<'_>,
+        node: NodeId,
+        action: Arc<Action>,
+        request: &DynRequest,
+    ) {
+        let StepOutcome { note, left } = self.step_protocol(
+            shared,
+            node,
+            DynInput::Request {
+                id: self.record_count,
+                request,
+            },
+        );
         let detail = self.store_detail(shared, Detail::Request(action, note));
-        let record = Record { node, detail, ..self.blank_record(RecordKind::Request) };
+        let record = Record {
+            node,
+            detail,
+            ..self.blank_record(RecordKind::Request)
+        };
         self.begin_step(shared, record, left);
     }
 
     #[inline]
-    fn step_protocol(&mut self, shared: &mut RunShared<'_>, node: NodeId, input: DynInput<'_>) -> StepOutcome {
+    fn step_protocol(
+        &mut self,
+        shared: &mut RunShared<'_>,
+        node: NodeId,
+        input: DynInput<'_>,
+    ) -> StepOutcome {
         let machine = &mut shared.store.machine;
         let outcome = machine.step(&mut *self.protocol_state, node, self.now_us, input);
-        if self.settling.is_in_progress() && outcome.note != NONE && machine.notes_progress(outcome.note) {
+        if self.settling.is_in_progress()
+            && outcome.note != NONE
+            && machine.notes_progress(outcome.note)
+        {
             self.settling.mark_progress(self.now_us);
         }
         outcome
@@ -642,24 +764,39 @@ impl World {
     fn begin_step(&mut self, shared: &mut RunShared<'_>, record: Record, left: PendingEffect) {
         let cause = self.write_record(shared, record);
         if left != PendingEffect::Nothing {
-            self.pending_jobs.push_front_step(StepInProgress { node: record.node, cause });
+            self.pending_jobs.push_front_step(StepInProgress {
+                node: record.node,
+                cause,
+            });
         }
     }
 
     fn boot(&mut self, shared: &mut RunShared<'_>, node: NodeId, kind: RecordKind) {
         self.processes[usize::from(node)].status = Status::Up;
-        let StepOutcome { note, left } = shared.store.machine.boot(&mut *self.protocol_state, node, self.now_us);
+        let StepOutcome { note, left } =
+            shared
+                .store
+                .machine
+                .boot(&mut *self.protocol_state, node, self.now_us);
         if self.stamp_count == 0 {
             self.push_stamp(shared, 0);
         }
         let detail = self.store_note(shared, note);
-        let record = Record { node, detail, ..self.blank_record(kind) };
+        let record = Record {
+            node,
+            detail,
+            ..self.blank_record(kind)
+        };
         self.begin_step(shared, record, left);
     }
 
     /// Puts the actions anchored to records from `before` on at the front of the pending jobs.
     fn schedule_anchored_actions(&mut self, shared: &RunShared<'_>, before: u32) {
-        let due_actions = shared.plan.anchored.range(before..self.record_count).flat_map(|(_, actions)| actions);
+        let due_actions = shared
+            .plan
+            .anchored
+            .range(before..self.record_count)
+            .flat_map(|(_, actions)| actions);
         for index in due_actions.rev() {
             self.pending_jobs.push_front(Job::Action(*index));
         }

@@ -1,18 +1,18 @@
 //! The only part of the engine that is compiled per lab.
 //!
-//! It stores protocol-specific values and passes them to the protocol. All scheduling is left to the simulator, so each
-//! new lab adds little code.
+//! It stores protocol-specific values and passes them to the protocol. All scheduling is left to
+//! the simulator, so each new lab adds little code.
 
 mod checks;
 
 use super::erased::{
-    DetectedViolation, DynHints, DynInput, DynNarrator, DynProtocol, DynRequest, DynState, HintedRecord, PendingEffect,
-    RecordsView, StepOutcome,
+    DetectedViolation, DynHints, DynInput, DynNarrator, DynProtocol, DynRequest, DynState,
+    HintedRecord, PendingEffect, RecordsView, StepOutcome,
 };
 use super::{
-    self as protocol, BrokenAssumption, CheckContext, Context, DiagramHints, DynamicRole, Effect, EffectKind,
-    HintContext, Interrupt, InvalidValue, Meter, Out, PastSearch, Presentation, ProcessView, Situation, TimingAdvice,
-    TracePrefix, TrackHint, TypedTrace, UncheckedRule,
+    self as protocol, BrokenAssumption, CheckContext, Context, DiagramHints, DynamicRole, Effect,
+    EffectKind, HintContext, Interrupt, InvalidValue, Meter, Out, PastSearch, Presentation,
+    ProcessView, Situation, TimingAdvice, TracePrefix, TrackHint, TypedTrace, UncheckedRule,
 };
 use crate::episodes::{EpisodeLog, Narrator, NarratorQuery, Wording};
 use crate::meter::MeterCursor;
@@ -26,7 +26,9 @@ use lightcone_trace::debugger::{HandlerTrace, Variable};
 use lightcone_trace::explanation::{Explanation, Question};
 use lightcone_trace::frame::{Badge, Ballot, Band, Field, Panel, RingDetails};
 use lightcone_trace::hints::{CutHint, Hint, LaneGroup, RunHints};
-use lightcone_trace::{MessageId, NONE, NodeId, NoteId, RecordId, RecordKind, RequestAction, TimerId, Violation};
+use lightcone_trace::{
+    MessageId, NONE, NodeId, NoteId, RecordId, RecordKind, RequestAction, TimerId, Violation,
+};
 use std::any::Any;
 use std::cell::RefCell;
 use std::collections::{BTreeSet, VecDeque};
@@ -38,7 +40,8 @@ use std::rc::Rc;
 pub(crate) struct ProtocolAdapter<P: Presentation> {
     spec: &'static LabSpec,
     ctx: Context<P>,
-    /// `ctx` with the user's names, if there are any. Nothing that is simulated or hashed may read it.
+    /// `ctx` with the user's names, if there are any. Nothing that is simulated or hashed may read
+    /// it.
     named_ctx: Option<Context<P>>,
     messages: LargeSharedVec<P::Message>,
     notes: LargeSharedVec<P::Note>,
@@ -75,13 +78,19 @@ struct ProcessSlot<P: Presentation> {
 
 impl<P: Presentation> ProcessSlot<P> {
     fn view(&self) -> ProcessView<'_, P> {
-        ProcessView { state: self.state.as_ref(), durable: &self.durable }
+        ProcessView {
+            state: self.state.as_ref(),
+            durable: &self.durable,
+        }
     }
 
     fn next_effect(&self) -> PendingEffect {
         match self.pending.front() {
             None => PendingEffect::Nothing,
-            Some(Effect { what: EffectKind::Send { .. }, .. }) => PendingEffect::Send,
+            Some(Effect {
+                what: EffectKind::Send { .. },
+                ..
+            }) => PendingEffect::Send,
             Some(_) => PendingEffect::Other,
         }
     }
@@ -93,11 +102,15 @@ const STATE_MATCHES_PROTOCOL: &str = "an interior belongs to the machine that ma
 
 impl<P: Presentation> TypedState<P> {
     fn downcast(protocol_state: &dyn DynState) -> &TypedState<P> {
-        (protocol_state as &dyn Any).downcast_ref().expect(STATE_MATCHES_PROTOCOL)
+        (protocol_state as &dyn Any)
+            .downcast_ref()
+            .expect(STATE_MATCHES_PROTOCOL)
     }
 
     fn downcast_mut(protocol_state: &mut dyn DynState) -> &mut TypedState<P> {
-        (protocol_state as &mut dyn Any).downcast_mut().expect(STATE_MATCHES_PROTOCOL)
+        (protocol_state as &mut dyn Any)
+            .downcast_mut()
+            .expect(STATE_MATCHES_PROTOCOL)
     }
 
     fn process_views(&self) -> Vec<ProcessView<'_, P>> {
@@ -117,8 +130,13 @@ impl<P: Presentation> DynState for TypedState<P> {
     }
 }
 
-/// Appends an item, unless a replay finds it already logged. Advances `count` and returns the item's index.
-fn append_unless_replayed<T: Clone>(log: &mut LargeSharedVec<T>, count: &mut usize, item: T) -> u32 {
+/// Appends an item, unless a replay finds it already logged. Advances `count` and returns the
+/// item's index.
+fn append_unless_replayed<T: Clone>(
+    log: &mut LargeSharedVec<T>,
+    count: &mut usize,
+    item: T,
+) -> u32 {
     if *count == log.len() {
         log.push(item);
     }
@@ -153,10 +171,14 @@ impl<P: Presentation> ProtocolAdapter<P> {
     }
 
     fn timer_id(&mut self, timer: P::Timer) -> TimerId {
-        let index = self.timers.iter().position(|t| *t == timer).unwrap_or_else(|| {
-            self.timers.push(timer);
-            self.timers.len() - 1
-        });
+        let index = self
+            .timers
+            .iter()
+            .position(|t| *t == timer)
+            .unwrap_or_else(|| {
+                self.timers.push(timer);
+                self.timers.len() - 1
+            });
         index as TimerId
     }
 
@@ -164,24 +186,37 @@ impl<P: Presentation> ProtocolAdapter<P> {
     #[inline]
     fn finish_input(&mut self, typed_state: &mut TypedState<P>, node: NodeId) -> StepOutcome {
         let process = &mut typed_state.processes[usize::from(node)];
-        assert!(process.pending.is_empty(), "a process finishes its step before it handles the next input");
+        assert!(
+            process.pending.is_empty(),
+            "a process finishes its step before it handles the next input"
+        );
         std::mem::swap(&mut process.pending, &mut self.out.effects);
         if let Some(write) = self.out.input_write.take() {
             P::write(&mut process.durable, write);
         }
         let next_effect = process.next_effect();
-        let note = self
-            .out
-            .input_note
-            .take()
-            .map_or(NONE, |n| append_unless_replayed(&mut self.notes, &mut typed_state.note_count, n));
-        StepOutcome { note, left: next_effect }
+        let note = self.out.input_note.take().map_or(NONE, |n| {
+            append_unless_replayed(&mut self.notes, &mut typed_state.note_count, n)
+        });
+        StepOutcome {
+            note,
+            left: next_effect,
+        }
     }
 
     fn check_context<'a>(&'a self, records: RecordsView<'a>) -> CheckContext<'a, P> {
         let RecordsView { trace, details } = records;
-        let history = TypedTrace { trace, details, messages: &self.messages, notes: &self.notes, is_unabridged: false };
-        CheckContext { ctx: &self.ctx, history }
+        let history = TypedTrace {
+            trace,
+            details,
+            messages: &self.messages,
+            notes: &self.notes,
+            is_unabridged: false,
+        };
+        CheckContext {
+            ctx: &self.ctx,
+            history,
+        }
     }
 
     fn display_ctx(&self) -> &Context<P> {
@@ -189,14 +224,21 @@ impl<P: Presentation> ProtocolAdapter<P> {
     }
 
     fn display_check_context<'a>(&'a self, records: RecordsView<'a>) -> CheckContext<'a, P> {
-        CheckContext { ctx: self.display_ctx(), ..self.check_context(records) }
+        CheckContext {
+            ctx: self.display_ctx(),
+            ..self.check_context(records)
+        }
     }
 
     fn display_checks<'a>(&self, protocol_state: &'a dyn DynState) -> Option<&'a DisplayChecks<P>> {
-        TypedState::<P>::downcast(protocol_state).display_checks.as_deref().filter(|_| self.named_ctx.is_some())
+        TypedState::<P>::downcast(protocol_state)
+            .display_checks
+            .as_deref()
+            .filter(|_| self.named_ctx.is_some())
     }
 
-    /// The second checks cannot be interrupted, so they must not repeat a call that was too slow for the first.
+    /// The second checks cannot be interrupted, so they must not repeat a call that was too slow
+    /// for the first.
     fn repeats_checks(&self) -> bool {
         self.named_ctx.is_some() && !self.interrupt().is_some_and(Interrupt::undoes_event)
     }
@@ -204,16 +246,38 @@ impl<P: Presentation> ProtocolAdapter<P> {
     /// The checks whose texts people read.
     fn shown_checks<'a>(&self, protocol_state: &'a dyn DynState) -> &'a Checks<P> {
         self.display_checks(protocol_state)
-            .map_or(&TypedState::downcast(protocol_state).checks, |display| &display.checks)
+            .map_or(&TypedState::downcast(protocol_state).checks, |display| {
+                &display.checks
+            })
     }
 
-    fn hint_context<'a>(&'a self, records: RecordsView<'a>, record: HintedRecord) -> HintContext<'a, P> {
-        let (HintedRecord { id, band, changes_band }, history) = (record, self.check_context(records).history);
-        HintContext { ctx: self.display_ctx(), history, id, record: records.trace.record(id), band, changes_band }
+    fn hint_context<'a>(
+        &'a self,
+        records: RecordsView<'a>,
+        record: HintedRecord,
+    ) -> HintContext<'a, P> {
+        let (
+            HintedRecord {
+                id,
+                band,
+                changes_band,
+            },
+            history,
+        ) = (record, self.check_context(records).history);
+        HintContext {
+            ctx: self.display_ctx(),
+            history,
+            id,
+            record: records.trace.record(id),
+            band,
+            changes_band,
+        }
     }
 
     fn typed_hints(source: &mut dyn DynHints) -> &mut Box<dyn DiagramHints<P>> {
-        (source as &mut dyn Any).downcast_mut().expect("a source of hints stays with the lab that made it")
+        (source as &mut dyn Any)
+            .downcast_mut()
+            .expect("a source of hints stays with the lab that made it")
     }
 }
 
@@ -239,19 +303,37 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
     }
 
     fn set_display_names(&mut self, names: Vec<String>) {
-        self.named_ctx = (names != self.ctx.names).then(|| Context { names, ..self.ctx.clone() });
+        self.named_ctx = (names != self.ctx.names).then(|| Context {
+            names,
+            ..self.ctx.clone()
+        });
     }
 
     fn display_message_label(&self, message: MessageId) -> String {
-        P::describe_message(self.display_ctx(), self.message(message), &mut JsonObject::new())
+        P::describe_message(
+            self.display_ctx(),
+            self.message(message),
+            &mut JsonObject::new(),
+        )
     }
 
     fn display_note_label(&self, kind: RecordKind, note: NoteId) -> Option<String> {
-        P::describe_note(self.display_ctx(), kind, self.note(note), &mut JsonObject::new())
+        P::describe_note(
+            self.display_ctx(),
+            kind,
+            self.note(note),
+            &mut JsonObject::new(),
+        )
     }
 
-    fn display_violation(&self, protocol_state: &dyn DynState, violation: &Violation) -> Option<String> {
-        self.display_checks(protocol_state)?.sentences.with_names(violation.rule, &violation.explain)
+    fn display_violation(
+        &self,
+        protocol_state: &dyn DynState,
+        violation: &Violation,
+    ) -> Option<String> {
+        self.display_checks(protocol_state)?
+            .sentences
+            .with_names(violation.rule, &violation.explain)
     }
 
     fn process_list_args(&self) -> &'static [&'static str] {
@@ -275,15 +357,22 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
     }
 
     fn interior(&self, seed: u64) -> Box<dyn DynState> {
-        let new_process =
-            |node| ProcessSlot { state: None, durable: P::format(&self.ctx, node), pending: VecDeque::new() };
+        let new_process = |node| ProcessSlot {
+            state: None,
+            durable: P::format(&self.ctx, node),
+            pending: VecDeque::new(),
+        };
         Box::new(TypedState::<P> {
-            processes: (0..self.ctx.processes() as NodeId).map(new_process).collect(),
+            processes: (0..self.ctx.processes() as NodeId)
+                .map(new_process)
+                .collect(),
             checks: Checks::new(&self.ctx),
-            display_checks: self
-                .named_ctx
-                .as_ref()
-                .map(|ctx| Box::new(DisplayChecks { checks: Checks::new(ctx), sentences: Sentences::default() })),
+            display_checks: self.named_ctx.as_ref().map(|ctx| {
+                Box::new(DisplayChecks {
+                    checks: Checks::new(ctx),
+                    sentences: Sentences::default(),
+                })
+            }),
             meter: P::meter(&self.ctx),
             message_count: 0,
             note_count: 0,
@@ -291,7 +380,12 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
         })
     }
 
-    fn boot(&mut self, protocol_state: &mut dyn DynState, node: NodeId, now_us: u64) -> StepOutcome {
+    fn boot(
+        &mut self,
+        protocol_state: &mut dyn DynState,
+        node: NodeId,
+        now_us: u64,
+    ) -> StepOutcome {
         let typed_state = TypedState::downcast_mut(protocol_state);
         let process = &mut typed_state.processes[usize::from(node)];
         (self.out.now_us, self.out.seed) = (now_us, typed_state.seed);
@@ -309,35 +403,61 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
         let typed_state = TypedState::downcast_mut(protocol_state);
         let process = &mut typed_state.processes[usize::from(node)];
         (self.out.now_us, self.out.seed) = (now_us, typed_state.seed);
-        let state = process.state.as_mut().expect("a running process has a state");
+        let state = process
+            .state
+            .as_mut()
+            .expect("a running process has a state");
         let input = match input {
-            DynInput::Message { from, message } => {
-                protocol::Input::Message { from, message: self.messages.at(message as usize) }
-            }
+            DynInput::Message { from, message } => protocol::Input::Message {
+                from,
+                message: self.messages.at(message as usize),
+            },
             DynInput::Crash(crash) => {
-                let detector = P::EXTENSIONS.crash_detector.expect("only a detector is notified of crashes");
+                let detector = P::EXTENSIONS
+                    .crash_detector
+                    .expect("only a detector is notified of crashes");
                 (detector.on_crash)(&self.ctx, &process.durable, crash, &mut self.out);
                 return self.finish_input(typed_state, node);
             }
             DynInput::Timeout(timer) => protocol::Input::Timeout(self.timer(timer)),
             DynInput::Request { id, request } => {
-                let request = request.downcast_ref().expect("a request belongs to the protocol that parsed it");
+                let request = request
+                    .downcast_ref()
+                    .expect("a request belongs to the protocol that parsed it");
                 protocol::Input::Request { id, request }
             }
         };
-        P::step(&self.ctx, node, state, &process.durable, input, &mut self.out);
+        P::step(
+            &self.ctx,
+            node,
+            state,
+            &process.durable,
+            input,
+            &mut self.out,
+        );
         self.finish_input(typed_state, node)
     }
 
     fn watcher(&self) -> Option<NodeId> {
-        P::EXTENSIONS.crash_detector.map(|detector| (detector.node)(&self.ctx.setup))
+        P::EXTENSIONS
+            .crash_detector
+            .map(|detector| (detector.node)(&self.ctx.setup))
     }
 
     fn lost_state(&mut self, protocol_state: &mut dyn DynState, node: NodeId) -> Vec<NoteId> {
         let typed_state = TypedState::<P>::downcast_mut(protocol_state);
-        let ProcessSlot { state, pending: undone, .. } = &typed_state.processes[usize::from(node)];
-        let (Some(state), Some(detector)) = (state, P::EXTENSIONS.crash_detector) else { return Vec::new() };
-        let cancelled_notes: Vec<&P::Note> = undone.iter().filter_map(|effect| effect.note.as_ref()).collect();
+        let ProcessSlot {
+            state,
+            pending: undone,
+            ..
+        } = &typed_state.processes[usize::from(node)];
+        let (Some(state), Some(detector)) = (state, P::EXTENSIONS.crash_detector) else {
+            return Vec::new();
+        };
+        let cancelled_notes: Vec<&P::Note> = undone
+            .iter()
+            .filter_map(|effect| effect.note.as_ref())
+            .collect();
         let lost_notes = (detector.lost_state)(state, &cancelled_notes);
         lost_notes
             .into_iter()
@@ -345,16 +465,24 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
             .collect()
     }
 
-    fn effect(&mut self, protocol_state: &mut dyn DynState, node: NodeId) -> (EffectKind<(), TimerId>, StepOutcome) {
+    fn effect(
+        &mut self,
+        protocol_state: &mut dyn DynState,
+        node: NodeId,
+    ) -> (EffectKind<(), TimerId>, StepOutcome) {
         let typed_state = TypedState::<P>::downcast_mut(protocol_state);
         let process = &mut typed_state.processes[usize::from(node)];
-        let effect = process.pending.pop_front().expect("the step has an effect left");
+        let effect = process
+            .pending
+            .pop_front()
+            .expect("the step has an effect left");
         if let Some(write) = effect.write {
             P::write(&mut process.durable, write);
         }
         let next_effect = process.next_effect();
-        let note =
-            effect.note.map_or(NONE, |n| append_unless_replayed(&mut self.notes, &mut typed_state.note_count, n));
+        let note = effect.note.map_or(NONE, |n| {
+            append_unless_replayed(&mut self.notes, &mut typed_state.note_count, n)
+        });
         let what = match effect.what {
             EffectKind::Send { to, message } => {
                 append_unless_replayed(&mut self.messages, &mut typed_state.message_count, message);
@@ -362,12 +490,24 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
             }
             EffectKind::Record(kind) => EffectKind::Record(kind),
             EffectKind::Reply(request) => EffectKind::Reply(request),
-            EffectKind::Arm { timer, min_us, max_us } => {
-                EffectKind::Arm { timer: self.timer_id(timer), min_us, max_us }
-            }
+            EffectKind::Arm {
+                timer,
+                min_us,
+                max_us,
+            } => EffectKind::Arm {
+                timer: self.timer_id(timer),
+                min_us,
+                max_us,
+            },
             EffectKind::Disarm(timer) => EffectKind::Disarm(self.timer_id(timer)),
         };
-        (what, StepOutcome { note, left: next_effect })
+        (
+            what,
+            StepOutcome {
+                note,
+                left: next_effect,
+            },
+        )
     }
 
     fn cut(&mut self, protocol_state: &dyn DynState) {
@@ -378,16 +518,28 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
 
     fn discard_before(&mut self, protocol_state: &dyn DynState, messages: &BTreeSet<usize>) {
         let typed_state = TypedState::<P>::downcast(protocol_state);
-        self.messages.discard_before(typed_state.message_count, messages);
-        self.notes.discard_before(typed_state.note_count, &BTreeSet::new());
+        self.messages
+            .discard_before(typed_state.message_count, messages);
+        self.notes
+            .discard_before(typed_state.note_count, &BTreeSet::new());
     }
 
     fn request(&self, request: &RequestAction) -> Result<DynRequest, InvalidValue> {
         let args = Values::new(request.operation.args, &request.args);
-        Ok(Rc::new(P::request(&self.ctx, request.node, request.operation.name, args)?))
+        Ok(Rc::new(P::request(
+            &self.ctx,
+            request.node,
+            request.operation.name,
+            args,
+        )?))
     }
 
-    fn random_argument(&self, operation: &'static str, param: &'static str, bits: u64) -> Option<Value> {
+    fn random_argument(
+        &self,
+        operation: &'static str,
+        param: &'static str,
+        bits: u64,
+    ) -> Option<Value> {
         P::random_argument(&self.ctx, operation, param, bits)
     }
 
@@ -420,7 +572,9 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
     }
 
     fn encode_message(&self, message: MessageId, out: &mut Vec<u8>) {
-        self.message(message).serialize(out).expect(VEC_WRITE_INFALLIBLE);
+        self.message(message)
+            .serialize(out)
+            .expect(VEC_WRITE_INFALLIBLE);
     }
 
     fn encode_note(&self, note: NoteId, out: &mut Vec<u8>) {
@@ -448,7 +602,11 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
     }
 
     fn processes_in_role(&self, protocol_state: &dyn DynState, role: DynamicRole) -> Vec<NodeId> {
-        P::processes_in_role(&self.ctx, &TypedState::<P>::downcast(protocol_state).process_views(), role)
+        P::processes_in_role(
+            &self.ctx,
+            &TypedState::<P>::downcast(protocol_state).process_views(),
+            role,
+        )
     }
 
     fn ballot(&self, message: MessageId) -> Option<Ballot> {
@@ -459,7 +617,12 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
         P::quoted_note_label(self.display_ctx(), kind, self.note(note))
     }
 
-    fn describe_note(&self, kind: RecordKind, note: NoteId, data: &mut JsonObject) -> Option<String> {
+    fn describe_note(
+        &self,
+        kind: RecordKind,
+        note: NoteId,
+        data: &mut JsonObject,
+    ) -> Option<String> {
         P::describe_note(&self.ctx, kind, self.note(note), data)
     }
 
@@ -475,12 +638,24 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
         P::rule_for_event(self.display_ctx(), kind, node, self.note(note))
     }
 
-    fn clock_from_past(&self, records: RecordsView<'_>, id: RecordId) -> Option<(Vec<u32>, Vec<u32>)> {
-        P::clock_from_past(&PastSearch { ctx: &self.ctx, id, typed_trace: &self.check_context(records).history })
+    fn clock_from_past(
+        &self,
+        records: RecordsView<'_>,
+        id: RecordId,
+    ) -> Option<(Vec<u32>, Vec<u32>)> {
+        P::clock_from_past(&PastSearch {
+            ctx: &self.ctx,
+            id,
+            typed_trace: &self.check_context(records).history,
+        })
     }
 
     fn explain(&self, records: RecordsView<'_>, id: RecordId) -> Option<Explanation> {
-        P::explain_event(&PastSearch { ctx: self.display_ctx(), id, typed_trace: &self.check_context(records).history })
+        P::explain_event(&PastSearch {
+            ctx: self.display_ctx(),
+            id,
+            typed_trace: &self.check_context(records).history,
+        })
     }
 
     fn answer(
@@ -491,7 +666,11 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
         question: Question,
     ) -> Option<Explanation> {
         P::explain_panel_item(
-            &PastSearch { ctx: self.display_ctx(), id, typed_trace: &self.check_context(records).history },
+            &PastSearch {
+                ctx: self.display_ctx(),
+                id,
+                typed_trace: &self.check_context(records).history,
+            },
             &TypedState::downcast(protocol_state).process_views(),
             question,
         )
@@ -523,7 +702,9 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
         end: RecordId,
         now_us: u64,
     ) -> (Vec<(RecordId, Sample)>, Option<Sample>) {
-        let Some(mut meter) = P::meter(&self.ctx) else { return (Vec::new(), None) };
+        let Some(mut meter) = P::meter(&self.ctx) else {
+            return (Vec::new(), None);
+        };
         let (cx, mut all, mut samples) = (self.check_context(records), Vec::new(), Vec::new());
         for id in records.trace.first()..end {
             meter.observe(&cx, id, records.trace.record(id), &mut samples);
@@ -534,16 +715,30 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
 
     fn metered_samples(&self, records: RecordsView<'_>, id: RecordId) -> Vec<Sample> {
         let (first, trace_revision) = (records.trace.first(), records.trace.revision());
-        let is_usable =
-            |cursor: &MeterCursor<P>| cursor.trace_revision == trace_revision && (first..=id).contains(&cursor.next);
-        let restart = || Some(MeterCursor { meter: P::meter(&self.ctx)?, next: first, trace_revision });
-        let Some(mut cursor) = self.meter_cursor.take().filter(is_usable).or_else(restart) else { return Vec::new() };
+        let is_usable = |cursor: &MeterCursor<P>| {
+            cursor.trace_revision == trace_revision && (first..=id).contains(&cursor.next)
+        };
+        let restart = || {
+            Some(MeterCursor {
+                meter: P::meter(&self.ctx)?,
+                next: first,
+                trace_revision,
+            })
+        };
+        let Some(mut cursor) = self.meter_cursor.take().filter(is_usable).or_else(restart) else {
+            return Vec::new();
+        };
         let (cx, mut samples) = (self.check_context(records), Vec::new());
         for id in cursor.next..=id {
             samples.clear();
-            cursor.meter.observe(&cx, id, records.trace.record(id), &mut samples);
+            cursor
+                .meter
+                .observe(&cx, id, records.trace.record(id), &mut samples);
         }
-        self.meter_cursor.replace(Some(MeterCursor { next: id + 1, ..cursor }));
+        self.meter_cursor.replace(Some(MeterCursor {
+            next: id + 1,
+            ..cursor
+        }));
         samples
     }
 
@@ -560,7 +755,11 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
 
     fn can_lose_effects(&self, protocol_state: &dyn DynState, node: NodeId) -> bool {
         let process = &TypedState::<P>::downcast(protocol_state).processes[usize::from(node)];
-        P::can_lose_effects(&self.ctx, &process.view(), &self.pending_records(protocol_state, node))
+        P::can_lose_effects(
+            &self.ctx,
+            &process.view(),
+            &self.pending_records(protocol_state, node),
+        )
     }
 
     fn settles_despite_annotations(&self) -> bool {
@@ -577,21 +776,36 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
 
     fn variables(&self, protocol_state: &dyn DynState, node: NodeId) -> Vec<Variable> {
         let process = &TypedState::<P>::downcast(protocol_state).processes[usize::from(node)];
-        P::EXTENSIONS.debugger.map_or_else(Vec::new, |debugger| (debugger.variables)(&self.ctx, &process.view()))
+        P::EXTENSIONS.debugger.map_or_else(Vec::new, |debugger| {
+            (debugger.variables)(&self.ctx, &process.view())
+        })
     }
 
-    fn trace_last_handler(&self, protocol_state: &dyn DynState, node: NodeId) -> Option<(Vec<Variable>, HandlerTrace)> {
+    fn trace_last_handler(
+        &self,
+        protocol_state: &dyn DynState,
+        node: NodeId,
+    ) -> Option<(Vec<Variable>, HandlerTrace)> {
         let process = &TypedState::<P>::downcast(protocol_state).processes[usize::from(node)];
         (P::EXTENSIONS.debugger?.trace_last_handler)(&self.ctx, &process.view())
     }
 
     fn handler_findings(&self, protocol_state: &dyn DynState, node: NodeId) -> Vec<String> {
-        P::handler_findings(&self.ctx, &TypedState::<P>::downcast(protocol_state).processes[usize::from(node)].view())
+        P::handler_findings(
+            &self.ctx,
+            &TypedState::<P>::downcast(protocol_state).processes[usize::from(node)].view(),
+        )
     }
 
     fn band(&self, protocol_state: &dyn DynState, node: NodeId) -> Option<Band> {
-        let (process, band) = (&TypedState::<P>::downcast(protocol_state).processes[usize::from(node)], P::BAND?);
-        process.state.as_ref().and_then(|_| band(&self.ctx, node, &process.view()))
+        let (process, band) = (
+            &TypedState::<P>::downcast(protocol_state).processes[usize::from(node)],
+            P::BAND?,
+        );
+        process
+            .state
+            .as_ref()
+            .and_then(|_| band(&self.ctx, node, &process.view()))
     }
 
     fn start_hints(&self) -> Option<(RunHints, Box<dyn DynHints>)> {
@@ -634,11 +848,14 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
         end: RecordId,
         log: &mut EpisodeLog,
     ) {
-        let narrator: &mut Box<dyn Narrator<P>> =
-            (narrator as &mut dyn Any).downcast_mut().expect(NARRATOR_MATCHES_PROTOCOL);
+        let narrator: &mut Box<dyn Narrator<P>> = (narrator as &mut dyn Any)
+            .downcast_mut()
+            .expect(NARRATOR_MATCHES_PROTOCOL);
         let cx = self.display_check_context(records);
         while log.record_count() < end {
-            log.add_record(records, |id, log| narrator.observe(&cx, id, records.trace.record(id), log));
+            log.add_record(records, |id, log| {
+                narrator.observe(&cx, id, records.trace.record(id), log)
+            });
         }
     }
 
@@ -649,7 +866,9 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
         log: &EpisodeLog,
         query: NarratorQuery<'_>,
     ) -> Option<Wording> {
-        let narrator = (narrator as &dyn Any).downcast_ref::<Box<dyn Narrator<P>>>().expect(NARRATOR_MATCHES_PROTOCOL);
+        let narrator = (narrator as &dyn Any)
+            .downcast_ref::<Box<dyn Narrator<P>>>()
+            .expect(NARRATOR_MATCHES_PROTOCOL);
         query.ask(&**narrator, &self.display_check_context(records), log)
     }
 
@@ -658,16 +877,34 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
     }
 
     fn badges(&self, protocol_state: &dyn DynState) -> Vec<(NodeId, Vec<Badge>)> {
-        P::badges(self.display_ctx(), &TypedState::downcast(protocol_state).process_views())
+        P::badges(
+            self.display_ctx(),
+            &TypedState::downcast(protocol_state).process_views(),
+        )
     }
 
     fn panels(&self, protocol_state: &dyn DynState) -> Vec<Panel> {
-        P::panels(&self.ctx, &TypedState::downcast(protocol_state).process_views())
+        P::panels(
+            &self.ctx,
+            &TypedState::downcast(protocol_state).process_views(),
+        )
     }
 
-    fn views(&self, protocol_state: &dyn DynState, records: RecordsView<'_>, end: RecordId) -> Vec<Panel> {
-        let prefix = TracePrefix { ctx: self.display_ctx(), history: self.check_context(records).history, end };
-        P::views(&prefix, &TypedState::downcast(protocol_state).process_views())
+    fn views(
+        &self,
+        protocol_state: &dyn DynState,
+        records: RecordsView<'_>,
+        end: RecordId,
+    ) -> Vec<Panel> {
+        let prefix = TracePrefix {
+            ctx: self.display_ctx(),
+            history: self.check_context(records).history,
+            end,
+        };
+        P::views(
+            &prefix,
+            &TypedState::downcast(protocol_state).process_views(),
+        )
     }
 
     fn ring_details(
@@ -677,24 +914,53 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
         end: RecordId,
         title: &str,
     ) -> RingDetails {
-        let prefix = TracePrefix { ctx: self.display_ctx(), history: self.check_context(records).history, end };
-        P::ring_details(&prefix, &TypedState::downcast(protocol_state).process_views(), title)
+        let prefix = TracePrefix {
+            ctx: self.display_ctx(),
+            history: self.check_context(records).history,
+            end,
+        };
+        P::ring_details(
+            &prefix,
+            &TypedState::downcast(protocol_state).process_views(),
+            title,
+        )
     }
 
-    fn unabridged_views(&self, protocol_state: &dyn DynState, records: RecordsView<'_>, end: RecordId) -> Vec<Panel> {
-        let history = TypedTrace { is_unabridged: true, ..self.check_context(records).history };
+    fn unabridged_views(
+        &self,
+        protocol_state: &dyn DynState,
+        records: RecordsView<'_>,
+        end: RecordId,
+    ) -> Vec<Panel> {
+        let history = TypedTrace {
+            is_unabridged: true,
+            ..self.check_context(records).history
+        };
         P::views(
-            &TracePrefix { ctx: self.display_ctx(), history, end },
+            &TracePrefix {
+                ctx: self.display_ctx(),
+                history,
+                end,
+            },
             &TypedState::downcast(protocol_state).process_views(),
         )
     }
 
     fn sheet(&self, records: RecordsView<'_>, until: RecordId) -> Option<TextTable> {
-        P::EXTENSIONS.table.map(|table| table(self.display_ctx(), &self.check_context(records).history, until))
+        P::EXTENSIONS.table.map(|table| {
+            table(
+                self.display_ctx(),
+                &self.check_context(records).history,
+                until,
+            )
+        })
     }
 
     fn situations(&self, protocol_state: &dyn DynState) -> Vec<Situation> {
-        P::situations(&self.ctx, &TypedState::downcast(protocol_state).process_views())
+        P::situations(
+            &self.ctx,
+            &TypedState::downcast(protocol_state).process_views(),
+        )
     }
 
     fn setup_warnings(&self) -> Vec<String> {
@@ -716,9 +982,18 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
         idle_until_us: u64,
     ) -> Vec<(&'static str, u64)> {
         let typed_state = TypedState::<P>::downcast(protocol_state);
-        let mut metrics = typed_state.meter.as_ref().map_or_else(Vec::new, |meter| meter.metrics(idle_until_us));
+        let mut metrics = typed_state
+            .meter
+            .as_ref()
+            .map_or_else(Vec::new, |meter| meter.metrics(idle_until_us));
         metrics.extend(P::metrics(&self.ctx, &typed_state.process_views(), now_us));
-        metrics.extend(typed_state.checks.rules.iter().flat_map(|rule_check| rule_check.check.counts()));
+        metrics.extend(
+            typed_state
+                .checks
+                .rules
+                .iter()
+                .flat_map(|rule_check| rule_check.check.counts()),
+        );
         metrics
     }
 
@@ -732,13 +1007,28 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
         let typed_state = TypedState::<P>::downcast_mut(protocol_state);
         for id in ids {
             if let Some(meter) = &mut typed_state.meter {
-                meter.observe(&self.check_context(records), id, records.trace.record(id), &mut Vec::new());
+                meter.observe(
+                    &self.check_context(records),
+                    id,
+                    records.trace.record(id),
+                    &mut Vec::new(),
+                );
             }
-            typed_state.checks.observe(&self.check_context(records), &typed_state.processes, id, &mut violations);
+            typed_state.checks.observe(
+                &self.check_context(records),
+                &typed_state.processes,
+                id,
+                &mut violations,
+            );
             if let Some(display) = &mut typed_state.display_checks
                 && self.repeats_checks()
             {
-                display.checks.observe(&self.display_check_context(records), &typed_state.processes, id, &mut named);
+                display.checks.observe(
+                    &self.display_check_context(records),
+                    &typed_state.processes,
+                    id,
+                    &mut named,
+                );
             }
         }
         if let Some(display) = &mut typed_state.display_checks {
@@ -747,31 +1037,59 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
         violations
     }
 
-    fn settled(&self, protocol_state: &mut dyn DynState, records: RecordsView<'_>) -> Vec<DetectedViolation> {
-        let TypedState { processes, checks, display_checks, .. } = TypedState::<P>::downcast_mut(protocol_state);
+    fn settled(
+        &self,
+        protocol_state: &mut dyn DynState,
+        records: RecordsView<'_>,
+    ) -> Vec<DetectedViolation> {
+        let TypedState {
+            processes,
+            checks,
+            display_checks,
+            ..
+        } = TypedState::<P>::downcast_mut(protocol_state);
         let views: Vec<ProcessView<'_, P>> = processes.iter().map(ProcessSlot::view).collect();
         let violations = checks.settled(&self.check_context(records), &views);
         if let Some(display) = display_checks
             && self.repeats_checks()
         {
-            display.sentences.add(&violations, display.checks.settled(&self.display_check_context(records), &views));
+            display.sentences.add(
+                &violations,
+                display
+                    .checks
+                    .settled(&self.display_check_context(records), &views),
+            );
         }
         violations
     }
 
     fn unchecked(&self, protocol_state: &dyn DynState) -> Vec<UncheckedRule> {
-        let Checks { rules: guards, state: state_check } = self.shown_checks(protocol_state);
+        let Checks {
+            rules: guards,
+            state: state_check,
+        } = self.shown_checks(protocol_state);
         if let Some(check) = state_check {
             return check.unchecked(self.display_ctx());
         }
-        let without_check =
-            self.spec.rules.iter().filter(|rule| guards.iter().all(|rule_check| rule_check.rule != rule.name));
+        let without_check = self
+            .spec
+            .rules
+            .iter()
+            .filter(|rule| guards.iter().all(|rule_check| rule_check.rule != rule.name));
         let reason = "it does not apply with these settings";
-        without_check.map(|rule| UncheckedRule { rule: rule.name, reason: reason.into() }).collect()
+        without_check
+            .map(|rule| UncheckedRule {
+                rule: rule.name,
+                reason: reason.into(),
+            })
+            .collect()
     }
 
     fn broken_assumptions<'a>(&self, protocol_state: &'a dyn DynState) -> &'a [BrokenAssumption] {
-        self.shown_checks(protocol_state).state.as_ref().map_or(&[], |check| check.broken_assumptions())
+        self.shown_checks(protocol_state)
+            .state
+            .as_ref()
+            .map_or(&[], |check| check.broken_assumptions())
     }
 
     fn interrupt(&self) -> Option<&Interrupt> {

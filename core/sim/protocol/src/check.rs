@@ -1,7 +1,7 @@
 //! Runtime checks of a lab's rules.
 //!
-//! A check sees every record as it is written and keeps its own state. Unlike a process, it can read every disk and
-//! memory. It never affects the run.
+//! A check sees every record as it is written and keeps its own state. Unlike a process, it can
+//! read every disk and memory. It never affects the run.
 
 use crate::{Context, ProcessView, Protocol};
 use dyn_clone::DynClone;
@@ -33,14 +33,18 @@ pub struct TypedTrace<'a, P: Protocol> {
     pub messages: &'a LargeSharedVec<P::Message>,
     pub(crate) details: &'a LargeSharedVec<Detail>,
     pub(crate) notes: &'a LargeSharedVec<P::Note>,
-    /// Whether a table is written to a file. It is here because the released `TracePrefix` cannot gain a field.
+    /// Whether a table is written to a file. It is here because the released `TracePrefix` cannot
+    /// gain a field.
     pub(crate) is_unabridged: bool,
 }
 
 impl<'a, P: Protocol> TypedTrace<'a, P> {
     /// The note attached to a record.
     pub fn note(&self, record: &Record) -> Option<&'a P::Note> {
-        Some(self.notes.at(Detail::for_record(self.details, record)?.note()? as usize))
+        Some(
+            self.notes
+                .at(Detail::for_record(self.details, record)?.note()? as usize),
+        )
     }
 
     /// The request that a `request` record makes.
@@ -68,12 +72,22 @@ impl<'a, P: Protocol> TypedTrace<'a, P> {
 /// Checks one rule. Cloned with every snapshot.
 pub trait Check<P: Protocol>: DynClone {
     /// Called for each new record. Pure liveness checks can omit it.
-    fn observe(&mut self, _cx: &CheckContext<'_, P>, _id: RecordId, _record: &Record) -> Option<RuleViolation> {
+    fn observe(
+        &mut self,
+        _cx: &CheckContext<'_, P>,
+        _id: RecordId,
+        _record: &Record,
+    ) -> Option<RuleViolation> {
         None
     }
 
-    /// Checks liveness (`stuck`, convergence) once faults have ended and only periodic traffic remains.
-    fn settled(&mut self, _cx: &CheckContext<'_, P>, _processes: &[ProcessView<'_, P>]) -> Option<RuleViolation> {
+    /// Checks liveness (`stuck`, convergence) once faults have ended and only periodic traffic
+    /// remains.
+    fn settled(
+        &mut self,
+        _cx: &CheckContext<'_, P>,
+        _processes: &[ProcessView<'_, P>],
+    ) -> Option<RuleViolation> {
         None
     }
 
@@ -109,10 +123,19 @@ pub struct BrokenAssumption {
 /// Checks several rules on the processes' states. It costs more per record than a [`Check`].
 pub trait StateCheck<P: Protocol>: DynClone {
     /// Called for each new record.
-    fn observe(&mut self, cx: &CheckContext<'_, P>, processes: &[ProcessView<'_, P>], id: RecordId) -> RuleViolations;
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, P>,
+        processes: &[ProcessView<'_, P>],
+        id: RecordId,
+    ) -> RuleViolations;
 
     /// Checks liveness once the run has settled.
-    fn settled(&mut self, cx: &CheckContext<'_, P>, processes: &[ProcessView<'_, P>]) -> RuleViolations;
+    fn settled(
+        &mut self,
+        cx: &CheckContext<'_, P>,
+        processes: &[ProcessView<'_, P>],
+    ) -> RuleViolations;
 
     /// The rules that were skipped or could not be applied so far.
     fn unchecked(&self, _ctx: &Context<P>) -> Vec<UncheckedRule> {
@@ -138,6 +161,9 @@ pub struct RuleCheck<P: Protocol> {
 impl<P: Protocol> RuleCheck<P> {
     /// Pairs a check with a rule from the lab's table.
     pub fn new(rule: &'static str, check: impl Check<P> + 'static) -> RuleCheck<P> {
-        RuleCheck { rule, check: Box::new(check) }
+        RuleCheck {
+            rule,
+            check: Box::new(check),
+        }
     }
 }

@@ -1,6 +1,8 @@
 //! The names that methods and types had in released versions, for code outside this repository.
 
-use crate::{Check, InvalidValue, MessageFilter, Out, PastSearch, Presentation, Protocol, RuleCheck};
+use crate::{
+    Check, InvalidValue, MessageFilter, Out, PastSearch, Presentation, Protocol, RuleCheck,
+};
 use lightcone_base::ids::{MessageId, NodeId, RecordId};
 use lightcone_base::json::InputError;
 use lightcone_trace::explanation::Explanation;
@@ -41,7 +43,13 @@ impl<'a, P: Presentation> PastSearch<'a, P> {
 
 #[doc(hidden)]
 impl<P: Protocol> Out<P> {
-    pub fn send_noting(&mut self, to: NodeId, message: P::Message, note: P::Note, write: Option<P::Write>) {
+    pub fn send_noting(
+        &mut self,
+        to: NodeId,
+        message: P::Message,
+        note: P::Note,
+        write: Option<P::Write>,
+    ) {
         self.send_with_note(to, message, note, write)
     }
     pub fn send_writing(&mut self, to: NodeId, message: P::Message, write: P::Write) {
@@ -62,8 +70,9 @@ impl<P: Protocol> RuleCheck<P> {
     }
 }
 
-/// Implements the former names of the listed [`Presentation`] hooks, so that outside code can still call them on a
-/// built-in lab. List only hooks that the lab implements, since the others default to their former names.
+/// Implements the former names of the listed [`Presentation`] hooks, so that outside code can still
+/// call them on a built-in lab. List only hooks that the lab implements, since the others default
+/// to their former names.
 #[doc(hidden)]
 #[macro_export]
 macro_rules! former_hooks {

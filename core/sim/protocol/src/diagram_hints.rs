@@ -9,18 +9,20 @@ use std::rc::Rc;
 
 /// Sees each record of a run once, in order, and says how to draw it.
 ///
-/// Whatever it leaves unsaid gets a default: a colour for each kind of message, the labels in the trace, and the band
-/// from [`Presentation::BAND`](crate::Presentation::BAND).
+/// Whatever it leaves unsaid gets a default: a colour for each kind of message, the labels in the
+/// trace, and the band from [`Presentation::BAND`](crate::Presentation::BAND).
 pub trait DiagramHints<P: Protocol>: DynClone {
     /// The hints for the whole run.
     fn for_run(&self, _ctx: &Context<P>) -> RunHints {
         RunHints::default()
     }
 
-    /// Adds the hints that follow from one more record. `hints` already has the defaults; later hints win.
+    /// Adds the hints that follow from one more record. `hints` already has the defaults; later
+    /// hints win.
     fn observe(&mut self, cx: &HintContext<'_, P>, hints: &mut Vec<Hint>);
 
-    /// Called after [`DiagramHints::observe`], for lanes that have a band for each of several subjects.
+    /// Called after [`DiagramHints::observe`], for lanes that have a band for each of several
+    /// subjects.
     fn observe_tracks(&mut self, _cx: &HintContext<'_, P>, _hints: &mut Vec<TrackHint>) {}
 
     /// The cuts to draw, as far as the records so far determine them.
@@ -28,7 +30,8 @@ pub trait DiagramHints<P: Protocol>: DynClone {
         &[]
     }
 
-    /// Processes that share a lane only in an overview whose story is not about them. For a lab without [`RunHints::groups`].
+    /// Processes that share a lane only in an overview whose story is not about them. For a lab
+    /// without [`RunHints::groups`].
     fn overview_group(&self, _ctx: &Context<P>) -> Option<LaneGroup> {
         None
     }
@@ -43,16 +46,19 @@ pub enum TrackOwner {
     Group,
 }
 
-/// A hint about tracks. A track is a thin row of a lane that follows one subject, such as an address, a lock or a queue.
-/// Tracks replace the lane's own band, and have their subjects written beside them.
+/// A hint about tracks. A track is a thin row of a lane that follows one subject, such as an
+/// address, a lock or a queue. Tracks replace the lane's own band, and have their subjects written
+/// beside them.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum TrackHint {
-    /// Adds a track with the band that it has from the start of the run. Does nothing if the track exists.
+    /// Adds a track with the band that it has from the start of the run. Does nothing if the track
+    /// exists.
     Declare(TrackOwner, Rc<str>, Option<BandHint>),
     /// The band of a declared track from this record on.
     Band(TrackOwner, Rc<str>, Option<BandHint>),
-    /// This record's mark lies on a subject's track. Records without a subject take one from their process's step.
+    /// This record's mark lies on a subject's track. Records without a subject take one from their
+    /// process's step.
     Subject(Rc<str>),
     /// The run has too many subjects for tracks, so all lanes show their own bands after all.
     Withdraw,
@@ -64,7 +70,8 @@ dyn_clone::clone_trait_object!(<P> DiagramHints<P> where P: Protocol);
 #[derive(Debug)]
 pub struct HintContext<'a, P: Protocol> {
     pub ctx: &'a Context<P>,
-    /// May continue past the record. Hints must not depend on that part, since the page draws runs as they grow.
+    /// May continue past the record. Hints must not depend on that part, since the page draws runs
+    /// as they grow.
     pub history: TypedTrace<'a, P>,
     pub id: RecordId,
     pub record: &'a Record,
@@ -85,20 +92,31 @@ impl<'a, P: Protocol> HintContext<'a, P> {
 
     /// The messages that the record sends.
     pub fn sent(&self) -> impl Iterator<Item = (MessageId, &'a P::Message)> + use<'a, P> {
-        let count = if self.record.kind == RecordKind::Send { self.record.count } else { 0 };
+        let count = if self.record.kind == RecordKind::Send {
+            self.record.count
+        } else {
+            0
+        };
         let (first, messages) = (self.record.message, self.history.messages);
         (0..u32::from(count)).map(move |i| (first + i, messages.at((first + i) as usize)))
     }
 
     /// The message that the record receives.
     pub fn received(&self) -> Option<&'a P::Message> {
-        (self.record.kind == RecordKind::Receive).then(|| self.history.messages.at(self.record.message as usize))
+        (self.record.kind == RecordKind::Receive)
+            .then(|| self.history.messages.at(self.record.message as usize))
     }
 
     /// The message whose arrival directly caused the record.
     pub fn trigger(&self) -> Option<(MessageId, &'a P::Message)> {
-        let cause = (self.record.cause != NONE).then(|| self.history.trace.record(self.record.cause))?;
-        (cause.kind == RecordKind::Receive).then(|| (cause.message, self.history.messages.at(cause.message as usize)))
+        let cause =
+            (self.record.cause != NONE).then(|| self.history.trace.record(self.record.cause))?;
+        (cause.kind == RecordKind::Receive).then(|| {
+            (
+                cause.message,
+                self.history.messages.at(cause.message as usize),
+            )
+        })
     }
 
     /// The name of the record's process.

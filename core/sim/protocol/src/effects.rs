@@ -17,7 +17,10 @@ pub struct CrashNotice {
 #[derive(Debug)]
 pub enum Input<'a, P: Protocol> {
     /// A message arrived.
-    Message { from: NodeId, message: &'a P::Message },
+    Message {
+        from: NodeId,
+        message: &'a P::Message,
+    },
     /// A timer expired.
     Timeout(P::Timer),
     /// A request from the user or a workload.
@@ -36,7 +39,8 @@ pub struct Effect<P: Protocol> {
     pub write: Option<P::Write>,
 }
 
-/// The action of an effect. Protocols use their own message and timer types; the simulator uses `()` and timer ids.
+/// The action of an effect. Protocols use their own message and timer types; the simulator uses
+/// `()` and timer ids.
 #[derive(Clone, Copy, Debug)]
 pub enum EffectKind<M, T> {
     Send {
@@ -69,7 +73,13 @@ pub struct Out<P: Protocol> {
 
 impl<P: Protocol> Default for Out<P> {
     fn default() -> Out<P> {
-        Out { effects: VecDeque::new(), input_note: None, input_write: None, now_us: 0, seed: 0 }
+        Out {
+            effects: VecDeque::new(),
+            input_note: None,
+            input_write: None,
+            now_us: 0,
+            seed: 0,
+        }
     }
 }
 
@@ -89,11 +99,21 @@ impl<P: Protocol> Out<P> {
         self.push(EffectKind::Record(RecordKind::Crash), Some(note), None);
     }
 
-    fn push(&mut self, kind: EffectKind<P::Message, P::Timer>, note: Option<P::Note>, write: Option<P::Write>) {
-        self.effects.push_back(Effect { what: kind, note, write });
+    fn push(
+        &mut self,
+        kind: EffectKind<P::Message, P::Timer>,
+        note: Option<P::Note>,
+        write: Option<P::Write>,
+    ) {
+        self.effects.push_back(Effect {
+            what: kind,
+            note,
+            write,
+        });
     }
 
-    /// Attaches a note and a write to the input's record. Call it once per step: a second call would replace the first.
+    /// Attaches a note and a write to the input's record. Call it once per step: a second call
+    /// would replace the first.
     pub fn annotate_input(&mut self, note: Option<P::Note>, write: Option<P::Write>) {
         debug_assert!(
             self.input_note.is_none() && self.input_write.is_none(),
@@ -109,7 +129,13 @@ impl<P: Protocol> Out<P> {
     }
 
     /// Sends a message with a note, atomically with an optional disk write.
-    pub fn send_with_note(&mut self, to: NodeId, message: P::Message, note: P::Note, write: Option<P::Write>) {
+    pub fn send_with_note(
+        &mut self,
+        to: NodeId,
+        message: P::Message,
+        note: P::Note,
+        write: Option<P::Write>,
+    ) {
         self.push(EffectKind::Send { to, message }, Some(note), write);
     }
 
@@ -135,12 +161,20 @@ impl<P: Protocol> Out<P> {
 
     /// Records a notable state change atomically with a disk write.
     pub fn state_with_write(&mut self, note: P::Note, write: P::Write) {
-        self.push(EffectKind::Record(RecordKind::State), Some(note), Some(write));
+        self.push(
+            EffectKind::Record(RecordKind::State),
+            Some(note),
+            Some(write),
+        );
     }
 
     /// Writes to disk before any later effect of this step.
     pub fn persist(&mut self, note: P::Note, write: P::Write) {
-        self.push(EffectKind::Record(RecordKind::Persist), Some(note), Some(write));
+        self.push(
+            EffectKind::Record(RecordKind::Persist),
+            Some(note),
+            Some(write),
+        );
     }
 
     /// Answers a request. The request's id and operation are added to `data` automatically.
@@ -150,7 +184,15 @@ impl<P: Protocol> Out<P> {
 
     /// Starts or restarts a timer. The simulator draws its duration from the range.
     pub fn arm(&mut self, timer: P::Timer, min_us: u64, max_us: u64) {
-        self.push(EffectKind::Arm { timer, min_us, max_us }, None, None);
+        self.push(
+            EffectKind::Arm {
+                timer,
+                min_us,
+                max_us,
+            },
+            None,
+            None,
+        );
     }
 
     pub fn disarm(&mut self, timer: P::Timer) {

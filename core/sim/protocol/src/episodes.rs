@@ -1,7 +1,8 @@
 //! Episodes: the sets of records that a teacher would describe in one sentence.
 //!
-//! A lab's [`Narrator`] sorts records into an [`EpisodeLog`] and keeps a few facts about each episode. It words them only
-//! on demand, since a long run has far more episodes than steps. Episodes never change a trace.
+//! A lab's [`Narrator`] sorts records into an [`EpisodeLog`] and keeps a few facts about each
+//! episode. It words them only on demand, since a long run has far more episodes than steps.
+//! Episodes never change a trace.
 
 mod faults;
 mod log;
@@ -17,10 +18,18 @@ use lightcone_trace::{MessageId, Record, RecordId};
 
 /// Finds a lab's episodes and words them.
 ///
-/// The trace in `cx` may continue past the records that were observed. Nothing may depend on that part.
+/// The trace in `cx` may continue past the records that were observed. Nothing may depend on that
+/// part.
 pub trait Narrator<P: Protocol>: DynClone {
-    /// Called for each record in order, after the log has given it [the episode of its cause](EpisodeLog::add_record).
-    fn observe(&mut self, cx: &CheckContext<'_, P>, id: RecordId, record: &Record, log: &mut EpisodeLog);
+    /// Called for each record in order, after the log has given it [the episode of its
+    /// cause](EpisodeLog::add_record).
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, P>,
+        id: RecordId,
+        record: &Record,
+        log: &mut EpisodeLog,
+    );
 
     /// The cause and the outcome of an episode that this narrator began. It may be unfinished.
     fn describe(&self, cx: &CheckContext<'_, P>, log: &EpisodeLog, episode: EpisodeId) -> Wording;
@@ -35,8 +44,9 @@ pub trait Narrator<P: Protocol>: DynClone {
         None
     }
 
-    /// The sentences that follow "S4 crashes.", and say what came of a fault, a repair or another action that is no
-    /// request. If `has_sequel`, episodes that were [joined](EpisodeLog::join) to it are told next.
+    /// The sentences that follow "S4 crashes.", and say what came of a fault, a repair or another
+    /// action that is no request. If `has_sequel`, episodes that were [joined](EpisodeLog::join) to
+    /// it are told next.
     fn describe_effect(
         &self,
         _cx: &CheckContext<'_, P>,
@@ -47,12 +57,14 @@ pub trait Narrator<P: Protocol>: DynClone {
         None
     }
 
-    /// A message as a noun phrase without sender and receiver, such as "the vote". `None` uses its label.
+    /// A message as a noun phrase without sender and receiver, such as "the vote". `None` uses its
+    /// label.
     fn name_message(&self, _cx: &CheckContext<'_, P>, _message: MessageId) -> Option<String> {
         None
     }
 
-    /// How things stand, including what still waits and for what. The engine adds lasting faults and violations.
+    /// How things stand, including what still waits and for what. The engine adds lasting faults
+    /// and violations.
     fn outcome(&self, cx: &CheckContext<'_, P>, log: &EpisodeLog) -> String;
 }
 
@@ -79,8 +91,12 @@ impl NarratorQuery<'_> {
     ) -> Option<Wording> {
         let text = match self {
             NarratorQuery::Episode(episode) => return Some(narrator.describe(cx, log, episode)),
-            NarratorQuery::Repetition(episodes) => return narrator.describe_repetition(cx, log, episodes),
-            NarratorQuery::Effect { action, has_sequel } => narrator.describe_effect(cx, log, action, has_sequel)?,
+            NarratorQuery::Repetition(episodes) => {
+                return narrator.describe_repetition(cx, log, episodes);
+            }
+            NarratorQuery::Effect { action, has_sequel } => {
+                narrator.describe_effect(cx, log, action, has_sequel)?
+            }
             NarratorQuery::MessageName(message) => narrator.name_message(cx, message)?,
             NarratorQuery::Outcome => narrator.outcome(cx, log),
         };

@@ -1,14 +1,15 @@
 //! The type-erased interface between the simulator and a protocol.
 //!
-//! The simulator handles only ids. Protocol-specific values stay behind this module's two traits, so the engine is
-//! compiled once for all labs. `adapter.rs` implements both.
+//! The simulator handles only ids. Protocol-specific values stay behind this module's two traits,
+//! so the engine is compiled once for all labs. `adapter.rs` implements both.
 //!
-//! A [`DynProtocol`] holds a run's settings and its append-only logs of messages and notes. An [`DynState`] holds the state
-//! at one moment (memories, disks, pending effects) and is cloned with each snapshot.
+//! A [`DynProtocol`] holds a run's settings and its append-only logs of messages and notes. An
+//! [`DynState`] holds the state at one moment (memories, disks, pending effects) and is cloned with
+//! each snapshot.
 
 use super::{
-    BrokenAssumption, CrashNotice, DynamicRole, EffectKind, Interrupt, InvalidValue, RuleViolation, Situation,
-    TimingAdvice, TrackHint, UncheckedRule,
+    BrokenAssumption, CrashNotice, DynamicRole, EffectKind, Interrupt, InvalidValue, RuleViolation,
+    Situation, TimingAdvice, TrackHint, UncheckedRule,
 };
 use crate::episodes::{EpisodeLog, NarratorQuery, Wording};
 use dyn_clone::DynClone;
@@ -21,7 +22,8 @@ use lightcone_trace::explanation::{Explanation, Question};
 use lightcone_trace::frame::{Badge, Ballot, Band, Field, Panel, RingDetails};
 use lightcone_trace::hints::{CutHint, Hint, LaneGroup, RunHints};
 use lightcone_trace::{
-    Detail, MessageId, NodeId, NoteId, RecordId, RecordKind, RequestAction, TimerId, Trace, Violation,
+    Detail, MessageId, NodeId, NoteId, RecordId, RecordKind, RequestAction, TimerId, Trace,
+    Violation,
 };
 use std::any::Any;
 use std::collections::BTreeSet;
@@ -69,8 +71,8 @@ pub struct StepOutcome {
 /// A violation: the record at which it was detected, the rule's name, and the evidence.
 pub type DetectedViolation = (RecordId, &'static str, RuleViolation);
 
-/// The protocol-specific state at one moment: each process's memory, disk and pending effects, the state of the checks,
-/// and positions in the protocol's logs.
+/// The protocol-specific state at one moment: each process's memory, disk and pending effects, the
+/// state of the checks, and positions in the protocol's logs.
 ///
 /// It is cloned with each snapshot, so it holds no history.
 pub trait DynState: Any + DynClone {
@@ -109,11 +111,13 @@ pub struct HintedRecord {
 
 /// The protocol of a run, with its logs of messages and notes.
 ///
-/// A replay does not append entries that are already logged. Clones share the logs, which keeps branches cheap.
+/// A replay does not append entries that are already logged. Clones share the logs, which keeps
+/// branches cheap.
 pub trait DynProtocol: DynClone {
     fn spec(&self) -> &'static LabSpec;
     fn names(&self) -> &[String];
-    /// What people read for each process. Explanations, hints, episodes, fields and views use these.
+    /// What people read for each process. Explanations, hints, episodes, fields and views use
+    /// these.
     fn display_names(&self) -> &[String] {
         self.names()
     }
@@ -128,7 +132,11 @@ pub trait DynProtocol: DynClone {
         self.describe_note(kind, note, &mut JsonObject::new())
     }
     /// The explanation of an earlier violation with the user's names, if there are any.
-    fn display_violation(&self, _protocol_state: &dyn DynState, _violation: &Violation) -> Option<String> {
+    fn display_violation(
+        &self,
+        _protocol_state: &dyn DynState,
+        _violation: &Violation,
+    ) -> Option<String> {
         None
     }
     /// See [`Presentation::PROCESS_LIST_ARGS`](crate::Presentation::PROCESS_LIST_ARGS).
@@ -148,7 +156,8 @@ pub trait DynProtocol: DynClone {
     /// The initial state: fresh disks, and no process booted.
     fn interior(&self, seed: u64) -> Box<dyn DynState>;
     /// Starts a process from its disk.
-    fn boot(&mut self, protocol_state: &mut dyn DynState, node: NodeId, now_us: u64) -> StepOutcome;
+    fn boot(&mut self, protocol_state: &mut dyn DynState, node: NodeId, now_us: u64)
+    -> StepOutcome;
     /// Handles one input. The process must have no pending effects.
     fn step(
         &mut self,
@@ -162,7 +171,11 @@ pub trait DynProtocol: DynClone {
     /// Notes that describe the state a process loses if it crashes now.
     fn lost_state(&mut self, protocol_state: &mut dyn DynState, node: NodeId) -> Vec<NoteId>;
     /// Takes a process's next pending effect, applies its write, and logs its note and message.
-    fn effect(&mut self, protocol_state: &mut dyn DynState, node: NodeId) -> (EffectKind<(), TimerId>, StepOutcome);
+    fn effect(
+        &mut self,
+        protocol_state: &mut dyn DynState,
+        node: NodeId,
+    ) -> (EffectKind<(), TimerId>, StepOutcome);
     /// Truncates the logs to the positions in `protocol_state`.
     fn cut(&mut self, protocol_state: &dyn DynState);
     /// Discards log entries before the positions in `protocol_state`, except for `messages`.
@@ -171,7 +184,12 @@ pub trait DynProtocol: DynClone {
     /// Validates a request and converts it to the protocol's type.
     fn request(&self, request: &RequestAction) -> Result<DynRequest, InvalidValue>;
     /// See [`Presentation::random_argument`](super::Presentation::random_argument).
-    fn random_argument(&self, operation: &'static str, param: &'static str, bits: u64) -> Option<Value>;
+    fn random_argument(
+        &self,
+        operation: &'static str,
+        param: &'static str,
+        bits: u64,
+    ) -> Option<Value>;
     /// The name of a timer in the lab's table.
     fn timer_name(&self, timer: TimerId) -> &'static str;
     /// Whether a timer only keeps periodic traffic going.
@@ -218,7 +236,12 @@ pub trait DynProtocol: DynClone {
     /// The message's role in an election.
     fn ballot(&self, message: MessageId) -> Option<Ballot>;
     /// Writes a note's fields to `data` and returns its label, if it has one.
-    fn describe_note(&self, kind: RecordKind, note: NoteId, data: &mut JsonObject) -> Option<String>;
+    fn describe_note(
+        &self,
+        kind: RecordKind,
+        note: NoteId,
+        data: &mut JsonObject,
+    ) -> Option<String>;
     /// Label of a note within a sentence, if the lab quotes anything in it.
     fn quoted_note_label(&self, kind: RecordKind, note: NoteId) -> Option<String>;
     /// The protocol's own clock before and after a note's event, if it keeps one.
@@ -228,7 +251,11 @@ pub trait DynProtocol: DynClone {
     /// An explanation of an event's outcome, and a literature reference.
     fn why(&self, kind: RecordKind, node: NodeId, note: NoteId) -> Option<(String, &'static str)>;
     /// See [`Presentation::clock_from_past`](crate::Presentation::clock_from_past).
-    fn clock_from_past(&self, _records: RecordsView<'_>, _id: RecordId) -> Option<(Vec<u32>, Vec<u32>)> {
+    fn clock_from_past(
+        &self,
+        _records: RecordsView<'_>,
+        _id: RecordId,
+    ) -> Option<(Vec<u32>, Vec<u32>)> {
         None
     }
     /// See [`Presentation::explain_event`](crate::Presentation::explain_event).
@@ -255,8 +282,8 @@ pub trait DynProtocol: DynClone {
     /// The note's samples for the lab's series.
     fn samples(&self, note: NoteId) -> Vec<Sample>;
 
-    /// The samples that the lab's [`Meter`](crate::Meter) takes of the records before `end`, each with its record, and
-    /// its open interval at `now_us`.
+    /// The samples that the lab's [`Meter`](crate::Meter) takes of the records before `end`, each
+    /// with its record, and its open interval at `now_us`.
     fn replay_meter(
         &self,
         _records: RecordsView<'_>,
@@ -277,7 +304,8 @@ pub trait DynProtocol: DynClone {
     fn can_lose_effects(&self, _protocol_state: &dyn DynState, _node: NodeId) -> bool {
         true
     }
-    /// See [`Presentation::settles_despite_annotations`](super::Presentation::settles_despite_annotations).
+    /// See
+    /// [`Presentation::settles_despite_annotations`](super::Presentation::settles_despite_annotations).
     fn settles_despite_annotations(&self) -> bool {
         false
     }
@@ -365,7 +393,12 @@ pub trait DynProtocol: DynClone {
     /// The lab's panels, as scripts read them.
     fn panels(&self, protocol_state: &dyn DynState) -> Vec<Panel>;
     /// The lab's views for the page, which may also show the records before `until`.
-    fn views(&self, protocol_state: &dyn DynState, _records: RecordsView<'_>, _until: RecordId) -> Vec<Panel> {
+    fn views(
+        &self,
+        protocol_state: &dyn DynState,
+        _records: RecordsView<'_>,
+        _until: RecordId,
+    ) -> Vec<Panel> {
         self.panels(protocol_state)
     }
     /// The lab's summary table of the records before `until`.
@@ -390,13 +423,19 @@ pub trait DynProtocol: DynClone {
     }
 
     /// Like [`DynProtocol::views`], with all rows of the lab's table.
-    fn unabridged_views(&self, protocol_state: &dyn DynState, records: RecordsView<'_>, end: RecordId) -> Vec<Panel> {
+    fn unabridged_views(
+        &self,
+        protocol_state: &dyn DynState,
+        records: RecordsView<'_>,
+        end: RecordId,
+    ) -> Vec<Panel> {
         self.views(protocol_state, records, end)
     }
     /// The metrics of the lab and its checks.
     fn metrics(&self, protocol_state: &dyn DynState, now_us: u64) -> Vec<(&'static str, u64)>;
 
-    /// Like [`DynProtocol::metrics`], with the lab's meter read at `idle_until_us`, after a time without events.
+    /// Like [`DynProtocol::metrics`], with the lab's meter read at `idle_until_us`, after a time
+    /// without events.
     fn metrics_after_idling(
         &self,
         protocol_state: &dyn DynState,
@@ -413,7 +452,11 @@ pub trait DynProtocol: DynClone {
         ids: Range<RecordId>,
     ) -> Vec<DetectedViolation>;
     /// Runs the liveness checks after settling.
-    fn settled(&self, protocol_state: &mut dyn DynState, records: RecordsView<'_>) -> Vec<DetectedViolation>;
+    fn settled(
+        &self,
+        protocol_state: &mut dyn DynState,
+        records: RecordsView<'_>,
+    ) -> Vec<DetectedViolation>;
     /// The rules that have no check under these settings, or whose check could not be applied.
     fn unchecked(&self, _protocol_state: &dyn DynState) -> Vec<UncheckedRule> {
         Vec::new()

@@ -1,4 +1,5 @@
-//! Capabilities that only a few labs need. A lab sets them in [`Presentation::EXTENSIONS`](crate::Presentation::EXTENSIONS).
+//! Capabilities that only a few labs need. A lab sets them in
+//! [`Presentation::EXTENSIONS`](crate::Presentation::EXTENSIONS).
 
 use crate::{Context, CrashNotice, Interrupt, Out, ProcessView, Protocol, StateCheck, TypedTrace};
 use lightcone_base::table::TextTable;
@@ -8,23 +9,30 @@ use lightcone_trace::{NodeId, RecordId};
 use std::rc::Rc;
 
 /// Optional behaviour of a lab. Start from [`Extensions::NONE`].
-#[expect(clippy::type_complexity, reason = "an alias would only hide each signature")]
+#[expect(
+    clippy::type_complexity,
+    reason = "an alias would only hide each signature"
+)]
 pub struct Extensions<P: Protocol> {
     /// Without one, a crash looks the same as a slow link.
     pub crash_detector: Option<CrashDetector<P>>,
-    /// The keys that exist before the first write, with their values as JSON. Histories start from them.
+    /// The keys that exist before the first write, with their values as JSON. Histories start from
+    /// them.
     pub initial_values: fn(&P::Setup) -> Vec<(Rc<str>, String)>,
     /// Adjusts the observer's stamp of an event if the lab's clocks do not start at zero.
     pub offset_stamp: fn(&Context<P>, NodeId, Vec<u32>) -> Vec<u32>,
-    /// Whether a timeout counts as progress while a run settles. By default, true for non-periodic timers.
+    /// Whether a timeout counts as progress while a run settles. By default, true for non-periodic
+    /// timers.
     pub is_progress: fn(P::Timer) -> bool,
     /// A message's part in an election.
     pub ballot: fn(&P::Message) -> Option<Ballot>,
-    /// Computes a table from all records before the given one, such as a row for each memory access.
+    /// Computes a table from all records before the given one, such as a row for each memory
+    /// access.
     pub table: Option<fn(&Context<P>, &TypedTrace<'_, P>, RecordId) -> TextTable>,
     /// Whether a receive or timeout with this note counts as progress while a run settles.
     pub notes_progress: fn(&P::Note) -> bool,
-    /// Ends settling after this time even if there is progress, for protocols that may never be idle.
+    /// Ends settling after this time even if there is progress, for protocols that may never be
+    /// idle.
     pub settle_us_max: u64,
     /// Creates a check that reads the processes' states after every record.
     pub state_check: Option<fn() -> Box<dyn StateCheck<P>>>,
@@ -55,20 +63,28 @@ impl<P: Protocol> Extensions<P> {
 }
 
 /// A perfect failure detector, such as a bus that notices at once when a board is gone.
-#[expect(clippy::type_complexity, reason = "an alias would only hide each signature")]
+#[expect(
+    clippy::type_complexity,
+    reason = "an alias would only hide each signature"
+)]
 pub struct CrashDetector<P: Protocol> {
     /// The process that is notified.
     pub node: fn(&P::Setup) -> NodeId,
     /// Called at each crash, and when the detector starts, for each process that is down.
     pub on_crash: fn(&Context<P>, &P::Durable, CrashNotice, &mut Out<P>),
-    /// Describes the state lost in a crash, as `state` records after it. Also gets the notes of cancelled effects.
+    /// Describes the state lost in a crash, as `state` records after it. Also gets the notes of
+    /// cancelled effects.
     pub lost_state: fn(&P::State, &[&P::Note]) -> Vec<P::Note>,
 }
 
 /// Looks inside a process. It is only called for display, and never affects the run.
-#[expect(clippy::type_complexity, reason = "an alias would only hide each signature")]
+#[expect(
+    clippy::type_complexity,
+    reason = "an alias would only hide each signature"
+)]
 pub struct Debugger<P: Protocol> {
     pub variables: fn(&Context<P>, &ProcessView<'_, P>) -> Vec<Variable>,
     /// Repeats the process's latest handler. Returns the variables before it, and its course.
-    pub trace_last_handler: fn(&Context<P>, &ProcessView<'_, P>) -> Option<(Vec<Variable>, HandlerTrace)>,
+    pub trace_last_handler:
+        fn(&Context<P>, &ProcessView<'_, P>) -> Option<(Vec<Variable>, HandlerTrace)>,
 }

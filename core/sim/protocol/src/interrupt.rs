@@ -2,7 +2,8 @@
 
 use std::cell::{Cell, RefCell};
 
-/// Why a run did not get as far as it was asked to. This is not part of the run: the trace is a prefix of the full one.
+/// Why a run did not get as far as it was asked to. This is not part of the run: the trace is a
+/// prefix of the full one.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Interruption {
     pub kind: InterruptionKind,
@@ -15,7 +16,8 @@ pub struct Interruption {
 /// The kinds of [`Interruption`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum InterruptionKind {
-    /// The last event is complete, but the application needs the thread. The run can continue at once.
+    /// The last event is complete, but the application needs the thread. The run can continue at
+    /// once.
     Yielded,
     /// The next event is being computed in the background.
     Pending,
@@ -38,17 +40,25 @@ impl Interrupt {
         self.is_enabled.get()
     }
 
-    /// Interrupts the run. Unless the kind is [`InterruptionKind::Yielded`], the engine undoes the current event.
+    /// Interrupts the run. Unless the kind is [`InterruptionKind::Yielded`], the engine undoes the
+    /// current event.
     pub fn raise(&self, interruption: Interruption) {
         let mut raised = self.raised.borrow_mut();
-        if self.is_enabled() && raised.as_ref().is_none_or(|earlier| earlier.kind < interruption.kind) {
+        if self.is_enabled()
+            && raised
+                .as_ref()
+                .is_none_or(|earlier| earlier.kind < interruption.kind)
+        {
             *raised = Some(interruption);
         }
     }
 
     /// Whether the engine will undo the current event.
     pub(crate) fn undoes_event(&self) -> bool {
-        self.raised.borrow().as_ref().is_some_and(|raised| raised.kind != InterruptionKind::Yielded)
+        self.raised
+            .borrow()
+            .as_ref()
+            .is_some_and(|raised| raised.kind != InterruptionKind::Yielded)
     }
 
     /// Starts listening.

@@ -36,19 +36,34 @@ impl fmt::Display for InvalidValue {
 impl InvalidValue {
     /// An error about the whole value.
     pub fn new(name: &'static str, message: impl Into<String>) -> InvalidValue {
-        InvalidValue { name, path: String::new(), what: message.into() }
+        InvalidValue {
+            name,
+            path: String::new(),
+            what: message.into(),
+        }
     }
 
     /// An error inside a JSON-valued setting or argument.
     pub fn from_input_error(name: &'static str, error: InputError) -> InvalidValue {
         let path = error.path.trim_start_matches('$');
-        let dot = if path.is_empty() || path.starts_with(['.', '[']) { "" } else { "." };
-        InvalidValue { name, path: format!("{dot}{path}"), what: error.what }
+        let dot = if path.is_empty() || path.starts_with(['.', '[']) {
+            ""
+        } else {
+            "."
+        };
+        InvalidValue {
+            name,
+            path: format!("{dot}{path}"),
+            what: error.what,
+        }
     }
 
     /// Converts to an input error. `parent_path` is the JSON path of the enclosing object.
     pub fn into_input_error(self, parent_path: &str) -> InputError {
-        InputError::new(format!("{parent_path}.{}{}", self.name, self.path), self.what)
+        InputError::new(
+            format!("{parent_path}.{}{}", self.name, self.path),
+            self.what,
+        )
     }
 }
 
@@ -83,7 +98,8 @@ pub struct Language {
 }
 
 /// Like [`LoadProgram`]. The last argument is the source of a tests file, if there is one.
-pub type LoadProgramWithTests = fn(&str, Option<&str>, Option<&str>) -> Result<&'static dyn Lab, ProgramError>;
+pub type LoadProgramWithTests =
+    fn(&str, Option<&str>, Option<&str>) -> Result<&'static dyn Lab, ProgramError>;
 
 /// Loads a program from its source and, if the scenario has it, `setup.processes` as JSON.
 pub type LoadProgram = fn(&str, Option<&str>) -> Result<&'static dyn Lab, ProgramError>;
@@ -111,18 +127,25 @@ pub struct Capabilities {
     pub history: bool,
     /// Logs of other programs can be replayed in it.
     pub log: Option<FromLog>,
-    /// Runs can be drawn by hand: it has the operations `local` and `send TO MESSAGE`, and sends nothing by itself.
+    /// Runs can be drawn by hand: it has the operations `local` and `send TO MESSAGE`, and sends
+    /// nothing by itself.
     pub drawing: bool,
 }
 
 impl Capabilities {
-    pub const NONE: Capabilities = Capabilities { memory_trace: None, history: false, log: None, drawing: false };
+    pub const NONE: Capabilities = Capabilities {
+        memory_trace: None,
+        history: false,
+        log: None,
+        drawing: false,
+    };
 }
 
 /// Implements [`Lab`] for protocol `P`, for the list of labs.
 pub struct LabFor<P> {
     capabilities: Capabilities,
-    /// A pointer, so that the protocol is compiled in the crate that defines the lab and not in the one that lists it.
+    /// A pointer, so that the protocol is compiled in the crate that defines the lab and not in the
+    /// one that lists it.
     new_protocol: ProtocolConstructor,
     protocol: PhantomData<fn() -> P>,
 }
@@ -133,7 +156,11 @@ impl<P: Presentation> LabFor<P> {
 
     /// A lab with the given capabilities.
     pub const fn with(capabilities: Capabilities) -> LabFor<P> {
-        LabFor { capabilities, new_protocol: machine::<P>, protocol: PhantomData }
+        LabFor {
+            capabilities,
+            new_protocol: machine::<P>,
+            protocol: PhantomData,
+        }
     }
 }
 
@@ -151,11 +178,19 @@ pub fn context<P: Presentation>(setup: &Setup) -> Result<Context<P>, InvalidValu
 impl<P: Presentation> Context<P> {
     /// The context for settings that are already validated.
     pub fn new(setup: P::Setup) -> Context<P> {
-        let (names, roles) = P::processes(&setup).into_iter().map(|p| (p.name, p.role)).unzip();
-        Context { setup, names, roles }
+        let (names, roles) = P::processes(&setup)
+            .into_iter()
+            .map(|p| (p.name, p.role))
+            .unzip();
+        Context {
+            setup,
+            names,
+            roles,
+        }
     }
 
-    /// The protocol instance for a new run. Only a lab whose specification is built at run time needs to call this.
+    /// The protocol instance for a new run. Only a lab whose specification is built at run time
+    /// needs to call this.
     pub fn into_machine(self, spec: &'static LabSpec) -> Box<dyn DynProtocol> {
         Box::new(ProtocolAdapter::new(self, spec))
     }

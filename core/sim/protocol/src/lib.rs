@@ -1,16 +1,24 @@
 //! The interface that protocols implement.
 //!
-//! A protocol is a state machine. Messages, timeouts and requests go in; effects come out as values. It has no access
-//! to threads, clocks, disks, sockets or random numbers: it requests a timer with a range of durations, and gets the
-//! virtual time with each input.
+//! A protocol is a state machine. Messages, timeouts and requests go in; effects come out as
+//! values. It has no access to threads, clocks, disks, sockets or random numbers: it requests a
+//! timer with a range of durations, and gets the virtual time with each input.
 //!
-//! State that survives a crash has its own type, [`Protocol::Durable`], and changes only through [`Protocol::Write`]s.
-//! A write is atomic with the record of its effect or, with [`Out::annotate_input`], of the input. So a crash cannot
-//! separate an event from its write unless the protocol leaves a gap on purpose.
+//! State that survives a crash has its own type, [`Protocol::Durable`], and changes only through
+//! [`Protocol::Write`]s. A write is atomic with the record of its effect or, with
+//! [`Out::annotate_input`], of the input. So a crash cannot separate an event from its write unless
+//! the protocol leaves a gap on purpose.
 //!
-//! [`Protocol`] defines behaviour. [`Presentation`] adds optional labels, views and [`Check`]s. [`Lab`] combines the two for
-//! the registry, with their types erased. [`erased`] is the interface that the engine uses; `adapter` implements it.
-#![cfg_attr(not(test), deny(clippy::float_arithmetic, reason = "results must be the same on every platform"))]
+//! [`Protocol`] defines behaviour. [`Presentation`] adds optional labels, views and [`Check`]s.
+//! [`Lab`] combines the two for the registry, with their types erased. [`erased`] is the interface
+//! that the engine uses; `adapter` implements it.
+#![cfg_attr(
+    not(test),
+    deny(
+        clippy::float_arithmetic,
+        reason = "results must be the same on every platform"
+    )
+)]
 
 mod adapter;
 mod check;
@@ -30,8 +38,8 @@ mod situation;
 mod trace_prefix;
 
 pub use check::{
-    BrokenAssumption, Check, CheckContext, RuleCheck, RuleViolation, RuleViolations, StateCheck, TypedTrace,
-    UncheckedRule,
+    BrokenAssumption, Check, CheckContext, RuleCheck, RuleViolation, RuleViolations, StateCheck,
+    TypedTrace, UncheckedRule,
 };
 #[doc(hidden)]
 pub use compat::Of;
@@ -40,8 +48,8 @@ pub use effects::{CrashNotice, Effect, EffectKind, Input, Out};
 pub use extensions::{CrashDetector, Debugger, Extensions};
 pub use interrupt::{Interrupt, Interruption, InterruptionKind};
 pub use lab::{
-    Capabilities, FromLog, FromMemoryTrace, InvalidValue, Lab, LabFor, Language, LoadProgram, LoadProgramWithTests,
-    context,
+    Capabilities, FromLog, FromMemoryTrace, InvalidValue, Lab, LabFor, Language, LoadProgram,
+    LoadProgramWithTests, context,
 };
 pub use meter::Meter;
 pub use past_search::{MessageFilter, PastSearch};
@@ -99,7 +107,8 @@ pub trait Protocol: Copy + Debug + 'static {
     type Durable: Clone + Debug;
     /// An update to the durable state.
     type Write: Clone + Debug;
-    /// A message between processes. The Borsh encoding of messages and notes goes into the trace hash.
+    /// A message between processes. The Borsh encoding of messages and notes goes into the trace
+    /// hash.
     type Message: Clone + Debug + BorshSerialize;
     /// Identifies a timer. Use [`Infallible`](std::convert::Infallible) if there are none.
     type Timer: Copy + Eq + Debug;
@@ -111,7 +120,8 @@ pub trait Protocol: Copy + Debug + 'static {
     /// The lab's specification.
     fn spec() -> &'static LabSpec;
 
-    /// Builds the settings from validated fields and the active switches in `switches`. Fails if fields conflict.
+    /// Builds the settings from validated fields and the active switches in `switches`. Fails if
+    /// fields conflict.
     fn setup(values: Values<'_>, switches: &[&'static str]) -> Result<Self::Setup, InvalidValue>;
 
     /// The processes of a run.
@@ -132,7 +142,12 @@ pub trait Protocol: Copy + Debug + 'static {
     fn write(durable: &mut Self::Durable, write: Self::Write);
 
     /// Starts a process, for the first time or after a crash, from what is on its disk.
-    fn boot(ctx: &Context<Self>, me: NodeId, durable: &Self::Durable, out: &mut Out<Self>) -> Self::State;
+    fn boot(
+        ctx: &Context<Self>,
+        me: NodeId,
+        durable: &Self::Durable,
+        out: &mut Out<Self>,
+    ) -> Self::State;
 
     /// Handles one input.
     fn step(
@@ -149,21 +164,23 @@ pub trait Protocol: Copy + Debug + 'static {
         "timer"
     }
 
-    /// Whether a timer only drives periodic traffic, which never ends and does not count as progress.
+    /// Whether a timer only drives periodic traffic, which never ends and does not count as
+    /// progress.
     fn is_periodic(_timer: Self::Timer) -> bool {
         false
     }
 
     /// Whether messages use the reliable FIFO link layer instead of plain links.
     ///
-    /// The layer numbers, acknowledges and retransmits frames, drops duplicates and delivers in order. Unacknowledged
-    /// frames and the delivery position survive crashes. A delivery is the protocol's `receive`; the layer's own events
-    /// are `link` records.
+    /// The layer numbers, acknowledges and retransmits frames, drops duplicates and delivers in
+    /// order. Unacknowledged frames and the delivery position survive crashes. A delivery is the
+    /// protocol's `receive`; the layer's own events are `link` records.
     fn reliable_links(_setup: &Self::Setup) -> bool {
         false
     }
 
-    /// Whether the reliable link layer delivers each message when it arrives, even before an earlier one.
+    /// Whether the reliable link layer delivers each message when it arrives, even before an
+    /// earlier one.
     fn reliable_links_reorder(_setup: &Self::Setup) -> bool {
         false
     }

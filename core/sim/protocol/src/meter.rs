@@ -5,13 +5,21 @@ use dyn_clone::DynClone;
 use lightcone_spec::Sample;
 use lightcone_trace::{Record, RecordId};
 
-/// Measures a run from its records. Unlike a process, it sees all of them and forgets nothing in a crash.
+/// Measures a run from its records. Unlike a process, it sees all of them and forgets nothing in a
+/// crash.
 ///
-/// One meter follows the run for the metrics, and is cloned with every snapshot. Charts replay the trace to a new one.
+/// One meter follows the run for the metrics, and is cloned with every snapshot. Charts replay the
+/// trace to a new one.
 pub trait Meter<P: Protocol>: DynClone {
-    /// Called for each record in order. Adds the samples that [`Presentation::samples`](crate::Presentation::samples)
-    /// cannot compute from the note alone.
-    fn observe(&mut self, cx: &CheckContext<'_, P>, id: RecordId, record: &Record, samples: &mut Vec<Sample>);
+    /// Called for each record in order. Adds the samples that
+    /// [`Presentation::samples`](crate::Presentation::samples) cannot compute from the note alone.
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, P>,
+        id: RecordId,
+        record: &Record,
+        samples: &mut Vec<Sample>,
+    );
 
     /// The sample for an interval that has not ended. An empty interval says that none is open.
     fn open_interval(&self, _now_us: u64) -> Option<Sample> {

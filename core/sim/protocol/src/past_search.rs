@@ -3,9 +3,12 @@
 use crate::{Context, Presentation, TypedTrace};
 use lightcone_trace::causality::{receive_or_drop_record, related_message};
 use lightcone_trace::explanation::{Explanation, first_sentence};
-use lightcone_trace::{DropReason, Message, MessageId, NodeId, Record, RecordId, RecordKind, drop_reason};
+use lightcone_trace::{
+    DropReason, Message, MessageId, NodeId, Record, RecordId, RecordKind, drop_reason,
+};
 
-/// Selects messages by their envelope and content. A trait object, so that each search is compiled once per lab.
+/// Selects messages by their envelope and content. A trait object, so that each search is compiled
+/// once per lab.
 pub type MessageFilter<'a, M> = &'a dyn Fn(&Message, &M) -> bool;
 
 /// A run up to and including one record. All searches go from that record backwards.
@@ -40,34 +43,46 @@ impl<'a, P: Presentation> PastSearch<'a, P> {
 
     /// A message's envelope and content.
     pub fn message(&self, id: MessageId) -> (&'a Message, &'a P::Message) {
-        (self.typed_trace.trace.message(id), self.typed_trace.messages.at(id as usize))
+        (
+            self.typed_trace.trace.message(id),
+            self.typed_trace.messages.at(id as usize),
+        )
     }
 
     fn records(&self) -> impl Iterator<Item = (RecordId, &'a Record)> + use<'a, P> {
         let trace = self.typed_trace.trace;
-        (trace.first()..=self.id).rev().map(move |id| (id, trace.record(id)))
+        (trace.first()..=self.id)
+            .rev()
+            .map(move |id| (id, trace.record(id)))
     }
 
     /// All notes with their records and processes, newest first.
     pub fn notes(&self) -> impl Iterator<Item = (RecordId, NodeId, &'a P::Note)> + use<'a, P> {
         let typed_trace = self.typed_trace;
-        self.records().filter_map(move |(id, record)| Some((id, record.node, typed_trace.note(record)?)))
+        self.records()
+            .filter_map(move |(id, record)| Some((id, record.node, typed_trace.note(record)?)))
     }
 
     /// The newest record of a process with such a note.
     pub fn last_note(&self, node: NodeId, filter: &dyn Fn(&P::Note) -> bool) -> Option<RecordId> {
-        self.notes().find(|(_, note_node, note)| *note_node == node && filter(note)).map(|(id, ..)| id)
+        self.notes()
+            .find(|(_, note_node, note)| *note_node == node && filter(note))
+            .map(|(id, ..)| id)
     }
 
     /// The record of a process's latest crash.
     pub fn last_crash(&self, node: NodeId) -> Option<RecordId> {
-        self.records().find(|(_, record)| (record.kind, record.node) == (RecordKind::Crash, node)).map(|(id, _)| id)
+        self.records()
+            .find(|(_, record)| (record.kind, record.node) == (RecordKind::Crash, node))
+            .map(|(id, _)| id)
     }
 
     /// All messages sent, newest first.
     pub fn messages(&self) -> impl Iterator<Item = MessageId> + use<'a, P> {
         let all = &self.typed_trace.trace.messages;
-        (all.first_position() as MessageId..all.partition_point(|message| message.send <= self.id) as MessageId).rev()
+        (all.first_position() as MessageId
+            ..all.partition_point(|message| message.send <= self.id) as MessageId)
+            .rev()
     }
 
     fn message_matches(&self, id: MessageId, filter: MessageFilter<'_, P::Message>) -> bool {
@@ -82,8 +97,12 @@ impl<'a, P: Presentation> PastSearch<'a, P> {
 
     /// The last such message that was received.
     pub fn last_received(&self, filter: MessageFilter<'_, P::Message>) -> Option<MessageId> {
-        let receives = self.records().filter(|(_, record)| record.kind == RecordKind::Receive);
-        receives.map(|(_, record)| record.message).find(|&id| self.message_matches(id, filter))
+        let receives = self
+            .records()
+            .filter(|(_, record)| record.kind == RecordKind::Receive);
+        receives
+            .map(|(_, record)| record.message)
+            .find(|&id| self.message_matches(id, filter))
     }
 
     /// The record that first received a message.
@@ -94,14 +113,25 @@ impl<'a, P: Presentation> PastSearch<'a, P> {
 
     /// What has become of a message, as the end of a sentence: "is still in transit".
     pub fn delivery_status(&self, message: Option<MessageId>) -> String {
-        let Some(message) = message else { return "has not been sent".into() };
+        let Some(message) = message else {
+            return "has not been sent".into();
+        };
         let (trace, to) = (self.typed_trace.trace, self.message(message).0.to);
         let name = self.ctx.name(to);
-        let Some(end) = receive_or_drop_record(trace, message, self.id + 1).map(|id| trace.record(id)) else {
-            let mut kinds = self.records().filter(|(_, record)| record.node == to).map(|(_, record)| record.kind);
-            return match kinds
-                .find(|kind| kind.ticks() || matches!(kind, RecordKind::Pause | RecordKind::Resume | RecordKind::Crash))
-            {
+        let Some(end) =
+            receive_or_drop_record(trace, message, self.id + 1).map(|id| trace.record(id))
+        else {
+            let mut kinds = self
+                .records()
+                .filter(|(_, record)| record.node == to)
+                .map(|(_, record)| record.kind);
+            return match kinds.find(|kind| {
+                kind.ticks()
+                    || matches!(
+                        kind,
+                        RecordKind::Pause | RecordKind::Resume | RecordKind::Crash
+                    )
+            }) {
                 Some(RecordKind::Pause) => format!("cannot be received while {name} is paused"),
                 _ => "is still in transit".into(),
             };
@@ -121,7 +151,12 @@ impl<'a, P: Presentation> PastSearch<'a, P> {
 
     /// An explanation with the first sentence of the record's [`Presentation::why`].
     pub fn rule_explanation(&self, arrows: &[Option<MessageId>]) -> Option<Explanation> {
-        let (text, _) = P::rule_for_event(self.ctx, self.record().kind, self.record().node, self.note()?)?;
+        let (text, _) = P::rule_for_event(
+            self.ctx,
+            self.record().kind,
+            self.record().node,
+            self.note()?,
+        )?;
         Some(self.explanation(first_sentence(&text).into(), arrows))
     }
 }

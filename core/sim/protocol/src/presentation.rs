@@ -1,8 +1,8 @@
 //! The presentation of a protocol: labels, views and checks.
 
 use super::{
-    Context, DiagramHints, DynamicRole, Extensions, Meter, PastSearch, ProcessView, Protocol, RuleCheck, ScriptProfile,
-    Situation, TimingAdvice, TracePrefix,
+    Context, DiagramHints, DynamicRole, Extensions, Meter, PastSearch, ProcessView, Protocol,
+    RuleCheck, ScriptProfile, Situation, TimingAdvice, TracePrefix,
 };
 use crate::episodes::Narrator;
 use lightcone_base::json::JsonObject;
@@ -11,11 +11,12 @@ use lightcone_trace::explanation::{Explanation, Question};
 use lightcone_trace::frame::{Badge, Band, Field, Panel, RingDetails};
 use lightcone_trace::{NodeId, RecordKind};
 
-/// Computes a process's band, if it has one. Called after every record of a running process, so it must be cheap.
+/// Computes a process's band, if it has one. Called after every record of a running process, so it
+/// must be cheap.
 pub type BandFn<P> = fn(&Context<P>, NodeId, &ProcessView<'_, P>) -> Option<Band>;
 
-/// The labels, views and checks that turn a protocol into a lab. All items have defaults; messages fall back to their
-/// `Debug` output.
+/// The labels, views and checks that turn a protocol into a lab. All items have defaults; messages
+/// fall back to their `Debug` output.
 pub trait Presentation: Protocol {
     /// Capabilities that only a few labs need.
     const EXTENSIONS: Extensions<Self> = Extensions::NONE;
@@ -23,31 +24,39 @@ pub trait Presentation: Protocol {
     /// The textbook's settings, example scripts and the like.
     const SCRIPT_PROFILE: ScriptProfile = ScriptProfile::DEFAULT;
 
-    /// The JSON arguments of requests that are lists of processes. Labels show them with the user's names.
+    /// The JSON arguments of requests that are lists of processes. Labels show them with the user's
+    /// names.
     const PROCESS_LIST_ARGS: &'static [&'static str] = &[];
 
     /// Returns a message's label and writes its fields to `data`.
-    fn describe_message(_ctx: &Context<Self>, message: &Self::Message, _data: &mut JsonObject) -> String {
+    fn describe_message(
+        _ctx: &Context<Self>,
+        message: &Self::Message,
+        _data: &mut JsonObject,
+    ) -> String {
         format!("{message:?}")
     }
 
-    /// The label with the user's text in quotes, for sentences: `P2 receives "hi" from P1`. `None` uses the plain
-    /// label.
+    /// The label with the user's text in quotes, for sentences: `P2 receives "hi" from P1`. `None`
+    /// uses the plain label.
     fn quoted_label(_ctx: &Context<Self>, _message: &Self::Message) -> Option<String> {
         None
     }
 
-    /// The message's kind in one word, such as heartbeat. Users can hide messages by kind in the diagram.
+    /// The message's kind in one word, such as heartbeat. Users can hide messages by kind in the
+    /// diagram.
     fn message_kind(_message: &Self::Message) -> &'static str {
         "message"
     }
 
-    /// The message's name in the paper, in one word, such as `RequestVote`. Scripts use it, so it never changes.
+    /// The message's name in the paper, in one word, such as `RequestVote`. Scripts use it, so it
+    /// never changes.
     fn message_name(message: &Self::Message) -> &'static str {
         Self::message_kind(message)
     }
 
-    /// The user's texts in a message, by which a script can pick it. The most telling one comes first.
+    /// The user's texts in a message, by which a script can pick it. The most telling one comes
+    /// first.
     fn message_payloads(_ctx: &Context<Self>, _message: &Self::Message) -> Vec<String> {
         Vec::new()
     }
@@ -61,12 +70,18 @@ pub trait Presentation: Protocol {
         Vec::new()
     }
 
-    /// Like [`Presentation::quoted_label`], for the label that [`Presentation::describe_note`] gives.
-    fn quoted_note_label(_ctx: &Context<Self>, _kind: RecordKind, _note: &Self::Note) -> Option<String> {
+    /// Like [`Presentation::quoted_label`], for the label that [`Presentation::describe_note`]
+    /// gives.
+    fn quoted_note_label(
+        _ctx: &Context<Self>,
+        _kind: RecordKind,
+        _note: &Self::Note,
+    ) -> Option<String> {
         None
     }
 
-    /// Writes a note's fields to `data`. May return a label to replace the default for its record kind.
+    /// Writes a note's fields to `data`. May return a label to replace the default for its record
+    /// kind.
     fn describe_note(
         _ctx: &Context<Self>,
         _kind: RecordKind,
@@ -76,9 +91,9 @@ pub trait Presentation: Protocol {
         None
     }
 
-    /// The protocol's own clock before and after an event, where it keeps one; a scalar clock has one component. Unless
-    /// [`LabSpec::own_clock`](lightcone_spec::LabSpec::own_clock) names it, it is a vector clock that must equal the
-    /// observer's.
+    /// The protocol's own clock before and after an event, where it keeps one; a scalar clock has
+    /// one component. Unless [`LabSpec::own_clock`](lightcone_spec::LabSpec::own_clock) names it,
+    /// it is a vector clock that must equal the observer's.
     fn own_clock(_note: &Self::Note) -> Option<(&[u32], &[u32])> {
         None
     }
@@ -93,13 +108,15 @@ pub trait Presentation: Protocol {
         Self::why(ctx, kind, node, note)
     }
 
-    /// The protocol's clock before and after the search's record, if its note alone does not have both.
+    /// The protocol's clock before and after the search's record, if its note alone does not have
+    /// both.
     fn clock_from_past(_past: &PastSearch<'_, Self>) -> Option<(Vec<u32>, Vec<u32>)> {
         None
     }
 
-    /// Says in one sentence why something waits, or is rejected, elected or lost, at the search's record, and names
-    /// the messages behind it. `None` for other records. The engine explains lost messages itself.
+    /// Says in one sentence why something waits, or is rejected, elected or lost, at the search's
+    /// record, and names the messages behind it. `None` for other records. The engine explains lost
+    /// messages itself.
     fn explain_event(past: &PastSearch<'_, Self>) -> Option<Explanation> {
         Self::explain(past)
     }
@@ -113,8 +130,8 @@ pub trait Presentation: Protocol {
         Self::answer(past, processes, question)
     }
 
-    /// The application message inside a message, as origin and sequence number. Used to measure delivery latency and
-    /// hold-back time. `None` for acknowledgements and the like.
+    /// The application message inside a message, as origin and sequence number. Used to measure
+    /// delivery latency and hold-back time. `None` for acknowledgements and the like.
     fn item_sent(_message: &Self::Message) -> Option<(NodeId, u64)> {
         None
     }
@@ -124,20 +141,25 @@ pub trait Presentation: Protocol {
         None
     }
 
-    /// Whether a `receive` record's application message is discarded, so that it joins no hold-back queue.
+    /// Whether a `receive` record's application message is discarded, so that it joins no hold-back
+    /// queue.
     fn discards_item(_note: &Self::Note) -> bool {
         false
     }
 
-    /// A short name for a notable event, such as a rejected write or a deadlock. The first occurrence of each is a key
-    /// moment of the run.
+    /// A short name for a notable event, such as a rejected write or a deadlock. The first
+    /// occurrence of each is a key moment of the run.
     fn milestone(_note: &Self::Note) -> Option<&'static str> {
         None
     }
 
-    /// Whether a real crash could lose the rest of the current step, given as one kind for each message or record. That
-    /// is always so if the protocol attaches each write to its effect.
-    fn can_lose_effects(_ctx: &Context<Self>, _process: &ProcessView<'_, Self>, _pending: &[RecordKind]) -> bool {
+    /// Whether a real crash could lose the rest of the current step, given as one kind for each
+    /// message or record. That is always so if the protocol attaches each write to its effect.
+    fn can_lose_effects(
+        _ctx: &Context<Self>,
+        _process: &ProcessView<'_, Self>,
+        _pending: &[RecordKind],
+    ) -> bool {
         true
     }
 
@@ -156,7 +178,8 @@ pub trait Presentation: Protocol {
         Vec::new()
     }
 
-    /// In a user's program, what the conditions of a process's latest handler found, such as "votes (2) is at least 2".
+    /// In a user's program, what the conditions of a process's latest handler found, such as "votes
+    /// (2) is at least 2".
     fn handler_findings(_ctx: &Context<Self>, _process: &ProcessView<'_, Self>) -> Vec<String> {
         Vec::new()
     }
@@ -174,24 +197,28 @@ pub trait Presentation: Protocol {
         None
     }
 
-    /// Whether a timer ends a wait that took too long. Others, such as a heartbeat or the time that a disk write takes,
-    /// are drawn as local events.
+    /// Whether a timer ends a wait that took too long. Others, such as a heartbeat or the time that
+    /// a disk write takes, are drawn as local events.
     fn is_timeout(_timer: Self::Timer) -> bool {
         true
     }
 
     /// Badges beside processes in the cluster view, such as a candidate's votes.
-    fn badges(_ctx: &Context<Self>, _processes: &[ProcessView<'_, Self>]) -> Vec<(NodeId, Vec<Badge>)> {
+    fn badges(
+        _ctx: &Context<Self>,
+        _processes: &[ProcessView<'_, Self>],
+    ) -> Vec<(NodeId, Vec<Badge>)> {
         Vec::new()
     }
 
-    /// The lab's state as data for scripts. The page shows these too, unless the lab has [`Presentation::views`].
+    /// The lab's state as data for scripts. The page shows these too, unless the lab has
+    /// [`Presentation::views`].
     fn panels(_ctx: &Context<Self>, _processes: &[ProcessView<'_, Self>]) -> Vec<Panel> {
         Vec::new()
     }
 
-    /// What the page and reports show. Unlike [`Presentation::panels`], views can include earlier events, and may change
-    /// between releases.
+    /// What the page and reports show. Unlike [`Presentation::panels`], views can include earlier
+    /// events, and may change between releases.
     fn views(prefix: &TracePrefix<'_, Self>, processes: &[ProcessView<'_, Self>]) -> Vec<Panel> {
         Self::panels(prefix.ctx, processes)
     }
@@ -206,7 +233,11 @@ pub trait Presentation: Protocol {
     }
 
     /// Names and values for the run's `metrics`.
-    fn metrics(_ctx: &Context<Self>, _processes: &[ProcessView<'_, Self>], _now_us: u64) -> Vec<(&'static str, u64)> {
+    fn metrics(
+        _ctx: &Context<Self>,
+        _processes: &[ProcessView<'_, Self>],
+        _now_us: u64,
+    ) -> Vec<(&'static str, u64)> {
         Vec::new()
     }
 
@@ -230,8 +261,8 @@ pub trait Presentation: Protocol {
         Self::outlook(ctx, link)
     }
 
-    /// Generates an argument of a random request from 64 uniform `bits`. `None` falls back to a generic value, such as
-    /// another process or a short text.
+    /// Generates an argument of a random request from 64 uniform `bits`. `None` falls back to a
+    /// generic value, such as another process or a short text.
     fn random_argument(
         _ctx: &Context<Self>,
         _operation: &'static str,
@@ -246,7 +277,8 @@ pub trait Presentation: Protocol {
         Self::guards(ctx)
     }
 
-    // The released names of five hooks. Labs outside this repository implement them, so the hooks default to them.
+    // The released names of five hooks. Labs outside this repository implement them, so the hooks
+    // default to them.
 
     #[doc(hidden)]
     fn guards(_ctx: &Context<Self>) -> Vec<RuleCheck<Self>> {

@@ -4,7 +4,8 @@
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub struct ScriptProfile {
-    /// The settings, with their values as JSON, in which the textbook's protocol differs from the lab's defaults.
+    /// The settings, with their values as JSON, in which the textbook's protocol differs from the
+    /// lab's defaults.
     pub textbook_settings: &'static [(&'static str, &'static str)],
     /// The settings that count processes. They grow to include every process that a script names.
     pub size_settings: &'static [&'static str],
@@ -14,7 +15,8 @@ pub struct ScriptProfile {
     pub needs_fifo: bool,
     /// Every result of [`Presentation::message_name`](crate::Presentation::message_name).
     pub message_names: &'static [&'static str],
-    /// Kinds of messages that never stop, besides the routine ones. A command does not wait for them, only for their effects.
+    /// Kinds of messages that never stop, besides the routine ones. A command does not wait for
+    /// them, only for their effects.
     pub background_kinds: &'static [&'static str],
     /// What `send` means in a row. `None` if the lab has no rows.
     pub rows: Option<RowSend>,
@@ -35,7 +37,8 @@ impl ScriptProfile {
     };
 }
 
-/// Who gets a message that a row sends. Labs with rows have the operations `local`, `send` and `multicast`.
+/// Who gets a message that a row sends. Labs with rows have the operations `local`, `send` and
+/// `multicast`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum RowSend {

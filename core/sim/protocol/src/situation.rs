@@ -22,8 +22,8 @@ pub enum SituationSetup {
     Opens(&'static str),
     /// Run a console command now. It may need a process that the run does not have yet.
     Command {
-        /// Set-up fields with their JSON values. If there are any, change them in this order, replay the run up to
-        /// now, and ask for the situation again.
+        /// Set-up fields with their JSON values. If there are any, change them in this order,
+        /// replay the run up to now, and ask for the situation again.
         settings: Vec<(&'static str, String)>,
         line: String,
     },

@@ -4,7 +4,9 @@ use super::{http, local_messages};
 use lightcone_base::json::{InputError, JsonValue, ObjectReader, quote};
 use lightcone_protocol::InvalidValue;
 use lightcone_protocol::erased::DynProtocol;
-use lightcone_spec::{DELAY_US_MIN, Fields, LabSpec, LinkChange, Operation, TIME_US_MAX, read_node};
+use lightcone_spec::{
+    DELAY_US_MIN, Fields, LabSpec, LinkChange, Operation, TIME_US_MAX, read_node,
+};
 use lightcone_trace::{Action, MessageChange, MessageSelector, NodeId, RequestAction, Workload};
 
 /// Maximum number of requests in a workload.
@@ -25,7 +27,12 @@ pub struct ParseContext<'a> {
 
 impl<'a> ParseContext<'a> {
     pub fn from_protocol(machine: &'a dyn DynProtocol) -> ParseContext<'a> {
-        ParseContext { spec: machine.spec(), names: machine.names(), roles: machine.roles(), machine: Some(machine) }
+        ParseContext {
+            spec: machine.spec(),
+            names: machine.names(),
+            roles: machine.roles(),
+            machine: Some(machine),
+        }
     }
 
     /// Lets the protocol validate a request. Other actions always pass.
@@ -42,17 +49,33 @@ impl<'a> ParseContext<'a> {
 
     fn read_operation(&self, doc: &JsonValue<'_>) -> Result<&'static Operation, InputError> {
         let name = doc.string()?;
-        let operation_names = || self.spec.operations.iter().map(|o| o.name).collect::<Vec<_>>().join(", ");
+        let operation_names = || {
+            self.spec
+                .operations
+                .iter()
+                .map(|o| o.name)
+                .collect::<Vec<_>>()
+                .join(", ")
+        };
         match self.spec.operation(&name) {
             Some(operation) => Ok(operation),
-            None if self.spec.operations.is_empty() => {
-                doc.error(format!("this lab has no operation {}, nor any other", quote(&name)))
-            }
-            None => doc.error(format!("this lab has no operation {}; it has {}", quote(&name), operation_names())),
+            None if self.spec.operations.is_empty() => doc.error(format!(
+                "this lab has no operation {}, nor any other",
+                quote(&name)
+            )),
+            None => doc.error(format!(
+                "this lab has no operation {}; it has {}",
+                quote(&name),
+                operation_names()
+            )),
         }
     }
 
-    fn read_node_for(&self, doc: &JsonValue<'_>, operation: &Operation) -> Result<NodeId, InputError> {
+    fn read_node_for(
+        &self,
+        doc: &JsonValue<'_>,
+        operation: &Operation,
+    ) -> Result<NodeId, InputError> {
         read_node(doc, self.names, self.roles, operation.at)
     }
 }
@@ -67,7 +90,8 @@ pub fn read_action(doc: &JsonValue<'_>, cx: &ParseContext<'_>) -> Result<Action,
     let inner_doc = object.need(kind)?;
     if kind == "http" {
         let action = http::read(&inner_doc, cx)?;
-        cx.validate_request(&action).map_err(|invalid| InputError::new(inner_doc.path(), invalid.to_string()))?;
+        cx.validate_request(&action)
+            .map_err(|invalid| InputError::new(inner_doc.path(), invalid.to_string()))?;
         return Ok(action);
     }
     let mut inner = inner_doc.object()?;
@@ -82,31 +106,43 @@ pub fn read_action(doc: &JsonValue<'_>, cx: &ParseContext<'_>) -> Result<Action,
         "link" => {
             let from = cx.read_any_node(&inner.need("from")?)?;
             let to = cx.read_any_node(&inner.need("to")?)?;
-            Action::Link { from, to, change: LinkChange::take(&mut inner, true)? }
+            Action::Link {
+                from,
+                to,
+                change: LinkChange::take(&mut inner, true)?,
+            }
         }
         "network" => Action::Network(LinkChange::take(&mut inner, false)?),
         "message" => read_message_action(&mut inner, cx)?,
         "timeout" => {
             let node = cx.read_any_node(&inner.need("node")?)?;
-            Action::Timeout { node, timer: read_timer(&inner.need("timer")?, cx)? }
+            Action::Timeout {
+                node,
+                timer: read_timer(&inner.need("timer")?, cx)?,
+            }
         }
         "timer" => {
             let node = cx.read_any_node(&inner.need("node")?)?;
             let timer = read_timer(&inner.need("timer")?, cx)?;
             let due_in_us = inner.need("due_in_ms")?.millis(DELAY_US_MIN, TIME_US_MAX)?;
-            Action::Timer { node, timer, due_in_us }
+            Action::Timer {
+                node,
+                timer,
+                due_in_us,
+            }
         }
         "request" => read_request(&mut inner, cx)?,
         "workload" => read_workload(&mut inner, cx)?,
         _ => {
             return inner_doc.error(
-                "unknown action (valid actions: crash, restart, pause, resume, partition, heal, link, network, \
-                 message, timeout, timer, request, http, workload, settle)",
+                "unknown action (valid actions: crash, restart, pause, resume, partition, heal, \
+                 link, network, message, timeout, timer, request, http, workload, settle)",
             );
         }
     };
     inner.finish()?;
-    cx.validate_request(&action).map_err(|invalid| invalid.into_input_error(&format!("{}.args", inner_doc.path())))?;
+    cx.validate_request(&action)
+        .map_err(|invalid| invalid.into_input_error(&format!("{}.args", inner_doc.path())))?;
     Ok(action)
 }
 
@@ -114,21 +150,35 @@ pub fn read_action(doc: &JsonValue<'_>, cx: &ParseContext<'_>) -> Result<Action,
 fn args_object<'a>(inner: &mut ObjectReader<'a>) -> Result<ObjectReader<'a>, InputError> {
     match inner.take("args") {
         Some(doc) => doc.object(),
-        None => JsonValue::parse("{}")?.with_path(format!("{}.args", inner.path())).object(),
+        None => JsonValue::parse("{}")?
+            .with_path(format!("{}.args", inner.path()))
+            .object(),
     }
 }
 
 fn read_request(inner: &mut ObjectReader<'_>, cx: &ParseContext<'_>) -> Result<Action, InputError> {
     let name = inner.need("op")?;
-    let (listed, node, object) = (cx.read_operation(&name), inner.need("node"), args_object(inner));
+    let (listed, node, object) = (
+        cx.read_operation(&name),
+        inner.need("node"),
+        args_object(inner),
+    );
     let keys = object.as_ref().map(ObjectReader::keys).unwrap_or_default();
-    let role = node.iter().find_map(|node| cx.read_any_node(node).ok()).map(|node| cx.roles[usize::from(node)]);
-    let operation = local_messages::for_request(cx.spec, &name.string()?, &keys, role).map_or(listed, Ok)?;
+    let role = node
+        .iter()
+        .find_map(|node| cx.read_any_node(node).ok())
+        .map(|node| cx.roles[usize::from(node)]);
+    let operation =
+        local_messages::for_request(cx.spec, &name.string()?, &keys, role).map_or(listed, Ok)?;
     let node = cx.read_node_for(&node?, operation)?;
     let mut object = object?;
     let args = Fields::take(&mut object, operation.args, cx.names, cx.roles)?;
     object.finish()?;
-    Ok(Action::Request(RequestAction { node, operation, args }))
+    Ok(Action::Request(RequestAction {
+        node,
+        operation,
+        args,
+    }))
 }
 
 fn read_groups(doc: &JsonValue<'_>, cx: &ParseContext<'_>) -> Result<Vec<Vec<NodeId>>, InputError> {
@@ -148,7 +198,10 @@ fn read_groups(doc: &JsonValue<'_>, cx: &ParseContext<'_>) -> Result<Vec<Vec<Nod
     Ok(groups)
 }
 
-fn read_message_action(inner: &mut ObjectReader<'_>, cx: &ParseContext<'_>) -> Result<Action, InputError> {
+fn read_message_action(
+    inner: &mut ObjectReader<'_>,
+    cx: &ParseContext<'_>,
+) -> Result<Action, InputError> {
     let selector = match inner.take("id") {
         Some(id) => {
             let id = id.int(0, u64::from(u32::MAX - 1))? as u32;
@@ -170,15 +223,27 @@ fn read_message_action(inner: &mut ObjectReader<'_>, cx: &ParseContext<'_>) -> R
             if !doc.bool()? {
                 return doc.error("the only valid value is true");
             }
-            changes.push(if key == "drop" { MessageChange::Drop } else { MessageChange::Duplicate });
+            changes.push(if key == "drop" {
+                MessageChange::Drop
+            } else {
+                MessageChange::Duplicate
+            });
         }
     }
     if let Some(doc) = inner.take("deliver_in_ms") {
-        changes.push(MessageChange::DeliverIn(doc.millis(DELAY_US_MIN, TIME_US_MAX)?));
+        changes.push(MessageChange::DeliverIn(
+            doc.millis(DELAY_US_MIN, TIME_US_MAX)?,
+        ));
     }
     match changes.as_slice() {
-        [change] => Ok(Action::Message { which: selector, surgery: *change }),
-        _ => Err(InputError::new(path, "exactly one of drop, duplicate and deliver_in_ms must be given")),
+        [change] => Ok(Action::Message {
+            which: selector,
+            surgery: *change,
+        }),
+        _ => Err(InputError::new(
+            path,
+            "exactly one of drop, duplicate and deliver_in_ms must be given",
+        )),
     }
 }
 
@@ -189,12 +254,19 @@ fn read_timer(doc: &JsonValue<'_>, cx: &ParseContext<'_>) -> Result<&'static str
         None if cx.spec.timers.is_empty() => doc.error("this lab has no timers"),
         None => {
             let names: Vec<&str> = cx.spec.timers.iter().map(|t| t.name).collect();
-            doc.error(format!("there is no timer {} (available: {})", quote(&name), names.join(", ")))
+            doc.error(format!(
+                "there is no timer {} (available: {})",
+                quote(&name),
+                names.join(", ")
+            ))
         }
     }
 }
 
-fn read_workload(inner: &mut ObjectReader<'_>, cx: &ParseContext<'_>) -> Result<Action, InputError> {
+fn read_workload(
+    inner: &mut ObjectReader<'_>,
+    cx: &ParseContext<'_>,
+) -> Result<Action, InputError> {
     let (name, object) = (inner.need("op")?, args_object(inner));
     let keys = object.as_ref().map(ObjectReader::keys).unwrap_or_default();
     let unlisted = local_messages::with_added_arguments(cx.spec, &name.string()?, &keys);
@@ -212,7 +284,12 @@ fn read_workload(inner: &mut ObjectReader<'_>, cx: &ParseContext<'_>) -> Result<
         (Some(every), None) => every.millis(1, TIME_US_MAX / WORKLOAD_COUNT_MAX)?,
         // Round the interval up, so that the rate is never exceeded.
         (None, Some(rate)) => WORKLOAD_RATE_MAX.div_ceil(rate.int(1, WORKLOAD_RATE_MAX)?),
-        _ => return Err(InputError::new(inner.path(), "exactly one of every_ms and rate must be given")),
+        _ => {
+            return Err(InputError::new(
+                inner.path(),
+                "exactly one of every_ms and rate must be given",
+            ));
+        }
     };
     let mut object = object?;
     // All arguments are optional here: missing ones are generated.
@@ -223,5 +300,11 @@ fn read_workload(inner: &mut ObjectReader<'_>, cx: &ParseContext<'_>) -> Result<
         }
     }
     object.finish()?;
-    Ok(Action::Workload(Workload { operation, nodes, count, every_us, args }))
+    Ok(Action::Workload(Workload {
+        operation,
+        nodes,
+        count,
+        every_us,
+        args,
+    }))
 }

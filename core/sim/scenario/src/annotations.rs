@@ -1,7 +1,9 @@
-//! What a user has written about a run: its script, names, subtitle and sentences. None of it affects the run.
+//! What a user has written about a run: its script, names, subtitle and sentences. None of it
+//! affects the run.
 //!
-//! A [`Scenario`] cannot gain fields, so it keeps these among its steps, each under an event name that refers to no event.
-//! That way they reach every link, branch and figure that the scenario does.
+//! A [`Scenario`] cannot gain fields, so it keeps these among its steps, each under an event name
+//! that refers to no event. That way they reach every link, branch and figure that the scenario
+//! does.
 
 use crate::steps::read_nonempty_line;
 use crate::{Scenario, Step, planned_action_json};
@@ -23,7 +25,8 @@ const SCRIPT_CHECKSUM: &str = "script_checksum";
 const KEY_PREFIX: char = '\0';
 const NAME_CHARS_MAX: usize = 60;
 
-/// An event by its process and its number there, from 1. Sends, receives, timeouts and local events count.
+/// An event by its process and its number there, from 1. Sends, receives, timeouts and local events
+/// count.
 pub type EventKey = (NodeId, u32);
 
 /// Says what is wrong with a user's name for a process or an event.
@@ -31,7 +34,9 @@ pub fn check_name(name: &str) -> Result<(), String> {
     if name.trim().is_empty() {
         Err("a name cannot be empty".into())
     } else if name.chars().count() > NAME_CHARS_MAX {
-        Err(format!("a name can have at most {NAME_CHARS_MAX} characters"))
+        Err(format!(
+            "a name can have at most {NAME_CHARS_MAX} characters"
+        ))
     } else if name.contains(char::is_control) {
         Err("a name cannot contain tabs, line breaks or other control characters".into())
     } else {
@@ -60,7 +65,8 @@ impl Scenario {
         self.set_annotation(SUBTITLE, subtitle);
     }
 
-    /// The time from which automatic steps are added to the scenario's own, because a user has acted there.
+    /// The time from which automatic steps are added to the scenario's own, because a user has
+    /// acted there.
     pub fn automatic_steps_from_us(&self) -> Option<u64> {
         self.annotation(AUTOMATIC_FROM)?.parse().ok()
     }
@@ -71,7 +77,9 @@ impl Scenario {
 
     /// The user's names for some processes, by their ids such as `P1`.
     pub fn user_names(&self) -> BTreeMap<String, String> {
-        self.annotation_pairs(NAMES).map(|(id, name)| (id.into(), name.into())).collect()
+        self.annotation_pairs(NAMES)
+            .map(|(id, name)| (id.into(), name.into()))
+            .collect()
     }
 
     /// The names must pass [`check_name`], and keep the processes apart.
@@ -81,44 +89,70 @@ impl Scenario {
 
     /// Whether the user has named a process or an event.
     pub fn has_user_names(&self) -> bool {
-        self.annotation(NAMES).or(self.annotation(EVENT_NAMES)).is_some()
+        self.annotation(NAMES)
+            .or(self.annotation(EVENT_NAMES))
+            .is_some()
     }
 
     /// What people read for each process: the user's name, or else its id.
     pub fn display_names(&self) -> Vec<String> {
         let mut given = self.user_names();
-        self.names().into_iter().map(|id| given.remove(&id).unwrap_or(id)).collect()
+        self.names()
+            .into_iter()
+            .map(|id| given.remove(&id).unwrap_or(id))
+            .collect()
     }
 
     /// The user's names for some events.
     pub fn event_names(&self) -> BTreeMap<EventKey, String> {
-        let ids = self.annotation(EVENT_NAMES).map(|_| self.names()).unwrap_or_default();
+        let ids = self
+            .annotation(EVENT_NAMES)
+            .map(|_| self.names())
+            .unwrap_or_default();
         let entry = |(event, name): (&str, &str)| {
             let (id, number) = event.rsplit_once('#')?;
-            Some(((ids.iter().position(|known| known == id)? as NodeId, number.parse().ok()?), name.into()))
+            Some((
+                (
+                    ids.iter().position(|known| known == id)? as NodeId,
+                    number.parse().ok()?,
+                ),
+                name.into(),
+            ))
         };
-        self.annotation_pairs(EVENT_NAMES).filter_map(entry).collect()
+        self.annotation_pairs(EVENT_NAMES)
+            .filter_map(entry)
+            .collect()
     }
 
     /// The names must pass [`check_name`].
     pub fn set_event_names(&mut self, names: BTreeMap<EventKey, String>) {
         let ids = self.names();
-        let pair = |((node, number), name): (EventKey, String)| (format!("{}#{number}", ids[usize::from(node)]), name);
+        let pair = |((node, number), name): (EventKey, String)| {
+            (format!("{}#{number}", ids[usize::from(node)]), name)
+        };
         self.set_annotation_pairs(EVENT_NAMES, names.into_iter().map(pair));
     }
 
     /// The sentences that replace automatic ones, by the times of their actions in µs.
     pub fn sentences(&self) -> BTreeMap<u64, String> {
-        self.annotation_pairs(SENTENCES).filter_map(|(us, text)| Some((us.parse().ok()?, text.into()))).collect()
+        self.annotation_pairs(SENTENCES)
+            .filter_map(|(us, text)| Some((us.parse().ok()?, text.into())))
+            .collect()
     }
 
     pub fn set_sentences(&mut self, sentences: BTreeMap<u64, String>) {
-        self.set_annotation_pairs(SENTENCES, sentences.into_iter().map(|(us, text)| (us.to_string(), text)));
+        self.set_annotation_pairs(
+            SENTENCES,
+            sentences
+                .into_iter()
+                .map(|(us, text)| (us.to_string(), text)),
+        );
     }
 
     /// The script that this was compiled from, unless its settings or actions have changed since.
     pub fn script(&self) -> Option<&str> {
-        self.last_script().filter(|_| self.annotation(SCRIPT_CHECKSUM) == Some(&self.checksum()))
+        self.last_script()
+            .filter(|_| self.annotation(SCRIPT_CHECKSUM) == Some(&self.checksum()))
     }
 
     /// The script that this was compiled from, even if it is out of date.
@@ -135,39 +169,75 @@ impl Scenario {
     fn checksum(&self) -> String {
         let (mut hasher, names) = (Xxh64::new(0), self.names());
         hasher.update(self.header_json().end().as_bytes());
-        self.acts.iter().for_each(|planned| hasher.update(planned_action_json(planned, &names).as_bytes()));
+        self.acts
+            .iter()
+            .for_each(|planned| hasher.update(planned_action_json(planned, &names).as_bytes()));
         hasher.digest().to_string()
     }
 
     fn annotation(&self, key: &str) -> Option<&str> {
-        self.steps.iter().find(|step| step.event.strip_prefix(KEY_PREFIX) == Some(key)).map(|step| step.says.as_str())
+        self.steps
+            .iter()
+            .find(|step| step.event.strip_prefix(KEY_PREFIX) == Some(key))
+            .map(|step| step.says.as_str())
     }
 
     fn set_annotation(&mut self, key: &str, value: Option<String>) {
         let event = format!("{KEY_PREFIX}{key}");
         self.steps.retain(|step| step.event != event);
         // Equal scenarios need them in one order.
-        let position = self.steps.partition_point(|step| !step.is_annotation() || step.event < event);
-        let step = value.map(|says| Step { event, says, notes: String::new(), figure: false });
+        let position = self
+            .steps
+            .partition_point(|step| !step.is_annotation() || step.event < event);
+        let step = value.map(|says| Step {
+            event,
+            says,
+            notes: String::new(),
+            figure: false,
+        });
         self.steps.splice(position..position, step);
     }
 
     fn annotation_pairs(&self, key: &str) -> impl Iterator<Item = (&str, &str)> {
-        self.annotation(key).unwrap_or_default().lines().filter_map(|line| line.split_once('\t'))
+        self.annotation(key)
+            .unwrap_or_default()
+            .lines()
+            .filter_map(|line| line.split_once('\t'))
     }
 
     fn set_annotation_pairs(&mut self, key: &str, pairs: impl Iterator<Item = (String, String)>) {
-        let lines: Vec<String> = pairs.map(|(key, text)| format!("{key}\t{}", text.replace('\n', " "))).collect();
+        let lines: Vec<String> = pairs
+            .map(|(key, text)| format!("{key}\t{}", text.replace('\n', " ")))
+            .collect();
         self.set_annotation(key, (!lines.is_empty()).then(|| lines.join("\n")));
     }
 
-    pub(crate) fn read_annotations(&mut self, object: &mut ObjectReader<'_>) -> Result<(), InputError> {
-        let from_us = object.take(AUTOMATIC_FROM).map(|doc| doc.millis(0, TIME_US_MAX));
+    pub(crate) fn read_annotations(
+        &mut self,
+        object: &mut ObjectReader<'_>,
+    ) -> Result<(), InputError> {
+        let from_us = object
+            .take(AUTOMATIC_FROM)
+            .map(|doc| doc.millis(0, TIME_US_MAX));
         self.set_automatic_steps_from_us(from_us.transpose()?);
-        self.set_subtitle(object.take(SUBTITLE).map(|doc| read_nonempty_line(&doc)).transpose()?);
-        object.take(NAMES).map(|doc| self.read_user_names(&doc)).transpose()?;
-        object.take(EVENT_NAMES).map(|doc| self.read_event_names(&doc)).transpose()?;
-        object.take(SENTENCES).map(|doc| self.read_sentences(&doc)).transpose()?;
+        self.set_subtitle(
+            object
+                .take(SUBTITLE)
+                .map(|doc| read_nonempty_line(&doc))
+                .transpose()?,
+        );
+        object
+            .take(NAMES)
+            .map(|doc| self.read_user_names(&doc))
+            .transpose()?;
+        object
+            .take(EVENT_NAMES)
+            .map(|doc| self.read_event_names(&doc))
+            .transpose()?;
+        object
+            .take(SENTENCES)
+            .map(|doc| self.read_sentences(&doc))
+            .transpose()?;
         self.set_script(object.take(SCRIPT).map(|doc| doc.string()).transpose()?);
         Ok(())
     }
@@ -175,7 +245,9 @@ impl Scenario {
     fn read_user_names(&mut self, doc: &JsonValue<'_>) -> Result<(), InputError> {
         let (mut object, mut names) = (doc.object()?, BTreeMap::new());
         for id in self.names() {
-            let name = object.take(&id).map_or_else(|| Ok(id.clone()), |doc| read_name(&doc))?;
+            let name = object
+                .take(&id)
+                .map_or_else(|| Ok(id.clone()), |doc| read_name(&doc))?;
             if names.values().any(|other| *other == name) {
                 return doc.error(format!("two processes have the name {}", quote(&name)));
             }
@@ -202,7 +274,10 @@ impl Scenario {
         let mut sentences = BTreeMap::new();
         for item in doc.list()? {
             let mut object = item.object()?;
-            sentences.insert(object.need("at_ms")?.millis(0, TIME_US_MAX)?, read_nonempty_line(&object.need("says")?)?);
+            sentences.insert(
+                object.need("at_ms")?.millis(0, TIME_US_MAX)?,
+                read_nonempty_line(&object.need("says")?)?,
+            );
             object.finish()?;
         }
         self.set_sentences(sentences);
@@ -225,13 +300,21 @@ impl Scenario {
         }
         if self.annotation(EVENT_NAMES).is_some() {
             let json = |((node, number), name): (EventKey, String)| {
-                JsonObject::new().text("node", &ids[usize::from(node)]).int("n", number).text("name", &name).end()
+                JsonObject::new()
+                    .text("node", &ids[usize::from(node)])
+                    .int("n", number)
+                    .text("name", &name)
+                    .end()
             };
             object.list(EVENT_NAMES, self.event_names().into_iter().map(json));
         }
         if self.annotation(SENTENCES).is_some() {
-            let json =
-                |(us, text): (u64, String)| JsonObject::new().raw("at_ms", &millis_text(us)).text("says", &text).end();
+            let json = |(us, text): (u64, String)| {
+                JsonObject::new()
+                    .raw("at_ms", &millis_text(us))
+                    .text("says", &text)
+                    .end()
+            };
             object.list(SENTENCES, self.sentences().into_iter().map(json));
         }
         if let Some(script) = self.script() {

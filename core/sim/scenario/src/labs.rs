@@ -11,7 +11,8 @@ type FindEdition = fn(&str) -> Option<&'static dyn Lab>;
 #[derive(Clone, Copy)]
 #[non_exhaustive]
 pub struct Labs {
-    /// The labs that are written in Rust, in the order in which they are shown. The first is the default.
+    /// The labs that are written in Rust, in the order in which they are shown. The first is the
+    /// default.
     pub native: &'static [&'static dyn Lab],
     /// The labs that are built from a program. Each has a [`Lab::language`].
     pub programmable: &'static [&'static dyn Lab],
@@ -24,7 +25,11 @@ impl Labs {
         programmable: &'static [&'static dyn Lab],
         find_edition: FindEdition,
     ) -> Labs {
-        Labs { native, programmable, find_edition }
+        Labs {
+            native,
+            programmable,
+            find_edition,
+        }
     }
 
     /// All labs, in the order in which they are shown.
@@ -32,16 +37,23 @@ impl Labs {
         self.native.iter().chain(self.programmable).copied()
     }
 
-    /// A lab by its id. A programmable lab comes with its first example, or with the one named as in `LAB/EXAMPLE` or
-    /// `LAB/EXAMPLE@EDITION`.
+    /// A lab by its id. A programmable lab comes with its first example, or with the one named as
+    /// in `LAB/EXAMPLE` or `LAB/EXAMPLE@EDITION`.
     pub fn find(self, id: &str) -> Option<&'static dyn Lab> {
         if id.contains('@') {
             return (self.find_edition)(id);
         }
-        let (id, example) = id.split_once('/').map_or((id, None), |(id, example)| (id, Some(example)));
+        let (id, example) = id
+            .split_once('/')
+            .map_or((id, None), |(id, example)| (id, Some(example)));
         let lab = self.all().find(|lab| lab.spec().id == id)?;
-        let Some(language) = lab.language() else { return example.is_none().then_some(lab) };
-        let example = language.examples.iter().find(|known| example.is_none_or(|id| known.id == id))?;
+        let Some(language) = lab.language() else {
+            return example.is_none().then_some(lab);
+        };
+        let example = language
+            .examples
+            .iter()
+            .find(|known| example.is_none_or(|id| known.id == id))?;
         (language.load)(example.source, None).ok()
     }
 
@@ -57,6 +69,8 @@ impl Labs {
 
 impl std::fmt::Debug for Labs {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_list().entries(self.all().map(|lab| lab.spec().id)).finish()
+        f.debug_list()
+            .entries(self.all().map(|lab| lab.spec().id))
+            .finish()
     }
 }

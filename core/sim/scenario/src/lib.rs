@@ -1,11 +1,17 @@
 //! Strict parsing of scenarios and other user input.
 //!
-//! A [`Scenario`] is the format of hand-written files, saved files and shared links. JSON actions, [`http`] requests
-//! and [`console`] lines are all parsed against a [`ParseContext`] into the same [`Action`]s. Invalid input never
-//! panics: it gives a one-sentence error with a path or column.
+//! A [`Scenario`] is the format of hand-written files, saved files and shared links. JSON actions,
+//! [`http`] requests and [`console`] lines are all parsed against a [`ParseContext`] into the same
+//! [`Action`]s. Invalid input never panics: it gives a one-sentence error with a path or column.
 //!
 //! This crate depends on neither the engine nor the labs. Callers pass in the [`Labs`].
-#![cfg_attr(not(test), deny(clippy::float_arithmetic, reason = "results must be the same on every platform"))]
+#![cfg_attr(
+    not(test),
+    deny(
+        clippy::float_arithmetic,
+        reason = "results must be the same on every platform"
+    )
+)]
 
 mod actions;
 mod annotations;
@@ -24,10 +30,14 @@ pub use labs::Labs;
 pub use setup::{ONE_PER_CLASS, PROGRAM_KEY, TESTS_KEY};
 pub use steps::Step;
 
-use lightcone_base::json::{InputError, JsonObject, JsonValue, millis_text, probability_text, quote};
+use lightcone_base::json::{
+    InputError, JsonObject, JsonValue, millis_text, probability_text, quote,
+};
 use lightcone_protocol::erased::DynProtocol;
 use lightcone_protocol::{Lab, ProcessInfo};
-use lightcone_spec::{BuiltinScenario, LinkChange, LinkSettings, Operation, Param, Setup, TIME_US_MAX};
+use lightcone_spec::{
+    BuiltinScenario, LinkChange, LinkSettings, Operation, Param, Setup, TIME_US_MAX,
+};
 use lightcone_trace::{Action, ActionTime, PlannedAction};
 
 /// The value of `format`.
@@ -38,7 +48,8 @@ pub const UNTIL_US_DEFAULT: u64 = 1_000_000;
 pub const TITLE_BYTES_MAX: usize = 1_000;
 /// Maximum number of actions in a scenario: enough for hours of interactive use.
 pub const ACTIONS_MAX: usize = 100_000;
-/// Message delays between two steps of a sequence: enough for a request that takes several round trips.
+/// Message delays between two steps of a sequence: enough for a request that takes several round
+/// trips.
 const SEQUENCE_DELAYS: u64 = 12;
 
 /// Everything needed to reproduce a run.
@@ -53,7 +64,8 @@ pub struct Scenario {
     /// The actions, in file order.
     pub acts: Vec<PlannedAction>,
     pub until_us: u64,
-    /// Empty in a built-in scenario. It also holds the subtitle, so prefer [`Scenario::effective_steps`].
+    /// Empty in a built-in scenario. It also holds the subtitle, so prefer
+    /// [`Scenario::effective_steps`].
     pub steps: Vec<Step>,
 }
 
@@ -78,21 +90,34 @@ impl Scenario {
         }
     }
 
-    /// The lab's built-in scenarios, given this scenario's end time and steps so that comparisons ignore them.
+    /// The lab's built-in scenarios, given this scenario's end time and steps so that comparisons
+    /// ignore them.
     fn comparable_builtins(&self) -> impl Iterator<Item = (&'static BuiltinScenario, Scenario)> {
         self.lab.spec().scenarios.iter().filter_map(|builtin| {
             let mut found = Scenario::parse(&builtin.json(), &[self.lab]).ok()?;
             // Also ignore the display setting, which does not affect the run.
             let spec = self.lab.spec();
             if let Some(field) = spec.shows {
-                found.setup.fields.set_unless_default(spec.setup, field, self.setup.fields.value(spec.setup, field));
+                found.setup.fields.set_unless_default(
+                    spec.setup,
+                    field,
+                    self.setup.fields.value(spec.setup, field),
+                );
             }
-            Some((builtin, Scenario { until_us: self.until_us, steps: self.steps.clone(), ..found }))
+            Some((
+                builtin,
+                Scenario {
+                    until_us: self.until_us,
+                    steps: self.steps.clone(),
+                    ..found
+                },
+            ))
         })
     }
 
-    /// The built-in scenario that equals this one, apart from end time and display setting. Saved runs may carry
-    /// a former title, so the title only decides between built-in scenarios with the same content.
+    /// The built-in scenario that equals this one, apart from end time and display setting. Saved
+    /// runs may carry a former title, so the title only decides between built-in scenarios with the
+    /// same content.
     pub fn builtin(&self) -> Option<&'static BuiltinScenario> {
         let mut retitled = None;
         for (builtin, found) in self.comparable_builtins() {
@@ -106,34 +131,62 @@ impl Scenario {
         retitled
     }
 
-    /// Whether this has the actions and the default end of a program's scenario that calls `settle` but not `until`.
+    /// Whether this has the actions and the default end of a program's scenario that calls `settle`
+    /// but not `until`.
     pub fn ends_when_settled(&self) -> bool {
         let is_open_ended = |builtin: &BuiltinScenario| -> Result<bool, InputError> {
             let json = builtin.json();
-            let has_end = JsonValue::parse(&json)?.object()?.take("until_ms").is_some();
+            let has_end = JsonValue::parse(&json)?
+                .object()?
+                .take("until_ms")
+                .is_some();
             let original = Scenario::parse(&json, &[self.lab])?;
             Ok(!has_end && original.acts == self.acts && original.until_us == self.until_us)
         };
         let spec = self.lab.spec();
         spec.program.is_some()
-            && self.acts.iter().any(|planned| planned.act == Action::Settle)
-            && spec.scenarios.iter().any(|builtin| is_open_ended(builtin).unwrap_or(false))
+            && self
+                .acts
+                .iter()
+                .any(|planned| planned.act == Action::Settle)
+            && spec
+                .scenarios
+                .iter()
+                .any(|builtin| is_open_ended(builtin).unwrap_or(false))
     }
 
     /// Whether the two differ at most in their titles.
     pub fn equals_ignoring_title(&self, other: &Scenario) -> bool {
-        *self == Scenario { title: self.title.clone(), ..other.clone() }
+        *self
+            == Scenario {
+                title: self.title.clone(),
+                ..other.clone()
+            }
     }
 
-    /// Whether this has the title of a built-in scenario, and differs from it in more than its seed and its end.
+    /// Whether this has the title of a built-in scenario, and differs from it in more than its seed
+    /// and its end.
     pub fn is_changed(&self) -> bool {
-        let mut same = self.comparable_builtins().filter(|(_, found)| found.title == self.title).peekable();
-        same.peek().is_some() && !same.any(|(_, found)| Scenario { seed: self.seed, ..found } == *self)
+        let mut same = self
+            .comparable_builtins()
+            .filter(|(_, found)| found.title == self.title)
+            .peekable();
+        same.peek().is_some()
+            && !same.any(|(_, found)| {
+                Scenario {
+                    seed: self.seed,
+                    ..found
+                } == *self
+            })
     }
 
-    /// Like [`Scenario::is_changed`], but another seed counts too, since it may give another outcome.
+    /// Like [`Scenario::is_changed`], but another seed counts too, since it may give another
+    /// outcome.
     pub fn has_outdated_title(&self) -> bool {
-        let mut same = self.comparable_builtins().filter(|(_, found)| found.title == self.title).peekable();
+        let mut same = self
+            .comparable_builtins()
+            .filter(|(_, found)| found.title == self.title)
+            .peekable();
         same.peek().is_some() && !same.any(|(_, found)| found == *self)
     }
 
@@ -149,7 +202,10 @@ impl Scenario {
         let id = lab_doc.string()?;
         let Some(lab) = labs.iter().copied().find(|lab| lab.spec().id == id) else {
             let ids: Vec<&str> = labs.iter().map(|lab| lab.spec().id).collect();
-            return lab_doc.error(format!("there is no such lab (available: {})", ids.join(", ")));
+            return lab_doc.error(format!(
+                "there is no such lab (available: {})",
+                ids.join(", ")
+            ));
         };
         let mut scenario = Scenario::empty(lab);
         if let Some(title) = object.take("title") {
@@ -161,9 +217,10 @@ impl Scenario {
         if let Some(seed) = object.take("seed") {
             scenario.seed = seed.int(0, u64::MAX)?;
         }
-        let setup = object
-            .take("setup")
-            .map_or_else(|| JsonValue::parse("{}").map(|doc| doc.with_path("$.setup".into())), Ok)?;
+        let setup = object.take("setup").map_or_else(
+            || JsonValue::parse("{}").map(|doc| doc.with_path("$.setup".into())),
+            Ok,
+        )?;
         (scenario.lab, scenario.setup) = setup::read(&setup, lab)?;
         if let Some(network) = object.take("network") {
             let mut fields = network.object()?;
@@ -174,7 +231,9 @@ impl Scenario {
         if let Some(actions) = object.take("acts") {
             scenario.acts = read_actions(&actions, &scenario).or_else(|error| {
                 let lab = setup::with_earlier_guess(&setup, scenario.lab);
-                scenario.lab = lab.filter(|lab| lab.machine(&scenario.setup).is_ok()).ok_or_else(|| error.clone())?;
+                scenario.lab = lab
+                    .filter(|lab| lab.machine(&scenario.setup).is_ok())
+                    .ok_or_else(|| error.clone())?;
                 read_actions(&actions, &scenario).or(Err(error))
             })?;
         }
@@ -182,7 +241,13 @@ impl Scenario {
             Some(until) => until.millis(0, TIME_US_MAX)?,
             // Extend the default end time to cover the last action.
             None => {
-                let at = |planned: &PlannedAction| if let ActionTime::At(us) = planned.when { Some(us) } else { None };
+                let at = |planned: &PlannedAction| {
+                    if let ActionTime::At(us) = planned.when {
+                        Some(us)
+                    } else {
+                        None
+                    }
+                };
                 let last_us = scenario.acts.iter().filter_map(at).max().unwrap_or(0);
                 if last_us < UNTIL_US_DEFAULT {
                     UNTIL_US_DEFAULT
@@ -203,12 +268,22 @@ impl Scenario {
         Ok(scenario)
     }
 
-    /// Clauses about settings that are valid but probably a mistake. Those of a built-in scenario are intended.
+    /// Clauses about settings that are valid but probably a mistake. Those of a built-in scenario
+    /// are intended.
     pub fn warnings(&self) -> Vec<String> {
-        let warnings = self.lab.machine(&self.setup).map(|machine| machine.setup_warnings()).unwrap_or_default();
-        let mut builtins =
-            self.lab.spec().scenarios.iter().flat_map(|builtin| Scenario::parse(&builtin.json(), &[self.lab]));
-        if warnings.is_empty() || builtins.any(|builtin| builtin.setup.fields == self.setup.fields) {
+        let warnings = self
+            .lab
+            .machine(&self.setup)
+            .map(|machine| machine.setup_warnings())
+            .unwrap_or_default();
+        let mut builtins = self
+            .lab
+            .spec()
+            .scenarios
+            .iter()
+            .flat_map(|builtin| Scenario::parse(&builtin.json(), &[self.lab]));
+        if warnings.is_empty() || builtins.any(|builtin| builtin.setup.fields == self.setup.fields)
+        {
             Vec::new()
         } else {
             warnings
@@ -220,13 +295,20 @@ impl Scenario {
     /// # Panics
     /// If the settings conflict, which parsing rules out.
     pub fn machine(&self) -> Box<dyn DynProtocol> {
-        self.lab.machine(&self.setup).expect("settings are checked when they are read")
+        self.lab
+            .machine(&self.setup)
+            .expect("settings are checked when they are read")
     }
 
     pub fn processes(&self) -> Vec<ProcessInfo> {
         let machine = self.machine();
         let names_and_roles = machine.names().iter().zip(machine.roles());
-        names_and_roles.map(|(name, role)| ProcessInfo { name: name.clone(), role }).collect()
+        names_and_roles
+            .map(|(name, role)| ProcessInfo {
+                name: name.clone(),
+                role,
+            })
+            .collect()
     }
 
     pub fn names(&self) -> Vec<String> {
@@ -235,7 +317,10 @@ impl Scenario {
 
     /// Parses one JSON action for this scenario, as used by the page and its JavaScript API.
     pub fn read_action(&self, text: &str) -> Result<Action, InputError> {
-        read_action(&JsonValue::parse(text)?, &ParseContext::from_protocol(&*self.machine()))
+        read_action(
+            &JsonValue::parse(text)?,
+            &ParseContext::from_protocol(&*self.machine()),
+        )
     }
 
     /// Parses a [`console`] line for this scenario.
@@ -248,21 +333,40 @@ impl Scenario {
         console::write(action, &ParseContext::from_protocol(&*self.machine()))
     }
 
-    /// A run with the same settings in which the steps of a [sequence](console::parse_sequence) happen one at a time.
+    /// A run with the same settings in which the steps of a [sequence](console::parse_sequence)
+    /// happen one at a time.
     pub fn with_sequence(&self, text: &str) -> Result<Scenario, InputError> {
-        let actions = console::parse_sequence(text, &ParseContext::from_protocol(&*self.machine()))?;
+        let actions =
+            console::parse_sequence(text, &ParseContext::from_protocol(&*self.machine()))?;
         // The lab's first scenario has delays that suit its timers.
-        let network = self.comparable_builtins().next().map_or(self.network, |(_, first)| first.network);
+        let network = self
+            .comparable_builtins()
+            .next()
+            .map_or(self.network, |(_, first)| first.network);
         // Where a request is a single message, close steps give slanted arrows.
-        let delays = if self.lab.capabilities().drawing { 2 } else { SEQUENCE_DELAYS };
+        let delays = if self.lab.capabilities().drawing {
+            2
+        } else {
+            SEQUENCE_DELAYS
+        };
         let gap_us = delays * network.delay.mean_us();
         let planned = |(step, action): (u64, Action)| PlannedAction {
             when: ActionTime::At(step * gap_us + gap_us / 4),
             act: action,
         };
-        let until_us = if actions.is_empty() { UNTIL_US_DEFAULT } else { actions.len() as u64 * gap_us + gap_us / 4 };
+        let until_us = if actions.is_empty() {
+            UNTIL_US_DEFAULT
+        } else {
+            actions.len() as u64 * gap_us + gap_us / 4
+        };
         let actions = (0..).zip(actions).map(planned).collect();
-        Ok(Scenario { setup: self.setup.clone(), network, acts: actions, until_us, ..Scenario::empty(self.lab) })
+        Ok(Scenario {
+            setup: self.setup.clone(),
+            network,
+            acts: actions,
+            until_us,
+            ..Scenario::empty(self.lab)
+        })
     }
 
     /// Completions for a console line at byte offset `cursor`.
@@ -270,8 +374,8 @@ impl Scenario {
         console::complete(line, cursor, &ParseContext::from_protocol(&*self.machine()))
     }
 
-    /// Distinct suggestions for an argument, best first: the value most used in this scenario, then generated ones.
-    /// Empty if the argument needs none.
+    /// Distinct suggestions for an argument, best first: the value most used in this scenario, then
+    /// generated ones. Empty if the argument needs none.
     pub fn suggestions(&self, operation: &Operation, param: &Param) -> Vec<String> {
         let mut found = suggest::suggestions(&*self.machine(), operation, param);
         if let Some(name) = suggest::most_frequent_value(&self.acts, param) {
@@ -295,7 +399,15 @@ impl Scenario {
         let names = self.names();
         let mut o = self.header_json();
         if !self.acts.is_empty() {
-            o.raw("acts", &list(self.acts.iter().map(|a| planned_action_json(a, &names)).collect()));
+            o.raw(
+                "acts",
+                &list(
+                    self.acts
+                        .iter()
+                        .map(|a| planned_action_json(a, &names))
+                        .collect(),
+                ),
+            );
         }
         let steps = self.own_steps();
         if !steps.is_empty() {
@@ -305,7 +417,8 @@ impl Scenario {
         o.raw("until_ms", &millis_text(self.until_us)).end()
     }
 
-    /// A copy with one set-up field changed. Drops actions that become invalid, and fails if the value is invalid.
+    /// A copy with one set-up field changed. Drops actions that become invalid, and fails if the
+    /// value is invalid.
     pub fn with_setup_field(&self, field: &str, json: &str) -> Result<Scenario, InputError> {
         if json.trim().is_empty() {
             return Err(InputError::new(field, "a value is required"));
@@ -318,20 +431,30 @@ impl Scenario {
         }
         given.raw(field, value.json());
         let given = setup::write(spec, given, &self.setup).end();
-        let (lab, setup) = setup::read(&JsonValue::parse(&given)?.with_path("$.setup".into()), self.lab)?;
+        let (lab, setup) = setup::read(
+            &JsonValue::parse(&given)?.with_path("$.setup".into()),
+            self.lab,
+        )?;
         Ok(self.with_lab_and_setup(lab, setup))
     }
 
-    /// A copy for another version of the program. Drops the settings, switches and actions that no longer fit.
+    /// A copy for another version of the program. Drops the settings, switches and actions that no
+    /// longer fit.
     pub fn with_lab(&self, lab: &'static dyn Lab) -> Scenario {
         let (old, new, mut setup) = (self.lab.spec(), lab.spec(), self.setup.clone());
-        let param_type = |params: &[Param], name| params.iter().find(|p| p.name == name).map(|p| p.takes);
-        for name in
-            self.setup.fields.names().filter(|name| param_type(old.setup, *name) != param_type(new.setup, *name))
+        let param_type =
+            |params: &[Param], name| params.iter().find(|p| p.name == name).map(|p| p.takes);
+        for name in self
+            .setup
+            .fields
+            .names()
+            .filter(|name| param_type(old.setup, *name) != param_type(new.setup, *name))
         {
             setup.fields.unset(name);
         }
-        setup.broken.retain(|name| new.switches.iter().any(|switch| switch.name == *name));
+        setup
+            .broken
+            .retain(|name| new.switches.iter().any(|switch| switch.name == *name));
         while let Err(invalid) = lab.machine(&setup) {
             if setup.fields.explicit_value(invalid.name).is_none() {
                 break;
@@ -342,19 +465,31 @@ impl Scenario {
     }
 
     fn with_lab_and_setup(&self, lab: &'static dyn Lab, setup: Setup) -> Scenario {
-        let mut next = Scenario { lab, setup, acts: Vec::new(), ..self.clone() };
+        let mut next = Scenario {
+            lab,
+            setup,
+            acts: Vec::new(),
+            ..self.clone()
+        };
         let (names, machine) = (self.names(), next.machine());
         for planned in &self.acts {
             let reparsed = JsonValue::parse(&planned.act.json(&names))
                 .and_then(|doc| read_action(&doc, &ParseContext::from_protocol(&*machine)));
-            next.acts.extend(reparsed.map(|action| PlannedAction { when: planned.when, act: action }));
+            next.acts.extend(reparsed.map(|action| PlannedAction {
+                when: planned.when,
+                act: action,
+            }));
         }
         next
     }
 
     /// The scenario's title, or else the lab's.
     pub fn name(&self) -> &str {
-        if self.title.is_empty() { self.lab.spec().title } else { &self.title }
+        if self.title.is_empty() {
+            self.lab.spec().title
+        } else {
+            &self.title
+        }
     }
 
     fn header_json(&self) -> JsonObject {
@@ -365,7 +500,9 @@ impl Scenario {
         }
         o.raw("seed", &self.seed.to_string());
         let mut fields = JsonObject::new();
-        self.setup.fields.write(self.lab.spec().setup, &[], &mut fields);
+        self.setup
+            .fields
+            .write(self.lab.spec().setup, &[], &mut fields);
         let mut setup = setup::write(self.lab.spec(), fields, &self.setup);
         if !setup.is_empty() {
             o.raw("setup", &setup.end());
@@ -388,13 +525,19 @@ fn planned_action_json(planned: &PlannedAction, names: &[String]) -> String {
     o.raw("act", &planned.act.json(names)).end()
 }
 
-fn read_actions(doc: &JsonValue<'_>, scenario: &Scenario) -> Result<Vec<PlannedAction>, InputError> {
+fn read_actions(
+    doc: &JsonValue<'_>,
+    scenario: &Scenario,
+) -> Result<Vec<PlannedAction>, InputError> {
     // Build the machine only once: a file can have 100,000 actions.
     let machine = scenario.machine();
     let cx = ParseContext::from_protocol(&*machine);
     let items = doc.list()?;
     if items.len() > ACTIONS_MAX {
-        return doc.error(format!("this scenario has {} actions; the limit is {ACTIONS_MAX}", items.len()));
+        return doc.error(format!(
+            "this scenario has {} actions; the limit is {ACTIONS_MAX}",
+            items.len()
+        ));
     }
     let mut actions = Vec::new();
     for item in items {

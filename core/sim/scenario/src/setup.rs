@@ -1,6 +1,7 @@
 //! Reads and writes a scenario's `setup`.
 //!
-//! In a programmable lab it holds the program, and the program's own fields are one level down, in `settings`.
+//! In a programmable lab it holds the program, and the program's own fields are one level down, in
+//! `settings`.
 
 use lightcone_base::json::{InputError, JsonObject, JsonValue, ObjectReader, quote};
 use lightcone_protocol::{Lab, Language};
@@ -15,7 +16,10 @@ pub const TESTS_KEY: &str = "tests";
 pub const ONE_PER_CLASS: &str = "\"one-per-class\"";
 
 /// Reads a `setup`. Also returns the lab whose tables describe it.
-pub(crate) fn read(doc: &JsonValue<'_>, mut lab: &'static dyn Lab) -> Result<(&'static dyn Lab, Setup), InputError> {
+pub(crate) fn read(
+    doc: &JsonValue<'_>,
+    mut lab: &'static dyn Lab,
+) -> Result<(&'static dyn Lab, Setup), InputError> {
     let mut object = doc.object()?;
     let mut fields = Fields::default();
     if let Some(language) = lab.language() {
@@ -32,12 +36,25 @@ pub(crate) fn read(doc: &JsonValue<'_>, mut lab: &'static dyn Lab) -> Result<(&'
     if let Some(switches) = object.take("broken") {
         for item in switches.list()? {
             let name = item.string()?;
-            let switch_names = || lab.spec().switches.iter().map(|s| s.name).collect::<Vec<_>>().join(", ");
+            let switch_names = || {
+                lab.spec()
+                    .switches
+                    .iter()
+                    .map(|s| s.name)
+                    .collect::<Vec<_>>()
+                    .join(", ")
+            };
             match lab.spec().switches.iter().find(|s| s.name == name) {
-                Some(switch) if broken.contains(&switch.name) => return item.error("this switch is listed twice"),
+                Some(switch) if broken.contains(&switch.name) => {
+                    return item.error("this switch is listed twice");
+                }
                 Some(switch) => broken.push(switch.name),
                 None => {
-                    return item.error(format!("there is no switch {} (available: {})", quote(&name), switch_names()));
+                    return item.error(format!(
+                        "there is no switch {} (available: {})",
+                        quote(&name),
+                        switch_names()
+                    ));
                 }
             }
         }
@@ -47,22 +64,45 @@ pub(crate) fn read(doc: &JsonValue<'_>, mut lab: &'static dyn Lab) -> Result<(&'
         *setup.hold_periods_mut() = HoldPeriod::read_all(&periods)?;
     }
     object.finish()?;
-    lab.machine(&setup).map_err(|invalid| invalid.into_input_error(doc.path()))?;
+    lab.machine(&setup)
+        .map_err(|invalid| invalid.into_input_error(doc.path()))?;
     Ok((lab, setup))
 }
 
-fn read_program(object: &mut ObjectReader<'_>, language: &Language) -> Result<&'static dyn Lab, InputError> {
-    let source = object.take(PROGRAM_KEY).map(|doc| doc.string()).transpose()?;
-    let processes = object.take("processes").map(|doc| doc.payload()).transpose()?;
+fn read_program(
+    object: &mut ObjectReader<'_>,
+    language: &Language,
+) -> Result<&'static dyn Lab, InputError> {
+    let source = object
+        .take(PROGRAM_KEY)
+        .map(|doc| doc.string())
+        .transpose()?;
+    let processes = object
+        .take("processes")
+        .map(|doc| doc.payload())
+        .transpose()?;
     let tests = object.take(TESTS_KEY).map(|doc| doc.string()).transpose()?;
     let source = source.as_deref().unwrap_or(language.examples[0].source);
-    (language.load_with_tests)(source, processes.as_ref().map(|p| p.json()), tests.as_deref())
-        .map_err(|error| InputError::new(format!("{}.{PROGRAM_KEY}", object.path()), error.to_string()))
+    (language.load_with_tests)(
+        source,
+        processes.as_ref().map(|p| p.json()),
+        tests.as_deref(),
+    )
+    .map_err(|error| {
+        InputError::new(
+            format!("{}.{PROGRAM_KEY}", object.path()),
+            error.to_string(),
+        )
+    })
 }
 
-/// The lab with the processes that an earlier release guessed, if the `setup` leaves them to a guess.
+/// The lab with the processes that an earlier release guessed, if the `setup` leaves them to a
+/// guess.
 pub(crate) fn with_earlier_guess(doc: &JsonValue<'_>, lab: &dyn Lab) -> Option<&'static dyn Lab> {
-    let program = lab.spec().program.filter(|program| program.processes.is_some() && program.tests.is_none())?;
+    let program = lab
+        .spec()
+        .program
+        .filter(|program| program.processes.is_some() && program.tests.is_none())?;
     if doc.object().ok()?.take("processes").is_some() {
         return None;
     }

@@ -1,11 +1,13 @@
-//! The steps of a scenario: the events that its figure must contain and at which its presentation stops.
+//! The steps of a scenario: the events that its figure must contain and at which its presentation
+//! stops.
 
 use crate::Scenario;
 use lightcone_base::json::{InputError, JsonObject, JsonValue};
 
 /// Maximum number of steps in a scenario.
 const STEPS_MAX: usize = 200;
-/// Maximum length of a step's event and sentence, in characters. The sentence has to fit on a slide.
+/// Maximum length of a step's event and sentence, in characters. The sentence has to fit on a
+/// slide.
 const LINE_CHARS_MAX: usize = 500;
 const NOTES_CHARS_MAX: usize = 10_000;
 
@@ -67,13 +69,20 @@ fn read_limited_text(doc: &JsonValue<'_>, chars_max: usize) -> Result<String, In
 
 pub(crate) fn read_nonempty_line(doc: &JsonValue<'_>) -> Result<String, InputError> {
     let line = read_limited_text(doc, LINE_CHARS_MAX)?;
-    if line.trim().is_empty() { doc.error("the text is empty") } else { Ok(line) }
+    if line.trim().is_empty() {
+        doc.error("the text is empty")
+    } else {
+        Ok(line)
+    }
 }
 
 pub(crate) fn read(doc: &JsonValue<'_>) -> Result<Vec<Step>, InputError> {
     let items = doc.list()?;
     if items.len() > STEPS_MAX {
-        return doc.error(format!("this scenario has {} steps; the limit is {STEPS_MAX}", items.len()));
+        return doc.error(format!(
+            "this scenario has {} steps; the limit is {STEPS_MAX}",
+            items.len()
+        ));
     }
     items.iter().map(Step::read).collect()
 }
@@ -83,12 +92,20 @@ impl Scenario {
     pub fn effective_steps(&self) -> Vec<Step> {
         let own = self.own_steps();
         // The built-in sentences have the usual names in them.
-        if own.is_empty() && !self.has_user_names() { self.builtin_steps().unwrap_or_default() } else { own }
+        if own.is_empty() && !self.has_user_names() {
+            self.builtin_steps().unwrap_or_default()
+        } else {
+            own
+        }
     }
 
     /// The steps that the scenario's file lists.
     pub fn own_steps(&self) -> Vec<Step> {
-        self.steps.iter().filter(|step| !step.is_annotation()).cloned().collect()
+        self.steps
+            .iter()
+            .filter(|step| !step.is_annotation())
+            .cloned()
+            .collect()
     }
 
     /// Replaces [`Scenario::own_steps`], and keeps the subtitle, the names and the script.
@@ -97,7 +114,8 @@ impl Scenario {
         self.steps.splice(..0, steps);
     }
 
-    /// The file that a user saves. It includes a built-in scenario's steps, so that they can be edited.
+    /// The file that a user saves. It includes a built-in scenario's steps, so that they can be
+    /// edited.
     pub fn to_editable_json(&self) -> String {
         let mut editable = self.clone();
         editable.set_own_steps(self.effective_steps());
@@ -108,7 +126,14 @@ impl Scenario {
         let builtin = self.builtin()?;
         match builtin.steps_json() {
             Some(steps) => read(&JsonValue::parse(steps).ok()?).ok(),
-            None => read(&JsonValue::parse(self.lab.spec().steps).ok()?.object().ok()?.take(builtin.id)?).ok(),
+            None => read(
+                &JsonValue::parse(self.lab.spec().steps)
+                    .ok()?
+                    .object()
+                    .ok()?
+                    .take(builtin.id)?,
+            )
+            .ok(),
         }
     }
 }

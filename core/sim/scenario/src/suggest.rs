@@ -2,7 +2,9 @@
 
 use lightcone_base::json::Payload;
 use lightcone_protocol::erased::DynProtocol;
-use lightcone_spec::{Operation, Param, ParamType, RequestTarget, Value, random_argument, to_form_text};
+use lightcone_spec::{
+    Operation, Param, ParamType, RequestTarget, Value, random_argument, to_form_text,
+};
 use lightcone_trace::{Action, NO_NODE, PlannedAction};
 
 /// Maximum number of suggestions per argument.
@@ -12,14 +14,28 @@ const SAMPLE_COUNT: u64 = 48;
 /// Multiplier that spreads a counter over all 64 bits: 2^64 divided by the golden ratio.
 const GOLDEN_RATIO_MULTIPLIER: u64 = 0x9e37_79b9_7f4a_7c15;
 /// Distinct values for an argument, as a user would type them. The first is the initial choice.
-pub(super) fn suggestions(machine: &dyn DynProtocol, operation: &Operation, param: &Param) -> Vec<String> {
-    let lab_value =
-        |number: u64| machine.random_argument(operation.name, param.name, number.wrapping_mul(GOLDEN_RATIO_MULTIPLIER));
-    let target = RequestTarget { roles: machine.roles(), node: NO_NODE };
+pub(super) fn suggestions(
+    machine: &dyn DynProtocol,
+    operation: &Operation,
+    param: &Param,
+) -> Vec<String> {
+    let lab_value = |number: u64| {
+        machine.random_argument(
+            operation.name,
+            param.name,
+            number.wrapping_mul(GOLDEN_RATIO_MULTIPLIER),
+        )
+    };
+    let target = RequestTarget {
+        roles: machine.roles(),
+        node: NO_NODE,
+    };
     let first = lab_value(0).or_else(|| random_argument(param, target, 0, 0));
     let form_text = |value: &Value| match value {
         // Without its quotes, the process name "0" would become a number.
-        Value::Json(payload) if Payload::from_json(&payload.display_text()).is_ok() => payload.json().to_string(),
+        Value::Json(payload) if Payload::from_json(&payload.display_text()).is_ok() => {
+            payload.json().to_string()
+        }
         _ => to_form_text(param, value, machine.names()),
     };
     let mut found: Vec<String> = first.iter().map(form_text).collect();
@@ -42,13 +58,24 @@ pub(super) fn most_frequent_value(actions: &[PlannedAction], param: &Param) -> O
     }
     let mut counts: Vec<(&str, usize)> = Vec::new();
     for planned in actions {
-        let Action::Request(request) = &planned.act else { continue };
-        let Some(Value::Text(text)) = request.args.explicit_value(param.name) else { continue };
+        let Action::Request(request) = &planned.act else {
+            continue;
+        };
+        let Some(Value::Text(text)) = request.args.explicit_value(param.name) else {
+            continue;
+        };
         match counts.iter_mut().find(|(name, _)| name == text) {
             Some((_, times)) => *times += 1,
             None => counts.push((text, 1)),
         }
     }
-    let max_count = counts.iter().map(|(_, times)| *times).max().filter(|&max_count| max_count > 1)?;
-    counts.into_iter().find(|(_, times)| *times == max_count).map(|(name, _)| name.into())
+    let max_count = counts
+        .iter()
+        .map(|(_, times)| *times)
+        .max()
+        .filter(|&max_count| max_count > 1)?;
+    counts
+        .into_iter()
+        .find(|(_, times)| *times == max_count)
+        .map(|(name, _)| name.into())
 }

@@ -1,4 +1,5 @@
-//! Reads one command. Those that stand for an action are rewritten with ids, and passed to the console's parser.
+//! Reads one command. Those that stand for an action are rewritten with ids, and passed to the
+//! console's parser.
 
 use crate::Result;
 use crate::messages::{MessageFate, MessageQuery};
@@ -50,7 +51,11 @@ pub(crate) type Resolver<'a> = &'a dyn Fn(&Word) -> Result<NodeId>;
 
 pub(crate) fn message_fate(word: &str) -> Option<MessageFate> {
     let keyword = find_keyword(word, ["receive", "recv", "lose"])?;
-    Some(if keyword == "lose" { MessageFate::Lose } else { MessageFate::Receive })
+    Some(if keyword == "lose" {
+        MessageFate::Lose
+    } else {
+        MessageFate::Receive
+    })
 }
 
 /// Makes each `|` of `P1|P2` a word.
@@ -59,11 +64,16 @@ fn split_sides(word: &Word) -> Vec<Word> {
         return vec![word.clone()];
     }
     let mut start = word.span.start;
-    let pieces =
-        word.text.split_inclusive('|').flat_map(|side| side.strip_suffix('|').map_or([side, ""], |name| [name, "|"]));
+    let pieces = word.text.split_inclusive('|').flat_map(|side| {
+        side.strip_suffix('|')
+            .map_or([side, ""], |name| [name, "|"])
+    });
     let piece = |text: &str| {
         start += text.len();
-        Word { span: start - text.len()..start, ..word.with_text(text) }
+        Word {
+            span: start - text.len()..start,
+            ..word.with_text(text)
+        }
     };
     pieces.filter(|text| !text.is_empty()).map(piece).collect()
 }
@@ -71,7 +81,10 @@ fn split_sides(word: &Word) -> Vec<Word> {
 /// The members of `nodes=P1,P2`, or else the word itself.
 pub(crate) fn list_members(word: &Word) -> Vec<Word> {
     if word.key.as_deref() == Some("nodes") {
-        word.text.split(',').map(|name| word.with_text(name)).collect()
+        word.text
+            .split(',')
+            .map(|name| word.with_text(name))
+            .collect()
     } else {
         vec![word.clone()]
     }
@@ -85,19 +98,29 @@ fn find_verb(words: &mut [Word], vocabulary: &Vocabulary) -> Verb {
         match find_keyword(&words[0].to_source(), command_keywords()) {
             Some(keyword) => return Verb::Keyword(keyword),
             None if first.starts_with('{') => return Verb::Json,
-            None if is_method && vocabulary.find(&first).is_none() && vocabulary.role(&words[0]).is_none() => {
+            None if is_method
+                && vocabulary.find(&first).is_none()
+                && vocabulary.role(&words[0]).is_none() =>
+            {
                 return Verb::Http;
             }
             None => {}
         }
     }
-    let Some(second) = words.get(1).map(Word::value) else { return Verb::Request(None) };
+    let Some(second) = words.get(1).map(Word::value) else {
+        return Verb::Request(None);
+    };
     let node = vocabulary.find(&first);
-    let is_operation = vocabulary.operations_of(node).any(|operation| operation.name == second);
+    let is_operation = vocabulary
+        .operations_of(node)
+        .any(|operation| operation.name == second);
     if let Some(fate) = message_fate(&second).filter(|_| !is_operation) {
         return Verb::Message(fate);
     }
-    match (vocabulary.operation(node, &second), find_keyword(&second, PROCESS_COMMANDS)) {
+    match (
+        vocabulary.operation(node, &second),
+        find_keyword(&second, PROCESS_COMMANDS),
+    ) {
         (None, Some(keyword)) => {
             words.swap(0, 1);
             Verb::Keyword(keyword)
@@ -113,13 +136,27 @@ impl Command {
             words[0].span.end -= 1;
         }
         let verb = find_verb(&mut words, vocabulary);
-        let mut command = Command { verb, words, event_name: None, receivers: Vec::new() };
+        let mut command = Command {
+            verb,
+            words,
+            event_name: None,
+            receivers: Vec::new(),
+        };
         match verb {
-            Verb::Keyword("partition") => command.words = command.words.iter().flat_map(split_sides).collect(),
-            Verb::Keyword("wait" | "until" | "delay") => drop(command.words.pop_if(|word| word.is("ms"))),
+            Verb::Keyword("partition") => {
+                command.words = command.words.iter().flat_map(split_sides).collect()
+            }
+            Verb::Keyword("wait" | "until" | "delay") => {
+                drop(command.words.pop_if(|word| word.is("ms")))
+            }
             Verb::Keyword("timeout") | Verb::Message(_) => command.take_event_name(),
             // `as` and `to` may also be a request's payload.
-            Verb::Request(operation) if command.words.iter().any(|word| word.is("as") || word.is("to")) => {
+            Verb::Request(operation)
+                if command
+                    .words
+                    .iter()
+                    .any(|word| word.is("as") || word.is("to")) =>
+            {
                 let as_written = command.read(vocabulary, &|word| vocabulary.process(word), 0);
                 if as_written.is_err() {
                     command.take_event_name();
@@ -133,9 +170,15 @@ impl Command {
 
     pub(crate) fn to_source(&self) -> String {
         let part = |keyword: &str, words: &[Word]| {
-            if words.is_empty() { String::new() } else { format!(" {keyword} {}", join_words(words)) }
+            if words.is_empty() {
+                String::new()
+            } else {
+                format!(" {keyword} {}", join_words(words))
+            }
         };
-        join_words(&self.words) + &part("to", &self.receivers) + &part("as", self.event_name.as_slice())
+        join_words(&self.words)
+            + &part("to", &self.receivers)
+            + &part("as", self.event_name.as_slice())
     }
 
     fn take_event_name(&mut self) {
@@ -147,8 +190,11 @@ impl Command {
 
     /// Reads `P1 send m1 to P2` and `P1 multicast m1 to P2 P3`.
     fn take_receivers(&mut self, operation: Option<&Operation>) {
-        let param = operation.and_then(|operation| operation.args.iter().position(|param| param.name == "to"));
-        let Some(keyword) = (2..self.words.len() - 1).find(|&i| self.words[i].is("to")) else { return };
+        let param = operation
+            .and_then(|operation| operation.args.iter().position(|param| param.name == "to"));
+        let Some(keyword) = (2..self.words.len() - 1).find(|&i| self.words[i].is("to")) else {
+            return;
+        };
         match param {
             Some(0) => {
                 self.words.remove(keyword);
@@ -161,11 +207,18 @@ impl Command {
 
     /// The parameter that a word of a request is given for.
     pub(crate) fn param_at(&self, index: usize) -> Option<&'static Param> {
-        let Verb::Request(Some(operation)) = self.verb else { return None };
-        let earlier = self.words.get(2..index).filter(|earlier| earlier.len() < operation.args.len())?;
+        let Verb::Request(Some(operation)) = self.verb else {
+            return None;
+        };
+        let earlier = self
+            .words
+            .get(2..index)
+            .filter(|earlier| earlier.len() < operation.args.len())?;
         match &self.words[index].key {
             Some(key) => operation.args.iter().find(|param| param.name == key),
-            None => operation.args.get(earlier.iter().filter(|word| word.key.is_none()).count()),
+            None => operation
+                .args
+                .get(earlier.iter().filter(|word| word.key.is_none()).count()),
         }
     }
 
@@ -174,13 +227,21 @@ impl Command {
         let is_among_first = |count: usize| {
             index > 0
                 && word.key.is_none()
-                && self.words[1..index].iter().filter(|word| word.key.is_none()).nth(count - 1).is_none()
+                && self.words[1..index]
+                    .iter()
+                    .filter(|word| word.key.is_none())
+                    .nth(count - 1)
+                    .is_none()
         };
         match self.verb {
             Verb::Keyword("partition") => index > 0 && !word.is("|"),
             Verb::Keyword("link" | "delay") => is_among_first(2),
-            Verb::Keyword("workload") => word.key.as_deref() == Some("nodes") && !word.text.starts_with('['),
-            Verb::Keyword(keyword) => (keyword == "timer" || PROCESS_COMMANDS.contains(&keyword)) && is_among_first(1),
+            Verb::Keyword("workload") => {
+                word.key.as_deref() == Some("nodes") && !word.text.starts_with('[')
+            }
+            Verb::Keyword(keyword) => {
+                (keyword == "timer" || PROCESS_COMMANDS.contains(&keyword)) && is_among_first(1)
+            }
             Verb::Request(_) => match self.param_at(index).map(|param| param.takes) {
                 Some(ParamType::Node(_)) => true,
                 Some(ParamType::NodeOr { words, .. }) => !words.contains(&word.value().as_str()),
@@ -192,13 +253,18 @@ impl Command {
         }
     }
 
-    /// A program's arguments have no types. One whose usual value is a process may take other values too.
+    /// A program's arguments have no types. One whose usual value is a process may take other
+    /// values too.
     fn may_be_process_at(&self, index: usize, vocabulary: &Vocabulary) -> bool {
-        let (Verb::Request(Some(operation)), Some(param)) = (self.verb, self.param_at(index)) else { return false };
+        let (Verb::Request(Some(operation)), Some(param)) = (self.verb, self.param_at(index))
+        else {
+            return false;
+        };
         let machine = &vocabulary.machine;
         let is_id = |json: &str| machine.names().iter().any(|id| quote(id) == json);
         let generates_id = || matches!(machine.random_argument(operation.name, param.name, 0), Some(Value::Json(value)) if is_id(value.json()));
-        param.takes == ParamType::Json && (param.name == "to" || param.default.is_some_and(is_id) || generates_id())
+        param.takes == ParamType::Json
+            && (param.name == "to" || param.default.is_some_and(is_id) || generates_id())
     }
 
     /// The words that stand for processes or roles.
@@ -206,24 +272,34 @@ impl Command {
         let in_place = (0..self.words.len())
             .filter(|&i| self.is_process_at(i) || self.may_be_process_at(i, vocabulary))
             .map(|i| &self.words[i]);
-        in_place.chain(&self.receivers).chain(self.lone_sender(vocabulary))
+        in_place
+            .chain(&self.receivers)
+            .chain(self.lone_sender(vocabulary))
     }
 
     /// The `P1` of `P2 receive P1`.
     fn lone_sender(&self, vocabulary: &Vocabulary) -> Option<&Word> {
-        let (Verb::Message(_), [_, _, word]) = (self.verb, &self.words[..]) else { return None };
+        let (Verb::Message(_), [_, _, word]) = (self.verb, &self.words[..]) else {
+            return None;
+        };
         // In `p2 recv p1`, both are ids. After an exact receiver, `p1` is a payload.
         let find = if vocabulary.find_exactly(&self.words[0].value()).is_some() {
             Vocabulary::find_exactly
         } else {
             Vocabulary::find
         };
-        let is_process = find(vocabulary, &word.whole_value()).is_some() || vocabulary.role(word).is_some();
+        let is_process =
+            find(vocabulary, &word.whole_value()).is_some() || vocabulary.role(word).is_some();
         is_process.then_some(word)
     }
 
     /// `number` is the value of a write that gives none.
-    pub(crate) fn read(&self, vocabulary: &Vocabulary, resolve: Resolver<'_>, number: usize) -> Result<Effect> {
+    pub(crate) fn read(
+        &self,
+        vocabulary: &Vocabulary,
+        resolve: Resolver<'_>,
+        number: usize,
+    ) -> Result<Effect> {
         let effect = self.read_effect(vocabulary, resolve, number);
         match self.words.iter().find(|word| word.is("#")) {
             Some(sign) if effect.is_err() => sign.error("a comment needs a line of its own"),
@@ -231,7 +307,12 @@ impl Command {
         }
     }
 
-    fn read_effect(&self, vocabulary: &Vocabulary, resolve: Resolver<'_>, number: usize) -> Result<Effect> {
+    fn read_effect(
+        &self,
+        vocabulary: &Vocabulary,
+        resolve: Resolver<'_>,
+        number: usize,
+    ) -> Result<Effect> {
         let first = &self.words[0];
         Ok(match (self.verb, &self.words[1..]) {
             (Verb::Keyword("hold"), []) => Effect::Hold(true),
@@ -241,41 +322,68 @@ impl Command {
             (Verb::Keyword("until"), [time]) => Effect::Until(time.time_us()?),
             (Verb::Keyword("delay"), [a, b, delay]) => {
                 let (a, b) = (resolve(a)?, resolve(b)?);
-                let change = LinkChange { delay: Some(crate::header::read_delay(delay)?), ..LinkChange::default() };
-                Effect::Actions([(a, b), (b, a)].map(|(from, to)| Action::Link { from, to, change }).into())
+                let change = LinkChange {
+                    delay: Some(crate::header::read_delay(delay)?),
+                    ..LinkChange::default()
+                };
+                Effect::Actions(
+                    [(a, b), (b, a)]
+                        .map(|(from, to)| Action::Link { from, to, change })
+                        .into(),
+                )
             }
             (Verb::Keyword("timeout"), [process]) => Effect::Timeout(resolve(process)?, None),
             (Verb::Keyword(keyword), _) if !usage(keyword).is_empty() => {
                 return first.error(format!("expected a command such as: {}", usage(keyword)));
             }
             (Verb::Request(_) | Verb::Message(_), _)
-                if vocabulary.find(&first.whole_value()).is_none() && vocabulary.role(first).is_none() =>
+                if vocabulary.find(&first.whole_value()).is_none()
+                    && vocabulary.role(first).is_none() =>
             {
                 return first.error(format!(
-                    "{} is neither a process ({}) nor a command ({}); to use your own names, add a line such as: {}",
+                    "{} is neither a process ({}) nor a command ({}); to use your own names, add \
+                     a line such as: {}",
                     cite(&first.whole_value()),
                     vocabulary.names.join(", "),
                     command_keywords().collect::<Vec<_>>().join(", "),
                     usage("names"),
                 ));
             }
-            (Verb::Message(fate), _) => Effect::Message(self.read_query(fate, vocabulary, resolve)?),
-            _ => match parse_console_words(&self.to_console_words(vocabulary, resolve, number)?, vocabulary)? {
+            (Verb::Message(fate), _) => {
+                Effect::Message(self.read_query(fate, vocabulary, resolve)?)
+            }
+            _ => match parse_console_words(
+                &self.to_console_words(vocabulary, resolve, number)?,
+                vocabulary,
+            )? {
                 Action::Timeout { node, timer } => Effect::Timeout(node, Some(timer)),
                 action => Effect::Actions(vec![action]),
             },
         })
     }
 
-    fn read_query(&self, fate: MessageFate, vocabulary: &Vocabulary, resolve: Resolver<'_>) -> Result<MessageQuery> {
+    fn read_query(
+        &self,
+        fate: MessageFate,
+        vocabulary: &Vocabulary,
+        resolve: Resolver<'_>,
+    ) -> Result<MessageQuery> {
         let mut rest = &self.words[2..];
-        let ordinal =
-            rest.last().and_then(|word| word.text.strip_prefix('#')?.parse().ok()).filter(|ordinal| *ordinal > 0);
+        let ordinal = rest
+            .last()
+            .and_then(|word| word.text.strip_prefix('#')?.parse().ok())
+            .filter(|ordinal| *ordinal > 0);
         rest = &rest[..rest.len() - usize::from(ordinal.is_some())];
         // Errors and the page write a message as `Name (payload)`.
-        let payload = rest.get(1).and_then(|word| Some(word.text.strip_prefix('(')?.strip_suffix(')')?.to_string()));
-        let rest: Vec<&Word> =
-            rest.iter().enumerate().filter(|(i, _)| *i != 1 || payload.is_none()).map(|(_, word)| word).collect();
+        let payload = rest
+            .get(1)
+            .and_then(|word| Some(word.text.strip_prefix('(')?.strip_suffix(')')?.to_string()));
+        let rest: Vec<&Word> = rest
+            .iter()
+            .enumerate()
+            .filter(|(i, _)| *i != 1 || payload.is_none())
+            .map(|(_, word)| word)
+            .collect();
         let (what, from) = match rest[..] {
             [] => (None, None),
             [from] if self.lone_sender(vocabulary).is_some() => (None, Some(from)),
@@ -283,23 +391,47 @@ impl Command {
             [keyword, from] if keyword.is("from") => (None, Some(from)),
             [what, keyword, from] if keyword.is("from") => (Some(what), Some(from)),
             [_, extra, ..] => {
-                return extra.error("expected from and the sender; put quotes around text that contains spaces");
+                return extra.error(
+                    "expected from and the sender; put quotes around text that contains spaces",
+                );
             }
         };
         let (to, from) = (resolve(&self.words[0])?, from.map(resolve).transpose()?);
-        Ok(MessageQuery { fate, to, from, what: what.cloned(), payload, ordinal: ordinal.unwrap_or(1) })
+        Ok(MessageQuery {
+            fate,
+            to,
+            from,
+            what: what.cloned(),
+            payload,
+            ordinal: ordinal.unwrap_or(1),
+        })
     }
 
-    fn to_console_words(&self, vocabulary: &Vocabulary, resolve: Resolver<'_>, number: usize) -> Result<Vec<Word>> {
-        let ids =
-            |words: &[Word]| words.iter().map(|word| Ok(vocabulary.id(resolve(word)?))).collect::<Result<Vec<_>>>();
+    fn to_console_words(
+        &self,
+        vocabulary: &Vocabulary,
+        resolve: Resolver<'_>,
+        number: usize,
+    ) -> Result<Vec<Word>> {
+        let ids = |words: &[Word]| {
+            words
+                .iter()
+                .map(|word| Ok(vocabulary.id(resolve(word)?)))
+                .collect::<Result<Vec<_>>>()
+        };
         let mut words = self.words.clone();
-        for (_, word) in words.iter_mut().enumerate().filter(|(i, _)| self.is_process_at(*i)) {
+        for (_, word) in words
+            .iter_mut()
+            .enumerate()
+            .filter(|(i, _)| self.is_process_at(*i))
+        {
             word.text = ids(&list_members(word))?.join(",");
         }
         for (i, word) in words.iter_mut().enumerate() {
             let replacement = match self.verb {
-                Verb::Keyword("drop" | "duplicate" | "deliver") => link_with_ids(&word.text, vocabulary),
+                Verb::Keyword("drop" | "duplicate" | "deliver") => {
+                    link_with_ids(&word.text, vocabulary)
+                }
                 _ if !self.may_be_process_at(i, vocabulary) => None,
                 _ if vocabulary.role(word).is_some() => Some(quote(vocabulary.id(resolve(word)?))),
                 _ => argument_with_ids(word, vocabulary),
@@ -310,7 +442,8 @@ impl Command {
             Verb::Keyword(keyword) => words[0].text = keyword.into(),
             Verb::Request(Some(operation)) => {
                 words[1].text = operation.name.into();
-                let is_value = |param: &Param| param.default.is_none() && param.takes == ParamType::Json;
+                let is_value =
+                    |param: &Param| param.default.is_none() && param.takes == ParamType::Json;
                 if operation.args.get(words.len() - 2).is_some_and(is_value) {
                     words.push(words[1].with_text(number.to_string()));
                 }
@@ -337,13 +470,23 @@ fn link_with_ids(text: &str, vocabulary: &Vocabulary) -> Option<String> {
 
 /// A user's name, or a list with some, as JSON with ids. `None` for any other value.
 fn argument_with_ids(word: &Word, vocabulary: &Vocabulary) -> Option<String> {
-    let id = |name: &str| vocabulary.find_exactly(name).map(|node| vocabulary.id(node)).filter(|id| *id != name);
+    let id = |name: &str| {
+        vocabulary
+            .find_exactly(name)
+            .map(|node| vocabulary.id(node))
+            .filter(|id| *id != name)
+    };
     let Ok(items) = JsonValue::parse(&word.text).and_then(|doc| doc.list()) else {
         return id(&word.value()).map(quote);
     };
-    let names: Vec<String> = items.iter().map(|item| item.string().ok()).collect::<Option<_>>()?;
+    let names: Vec<String> = items
+        .iter()
+        .map(|item| item.string().ok())
+        .collect::<Option<_>>()?;
     names.iter().find_map(|name| id(name))?;
-    Some(list(names.iter().map(|name| quote(id(name).unwrap_or(name)))))
+    Some(list(
+        names.iter().map(|name| quote(id(name).unwrap_or(name))),
+    ))
 }
 
 fn parse_console_words(words: &[Word], vocabulary: &Vocabulary) -> Result<Action> {
@@ -353,8 +496,14 @@ fn parse_console_words(words: &[Word], vocabulary: &Vocabulary) -> Result<Action
         let mut column: usize = place[..place.len() - inner_path.len()].parse().unwrap_or(1);
         let mut faulty = words[0].clone();
         for word in words {
-            faulty = Word { column: word.column + column.saturating_sub(1), ..word.clone() };
-            let Some(rest) = column.checked_sub(word.to_source().chars().count() + 1).filter(|rest| *rest > 0) else {
+            faulty = Word {
+                column: word.column + column.saturating_sub(1),
+                ..word.clone()
+            };
+            let Some(rest) = column
+                .checked_sub(word.to_source().chars().count() + 1)
+                .filter(|rest| *rest > 0)
+            else {
                 break;
             };
             column = rest;

@@ -25,22 +25,49 @@ struct Completer<'a> {
 }
 
 /// Completions for the caret at a byte offset. Their `from` counts from the start of the text.
-pub fn complete(labs: Labs, text: &str, caret: usize, previous: Option<&Scenario>) -> Vec<Completion> {
+pub fn complete(
+    labs: Labs,
+    text: &str,
+    caret: usize,
+    previous: Option<&Scenario>,
+) -> Vec<Completion> {
     let head = &text[..text.floor_char_boundary(caret)];
     let line_start = head.rfind('\n').map_or(0, |end| end + 1);
-    let word_start = head.trim_end_matches(|c: char| !c.is_whitespace() && !",;:".contains(c)).len();
-    let mut completer = Completer { head, word_start, completions: Vec::new() };
-    let (current, others): (Vec<_>, Vec<_>) =
-        lines(text).into_iter().partition(|line| (line_start..=head.len()).contains(&line.whole.offset));
-    let line = Fragment { offset: line_start, ..Fragment::of(&head[line_start..]) }.skip(0);
-    let kind = current.first().filter(|_| word_start > line.offset).map_or(LineKind::Body, |line| line.kind);
+    let word_start = head
+        .trim_end_matches(|c: char| !c.is_whitespace() && !",;:".contains(c))
+        .len();
+    let mut completer = Completer {
+        head,
+        word_start,
+        completions: Vec::new(),
+    };
+    let (current, others): (Vec<_>, Vec<_>) = lines(text)
+        .into_iter()
+        .partition(|line| (line_start..=head.len()).contains(&line.whole.offset));
+    let line = Fragment {
+        offset: line_start,
+        ..Fragment::of(&head[line_start..])
+    }
+    .skip(0);
+    let kind = current
+        .first()
+        .filter(|_| word_start > line.offset)
+        .map_or(LineKind::Body, |line| line.kind);
     match (kind, Script::without_statements(labs, &others, previous)) {
-        (LineKind::Header("lab"), _) => lab_ids(labs).into_iter().for_each(|id| completer.offer(id, "")),
+        (LineKind::Header("lab"), _) => lab_ids(labs)
+            .into_iter()
+            .for_each(|id| completer.offer(id, "")),
         (LineKind::Header("set"), Ok(script)) => completer.complete_setting(&script.scenario),
-        (LineKind::Header("break"), Ok(script)) => {
-            script.scenario.lab.spec().switches.iter().for_each(|switch| completer.offer(switch.name, switch.says))
-        }
-        (LineKind::Body, Ok(script)) => completer.complete_body(line, &script, text).unwrap_or_default(),
+        (LineKind::Header("break"), Ok(script)) => script
+            .scenario
+            .lab
+            .spec()
+            .switches
+            .iter()
+            .for_each(|switch| completer.offer(switch.name, switch.says)),
+        (LineKind::Body, Ok(script)) => completer
+            .complete_body(line, &script, text)
+            .unwrap_or_default(),
         _ => {}
     }
     completer.completions
@@ -48,11 +75,18 @@ pub fn complete(labs: Labs, text: &str, caret: usize, previous: Option<&Scenario
 
 /// The run just before a `receive` that follows `head`.
 fn run_before(head: &str, whole_text: &str, script: &Script) -> Option<Run> {
-    let has_hold = lines(whole_text)
-        .iter()
-        .any(|line| line.whole.text.split([' ', ',']).any(|word| word.eq_ignore_ascii_case("hold")));
+    let has_hold = lines(whole_text).iter().any(|line| {
+        line.whole
+            .text
+            .split([' ', ','])
+            .any(|word| word.eq_ignore_ascii_case("hold"))
+    });
     let head = head.trim_end().trim_end_matches('&');
-    let head = if head.ends_with(':') { head.rsplit_once('\n')?.0 } else { head };
+    let head = if head.ends_with(':') {
+        head.rsplit_once('\n')?.0
+    } else {
+        head
+    };
     let compiled = crate::compile_script(
         script.labs,
         &format!("{}\n{head}", if has_hold { "" } else { "hold" }),
@@ -60,12 +94,15 @@ fn run_before(head: &str, whole_text: &str, script: &Script) -> Option<Run> {
     )
     .ok()?;
     let mut run = Run::new(compiled.scenario);
-    run.seek_time(run.scenario().until_us, RECORDS_MAX).then_some(run)
+    run.seek_time(run.scenario().until_us, RECORDS_MAX)
+        .then_some(run)
 }
 
 impl Completer<'_> {
     fn offer_from(&mut self, from: usize, text: String, says: &'static str) {
-        if text.to_lowercase().starts_with(&self.head[from..].to_lowercase())
+        if text
+            .to_lowercase()
+            .starts_with(&self.head[from..].to_lowercase())
             && self.completions.iter().all(|known| known.text != text)
         {
             self.completions.push(Completion { text, from, says });
@@ -85,27 +122,43 @@ impl Completer<'_> {
                 ParamType::Choice(choices) => choices,
                 _ => param.default.as_slice(),
             };
-            values.iter().for_each(|value| self.offer(format!("{}={value}", param.name), param.says));
+            values
+                .iter()
+                .for_each(|value| self.offer(format!("{}={value}", param.name), param.says));
         }
-        NETWORK_KEYS.iter().for_each(|key| self.offer(format!("{key}="), "A setting of all links."));
+        NETWORK_KEYS
+            .iter()
+            .for_each(|key| self.offer(format!("{key}="), "A setting of all links."));
     }
 
     fn complete_body(&mut self, line: Fragment<'_>, script: &Script, text: &str) -> Option<()> {
         let vocabulary = &script.vocabulary;
-        let row =
-            line.split_label().filter(|_| script.scenario.lab.script_profile().rows.is_some()).map(|(_, rest)| rest);
+        let row = line
+            .split_label()
+            .filter(|_| script.scenario.lab.script_profile().rows.is_some())
+            .map(|(_, rest)| rest);
         let rest = row.or_else(|| Some(split_time(line, vocabulary).ok()?.1))?;
         let words = rest.words(Commas::Separate).ok()?;
-        let command = words.rsplit(|word| word.is_comma() || word.is("&")).next()?;
-        let finished: Vec<&Word> = command.iter().filter(|word| word.span.end <= self.word_start).collect();
-        let start = command.first().map_or(self.head.len(), |first| first.span.start);
+        let command = words
+            .rsplit(|word| word.is_comma() || word.is("&"))
+            .next()?;
+        let finished: Vec<&Word> = command
+            .iter()
+            .filter(|word| word.span.end <= self.word_start)
+            .collect();
+        let start = command
+            .first()
+            .map_or(self.head.len(), |first| first.span.start);
         let names: Vec<String> = vocabulary.names.iter().map(|name| literal(name)).collect();
-        let offer_names = |completer: &mut Self| names.iter().for_each(|name| completer.offer(name, ""));
+        let offer_names =
+            |completer: &mut Self| names.iter().for_each(|name| completer.offer(name, ""));
         if row.is_some() {
             match finished[..] {
-                [.., last] if message_fate(&last.text).is_some() => {
-                    script.rows.sent_messages().take(MESSAGES_MAX).for_each(|name| self.offer(literal(&name), ""))
-                }
+                [.., last] if message_fate(&last.text).is_some() => script
+                    .rows
+                    .sent_messages()
+                    .take(MESSAGES_MAX)
+                    .for_each(|name| self.offer(literal(&name), "")),
                 [.., last] if last.is("to") || last.is("from") => offer_names(self),
                 [] | [_] if !finished.iter().any(|word| word.is("send")) => {
                     self.offer("send", "Sends a message, as in: b send m1");
@@ -115,15 +168,22 @@ impl Completer<'_> {
             }
             return Some(());
         }
-        let cx = ParseContext { names: &names, ..vocabulary.context() };
+        let cx = ParseContext {
+            names: &names,
+            ..vocabulary.context()
+        };
         let of_console = console::complete(&self.head[start..], self.head.len() - start, &cx);
-        self.completions.extend(
-            of_console.into_iter().map(|completion| Completion { from: start + completion.from, ..completion }),
-        );
+        self.completions
+            .extend(of_console.into_iter().map(|completion| Completion {
+                from: start + completion.from,
+                ..completion
+            }));
         match finished[..] {
             [] => {
                 offer_names(self);
-                KEYWORDS.iter().for_each(|(keyword, _, says)| self.offer(*keyword, says));
+                KEYWORDS
+                    .iter()
+                    .for_each(|(keyword, _, says)| self.offer(*keyword, says));
             }
             [first] | [first, _] if first.is("delay") => offer_names(self),
             [first] if vocabulary.find(&first.value()).is_some() => {
@@ -132,9 +192,16 @@ impl Completer<'_> {
             }
             [receiver, verb, ..] if message_fate(&verb.text).is_some() => {
                 let run = run_before(&self.head[..start], text, script)?;
-                let from = command.get(2).map_or(self.head.len(), |what| what.span.start);
-                let waiting = run.in_transit_to(vocabulary.find(&receiver.value())?).into_iter().take(MESSAGES_MAX);
-                waiting.for_each(|message| self.offer_from(from, message_reference(&run, message), "In transit"));
+                let from = command
+                    .get(2)
+                    .map_or(self.head.len(), |what| what.span.start);
+                let waiting = run
+                    .in_transit_to(vocabulary.find(&receiver.value())?)
+                    .into_iter()
+                    .take(MESSAGES_MAX);
+                waiting.for_each(|message| {
+                    self.offer_from(from, message_reference(&run, message), "In transit")
+                });
             }
             _ => {}
         }

@@ -17,17 +17,22 @@ const HEAD_BYTES: usize = 8_000;
 
 /// The text of the `lab` line.
 pub fn lab_id(text: &str) -> Option<&str> {
-    with_keyword(&lines(text), "lab").next().map(|line| line.rest.text)
+    with_keyword(&lines(text), "lab")
+        .next()
+        .map(|line| line.rest.text)
 }
 
 /// The text of the `title` line.
 pub fn title(text: &str) -> Option<&str> {
-    with_keyword(&lines(text), "title").next().map(|line| line.rest.text)
+    with_keyword(&lines(text), "title")
+        .next()
+        .map(|line| line.rest.text)
 }
 
 /// Whether a text is meant as a script or in one of the other notations, even if it has mistakes.
 ///
-/// Logs also have lines such as `P1: send m1`, so without a header every line must have the form of a script's.
+/// Logs also have lines such as `P1: send m1`, so without a header every line must have the form of
+/// a script's.
 pub fn is_script(labs: Labs, text: &str) -> bool {
     let mut lines = lines(truncate_to_bytes(text, HEAD_BYTES));
     if text.len() > HEAD_BYTES && lines.len() > 1 {
@@ -35,13 +40,23 @@ pub fn is_script(labs: Labs, text: &str) -> bool {
         lines.pop();
     }
     // Mermaid and PlantUML have their own comments.
-    lines.retain(|line| line.kind != LineKind::Comment && !line.whole.text.starts_with(['%', '\'']));
-    let Some(first) = lines.first().map(|line| line.whole.text) else { return false };
+    lines
+        .retain(|line| line.kind != LineKind::Comment && !line.whole.text.starts_with(['%', '\'']));
+    let Some(first) = lines.first().map(|line| line.whole.text) else {
+        return false;
+    };
     if first == "---" {
-        let after_front_matter = lines[1..].iter().skip_while(|line| line.whole.text != first).nth(1);
+        let after_front_matter = lines[1..]
+            .iter()
+            .skip_while(|line| line.whole.text != first)
+            .nth(1);
         return after_front_matter.is_some_and(|line| is_diagram_start(line.whole.text));
     }
-    let body: Vec<Line<'_>> = lines.iter().copied().filter(|line| line.kind == LineKind::Body).collect();
+    let body: Vec<Line<'_>> = lines
+        .iter()
+        .copied()
+        .filter(|line| line.kind == LineKind::Body)
+        .collect();
     !first.starts_with(['<', '{'])
         && (is_diagram_start(first)
             || has_header(labs, &lines)
@@ -53,11 +68,15 @@ pub fn is_script(labs: Labs, text: &str) -> bool {
 fn has_header(labs: Labs, lines: &[Line<'_>]) -> bool {
     let mut leading = lines.iter().take_while(|line| line.kind != LineKind::Body);
     let names_lab = |line: &Line<'_>| {
-        line.kind == LineKind::Header("lab") && lab_ids(labs).contains(&line.rest.text.to_lowercase())
+        line.kind == LineKind::Header("lab")
+            && lab_ids(labs).contains(&line.rest.text.to_lowercase())
     };
     // Further down, `lab: mesi` is more likely to be YAML.
-    leading.any(|line| names_lab(line) || ["lab", "title", "names"].contains(&line.whole.split_first().0))
-        || lines.iter().any(|line| line.whole.text.starts_with("lab ") && names_lab(line))
+    leading.any(|line| {
+        names_lab(line) || ["lab", "title", "names"].contains(&line.whole.split_first().0)
+    }) || lines
+        .iter()
+        .any(|line| line.whole.text.starts_with("lab ") && names_lab(line))
 }
 
 /// Clocks and JSON are what logs are made of.
@@ -66,35 +85,60 @@ fn has_data(line: &Line<'_>) -> bool {
 }
 
 fn words<'a>(body: &[Line<'a>]) -> impl Iterator<Item = &'a str> {
-    body.iter().flat_map(|line| line.whole.text.split([' ', '\t', ',', ':']))
+    body.iter()
+        .flat_map(|line| line.whole.text.split([' ', '\t', ',', ':']))
 }
 
 fn are_arrows(body: &[Line<'_>]) -> bool {
     let is_arrow = |line: &Line<'_>| is_plain_arrow(line.whole.text) && !has_data(line);
-    let is_declaration =
-        |line: &Line<'_>| find_keyword(line.whole.split_first().0, ["participant", "actor", "note"]).is_some();
-    body.iter().any(is_arrow) && body.iter().all(|line| is_arrow(line) || is_declaration(line))
+    let is_declaration = |line: &Line<'_>| {
+        find_keyword(line.whole.split_first().0, ["participant", "actor", "note"]).is_some()
+    };
+    body.iter().any(is_arrow)
+        && body
+            .iter()
+            .all(|line| is_arrow(line) || is_declaration(line))
 }
 
 fn are_compact_rows(body: &[Line<'_>]) -> bool {
     let events = |line: &Line<'_>| {
-        let words: Vec<&str> = line.whole.split_label()?.1.text.split_whitespace().collect();
-        let is_compact = !has_data(line) && words.iter().all(|word| word.chars().count() <= "NULL".len());
+        let words: Vec<&str> = line
+            .whole
+            .split_label()?
+            .1
+            .text
+            .split_whitespace()
+            .collect();
+        let is_compact = !has_data(line)
+            && words
+                .iter()
+                .all(|word| word.chars().count() <= "NULL".len());
         is_compact.then(|| words.into_iter().filter_map(split_event).count())
     };
-    body.iter().map(events).sum::<Option<usize>>().is_some_and(|count| count > 0)
+    body.iter()
+        .map(events)
+        .sum::<Option<usize>>()
+        .is_some_and(|count| count > 0)
 }
 
 #[split_point("script")]
 fn are_rows_or_commands(labs: Labs, body: &[Line<'_>]) -> bool {
-    let Ok(Script { rows, vocabulary, .. }) = Script::without_statements(labs, body, None) else { return false };
+    let Ok(Script {
+        rows, vocabulary, ..
+    }) = Script::without_statements(labs, body, None)
+    else {
+        return false;
+    };
     let has_row_verb = words(body).any(|word| find_keyword(word, ROW_VERBS).is_some());
-    let is_command = |statement: &Statement| statement.command.verb != Verb::Json && statement.is_valid(&vocabulary);
+    let is_command = |statement: &Statement| {
+        statement.command.verb != Verb::Json && statement.is_valid(&vocabulary)
+    };
     let is_script_line = |line: &Line<'_>| {
         if rows.has_line(line) {
             return has_row_verb && !has_data(line);
         }
-        read_statements(line.whole, &vocabulary).is_ok_and(|statements| statements.iter().all(is_command))
+        read_statements(line.whole, &vocabulary)
+            .is_ok_and(|statements| statements.iter().all(is_command))
     };
     !body.is_empty() && body.iter().all(is_script_line)
 }

@@ -12,18 +12,36 @@ use lightcone_spec::{Delay, Fields, LinkSettings, Param, ParamType, Setup, Value
 use std::collections::{BTreeMap, BTreeSet};
 
 const ROLES_SETTING: &str = "processes";
-pub(crate) const NETWORK_KEYS: [&str; 4] = ["network.delay", "network.loss", "network.duplicate", "network.fifo"];
+pub(crate) const NETWORK_KEYS: [&str; 4] = [
+    "network.delay",
+    "network.loss",
+    "network.duplicate",
+    "network.fifo",
+];
 
 /// The run of a script that only names its lab.
 pub(crate) fn textbook_scenario(lab: &'static dyn Lab) -> Scenario {
     let profile = lab.script_profile();
-    let network =
-        LinkSettings { delay: Delay::Constant(profile.delay_us), fifo: profile.needs_fifo, ..LinkSettings::default() };
-    let mut scenario = Scenario { network, ..Scenario::empty(lab) };
+    let network = LinkSettings {
+        delay: Delay::Constant(profile.delay_us),
+        fifo: profile.needs_fifo,
+        ..LinkSettings::default()
+    };
+    let mut scenario = Scenario {
+        network,
+        ..Scenario::empty(lab)
+    };
     for param in lab.spec().setup {
-        if let Some((_, json)) = profile.textbook_settings.iter().find(|(name, _)| *name == param.name) {
+        if let Some((_, json)) = profile
+            .textbook_settings
+            .iter()
+            .find(|(name, _)| *name == param.name)
+        {
             let value = JsonValue::parse(json).and_then(|doc| param.takes.read(&doc, &[], &[]));
-            scenario.setup.fields.set(param.name, value.expect("a lab's textbook settings are valid"));
+            scenario.setup.fields.set(
+                param.name,
+                value.expect("a lab's textbook settings are valid"),
+            );
         }
     }
     scenario
@@ -41,11 +59,17 @@ pub(crate) fn words_after(lines: &[Line<'_>], keyword: &'static str) -> Result<V
     let mut words = Vec::new();
     for line in with_keyword(lines, keyword) {
         if line.rest.text.is_empty() {
-            return line
-                .rest
-                .error(format!("expected more after {keyword}, as in: {}", crate::vocabulary::usage(keyword)));
+            return line.rest.error(format!(
+                "expected more after {keyword}, as in: {}",
+                crate::vocabulary::usage(keyword)
+            ));
         }
-        words.extend(line.rest.words(Commas::Separate)?.into_iter().filter(|word| !word.is_comma()));
+        words.extend(
+            line.rest
+                .words(Commas::Separate)?
+                .into_iter()
+                .filter(|word| !word.is_comma()),
+        );
     }
     Ok(words)
 }
@@ -53,16 +77,20 @@ pub(crate) fn words_after(lines: &[Line<'_>], keyword: &'static str) -> Result<V
 fn single_line<'a>(lines: &[Line<'a>], keyword: &'static str) -> Result<Option<Fragment<'a>>> {
     let mut found = with_keyword(lines, keyword);
     match (found.next(), found.next()) {
-        (Some(first), Some(second)) => {
-            second.whole.error(format!("line {} gives the {keyword} already; keep one of the two", first.whole.line))
-        }
+        (Some(first), Some(second)) => second.whole.error(format!(
+            "line {} gives the {keyword} already; keep one of the two",
+            first.whole.line
+        )),
         (first, _) => Ok(first.map(|line| line.rest)),
     }
 }
 
 pub(crate) fn read_sentence(text: Fragment<'_>) -> Result<String> {
     if text.text.is_empty() || text.text.chars().count() > Step::TEXT_CHARS_MAX {
-        return text.error(format!("expected a sentence of at most {} characters", Step::TEXT_CHARS_MAX));
+        return text.error(format!(
+            "expected a sentence of at most {} characters",
+            Step::TEXT_CHARS_MAX
+        ));
     }
     Ok(text.text.into())
 }
@@ -70,16 +98,28 @@ pub(crate) fn read_sentence(text: Fragment<'_>) -> Result<String> {
 /// The ids that `lab` takes.
 pub(crate) fn lab_ids(labs: Labs) -> Vec<String> {
     let ids = |lab: &'static dyn Lab| match lab.language() {
-        Some(language) => language.examples.iter().map(|example| format!("{}/{}", lab.spec().id, example.id)).collect(),
+        Some(language) => language
+            .examples
+            .iter()
+            .map(|example| format!("{}/{}", lab.spec().id, example.id))
+            .collect(),
         None => vec![lab.spec().id.to_string()],
     };
     labs.all().flat_map(ids).collect()
 }
 
-fn read_lab(labs: Labs, lines: &[Line<'_>], previous: Option<&Scenario>) -> Result<&'static dyn Lab> {
-    let Some(text) = single_line(lines, "lab")? else { return Ok(labs.native[0]) };
+fn read_lab(
+    labs: Labs,
+    lines: &[Line<'_>],
+    previous: Option<&Scenario>,
+) -> Result<&'static dyn Lab> {
+    let Some(text) = single_line(lines, "lab")? else {
+        return Ok(labs.native[0]);
+    };
     let id = text.text.to_lowercase();
-    let attached = previous.map(|previous| previous.lab).filter(|lab| lab.spec().id == id);
+    let attached = previous
+        .map(|previous| previous.lab)
+        .filter(|lab| lab.spec().id == id);
     if let Some(lab) = attached.or_else(|| labs.find(&id)) {
         return Ok(lab);
     }
@@ -87,33 +127,45 @@ fn read_lab(labs: Labs, lines: &[Line<'_>], previous: Option<&Scenario>) -> Resu
     if all.contains(&id) {
         return text.error("this lab needs the Python interpreter, which is not available");
     }
-    let is_offered = |known: &&String| known.contains('/') == id.contains('/') || known.ends_with(&format!("/{id}"));
+    let is_offered = |known: &&String| {
+        known.contains('/') == id.contains('/') || known.ends_with(&format!("/{id}"))
+    };
     let offered: Vec<&str> = all.iter().filter(is_offered).map(String::as_str).collect();
-    text.error(format!("there is no lab {} (available: {})", cite(text.text), offered.join(", ")))
+    text.error(format!(
+        "there is no lab {} (available: {})",
+        cite(text.text),
+        offered.join(", ")
+    ))
 }
 
 /// `5..20` as the JSON list of its ends.
 fn range_json(word: &Word) -> Option<String> {
-    word.text.split_once("..").map(|(min, max)| format!("[{min},{max}]"))
+    word.text
+        .split_once("..")
+        .map(|(min, max)| format!("[{min},{max}]"))
 }
 
 pub(crate) fn read_delay(word: &Word) -> Result<Delay> {
-    let json = range_json(word)
-        .map_or_else(|| word.text.trim_end_matches("ms").into(), |range| format!("{{\"uniform\":{range}}}"));
+    let json = range_json(word).map_or_else(
+        || word.text.trim_end_matches("ms").into(),
+        |range| format!("{{\"uniform\":{range}}}"),
+    );
     word.with_text(json).read(Delay::read)
 }
 
 fn read_setting(param: &Param, word: &Word) -> Result<Value> {
     let json = match param.takes {
         ParamType::Text { .. } => quote(&word.value()),
-        ParamType::Choice(choices) => {
-            quote(crate::words::find_keyword(&word.value(), choices.iter().copied()).unwrap_or(&word.value()))
-        }
+        ParamType::Choice(choices) => quote(
+            crate::words::find_keyword(&word.value(), choices.iter().copied())
+                .unwrap_or(&word.value()),
+        ),
         ParamType::Bool => word.text.to_lowercase(),
         ParamType::MillisRange { .. } if let Some(range) = range_json(word) => range,
         _ => word.text.clone(),
     };
-    word.with_text(json).read(|doc| param.takes.read(doc, &[], &[]))
+    word.with_text(json)
+        .read(|doc| param.takes.read(doc, &[], &[]))
 }
 
 /// What the names of one role have in common, such as `s` for S1 and `client_` for client_A.
@@ -126,24 +178,45 @@ fn name_stem(name: &str) -> String {
     stem
 }
 
-/// A setting such as `{"Alice": [2, 0]}` with ids in place of the user's names. `None` if it has none of them.
+/// A setting such as `{"Alice": [2, 0]}` with ids in place of the user's names. `None` if it has
+/// none of them.
 fn with_ids_as_keys(value: &Value, names: &BTreeMap<String, String>) -> Option<Value> {
-    map_keys(value, |key| names.iter().find(|(_, name)| *name == key).map(|(id, _)| id.clone()))
+    map_keys(value, |key| {
+        names
+            .iter()
+            .find(|(_, name)| *name == key)
+            .map(|(id, _)| id.clone())
+    })
 }
 
 /// `None` unless the value is an object and `replacement` changes one of its keys.
-pub(crate) fn map_keys(value: &Value, replacement: impl Fn(&str) -> Option<String>) -> Option<Value> {
-    let Value::Json(payload) = value else { return None };
-    let (mut object, mut mapped) = (JsonValue::parse(payload.json()).ok()?.object().ok()?, JsonObject::new());
+pub(crate) fn map_keys(
+    value: &Value,
+    replacement: impl Fn(&str) -> Option<String>,
+) -> Option<Value> {
+    let Value::Json(payload) = value else {
+        return None;
+    };
+    let (mut object, mut mapped) = (
+        JsonValue::parse(payload.json()).ok()?.object().ok()?,
+        JsonObject::new(),
+    );
     object.keys().iter().find_map(|key| replacement(key))?;
     for key in object.keys() {
-        mapped.raw(replacement(&key).as_ref().unwrap_or(&key), object.take(&key)?.payload().ok()?.json());
+        mapped.raw(
+            replacement(&key).as_ref().unwrap_or(&key),
+            object.take(&key)?.payload().ok()?.json(),
+        );
     }
     Payload::from_json(&mapped.end()).ok().map(Value::Json)
 }
 
 impl Header {
-    pub(crate) fn read(labs: Labs, lines: &[Line<'_>], previous: Option<&Scenario>) -> Result<Header> {
+    pub(crate) fn read(
+        labs: Labs,
+        lines: &[Line<'_>],
+        previous: Option<&Scenario>,
+    ) -> Result<Header> {
         let mut scenario = textbook_scenario(read_lab(labs, lines, previous)?);
         if let Some(title) = single_line(lines, "title")? {
             if title.text.len() > TITLE_BYTES_MAX {
@@ -151,11 +224,21 @@ impl Header {
             }
             scenario.title = title.text.into();
         }
-        scenario.set_subtitle(single_line(lines, "subtitle")?.map(read_sentence).transpose()?);
+        scenario.set_subtitle(
+            single_line(lines, "subtitle")?
+                .map(read_sentence)
+                .transpose()?,
+        );
         if let Some(seed) = single_line(lines, "seed")? {
             scenario.seed = seed.to_word().read(|doc| doc.int(0, u64::MAX))?;
         }
-        let switches: Vec<&str> = scenario.lab.spec().switches.iter().map(|switch| switch.name).collect();
+        let switches: Vec<&str> = scenario
+            .lab
+            .spec()
+            .switches
+            .iter()
+            .map(|switch| switch.name)
+            .collect();
         for word in words_after(lines, "break")? {
             match switches.iter().find(|name| word.is(name)) {
                 Some(name) if scenario.setup.broken.contains(name) => {}
@@ -169,48 +252,93 @@ impl Header {
                 }
             }
         }
-        let mut header = Header { scenario, settings: Vec::new(), names: words_after(lines, "names")? };
-        words_after(lines, "set")?.into_iter().try_for_each(|word| header.set(word))?;
+        let mut header = Header {
+            scenario,
+            settings: Vec::new(),
+            names: words_after(lines, "names")?,
+        };
+        words_after(lines, "set")?
+            .into_iter()
+            .try_for_each(|word| header.set(word))?;
         Ok(header)
     }
 
     fn setting(&self, name: &str) -> Option<&Word> {
-        self.settings.iter().find(|word| word.key.as_deref() == Some(name))
+        self.settings
+            .iter()
+            .find(|word| word.key.as_deref() == Some(name))
     }
 
     fn set(&mut self, word: Word) -> Result<()> {
         let params = self.scenario.lab.spec().setup;
-        let keys: Vec<&str> = params.iter().map(|param| param.name).chain(NETWORK_KEYS).collect();
+        let keys: Vec<&str> = params
+            .iter()
+            .map(|param| param.name)
+            .chain(NETWORK_KEYS)
+            .collect();
         let Some(key) = word.key.as_deref() else {
-            return word.error(format!("expected KEY=VALUE without spaces, where KEY is one of {}", keys.join(", ")));
+            return word.error(format!(
+                "expected KEY=VALUE without spaces, where KEY is one of {}",
+                keys.join(", ")
+            ));
         };
-        let key = if key == "network.delay_ms" { NETWORK_KEYS[0] } else { key };
+        let key = if key == "network.delay_ms" {
+            NETWORK_KEYS[0]
+        } else {
+            key
+        };
         let Some(key) = crate::words::find_keyword(key, keys.iter().copied()) else {
-            return word.error(format!("there is no setting {} (available: {})", cite(key), keys.join(", ")));
+            return word.error(format!(
+                "there is no setting {} (available: {})",
+                cite(key),
+                keys.join(", ")
+            ));
         };
         if let Some(earlier) = self.setting(key) {
-            return word
-                .error(format!("line {} sets {key} already, and a setting holds for the whole run", earlier.line));
+            return word.error(format!(
+                "line {} sets {key} already, and a setting holds for the whole run",
+                earlier.line
+            ));
         }
         let network = &mut self.scenario.network;
         match params.iter().find(|param| param.name == key) {
-            Some(param) => self.scenario.setup.fields.set(param.name, read_setting(param, &word)?),
+            Some(param) => self
+                .scenario
+                .setup
+                .fields
+                .set(param.name, read_setting(param, &word)?),
             None if key == "network.delay" => network.delay = read_delay(&word)?,
-            None if key == "network.loss" => network.loss_ppm = word.read(|doc| doc.probability())?,
-            None if key == "network.duplicate" => network.duplicate_ppm = word.read(|doc| doc.probability())?,
+            None if key == "network.loss" => {
+                network.loss_ppm = word.read(|doc| doc.probability())?
+            }
+            None if key == "network.duplicate" => {
+                network.duplicate_ppm = word.read(|doc| doc.probability())?
+            }
             None => network.fifo = word.read(|doc| doc.bool())?,
         }
-        self.settings.push(Word { key: Some(key.into()), ..word });
+        self.settings.push(Word {
+            key: Some(key.into()),
+            ..word
+        });
         Ok(())
     }
 
-    /// The settings that count processes and have no `set` line, each with its value and its maximum.
+    /// The settings that count processes and have no `set` line, each with its value and its
+    /// maximum.
     fn open_sizes(&self) -> Vec<(&'static str, u64, u64)> {
-        let (params, sizes) = (self.scenario.lab.spec().setup, self.scenario.lab.script_profile().size_settings);
-        let size = |param: &Param| match (param.takes, self.scenario.setup.fields.value(params, param.name)) {
+        let (params, sizes) = (
+            self.scenario.lab.spec().setup,
+            self.scenario.lab.script_profile().size_settings,
+        );
+        let size = |param: &Param| match (
+            param.takes,
+            self.scenario.setup.fields.value(params, param.name),
+        ) {
             (ParamType::Int { max, .. }, Value::Int(count)) => Some((param.name, count, max)),
             // A program may list its processes instead, so its count is JSON.
-            (_, Value::Json(count)) => Some((param.name, count.json().parse().ok()?, PROCESSES_MAX)),
+            (_, Value::Json(count)) => {
+                Some((param.name, count.json().parse().ok()?, PROCESSES_MAX))
+            }
             _ => None,
         };
         params
@@ -221,33 +349,57 @@ impl Header {
     }
 
     fn size_value(&self, name: &str, count: u64) -> Value {
-        let is_json =
-            self.scenario.lab.spec().setup.iter().any(|param| param.name == name && param.takes == ParamType::Json);
-        Payload::from_json(&count.to_string()).ok().filter(|_| is_json).map_or(Value::Int(count), Value::Json)
+        let is_json = self
+            .scenario
+            .lab
+            .spec()
+            .setup
+            .iter()
+            .any(|param| param.name == name && param.takes == ParamType::Json);
+        Payload::from_json(&count.to_string())
+            .ok()
+            .filter(|_| is_json)
+            .map_or(Value::Int(count), Value::Json)
     }
 
-    /// The ids with one size changed. Other settings are left out, since they may only fit the final size.
+    /// The ids with one size changed. Other settings are left out, since they may only fit the
+    /// final size.
     fn ids_with(&self, size: Option<(&'static str, u64)>) -> Vec<String> {
         let (lab, mut setup) = (self.scenario.lab, Setup::default());
         for name in lab.script_profile().size_settings {
-            let changed = size.filter(|(changed, _)| changed == name).map(|(_, count)| self.size_value(name, count));
-            if let Some(value) = changed.or_else(|| self.scenario.setup.fields.explicit_value(name).cloned()) {
+            let changed = size
+                .filter(|(changed, _)| changed == name)
+                .map(|(_, count)| self.size_value(name, count));
+            if let Some(value) =
+                changed.or_else(|| self.scenario.setup.fields.explicit_value(name).cloned())
+            {
                 setup.fields.set(name, value);
             }
         }
-        let machine = lab.machine(&setup).or_else(|_| lab.machine(&self.scenario.setup));
-        machine.map(|machine| machine.names().to_vec()).unwrap_or_default()
+        let machine = lab
+            .machine(&setup)
+            .or_else(|_| lab.machine(&self.scenario.setup));
+        machine
+            .map(|machine| machine.names().to_vec())
+            .unwrap_or_default()
     }
 
     /// The ids that the first size allows at its maximum.
     pub(crate) fn possible_ids(&self) -> Vec<String> {
-        self.ids_with(self.open_sizes().first().map(|(name, _, max)| (*name, *max)))
+        self.ids_with(
+            self.open_sizes()
+                .first()
+                .map(|(name, _, max)| (*name, *max)),
+        )
     }
 
     /// Sets the number of the lab's main processes, unless the script does.
     pub(crate) fn set_size(&mut self, count: usize) {
         if let Some(&(name, _, max)) = self.open_sizes().first() {
-            self.scenario.setup.fields.set(name, self.size_value(name, (count as u64).min(max)));
+            self.scenario
+                .setup
+                .fields
+                .set(name, self.size_value(name, (count as u64).min(max)));
         }
     }
 
@@ -255,19 +407,30 @@ impl Header {
     pub(crate) fn grow_to_include(&mut self, mut wanted: BTreeSet<String>) {
         let ids = self.ids_with(None);
         // A fourth name is for a fourth cache, unless it is "Bus".
-        let is_other_role = |word: &&Word| ids.iter().any(|id| word.is(id) && name_stem(id) != name_stem(&ids[0]));
-        let name_count = self.names.iter().filter(|word| word.key.is_none() && !is_other_role(word)).count();
+        let is_other_role = |word: &&Word| {
+            ids.iter()
+                .any(|id| word.is(id) && name_stem(id) != name_stem(&ids[0]))
+        };
+        let name_count = self
+            .names
+            .iter()
+            .filter(|word| word.key.is_none() && !is_other_role(word))
+            .count();
         if let [(_, count, _)] = self.open_sizes()[..]
             && name_count as u64 > count
         {
             self.set_size(name_count);
         }
-        self.names.iter().for_each(|word| drop(wanted.take(&word.value())));
+        self.names
+            .iter()
+            .for_each(|word| drop(wanted.take(&word.value())));
         wanted.extend(self.names.iter().filter_map(|word| word.key.clone()));
         let has = |ids: &[String], name: &str| ids.iter().any(|id| id.eq_ignore_ascii_case(name));
         let ids = self.ids_with(None);
         // Trying a size loads a program again, which a misspelt word is not worth.
-        wanted.retain(|name| !has(&ids, name) && ids.iter().any(|id| name_stem(id) == name_stem(name)));
+        wanted.retain(|name| {
+            !has(&ids, name) && ids.iter().any(|id| name_stem(id) == name_stem(name))
+        });
         if let Some(roles) = self.grown_roles(&wanted) {
             self.scenario.setup.fields.set(ROLES_SETTING, roles);
         }
@@ -279,21 +442,41 @@ impl Header {
                 let (ids, wanted_count) = (self.ids_with(Some((setting, count))), wanted.len());
                 wanted.retain(|name| !has(&ids, name));
                 if wanted.len() < wanted_count {
-                    self.scenario.setup.fields.set(setting, self.size_value(setting, count));
+                    self.scenario
+                        .setup
+                        .fields
+                        .set(setting, self.size_value(setting, count));
                 }
             }
         }
     }
 
-    /// A program's roles with counts, such as `{"client": 2}`, with room for names such as `client3`.
+    /// A program's roles with counts, such as `{"client": 2}`, with room for names such as
+    /// `client3`.
     fn grown_roles(&self, wanted: &BTreeSet<String>) -> Option<Value> {
-        let param = self.scenario.lab.spec().setup.iter().find(|param| param.name == ROLES_SETTING)?;
-        let default = param.default.filter(|_| !wanted.is_empty() && self.setting(ROLES_SETTING).is_none())?;
-        let (mut roles, mut grown) = (JsonValue::parse(default).ok()?.object().ok()?, JsonObject::new());
+        let param = self
+            .scenario
+            .lab
+            .spec()
+            .setup
+            .iter()
+            .find(|param| param.name == ROLES_SETTING)?;
+        let default = param
+            .default
+            .filter(|_| !wanted.is_empty() && self.setting(ROLES_SETTING).is_none())?;
+        let (mut roles, mut grown) = (
+            JsonValue::parse(default).ok()?.object().ok()?,
+            JsonObject::new(),
+        );
         for role in roles.keys() {
-            let numbers =
-                wanted.iter().filter_map(|name| name.strip_prefix(&role)?.parse().ok()).filter(|n| *n <= PROCESSES_MAX);
-            grown.int(&role, numbers.fold(roles.take(&role)?.int(0, u64::MAX).ok()?, u64::max));
+            let numbers = wanted
+                .iter()
+                .filter_map(|name| name.strip_prefix(&role)?.parse().ok())
+                .filter(|n| *n <= PROCESSES_MAX);
+            grown.int(
+                &role,
+                numbers.fold(roles.take(&role)?.int(0, u64::MAX).ok()?, u64::max),
+            );
         }
         Payload::from_json(&grown.end()).ok().map(Value::Json)
     }
@@ -304,14 +487,21 @@ impl Header {
         let (mut fields, names) = (Fields::default(), self.read_names());
         for param in self.scenario.lab.spec().setup {
             if let Some(value) = self.scenario.setup.fields.explicit_value(param.name) {
-                let with_ids = names.as_ref().ok().and_then(|names| with_ids_as_keys(value, names));
+                let with_ids = names
+                    .as_ref()
+                    .ok()
+                    .and_then(|names| with_ids_as_keys(value, names));
                 fields.set(param.name, with_ids.unwrap_or_else(|| value.clone()));
             }
         }
         self.scenario.setup.fields = fields;
         if let Err(invalid) = self.scenario.lab.machine(&self.scenario.setup) {
             let start = Fragment::of("").to_word();
-            return self.setting(invalid.name).or(self.settings.first()).unwrap_or(&start).error(invalid.to_string());
+            return self
+                .setting(invalid.name)
+                .or(self.settings.first())
+                .unwrap_or(&start)
+                .error(invalid.to_string());
         }
         self.scenario.set_user_names(names?);
         Ok(self.scenario)
@@ -326,7 +516,10 @@ impl Header {
         let mut names = BTreeMap::new();
         let mut in_order = ids.iter();
         for word in &self.names {
-            let id = word.key.as_ref().map_or_else(|| in_order.next(), |key| ids.iter().find(|id| *id == key));
+            let id = word
+                .key
+                .as_ref()
+                .map_or_else(|| in_order.next(), |key| ids.iter().find(|id| *id == key));
             let Some(id) = id else {
                 return word.error(format!(
                     "there is no process for {}; the run has {}",
@@ -338,20 +531,31 @@ impl Header {
                 return word.error(format!("{id} has the name {} already", cite(&earlier)));
             }
         }
-        let count = |name: String| ids.iter().filter(|id| *names.get(*id).unwrap_or(id) == name).count();
+        let count = |name: String| {
+            ids.iter()
+                .filter(|id| *names.get(*id).unwrap_or(id) == name)
+                .count()
+        };
         match self.names.iter().rfind(|word| count(word.value()) > 1) {
-            Some(word) => {
-                word.error(format!("two processes would be called {}; give each its own name", cite(&word.value())))
-            }
+            Some(word) => word.error(format!(
+                "two processes would be called {}; give each its own name",
+                cite(&word.value())
+            )),
             None => Ok(names),
         }
     }
 }
 
 /// Reads `event P1 2 b`. Also returns the word for the process and the one for the name.
-pub(crate) fn read_event_name(line: Line<'_>, vocabulary: &Vocabulary) -> Result<(EventKey, Word, Word)> {
-    let Ok([process, number, name]) = <[Word; 3]>::try_from(line.rest.words(Commas::AreText)?) else {
-        return line.rest.error("expected a process, the number of its event and a name, as in: event P1 2 b");
+pub(crate) fn read_event_name(
+    line: Line<'_>,
+    vocabulary: &Vocabulary,
+) -> Result<(EventKey, Word, Word)> {
+    let Ok([process, number, name]) = <[Word; 3]>::try_from(line.rest.words(Commas::AreText)?)
+    else {
+        return line
+            .rest
+            .error("expected a process, the number of its event and a name, as in: event P1 2 b");
     };
     let number = number.read(|doc| doc.int(1, u32::MAX.into()))? as u32;
     Ok(((vocabulary.process(&process)?, number), process, name))

@@ -1,8 +1,16 @@
-//! Scripts: runs that are described by the order of their events. `docs/scripts.md` defines the language.
+//! Scripts: runs that are described by the order of their events. `docs/scripts.md` defines the
+//! language.
 //!
-//! A text becomes lines (`source`), then settings and statements (`parse`). `schedule` gives each statement its time by
-//! simulating the run so far. The result is an ordinary [`Scenario`], which carries the text.
-#![cfg_attr(not(test), deny(clippy::float_arithmetic, reason = "results must be the same on every platform"))]
+//! A text becomes lines (`source`), then settings and statements (`parse`). `schedule` gives each
+//! statement its time by simulating the run so far. The result is an ordinary [`Scenario`], which
+//! carries the text.
+#![cfg_attr(
+    not(test),
+    deny(
+        clippy::float_arithmetic,
+        reason = "results must be the same on every platform"
+    )
+)]
 
 mod command;
 mod complete;
@@ -50,7 +58,11 @@ pub struct ScriptError {
 
 impl fmt::Display for ScriptError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "line {}, column {}: {}", self.line, self.column, self.message)
+        write!(
+            f,
+            "line {}, column {}: {}",
+            self.line, self.column, self.message
+        )
     }
 }
 
@@ -71,10 +83,12 @@ pub struct CompiledScript {
 }
 
 impl CompiledScript {
-    /// Like [`compile`], for another version of this script. It is faster, the later the first change is.
+    /// Like [`compile`], for another version of this script. It is faster, the later the first
+    /// change is.
     pub fn compile_edit(&self, text: &str) -> Result<CompiledScript> {
         let (labs, previous) = (self.labs, Some(&self.scenario));
-        notation::compile(labs, text, previous).unwrap_or_else(|| compile_reusing(labs, text, previous, Some(self)))
+        notation::compile(labs, text, previous)
+            .unwrap_or_else(|| compile_reusing(labs, text, previous, Some(self)))
     }
 
     /// The script. For a text in another notation, this is the equivalent one.
@@ -85,7 +99,8 @@ impl CompiledScript {
 
 /// Compiles a script, or a text in one of the other notations.
 ///
-/// `previous` is the run that the text was written for. It provides what a script cannot say: a user's program, and steps.
+/// `previous` is the run that the text was written for. It provides what a script cannot say: a
+/// user's program, and steps.
 #[split_point("script")]
 pub fn compile(labs: Labs, text: &str, previous: Option<&Scenario>) -> Result<CompiledScript> {
     notation::compile(labs, text, previous).unwrap_or_else(|| compile_script(labs, text, previous))
@@ -104,7 +119,9 @@ fn compile_reusing(
     let mut compiled = schedule::schedule(&parse::Script::parse(labs, text, previous)?, earlier)?;
     if let Some(previous) = previous.filter(|previous| previous.lab == compiled.scenario.lab) {
         compiled.scenario.set_own_steps(previous.own_steps());
-        compiled.scenario.set_automatic_steps_from_us(previous.automatic_steps_from_us());
+        compiled
+            .scenario
+            .set_automatic_steps_from_us(previous.automatic_steps_from_us());
     }
     compiled.scenario.set_script(Some(text.into()));
     Ok(compiled)

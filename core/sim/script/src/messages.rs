@@ -35,23 +35,33 @@ fn name(run: &Run, node: NodeId) -> String {
     run.display_names()[usize::from(node)].clone()
 }
 
-/// The messages that a word picks, oldest first. A payload comes before a name, and an exact name before a folded one.
+/// The messages that a word picks, oldest first. A payload comes before a name, and an exact name
+/// before a folded one.
 fn matches<'a>(
     run: &'a Run,
     candidates: &'a [MessageInTransit],
     what: &'a str,
 ) -> impl Iterator<Item = &'a MessageInTransit> {
     let fits = move |rank: u8, id: MessageId| match rank {
-        0 => run.message_payloads(id).iter().any(|payload| payload == what),
+        0 => run
+            .message_payloads(id)
+            .iter()
+            .any(|payload| payload == what),
         1 => run.message_name(id) == what,
         _ => run.message_name(id).eq_ignore_ascii_case(what),
     };
     let best = (0..3).find(|rank| candidates.iter().any(|message| fits(*rank, message.id)));
-    candidates.iter().filter(move |message| best.is_some_and(|rank| fits(rank, message.id)))
+    candidates
+        .iter()
+        .filter(move |message| best.is_some_and(|rank| fits(rank, message.id)))
 }
 
 fn list(items: impl ExactSizeIterator<Item = String>) -> String {
-    let more = items.len().checked_sub(LISTED_MAX).filter(|more| *more > 0).map(|more| format!("{more} more"));
+    let more = items
+        .len()
+        .checked_sub(LISTED_MAX)
+        .filter(|more| *more > 0)
+        .map(|more| format!("{more} more"));
     join_with_and(items.take(LISTED_MAX).chain(more))
 }
 
@@ -61,50 +71,100 @@ impl MessageQuery {
         let mut candidates = run.in_transit_to(self.to);
         candidates.retain(|message| self.from.is_none_or(|from| from == message.from));
         candidates.retain(|message| {
-            self.payload.as_ref().is_none_or(|payload| run.message_payloads(message.id).contains(payload))
+            self.payload
+                .as_ref()
+                .is_none_or(|payload| run.message_payloads(message.id).contains(payload))
         });
         let found = match self.what.as_ref().map(Word::whole_value) {
-            Some(what) => matches(run, &candidates, &what).nth(self.ordinal - 1).copied(),
+            Some(what) => matches(run, &candidates, &what)
+                .nth(self.ordinal - 1)
+                .copied(),
             None => candidates.get(self.ordinal - 1).copied(),
         };
         let message = found.ok_or_else(|| self.describe_absence(run))?;
-        describe_obstacle(run, message).filter(|_| self.fate == MessageFate::Receive).map_or(Ok(message), Err)
+        describe_obstacle(run, message)
+            .filter(|_| self.fate == MessageFate::Receive)
+            .map_or(Ok(message), Err)
     }
 
     fn describe_absence(&self, run: &Run) -> String {
-        let (what, waiting) = (self.what.as_ref().map(Word::whole_value), run.in_transit_to(self.to));
-        let alike: Vec<&MessageInTransit> = what.iter().flat_map(|what| matches(run, &waiting, what)).collect();
+        let (what, waiting) = (
+            self.what.as_ref().map(Word::whole_value),
+            run.in_transit_to(self.to),
+        );
+        let alike: Vec<&MessageInTransit> = what
+            .iter()
+            .flat_map(|what| matches(run, &waiting, what))
+            .collect();
         let with_sender = |message: &MessageInTransit| {
-            format!("{} from {}", describe_message(run, message.id), name(run, message.from))
+            format!(
+                "{} from {}",
+                describe_message(run, message.id),
+                name(run, message.from)
+            )
         };
-        let others: Vec<MessageInTransit> =
-            (0..run.names().len() as NodeId).flat_map(|to| run.in_transit_to(to)).collect();
+        let others: Vec<MessageInTransit> = (0..run.names().len() as NodeId)
+            .flat_map(|to| run.in_transit_to(to))
+            .collect();
         let instead = if !alike.is_empty() && self.payload.is_none() {
-            format!("there is {}", list(alike.iter().map(|message| format!("one from {}", name(run, message.from)))))
+            format!(
+                "there is {}",
+                list(
+                    alike
+                        .iter()
+                        .map(|message| format!("one from {}", name(run, message.from)))
+                )
+            )
         } else if !waiting.is_empty() {
             format!("there is {}", list(waiting.iter().map(with_sender)))
         } else if !others.is_empty() {
             format!(
                 "there is {}",
-                list(others.iter().map(|message| format!("{} to {}", with_sender(message), name(run, message.to))))
+                list(others.iter().map(|message| format!(
+                    "{} to {}",
+                    with_sender(message),
+                    name(run, message.to)
+                )))
             )
         } else {
             "nothing is in transit, so a request or a timeout must come first".into()
         };
         let what = what.map_or("message".into(), |what| shorten(&what, PAYLOAD_CHARS_MAX));
-        let from = self.from.map(|from| format!(" from {}", name(run, from))).unwrap_or_default();
-        let ordinal = if self.ordinal > 1 { format!(" #{}", self.ordinal) } else { String::new() };
-        let payload = self.payload.as_ref().map(|payload| format!(" ({payload})")).unwrap_or_default();
-        format!("no {what}{payload}{from}{ordinal} is on its way to {}; {instead}", name(run, self.to))
+        let from = self
+            .from
+            .map(|from| format!(" from {}", name(run, from)))
+            .unwrap_or_default();
+        let ordinal = if self.ordinal > 1 {
+            format!(" #{}", self.ordinal)
+        } else {
+            String::new()
+        };
+        let payload = self
+            .payload
+            .as_ref()
+            .map(|payload| format!(" ({payload})"))
+            .unwrap_or_default();
+        format!(
+            "no {what}{payload}{from}{ordinal} is on its way to {}; {instead}",
+            name(run, self.to)
+        )
     }
 }
 
 /// A reference that stays right when messages on other links come and go.
 pub(crate) fn selector(run: &Run, message: MessageInTransit) -> MessageSelector {
-    if run.in_transit_to(message.to).iter().any(|other| other.id == message.id && other.copy != message.copy) {
+    if run
+        .in_transit_to(message.to)
+        .iter()
+        .any(|other| other.id == message.id && other.copy != message.copy)
+    {
         return MessageSelector::Copy(message.id, message.copy);
     }
-    MessageSelector::OnLink { from: message.from, to: message.to, n: run.trace().message(message.id).n }
+    MessageSelector::OnLink {
+        from: message.from,
+        to: message.to,
+        n: run.trace().message(message.id).n,
+    }
 }
 
 /// Whether the lab's messages are the user's own, so that their payloads say more than their names.
@@ -112,9 +172,14 @@ fn is_known_by_payload(run: &Run) -> bool {
     run.scenario().lab.script_profile().rows.is_some()
 }
 
-/// A message in the words that a script can pick it by, such as `RequestVote`, `m1` or `Write (x=1)`.
+/// A message in the words that a script can pick it by, such as `RequestVote`, `m1` or
+/// `Write (x=1)`.
 pub fn describe_message(run: &Run, id: MessageId) -> String {
-    match run.message_payloads(id).first().map(|payload| shorten(payload, PAYLOAD_CHARS_MAX)) {
+    match run
+        .message_payloads(id)
+        .first()
+        .map(|payload| shorten(payload, PAYLOAD_CHARS_MAX))
+    {
         Some(payload) if is_known_by_payload(run) => payload,
         Some(payload) => format!("{} ({payload})", run.message_name(id)),
         None => run.message_name(id).into(),
@@ -126,13 +191,23 @@ pub fn describe_obstacle(run: &Run, message: MessageInTransit) -> Option<String>
     let obstacle = run.obstacle_for(message)?;
     let (from, to) = (name(run, message.from), name(run, message.to));
     Some(match obstacle {
-        Obstacle::Receiver(Status::Crashed) => format!("{to} is down; restart it first, or lose the message"),
+        Obstacle::Receiver(Status::Crashed) => {
+            format!("{to} is down; restart it first, or lose the message")
+        }
         Obstacle::Receiver(_) => format!("{to} is paused; resume it first"),
         Obstacle::Earlier(first) => {
-            let is_lost = run.in_transit_to(message.to).iter().all(|other| other.id != first);
-            let resent = if is_lost { ", which was lost and is only sent again after continue" } else { "" };
+            let is_lost = run
+                .in_transit_to(message.to)
+                .iter()
+                .all(|other| other.id != first);
+            let resent = if is_lost {
+                ", which was lost and is only sent again after continue"
+            } else {
+                ""
+            };
             format!(
-                "the link from {from} to {to} keeps its order (FIFO), so {} must arrive first{resent}",
+                "the link from {from} to {to} keeps its order (FIFO), so {} must arrive \
+                 first{resent}",
                 describe_message(run, first)
             )
         }
@@ -146,20 +221,47 @@ pub(crate) fn message_reference(run: &Run, message: MessageInTransit) -> String 
     on_link.retain(|other| other.from == message.from);
     let mut words = run.message_payloads(message.id);
     words.retain(|payload| payload.chars().count() <= PAYLOAD_CHARS_MAX);
-    words.insert(if is_known_by_payload(run) { words.len() } else { 0 }, run.message_name(message.id).into());
+    words.insert(
+        if is_known_by_payload(run) {
+            words.len()
+        } else {
+            0
+        },
+        run.message_name(message.id).into(),
+    );
     let with_position = |what: &String| {
         let position = matches(run, &on_link, what).position(|other| *other == message)?;
         Some((position, format!("{} ", literal(what))))
     };
-    let best = words.iter().filter_map(with_position).min_by_key(|(position, _)| *position);
-    let (position, what) = best.unwrap_or_else(|| (on_link.partition_point(|other| *other < message), String::new()));
-    let ordinal = if position > 0 { format!(" #{}", position + 1) } else { String::new() };
+    let best = words
+        .iter()
+        .filter_map(with_position)
+        .min_by_key(|(position, _)| *position);
+    let (position, what) = best.unwrap_or_else(|| {
+        (
+            on_link.partition_point(|other| *other < message),
+            String::new(),
+        )
+    });
+    let ordinal = if position > 0 {
+        format!(" #{}", position + 1)
+    } else {
+        String::new()
+    };
     format!("{what}from {}{ordinal}", literal(&name(run, message.from)))
 }
 
 /// The line that delivers or loses a held message.
 pub fn message_command(run: &Run, message: MessageInTransit, fate: MessageFate) -> String {
-    let verbs = if fate == MessageFate::Lose { ["lose", "loses"] } else { ["receive", "recv"] };
+    let verbs = if fate == MessageFate::Lose {
+        ["lose", "loses"]
+    } else {
+        ["receive", "recv"]
+    };
     let verb = verbs[usize::from(run.scenario().lab.spec().operation(verbs[0]).is_some())];
-    format!("{} {verb} {}", literal(&name(run, message.to)), message_reference(run, message))
+    format!(
+        "{} {verb} {}",
+        literal(&name(run, message.to)),
+        message_reference(run, message)
+    )
 }

@@ -7,7 +7,11 @@ use crate::{CompiledScript, Result};
 use lightcone_scenario::{Labs, Scenario};
 
 /// `None` if the text is in neither notation.
-pub(crate) fn compile(labs: Labs, text: &str, previous: Option<&Scenario>) -> Option<Result<CompiledScript>> {
+pub(crate) fn compile(
+    labs: Labs,
+    text: &str,
+    previous: Option<&Scenario>,
+) -> Option<Result<CompiledScript>> {
     if arrows::is_sequence_diagram(text) {
         Some(arrows::compile(labs, text, previous))
     } else {

@@ -33,7 +33,15 @@ pub(crate) struct Statement {
 impl Statement {
     pub(crate) fn new(words: Vec<Word>, vocabulary: &Vocabulary) -> Statement {
         let (span, command) = (span_of(&words), Command::new(words, vocabulary));
-        Statement { command, time: None, is_simultaneous: false, sentence: None, span, is_in_row: false, number: 0 }
+        Statement {
+            command,
+            time: None,
+            is_simultaneous: false,
+            sentence: None,
+            span,
+            is_in_row: false,
+            number: 0,
+        }
     }
 
     pub(crate) fn first_word(&self) -> &Word {
@@ -41,11 +49,16 @@ impl Statement {
     }
 
     pub(crate) fn has_role(&self, vocabulary: &Vocabulary) -> bool {
-        self.command.process_words(vocabulary).flat_map(list_members).any(|word| vocabulary.role(&word).is_some())
+        self.command
+            .process_words(vocabulary)
+            .flat_map(list_members)
+            .any(|word| vocabulary.role(&word).is_some())
     }
 
     pub(crate) fn is_valid(&self, vocabulary: &Vocabulary) -> bool {
-        self.command.read(vocabulary, &|word| vocabulary.process(word), 0).is_ok()
+        self.command
+            .read(vocabulary, &|word| vocabulary.process(word), 0)
+            .is_ok()
     }
 }
 
@@ -76,31 +89,48 @@ impl Script {
             match line.kind {
                 LineKind::Body if script.rows.has_line(line) => {
                     if script.rows.starts_at(line) {
-                        let (start, lowered) = (script.statements.len(), script.rows.lower(&script.vocabulary)?);
-                        row_ends =
-                            (start..).zip(&lowered).map(|(i, statement)| (statement.first_word().line, i)).collect();
+                        let (start, lowered) = (
+                            script.statements.len(),
+                            script.rows.lower(&script.vocabulary)?,
+                        );
+                        row_ends = (start..)
+                            .zip(&lowered)
+                            .map(|(i, statement)| (statement.first_word().line, i))
+                            .collect();
                         script.statements.extend(lowered);
-                    } else if script.statements.last().is_some_and(|last| !last.is_in_row) && !row_ends.is_empty() {
-                        return line.whole.error("rows must stand together; move the commands above or below them");
+                    } else if script.statements.last().is_some_and(|last| !last.is_in_row)
+                        && !row_ends.is_empty()
+                    {
+                        return line.whole.error(
+                            "rows must stand together; move the commands above or below them",
+                        );
                     }
                     latest = row_ends.get(&line.whole.line).copied();
                 }
                 LineKind::Body => {
                     let statements = read_statements(line.whole, &script.vocabulary)?;
                     if line.whole.split_label().is_some()
-                        && statements
-                            .iter()
-                            .any(|statement| find_keyword(&statement.first_word().text, ROW_VERBS).is_some())
+                        && statements.iter().any(|statement| {
+                            find_keyword(&statement.first_word().text, ROW_VERBS).is_some()
+                        })
                     {
-                        return line.whole.error("this lab has no rows; start each command with its process, in the order in which they happen");
+                        return line.whole.error(
+                            "this lab has no rows; start each command with its process, in the \
+                             order in which they happen",
+                        );
                     }
                     script.statements.extend(statements);
                     latest = script.statements.len().checked_sub(1);
                 }
                 LineKind::Sentence => {
-                    let slot = latest.map_or(&mut script.opening_sentence, |i| &mut script.statements[i].sentence);
+                    let slot = latest.map_or(&mut script.opening_sentence, |i| {
+                        &mut script.statements[i].sentence
+                    });
                     let joined = format!("{} {}", slot.take().unwrap_or_default(), line.rest.text);
-                    *slot = Some(read_sentence(Fragment { text: joined.trim(), ..line.rest })?);
+                    *slot = Some(read_sentence(Fragment {
+                        text: joined.trim(),
+                        ..line.rest
+                    })?);
                 }
                 LineKind::Comment | LineKind::Header(_) => {}
             }
@@ -109,14 +139,23 @@ impl Script {
         if let Some(excess) = script.statements.get(ACTIONS_MAX + 1) {
             return excess.first_word().error(too_many_actions());
         }
-        (1..).zip(&mut script.statements).for_each(|(number, statement)| statement.number = number);
+        (1..)
+            .zip(&mut script.statements)
+            .for_each(|(number, statement)| statement.number = number);
         Ok(script)
     }
 
     /// Finds the settings and the processes. Mistakes in commands do not matter yet.
-    pub(crate) fn without_statements(labs: Labs, lines: &[Line<'_>], previous: Option<&Scenario>) -> Result<Script> {
+    pub(crate) fn without_statements(
+        labs: Labs,
+        lines: &[Line<'_>],
+        previous: Option<&Scenario>,
+    ) -> Result<Script> {
         if let Some(excess) = lines.get(LINES_MAX) {
-            return excess.whole.error(format!("a script can have at most {} lines", with_thousands(LINES_MAX as u64)));
+            return excess.whole.error(format!(
+                "a script can have at most {} lines",
+                with_thousands(LINES_MAX as u64)
+            ));
         }
         let mut header = Header::read(labs, lines, previous)?;
         let rows = Rows::find(lines, &header)?;
@@ -124,10 +163,17 @@ impl Script {
         // Where a command has its processes does not depend on how many there are.
         let provisional = Vocabulary::of(&textbook_scenario(header.scenario.lab));
         let mut named = BTreeSet::new();
-        for line in lines.iter().filter(|line| line.kind == LineKind::Body && !rows.has_line(line)) {
+        for line in lines
+            .iter()
+            .filter(|line| line.kind == LineKind::Body && !rows.has_line(line))
+        {
             for statement in read_statements(line.whole, &provisional).unwrap_or_default() {
                 named.extend(
-                    statement.command.process_words(&provisional).flat_map(list_members).map(|word| word.value()),
+                    statement
+                        .command
+                        .process_words(&provisional)
+                        .flat_map(list_members)
+                        .map(|word| word.value()),
                 );
             }
         }
@@ -147,7 +193,10 @@ impl Script {
 }
 
 pub(crate) fn too_many_actions() -> String {
-    format!("a script can have at most {} actions", with_thousands(ACTIONS_MAX as u64))
+    format!(
+        "a script can have at most {} actions",
+        with_thousands(ACTIONS_MAX as u64)
+    )
 }
 
 /// Splits `at 40:` or `after 57:` from the rest of a line.
@@ -156,12 +205,22 @@ pub(crate) fn split_time<'a>(
     vocabulary: &Vocabulary,
 ) -> Result<(Option<ActionTime>, Fragment<'a>)> {
     let (first, rest) = line.split_first();
-    let is_process = vocabulary.find_exactly(first).is_some() && !rest.text.starts_with(|c: char| c.is_ascii_digit());
-    let Some(keyword) = find_keyword(first, ["at", "after"]).filter(|_| !is_process) else { return Ok((None, line)) };
-    let Some((number, _)) = rest.text.split_once(':') else {
-        return rest.error(format!("expected a number, a colon and a command, as in: {}", usage(keyword)));
+    let is_process = vocabulary.find_exactly(first).is_some()
+        && !rest.text.starts_with(|c: char| c.is_ascii_digit());
+    let Some(keyword) = find_keyword(first, ["at", "after"]).filter(|_| !is_process) else {
+        return Ok((None, line));
     };
-    let word = Fragment { text: number.trim_end(), ..rest }.to_word();
+    let Some((number, _)) = rest.text.split_once(':') else {
+        return rest.error(format!(
+            "expected a number, a colon and a command, as in: {}",
+            usage(keyword)
+        ));
+    };
+    let word = Fragment {
+        text: number.trim_end(),
+        ..rest
+    }
+    .to_word();
     let time = match keyword {
         "at" => ActionTime::At(word.time_us()?),
         _ => ActionTime::After(word.read(|doc| doc.int(0, u64::from(u32::MAX - 1)))? as u32),
@@ -170,9 +229,14 @@ pub(crate) fn split_time<'a>(
 }
 
 /// The commands of a line.
-pub(crate) fn read_statements(line: Fragment<'_>, vocabulary: &Vocabulary) -> Result<Vec<Statement>> {
+pub(crate) fn read_statements(
+    line: Fragment<'_>,
+    vocabulary: &Vocabulary,
+) -> Result<Vec<Statement>> {
     let (time, rest) = split_time(line, vocabulary)?;
-    let separated = rest.words(Commas::Separate).and_then(|words| split_commands(&words, time, vocabulary));
+    let separated = rest
+        .words(Commas::Separate)
+        .and_then(|words| split_commands(&words, time, vocabulary));
     if separated.as_ref().is_ok_and(Vec::is_empty) {
         return rest.error("expected a command");
     }
@@ -180,21 +244,39 @@ pub(crate) fn read_statements(line: Fragment<'_>, vocabulary: &Vocabulary) -> Re
         return separated;
     }
     // A single command may have these signs in a payload without quotes.
-    let whole = rest.words(Commas::AreText).map(|words| Statement { time, ..Statement::new(words, vocabulary) });
-    let are_valid = |all: &Vec<Statement>| all.iter().all(|one| one.has_role(vocabulary) || one.is_valid(vocabulary));
+    let whole = rest.words(Commas::AreText).map(|words| Statement {
+        time,
+        ..Statement::new(words, vocabulary)
+    });
+    let are_valid = |all: &Vec<Statement>| {
+        all.iter()
+            .all(|one| one.has_role(vocabulary) || one.is_valid(vocabulary))
+    };
     match whole {
-        Ok(whole) if whole.is_valid(vocabulary) && !separated.as_ref().is_ok_and(are_valid) => Ok(vec![whole]),
+        Ok(whole) if whole.is_valid(vocabulary) && !separated.as_ref().is_ok_and(are_valid) => {
+            Ok(vec![whole])
+        }
         _ => separated,
     }
 }
 
-fn split_commands(words: &[Word], mut time: Option<ActionTime>, vocabulary: &Vocabulary) -> Result<Vec<Statement>> {
+fn split_commands(
+    words: &[Word],
+    mut time: Option<ActionTime>,
+    vocabulary: &Vocabulary,
+) -> Result<Vec<Statement>> {
     let (mut instants, mut statements) = (Vec::<Vec<Word>>::new(), Vec::new());
-    let is_side = |word: &Word| word.value().split('|').all(|name| name.is_empty() || vocabulary.find(name).is_some());
+    let is_side = |word: &Word| {
+        word.value()
+            .split('|')
+            .all(|name| name.is_empty() || vocabulary.find(name).is_some())
+    };
     for part in words.split(Word::is_comma).filter(|part| !part.is_empty()) {
         match instants.last_mut() {
             // `partition S1, S2 | S3`
-            Some(last) if last[0].is("partition") && part.iter().all(is_side) => last.extend_from_slice(part),
+            Some(last) if last[0].is("partition") && part.iter().all(is_side) => {
+                last.extend_from_slice(part)
+            }
             _ => instants.push(part.to_vec()),
         }
     }
@@ -203,7 +285,11 @@ fn split_commands(words: &[Word], mut time: Option<ActionTime>, vocabulary: &Voc
             if command.is_empty() {
                 return instant[0].error("& needs a command on each side");
             }
-            statements.push(Statement { time, is_simultaneous: i > 0, ..Statement::new(command.to_vec(), vocabulary) });
+            statements.push(Statement {
+                time,
+                is_simultaneous: i > 0,
+                ..Statement::new(command.to_vec(), vocabulary)
+            });
         }
         time = None;
     }

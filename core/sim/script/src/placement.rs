@@ -45,31 +45,47 @@ impl Placement {
     pub fn record(&self, run: &Run) -> Option<RecordId> {
         let at_us = self.at_us(run)?;
         let instant = run.trace().first_at(at_us)..run.trace().count_until(at_us);
-        instant.filter(|id| self.wrote(run, *id)).nth(self.repetition)
+        instant
+            .filter(|id| self.wrote(run, *id))
+            .nth(self.repetition)
     }
 
     /// Like [`Placement::record`], but a request is represented by its send or local event.
     pub fn event(&self, run: &Run) -> Option<RecordId> {
         let (trace, first) = (run.trace(), self.record(run)?);
         let effects = (first + 1..trace.len()).take_while(|id| trace.record(*id).cause == first);
-        Some(std::iter::once(first).chain(effects).find(|id| trace.record(*id).kind.ticks()).unwrap_or(first))
+        Some(
+            std::iter::once(first)
+                .chain(effects)
+                .find(|id| trace.record(*id).kind.ticks())
+                .unwrap_or(first),
+        )
     }
 
     pub(crate) fn refusal(&self, run: &Run) -> Option<RecordId> {
-        self.record(run).filter(|id| run.trace().record(*id).kind == RecordKind::Refused)
+        self.record(run)
+            .filter(|id| run.trace().record(*id).kind == RecordKind::Refused)
     }
 
     fn wrote(&self, run: &Run, id: RecordId) -> bool {
         let record = run.trace().record(id);
         match &self.outcome {
-            Outcome::Message(message) => record.kind != RecordKind::Send && record.message == *message,
+            Outcome::Message(message) => {
+                record.kind != RecordKind::Send && record.message == *message
+            }
             Outcome::Action(action) => match (action, record.kind) {
                 (Action::Crash(node), RecordKind::Crash)
                 | (Action::Restart(node), RecordKind::Restart)
                 | (Action::Pause(node), RecordKind::Pause)
                 | (Action::Resume(node), RecordKind::Resume)
                 | (Action::Timeout { node, .. }, RecordKind::Timeout) => record.node == *node,
-                (Action::Message { surgery: MessageChange::Drop, .. }, RecordKind::Drop) => true,
+                (
+                    Action::Message {
+                        surgery: MessageChange::Drop,
+                        ..
+                    },
+                    RecordKind::Drop,
+                ) => true,
                 _ => run.action_of(id) == Some(action),
             },
             Outcome::Nothing => false,

@@ -11,7 +11,15 @@ use lightcone_scenario::{ParseContext, console};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-pub(crate) const ROW_VERBS: [&str; 7] = ["send", "multicast", "broadcast", "recv", "receive", "lose", "local"];
+pub(crate) const ROW_VERBS: [&str; 7] = [
+    "send",
+    "multicast",
+    "broadcast",
+    "recv",
+    "receive",
+    "lose",
+    "local",
+];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum EventKind {
@@ -47,17 +55,34 @@ pub(crate) struct Rows {
 
 /// Whether lines such as `P1: send P2 hello` are all commands, as they were before there were rows.
 pub(crate) fn are_commands(lines: &[&Line<'_>], header: &Header) -> bool {
-    let (machine, ids) = (crate::header::textbook_scenario(header.scenario.lab).machine(), header.possible_ids());
+    let (machine, ids) = (
+        crate::header::textbook_scenario(header.scenario.lab).machine(),
+        header.possible_ids(),
+    );
     let roles = vec![machine.roles()[0]; ids.len()];
-    let cx = ParseContext { spec: machine.spec(), names: &ids, roles: &roles, machine: None };
-    lines.iter().all(|line| console::parse_sequence(line.whole.text, &cx).is_ok())
+    let cx = ParseContext {
+        spec: machine.spec(),
+        names: &ids,
+        roles: &roles,
+        machine: None,
+    };
+    lines
+        .iter()
+        .all(|line| console::parse_sequence(line.whole.text, &cx).is_ok())
 }
 
 /// Makes two words of `send(m1)`.
 fn split_call(word: &Word) -> Vec<Word> {
-    let call = word.text.strip_suffix(')').and_then(|call| call.split_once('('));
-    let call = call.filter(|(verb, message)| find_keyword(verb, ROW_VERBS).is_some() && !message.is_empty());
-    call.map_or_else(|| vec![word.clone()], |(verb, message)| vec![word.with_text(verb), word.with_text(message)])
+    let call = word
+        .text
+        .strip_suffix(')')
+        .and_then(|call| call.split_once('('));
+    let call = call
+        .filter(|(verb, message)| find_keyword(verb, ROW_VERBS).is_some() && !message.is_empty());
+    call.map_or_else(
+        || vec![word.clone()],
+        |(verb, message)| vec![word.with_text(verb), word.with_text(message)],
+    )
 }
 
 fn read_event(words: &[Word]) -> Result<RowEvent> {
@@ -96,23 +121,48 @@ fn read_event(words: &[Word]) -> Result<RowEvent> {
             ));
         }
     };
-    let peers = peers.iter().filter(|word| !word.is("and")).cloned().collect();
-    Ok(RowEvent { kind, name: name.cloned(), message: message.clone(), peers, first, span })
+    let peers = peers
+        .iter()
+        .filter(|word| !word.is("and"))
+        .cloned()
+        .collect();
+    Ok(RowEvent {
+        kind,
+        name: name.cloned(),
+        message: message.clone(),
+        peers,
+        first,
+        span,
+    })
 }
 
 impl Rows {
     pub(crate) fn find(lines: &[Line<'_>], header: &Header) -> Result<Rows> {
-        let Some(send) = header.scenario.lab.script_profile().rows else { return Ok(Rows::default()) };
-        let labelled: Vec<&Line<'_>> =
-            lines.iter().filter(|line| line.kind == LineKind::Body && line.whole.split_label().is_some()).collect();
-        let mut rows = Rows { by_line: BTreeMap::new(), sends_to_all: send == RowSend::ToAll };
+        let Some(send) = header.scenario.lab.script_profile().rows else {
+            return Ok(Rows::default());
+        };
+        let labelled: Vec<&Line<'_>> = lines
+            .iter()
+            .filter(|line| line.kind == LineKind::Body && line.whole.split_label().is_some())
+            .collect();
+        let mut rows = Rows {
+            by_line: BTreeMap::new(),
+            sends_to_all: send == RowSend::ToAll,
+        };
         if are_commands(&labelled, header) {
             return Ok(rows);
         }
         for (label, rest) in labelled.iter().filter_map(|line| line.whole.split_label()) {
-            let words: Vec<Word> = rest.words(Commas::Separate)?.iter().flat_map(split_call).collect();
-            let events =
-                words.split(Word::is_comma).filter(|event| !event.is_empty()).map(read_event).collect::<Result<_>>()?;
+            let words: Vec<Word> = rest
+                .words(Commas::Separate)?
+                .iter()
+                .flat_map(split_call)
+                .collect();
+            let events = words
+                .split(Word::is_comma)
+                .filter(|event| !event.is_empty())
+                .map(read_event)
+                .collect::<Result<_>>()?;
             rows.by_line.insert(label.line, Row { label, events });
         }
         Ok(rows)
@@ -132,29 +182,46 @@ impl Rows {
 
     /// The labels, then the processes that events name.
     pub(crate) fn process_words(&self) -> impl Iterator<Item = &Word> {
-        let peers = self.by_line.values().flat_map(|row| &row.events).flat_map(|event| &event.peers);
+        let peers = self
+            .by_line
+            .values()
+            .flat_map(|row| &row.events)
+            .flat_map(|event| &event.peers);
         self.by_line.values().map(|row| &row.label).chain(peers)
     }
 
     /// The names of the messages that some row sends.
     pub(crate) fn sent_messages(&self) -> impl Iterator<Item = String> {
         let events = self.by_line.values().flat_map(|row| &row.events);
-        events.filter(|event| event.kind == EventKind::Send).map(|event| event.message.whole_value())
+        events
+            .filter(|event| event.kind == EventKind::Send)
+            .map(|event| event.message.whole_value())
     }
 
-    /// Makes the run have exactly the processes of the rows, so that clocks have no entries for others.
+    /// Makes the run have exactly the processes of the rows, so that clocks have no entries for
+    /// others.
     pub(crate) fn add_processes(&self, header: &mut Header) {
         if self.is_empty() {
             return;
         }
         let mut seen: BTreeSet<String> = header.names.iter().map(Word::value).collect();
-        let new: Vec<&Word> = self.process_words().filter(|word| seen.insert(word.value())).collect();
+        let new: Vec<&Word> = self
+            .process_words()
+            .filter(|word| seen.insert(word.value()))
+            .collect();
         let ids = header.possible_ids();
-        let numbers: Option<Vec<usize>> =
-            new.iter().map(|word| Some(ids.iter().position(|id| *id == word.value())? + 1)).collect();
+        let numbers: Option<Vec<usize>> = new
+            .iter()
+            .map(|word| Some(ids.iter().position(|id| *id == word.value())? + 1))
+            .collect();
         if numbers.is_none() {
             header.names.extend(new.into_iter().cloned());
         }
-        header.set_size(numbers.into_iter().flatten().fold(header.names.len(), usize::max));
+        header.set_size(
+            numbers
+                .into_iter()
+                .flatten()
+                .fold(header.names.len(), usize::max),
+        );
     }
 }

@@ -1,7 +1,7 @@
 //! Gives each statement its time.
 //!
-//! Time only moves forward, which keeps compiling linear. Statements with `at` wait in an agenda, and are performed when
-//! time passes them, wherever they stand in the text.
+//! Time only moves forward, which keeps compiling linear. Statements with `at` wait in an agenda,
+//! and are performed when time passes them, wherever they stand in the text.
 
 mod memo;
 mod perform;
@@ -51,7 +51,8 @@ struct Scheduler<'a> {
     memo: memo::Memo<'a>,
     now_us: u64,
     next: Next,
-    /// The time of the latest `at` line so far, and the end of the last workload. Nothing has played out before either.
+    /// The time of the latest `at` line so far, and the end of the last workload. Nothing has
+    /// played out before either.
     busy_until_us: u64,
     load_until_us: u64,
     agenda: VecDeque<(u64, Instant<'a>)>,
@@ -73,16 +74,31 @@ fn has_keyword(statement: &Statement, keywords: &[&str]) -> bool {
 fn holds_from_start(script: &Script) -> bool {
     let mut statements = script.statements.iter();
     // A `continue` before the first `hold` ends the holding that the script began with.
-    let first_switch = statements.clone().find(|statement| has_keyword(statement, &["hold", "continue"]));
+    let first_switch = statements
+        .clone()
+        .find(|statement| has_keyword(statement, &["hold", "continue"]));
     first_switch.is_none_or(|statement| has_keyword(statement, &["continue"]))
-        && (!script.rows.is_empty() || statements.any(|statement| matches!(statement.command.verb, Verb::Message(_))))
+        && (!script.rows.is_empty()
+            || statements.any(|statement| matches!(statement.command.verb, Verb::Message(_))))
 }
 
-pub(crate) fn schedule(script: &Script, earlier: Option<&CompiledScript>) -> Result<CompiledScript> {
-    let instants: Vec<Instant<'_>> = script.statements.chunk_by(|_, next| next.is_simultaneous).collect();
+pub(crate) fn schedule(
+    script: &Script,
+    earlier: Option<&CompiledScript>,
+) -> Result<CompiledScript> {
+    let instants: Vec<Instant<'_>> = script
+        .statements
+        .chunk_by(|_, next| next.is_simultaneous)
+        .collect();
     let mut agenda: Vec<(u64, Instant<'_>)> = instants
         .iter()
-        .filter_map(|instant| if let Some(ActionTime::At(us)) = instant[0].time { Some((us, *instant)) } else { None })
+        .filter_map(|instant| {
+            if let Some(ActionTime::At(us)) = instant[0].time {
+                Some((us, *instant))
+            } else {
+                None
+            }
+        })
         .collect();
     agenda.sort_by_key(|(us, _)| *us);
     let needs_checks = |statement: &Statement| {
@@ -91,7 +107,10 @@ pub(crate) fn schedule(script: &Script, earlier: Option<&CompiledScript>) -> Res
     };
     let mut scheduler = Scheduler {
         script,
-        builder: ScenarioBuilder::new(script.scenario.clone(), script.statements.iter().any(needs_checks)),
+        builder: ScenarioBuilder::new(
+            script.scenario.clone(),
+            script.statements.iter().any(needs_checks),
+        ),
         memo: memo::Memo::new(&script.scenario, earlier),
         now_us: 0,
         next: Next::AfterStartUp,
@@ -103,7 +122,11 @@ pub(crate) fn schedule(script: &Script, earlier: Option<&CompiledScript>) -> Res
         current: Fragment::of("").to_word(),
         placements: Vec::new(),
         event_names: BTreeMap::new(),
-        sentences: script.opening_sentence.iter().map(|sentence| (0, sentence.clone())).collect(),
+        sentences: script
+            .opening_sentence
+            .iter()
+            .map(|sentence| (0, sentence.clone()))
+            .collect(),
         notes: Vec::new(),
     };
     scheduler.builder.set_holding(holds_from_start(script), 0);
@@ -116,42 +139,66 @@ pub(crate) fn schedule(script: &Script, earlier: Option<&CompiledScript>) -> Res
 
 impl<'a> Scheduler<'a> {
     fn run(&mut self) -> Result<&Run> {
-        self.builder.run_at(self.now_us).or_else(|problem| self.current.error(problem))
+        self.builder
+            .run_at(self.now_us)
+            .or_else(|problem| self.current.error(problem))
     }
 
     /// The pause between one command's last consequence and the next command.
     fn gap_us(&self) -> u64 {
-        self.script.scenario.network.delay.mean_us().clamp(GRID_US, TICK_US)
+        self.script
+            .scenario
+            .network
+            .delay
+            .mean_us()
+            .clamp(GRID_US, TICK_US)
     }
 
     fn add(&mut self, instant: Instant<'a>) -> Result<()> {
         match instant[0].time {
             Some(ActionTime::At(us)) => {
                 self.busy_until_us = self.busy_until_us.max(us);
-                self.until_us.take_if(|until_us| self.is_end_provisional && *until_us <= us);
+                self.until_us
+                    .take_if(|until_us| self.is_end_provisional && *until_us <= us);
                 if !matches!(self.next, Next::At(next_us) if us < next_us) {
                     self.next = Next::AfterPrevious;
                 }
                 Ok(())
             }
-            Some(time) => instant.iter().try_for_each(|statement| self.perform(statement, time)),
-            None if instant.len() == 1 && has_keyword(&instant[0], &["wait", "until"]) => self.wait(&instant[0]),
+            Some(time) => instant
+                .iter()
+                .try_for_each(|statement| self.perform(statement, time)),
+            None if instant.len() == 1 && has_keyword(&instant[0], &["wait", "until"]) => {
+                self.wait(&instant[0])
+            }
             None => self.add_in_sequence(instant),
         }
     }
 
     fn add_in_sequence(&mut self, instant: Instant<'a>) -> Result<()> {
-        self.until_us.take_if(|until_us| self.is_end_provisional && self.next == Next::At(*until_us));
-        let all_are = |keywords: &[&str]| instant.iter().all(|statement| has_keyword(statement, keywords));
+        self.until_us
+            .take_if(|until_us| self.is_end_provisional && self.next == Next::At(*until_us));
+        let all_are = |keywords: &[&str]| {
+            instant
+                .iter()
+                .all(|statement| has_keyword(statement, keywords))
+        };
         let configures = all_are(&["network", "link", "delay", "timer"]);
         // Nobody has a role before the start-up.
         if self.next == Next::AfterStartUp
-            && instant.iter().any(|statement| statement.has_role(&self.script.vocabulary))
+            && instant
+                .iter()
+                .any(|statement| statement.has_role(&self.script.vocabulary))
         {
             self.next = Next::AfterPrevious;
         }
         let starts_at_once = match self.next {
-            Next::AfterStartUp => configures || instant.iter().any(|statement| has_keyword(statement, &["hold"])),
+            Next::AfterStartUp => {
+                configures
+                    || instant
+                        .iter()
+                        .any(|statement| has_keyword(statement, &["hold"]))
+            }
             // Once the run has played out, no message would be left to change.
             Next::AfterPrevious => all_are(&["drop", "duplicate", "deliver"]),
             Next::AtOnce | Next::At(_) => false,
@@ -166,8 +213,14 @@ impl<'a> Scheduler<'a> {
         }
         self.perform_agenda_before(at_us, instant[0].number)?;
         if self.builder.is_holding() {
-            for statement in instant.iter().filter(|statement| has_keyword(statement, &["timeout"])) {
-                at_us = at_us.max(self.deadline_us(statement).map_err(|error| in_command(error, statement))?);
+            for statement in instant
+                .iter()
+                .filter(|statement| has_keyword(statement, &["timeout"]))
+            {
+                at_us = at_us.max(
+                    self.deadline_us(statement)
+                        .map_err(|error| in_command(error, statement))?,
+                );
             }
             self.perform_agenda_before(at_us, instant[0].number)?;
         }
@@ -181,7 +234,11 @@ impl<'a> Scheduler<'a> {
     }
 
     fn wait(&mut self, statement: &Statement) -> Result<()> {
-        let from_us = if let Next::At(us) = self.next { us } else { self.now_us.max(self.busy_until_us) };
+        let from_us = if let Next::At(us) = self.next {
+            us
+        } else {
+            self.now_us.max(self.busy_until_us)
+        };
         // A sentence is about what happens meanwhile, not about the command before.
         self.place_without_action(statement, from_us, from_us + 1);
         let effect = self.read(statement)?;
@@ -189,9 +246,15 @@ impl<'a> Scheduler<'a> {
         self.next = match effect {
             Effect::Until(us) => {
                 (self.until_us, self.is_end_provisional) = (Some(us), statement.number > 1);
-                if self.is_end_provisional && us >= from_us { Next::At(us) } else { self.next }
+                if self.is_end_provisional && us >= from_us {
+                    Next::At(us)
+                } else {
+                    self.next
+                }
             }
-            Effect::Wait(Some(us)) if self.next == Next::AfterStartUp => Next::At(self.played_out_us()? + us),
+            Effect::Wait(Some(us)) if self.next == Next::AfterStartUp => {
+                Next::At(self.played_out_us()? + us)
+            }
             Effect::Wait(Some(us)) => Next::At(from_us + us),
             _ => {
                 self.busy_until_us = from_us;
@@ -200,9 +263,10 @@ impl<'a> Scheduler<'a> {
             }
         };
         match self.next {
-            Next::At(us) if us > TIME_US_MAX => {
-                self.current.error(format!("a run lasts at most {} ms", millis_text(TIME_US_MAX)))
-            }
+            Next::At(us) if us > TIME_US_MAX => self.current.error(format!(
+                "a run lasts at most {} ms",
+                millis_text(TIME_US_MAX)
+            )),
             _ => Ok(()),
         }
     }
@@ -213,8 +277,9 @@ impl<'a> Scheduler<'a> {
 
     /// Statements of one time happen in the order of their numbers.
     fn perform_agenda_before(&mut self, until_us: u64, number: usize) -> Result<()> {
-        while let Some((at_us, instant)) =
-            self.agenda.pop_front_if(|(at_us, instant)| (*at_us, instant[0].number) < (until_us, number))
+        while let Some((at_us, instant)) = self
+            .agenda
+            .pop_front_if(|(at_us, instant)| (*at_us, instant[0].number) < (until_us, number))
         {
             self.perform_instant(instant, at_us.max(self.now_us))?;
         }
@@ -236,12 +301,22 @@ impl<'a> Scheduler<'a> {
             }
             let end_us = match self.memo.recall(self.builder.scenario(), self.now_us) {
                 Some(known_us) => known_us,
-                None => self.builder.played_out_us(self.now_us).or_else(|problem| self.current.error(problem))?,
+                None => self
+                    .builder
+                    .played_out_us(self.now_us)
+                    .or_else(|problem| self.current.error(problem))?,
             };
-            self.memo.record(self.builder.scenario(), self.now_us, end_us);
-            match self.agenda.front().filter(|(at_us, _)| *at_us < end_us + self.gap_us()) {
+            self.memo
+                .record(self.builder.scenario(), self.now_us, end_us);
+            match self
+                .agenda
+                .front()
+                .filter(|(at_us, _)| *at_us < end_us + self.gap_us())
+            {
                 Some((at_us, _)) => self.busy_until_us = self.busy_until_us.max(*at_us),
-                None if self.load_until_us <= self.now_us => return Ok(end_us.next_multiple_of(GRID_US)),
+                None if self.load_until_us <= self.now_us => {
+                    return Ok(end_us.next_multiple_of(GRID_US));
+                }
                 None => {}
             }
         }
@@ -251,12 +326,20 @@ impl<'a> Scheduler<'a> {
         let start_us = match self.next {
             Next::At(us) => us.max(self.now_us),
             Next::AtOnce => self.now_us,
-            _ => self.played_out_us()? + if self.builder.is_holding() { TICK_US } else { self.gap_us() },
+            _ => {
+                self.played_out_us()?
+                    + if self.builder.is_holding() {
+                        TICK_US
+                    } else {
+                        self.gap_us()
+                    }
+            }
         };
         Ok(start_us.min(TIME_US_MAX))
     }
 
-    /// A stray heartbeat would be the oldest message, and take the place of the one that a `receive` means.
+    /// A stray heartbeat would be the oldest message, and take the place of the one that a
+    /// `receive` means.
     fn quiet_moment_from(&mut self, from_us: u64) -> Result<u64> {
         self.advance_to(from_us)?;
         for _ in 0..QUIET_ATTEMPTS {
@@ -283,9 +366,12 @@ impl<'a> Scheduler<'a> {
 
     fn finish(mut self) -> Result<CompiledScript> {
         let until_us = self.end_us()?.min(TIME_US_MAX);
-        self.placements.sort_by_key(|placement| placement.span.start);
-        if let Some(late) =
-            self.placements.iter().find(|placement| matches!(placement.time, ActionTime::At(us) if us > until_us))
+        self.placements
+            .sort_by_key(|placement| placement.span.start);
+        if let Some(late) = self
+            .placements
+            .iter()
+            .find(|placement| matches!(placement.time, ActionTime::At(us) if us > until_us))
         {
             self.notes.push(format!(
                 "line {} does not happen, because the run ends at {} ms",
@@ -294,12 +380,21 @@ impl<'a> Scheduler<'a> {
             ));
         }
         let anchor = |placement: &Placement| {
-            if let ActionTime::After(id) = placement.time { Some((id, placement.line)) } else { None }
+            if let ActionTime::After(id) = placement.time {
+                Some((id, placement.line))
+            } else {
+                None
+            }
         };
         if let Some((id, line)) = self.placements.iter().filter_map(anchor).max()
-            && self.builder.run_at(until_us.max(self.now_us)).is_ok_and(|run| run.trace().len() <= id)
+            && self
+                .builder
+                .run_at(until_us.max(self.now_us))
+                .is_ok_and(|run| run.trace().len() <= id)
         {
-            self.notes.push(format!("line {line} does not happen, because the run has no event {id}"));
+            self.notes.push(format!(
+                "line {line} does not happen, because the run has no event {id}"
+            ));
         }
         let mut scenario = self.builder.finish(until_us);
         self.event_names.extend(self.script.event_names.clone());
@@ -316,5 +411,8 @@ impl<'a> Scheduler<'a> {
 }
 
 fn in_command(error: ScriptError, statement: &Statement) -> ScriptError {
-    ScriptError { command: Some(statement.span.clone()), ..error }
+    ScriptError {
+        command: Some(statement.span.clone()),
+        ..error
+    }
 }

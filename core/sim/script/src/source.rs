@@ -3,7 +3,9 @@
 use crate::words::{Commas, Fragment, find_keyword};
 
 /// The first words of the lines that describe the whole run, wherever they stand.
-pub(crate) const HEADER_KEYWORDS: [&str; 8] = ["lab", "title", "subtitle", "seed", "set", "break", "names", "event"];
+pub(crate) const HEADER_KEYWORDS: [&str; 8] = [
+    "lab", "title", "subtitle", "seed", "set", "break", "names", "event",
+];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum LineKind {
@@ -27,22 +29,40 @@ pub(crate) fn fragments(text: &str) -> impl Iterator<Item = Fragment<'_>> {
     let mut offset = 0;
     let line_break = if text.contains('\n') { '\n' } else { '\r' };
     let fragment = move |(line, text): (usize, _)| {
-        let fragment = Fragment { text: str::trim_end(text), line, column: 1, offset };
+        let fragment = Fragment {
+            text: str::trim_end(text),
+            line,
+            column: 1,
+            offset,
+        };
         offset += text.len();
-        fragment.skip(if text.starts_with('\u{feff}') { '\u{feff}'.len_utf8() } else { 0 })
+        fragment.skip(if text.starts_with('\u{feff}') {
+            '\u{feff}'.len_utf8()
+        } else {
+            0
+        })
     };
-    let is_content =
-        |line: &Fragment<'_>| !line.text.is_empty() && !["```", "~~~"].iter().any(|fence| line.text.starts_with(fence));
-    (1..).zip(text.split_inclusive(line_break)).map(fragment).filter(is_content)
+    let is_content = |line: &Fragment<'_>| {
+        !line.text.is_empty()
+            && !["```", "~~~"]
+                .iter()
+                .any(|fence| line.text.starts_with(fence))
+    };
+    (1..)
+        .zip(text.split_inclusive(line_break))
+        .map(fragment)
+        .filter(is_content)
 }
 
 pub(crate) fn lines(text: &str) -> Vec<Line<'_>> {
     let mut lines: Vec<Line<'_>> = fragments(text).map(classify).collect();
     // A process that the user has called "Lab" is an exact match, unlike the keyword.
-    let name_words =
-        with_keyword(&lines, "names").flat_map(|line| line.rest.words(Commas::Separate).unwrap_or_default());
-    let names: Vec<String> =
-        name_words.map(|word| word.value()).filter(|name| header_keyword(name).is_some()).collect();
+    let name_words = with_keyword(&lines, "names")
+        .flat_map(|line| line.rest.words(Commas::Separate).unwrap_or_default());
+    let names: Vec<String> = name_words
+        .map(|word| word.value())
+        .filter(|name| header_keyword(name).is_some())
+        .collect();
     for line in &mut lines {
         let first = line.whole.split_first().0;
         if !HEADER_KEYWORDS.contains(&first) && names.iter().any(|name| name == first) {
@@ -53,8 +73,14 @@ pub(crate) fn lines(text: &str) -> Vec<Line<'_>> {
 }
 
 fn header_keyword(word: &str) -> Option<&'static str> {
-    let with_colon = || HEADER_KEYWORDS.into_iter().find(|keyword| word.strip_suffix(':') == Some(keyword));
-    find_keyword(word, HEADER_KEYWORDS).or_else(with_colon).or(word.eq_ignore_ascii_case("name").then_some("names"))
+    let with_colon = || {
+        HEADER_KEYWORDS
+            .into_iter()
+            .find(|keyword| word.strip_suffix(':') == Some(keyword))
+    };
+    find_keyword(word, HEADER_KEYWORDS)
+        .or_else(with_colon)
+        .or(word.eq_ignore_ascii_case("name").then_some("names"))
 }
 
 fn classify(whole: Fragment<'_>) -> Line<'_> {
@@ -68,6 +94,12 @@ fn classify(whole: Fragment<'_>) -> Line<'_> {
     Line { kind, whole, rest }
 }
 
-pub(crate) fn with_keyword<'a>(lines: &[Line<'a>], keyword: &'static str) -> impl Iterator<Item = Line<'a>> {
-    lines.iter().copied().filter(move |line| line.kind == LineKind::Header(keyword))
+pub(crate) fn with_keyword<'a>(
+    lines: &[Line<'a>],
+    keyword: &'static str,
+) -> impl Iterator<Item = Line<'a>> {
+    lines
+        .iter()
+        .copied()
+        .filter(move |line| line.kind == LineKind::Header(keyword))
 }

@@ -13,43 +13,116 @@ use lightcone_trace::NodeId;
 
 /// The commands that scripts add to those that stand for one action.
 pub(crate) const SCRIPT_COMMANDS: [&str; 5] = ["hold", "continue", "wait", "until", "delay"];
-pub(crate) const ROLES: [(&str, DynamicRole); 2] = [("leader", DynamicRole::Leader), ("holder", DynamicRole::Holder)];
-const LINKING_WORDS: [&str; 11] =
-    ["at", "after", "as", "to", "from", "send", "multicast", "recv", "receive", "lose", "local"];
+pub(crate) const ROLES: [(&str, DynamicRole); 2] = [
+    ("leader", DynamicRole::Leader),
+    ("holder", DynamicRole::Holder),
+];
+const LINKING_WORDS: [&str; 11] = [
+    "at",
+    "after",
+    "as",
+    "to",
+    "from",
+    "send",
+    "multicast",
+    "recv",
+    "receive",
+    "lose",
+    "local",
+];
 
 /// Each keyword of scripts, with an example and its meaning.
 pub(crate) const KEYWORDS: [(&str, &str, &str); 15] = [
-    ("hold", "hold", "Holds all messages and timers until a line chooses one."),
+    (
+        "hold",
+        "hold",
+        "Holds all messages and timers until a line chooses one.",
+    ),
     ("continue", "continue", "Lets messages and timers go on."),
-    ("wait", "wait 200", "Lets this many milliseconds pass, or lets the run play out."),
-    ("delay", "delay P1 P2 40", "Sets the delay between two processes, in both directions."),
-    ("at", "at 40: crash P1", "Performs a command at this time, in milliseconds."),
-    ("after", "after 57: crash P1", "Performs a command right after the event with this number."),
+    (
+        "wait",
+        "wait 200",
+        "Lets this many milliseconds pass, or lets the run play out.",
+    ),
+    (
+        "delay",
+        "delay P1 P2 40",
+        "Sets the delay between two processes, in both directions.",
+    ),
+    (
+        "at",
+        "at 40: crash P1",
+        "Performs a command at this time, in milliseconds.",
+    ),
+    (
+        "after",
+        "after 57: crash P1",
+        "Performs a command right after the event with this number.",
+    ),
     ("until", "until 900", "Ends the run at this time."),
     ("lab", "lab ID", "Chooses the lab."),
     ("title", "title Homework 2", "Sets the title."),
-    ("subtitle", "subtitle Question 1", "Replaces the closing sentence."),
-    ("names", "names Alice Bob Carol", "Names the processes, in order."),
-    ("event", "event P1 2 b", "Names an event, by its process and its number there."),
-    ("set", "set KEY=VALUE", "Changes settings for the whole run."),
-    ("seed", "seed 7", "Chooses other random timeouts and delays."),
-    ("break", "break SWITCH", "Breaks a rule of the protocol on purpose."),
+    (
+        "subtitle",
+        "subtitle Question 1",
+        "Replaces the closing sentence.",
+    ),
+    (
+        "names",
+        "names Alice Bob Carol",
+        "Names the processes, in order.",
+    ),
+    (
+        "event",
+        "event P1 2 b",
+        "Names an event, by its process and its number there.",
+    ),
+    (
+        "set",
+        "set KEY=VALUE",
+        "Changes settings for the whole run.",
+    ),
+    (
+        "seed",
+        "seed 7",
+        "Chooses other random timeouts and delays.",
+    ),
+    (
+        "break",
+        "break SWITCH",
+        "Breaks a rule of the protocol on purpose.",
+    ),
 ];
 
 pub(crate) fn usage(keyword: &str) -> &'static str {
-    KEYWORDS.iter().find(|(name, ..)| *name == keyword).map_or("", |(_, usage, _)| usage)
+    KEYWORDS
+        .iter()
+        .find(|(name, ..)| *name == keyword)
+        .map_or("", |(_, usage, _)| usage)
 }
 
 pub(crate) fn command_keywords() -> impl Iterator<Item = &'static str> + Clone {
-    COMMANDS.iter().map(|command| command.name).chain(SCRIPT_COMMANDS)
+    COMMANDS
+        .iter()
+        .map(|command| command.name)
+        .chain(SCRIPT_COMMANDS)
 }
 
 /// A user's text as one word that is never taken for a keyword or a number.
 pub(crate) fn literal(text: &str) -> String {
     let is_bare = text.starts_with(char::is_alphanumeric)
-        && text.chars().all(|c| c.is_alphanumeric() || "_-./'".contains(c))
+        && text
+            .chars()
+            .all(|c| c.is_alphanumeric() || "_-./'".contains(c))
         && JsonValue::parse(text).is_err()
-        && find_keyword(text, command_keywords().chain(HEADER_KEYWORDS).chain(LINKING_WORDS).chain(["name"])).is_none();
+        && find_keyword(
+            text,
+            command_keywords()
+                .chain(HEADER_KEYWORDS)
+                .chain(LINKING_WORDS)
+                .chain(["name"]),
+        )
+        .is_none();
     if is_bare { text.into() } else { quote(text) }
 }
 
@@ -61,7 +134,10 @@ pub(crate) struct Vocabulary {
 
 impl Vocabulary {
     pub(crate) fn of(scenario: &Scenario) -> Vocabulary {
-        Vocabulary { machine: scenario.machine(), names: scenario.display_names() }
+        Vocabulary {
+            machine: scenario.machine(),
+            names: scenario.display_names(),
+        }
     }
 
     pub(crate) fn context(&self) -> ParseContext<'_> {
@@ -79,29 +155,47 @@ impl Vocabulary {
     /// The user's names come first, because someone who counts from P0 calls the second process P1.
     pub(crate) fn find_exactly(&self, text: &str) -> Option<NodeId> {
         let position = |names: &[String]| names.iter().position(|name| name == text);
-        position(&self.names).or_else(|| position(self.machine.names())).map(|node| node as NodeId)
+        position(&self.names)
+            .or_else(|| position(self.machine.names()))
+            .map(|node| node as NodeId)
     }
 
     pub(crate) fn find(&self, text: &str) -> Option<NodeId> {
         let is_id = |(id, name): (&String, &String)| id == name && id.eq_ignore_ascii_case(text);
-        self.find_exactly(text)
-            .or_else(|| self.machine.names().iter().zip(&self.names).position(is_id).map(|node| node as NodeId))
+        self.find_exactly(text).or_else(|| {
+            self.machine
+                .names()
+                .iter()
+                .zip(&self.names)
+                .position(is_id)
+                .map(|node| node as NodeId)
+        })
     }
 
     pub(crate) fn role(&self, word: &Word) -> Option<DynamicRole> {
-        let role = ROLES.iter().find(|(name, _)| word.text.eq_ignore_ascii_case(name));
-        role.filter(|_| self.find(&word.text).is_none()).map(|(_, role)| *role)
+        let role = ROLES
+            .iter()
+            .find(|(name, _)| word.text.eq_ignore_ascii_case(name));
+        role.filter(|_| self.find(&word.text).is_none())
+            .map(|(_, role)| *role)
     }
 
     pub(crate) fn process(&self, word: &Word) -> Result<NodeId> {
         let unknown = || {
-            word.error(format!("there is no process {} (available: {})", cite(&word.value()), self.names.join(", ")))
+            word.error(format!(
+                "there is no process {} (available: {})",
+                cite(&word.value()),
+                self.names.join(", ")
+            ))
         };
         self.find(&word.value()).map_or_else(unknown, Ok)
     }
 
     /// The operations that a process takes, or all if it is not known yet.
-    pub(crate) fn operations_of(&self, node: Option<NodeId>) -> impl Iterator<Item = &'static Operation> + Clone {
+    pub(crate) fn operations_of(
+        &self,
+        node: Option<NodeId>,
+    ) -> impl Iterator<Item = &'static Operation> + Clone {
         let role = node.map(|node| self.machine.roles()[usize::from(node)]);
         self.machine
             .spec()
@@ -113,9 +207,19 @@ impl Vocabulary {
     /// The operation that a word names, abbreviates or conjugates.
     pub(crate) fn operation(&self, node: Option<NodeId>, text: &str) -> Option<&'static Operation> {
         let (spec, lower) = (self.machine.spec(), text.to_lowercase());
-        let abbreviated =
-            || self.operations_of(node).find(|operation| operation.name.to_lowercase().starts_with(&lower));
-        let conjugated = || spec.operation(find_keyword(text, spec.operations.iter().map(|operation| operation.name))?);
-        spec.operation(text).or_else(|| spec.operation(&lower)).or_else(abbreviated).or_else(conjugated)
+        let abbreviated = || {
+            self.operations_of(node)
+                .find(|operation| operation.name.to_lowercase().starts_with(&lower))
+        };
+        let conjugated = || {
+            spec.operation(find_keyword(
+                text,
+                spec.operations.iter().map(|operation| operation.name),
+            )?)
+        };
+        spec.operation(text)
+            .or_else(|| spec.operation(&lower))
+            .or_else(abbreviated)
+            .or_else(conjugated)
     }
 }

@@ -42,7 +42,12 @@ pub(crate) enum Commas {
 
 impl<'a> Fragment<'a> {
     pub(crate) fn of(text: &'a str) -> Fragment<'a> {
-        Fragment { text, line: 1, column: 1, offset: 0 }
+        Fragment {
+            text,
+            line: 1,
+            column: 1,
+            offset: 0,
+        }
     }
 
     /// What follows the first `len` bytes and any spaces.
@@ -62,17 +67,32 @@ impl<'a> Fragment<'a> {
     }
 
     pub(crate) fn error<T>(self, message: impl Into<String>) -> Result<T> {
-        Err(ScriptError { line: self.line, column: self.column, message: message.into(), command: None })
+        Err(ScriptError {
+            line: self.line,
+            column: self.column,
+            message: message.into(),
+            command: None,
+        })
     }
 
     /// The whole fragment as one word.
     pub(crate) fn to_word(self) -> Word {
-        Word { key: None, text: self.text.into(), line: self.line, column: self.column, span: self.span() }
+        Word {
+            key: None,
+            text: self.text.into(),
+            line: self.line,
+            column: self.column,
+            span: self.span(),
+        }
     }
 
     /// The text before the first space, and the rest.
     pub(crate) fn split_first(self) -> (&'a str, Fragment<'a>) {
-        let first = self.text.split(char::is_whitespace).next().unwrap_or_default();
+        let first = self
+            .text
+            .split(char::is_whitespace)
+            .next()
+            .unwrap_or_default();
         (first, self.skip(first.len()))
     }
 
@@ -81,11 +101,22 @@ impl<'a> Fragment<'a> {
         let (len, text) = if self.text.starts_with(is_opening_quote) {
             self.delimited_value().ok()?
         } else {
-            let len = self.text.find(|c: char| c.is_whitespace() || ":{[".contains(c)).filter(|len| *len > 0)?;
+            let len = self
+                .text
+                .find(|c: char| c.is_whitespace() || ":{[".contains(c))
+                .filter(|len| *len > 0)?;
             (len, self.text[..len].into())
         };
         let colon = Some(self.skip(len)).filter(|rest| rest.text.starts_with(':'))?;
-        Some((Fragment { text: &self.text[..len], ..self }.to_word().with_text(text), colon.skip(1)))
+        Some((
+            Fragment {
+                text: &self.text[..len],
+                ..self
+            }
+            .to_word()
+            .with_text(text),
+            colon.skip(1),
+        ))
     }
 
     pub(crate) fn words(self, commas: Commas) -> Result<Vec<Word>> {
@@ -93,15 +124,28 @@ impl<'a> Fragment<'a> {
         while !rest.text.is_empty() {
             let key = leading_key(rest.text);
             let key_len = key.map_or(0, |key| key.len() + 1);
-            let value = Fragment { text: &rest.text[key_len..], column: rest.column + key_len, ..rest };
-            let (len, text) = if value.text.starts_with(|c| is_opening_quote(c) || "{[".contains(c)) {
+            let value = Fragment {
+                text: &rest.text[key_len..],
+                column: rest.column + key_len,
+                ..rest
+            };
+            let (len, text) = if value
+                .text
+                .starts_with(|c| is_opening_quote(c) || "{[".contains(c))
+            {
                 value.delimited_value()?
             } else {
                 let len = bare_len(value.text, key, commas);
                 (len, value.text[..len].into())
             };
             let span = rest.offset..rest.offset + key_len + len;
-            words.push(Word { key: key.map(String::from), text, line: rest.line, column: rest.column, span });
+            words.push(Word {
+                key: key.map(String::from),
+                text,
+                line: rest.line,
+                column: rest.column,
+                span,
+            });
             rest = rest.skip(key_len + len);
         }
         Ok(words)
@@ -110,17 +154,30 @@ impl<'a> Fragment<'a> {
     /// The length of the quoted or bracketed value at the start, and the value as JSON.
     fn delimited_value(self) -> Result<(usize, String)> {
         if let Some(inner) = self.text.strip_prefix(|c| c != '"' && is_opening_quote(c)) {
-            let closing: &[char] = if self.text.starts_with('‘') { &['’'] } else { &['”', '“', '"'] };
+            let closing: &[char] = if self.text.starts_with('‘') {
+                &['’']
+            } else {
+                &['”', '“', '"']
+            };
             let Some((content, rest)) = inner.split_once(closing) else {
                 return self.error("this quote is not closed");
             };
             return Ok((self.text.len() - rest.len(), quote(content)));
         }
         let Some(len) = lightcone_scenario::console::delimited_len(self.text) else {
-            return self
-                .error(format!("this {} is not closed", if self.text.starts_with('"') { "quote" } else { "bracket" }));
+            return self.error(format!(
+                "this {} is not closed",
+                if self.text.starts_with('"') {
+                    "quote"
+                } else {
+                    "bracket"
+                }
+            ));
         };
-        let (exact, straightened) = (&self.text[..len], self.text[..len].replace(CURLY_QUOTES, "\""));
+        let (exact, straightened) = (
+            &self.text[..len],
+            self.text[..len].replace(CURLY_QUOTES, "\""),
+        );
         match JsonValue::parse(exact) {
             Ok(_) => Ok((len, exact.into())),
             Err(_) if JsonValue::parse(&straightened).is_ok() => Ok((len, straightened)),
@@ -136,14 +193,19 @@ fn is_opening_quote(c: char) -> bool {
 
 pub(crate) fn leading_key(text: &str) -> Option<&str> {
     let len = text.find(|c: char| !c.is_ascii_alphanumeric() && !"_-.".contains(c))?;
-    let is_key = text.starts_with(|c: char| c.is_ascii_alphabetic()) && text[len..].starts_with('=');
-    is_key.then(|| &text[..len]).filter(|key| !key.contains('.') || key.starts_with("network."))
+    let is_key =
+        text.starts_with(|c: char| c.is_ascii_alphabetic()) && text[len..].starts_with('=');
+    is_key
+        .then(|| &text[..len])
+        .filter(|key| !key.contains('.') || key.starts_with("network."))
 }
 
 fn bare_len(text: &str, key: Option<&str>, commas: Commas) -> usize {
     let is_list = key.is_some_and(|key| LIST_KEYS.contains(&key));
     let separates = |c: char| commas == Commas::Separate && (c == ';' || (c == ',' && !is_list));
-    let len = text.find(|c: char| c.is_whitespace() || separates(c)).unwrap_or(text.len());
+    let len = text
+        .find(|c: char| c.is_whitespace() || separates(c))
+        .unwrap_or(text.len());
     match key {
         Some(_) if is_list => text[..len].trim_end_matches(',').len(),
         Some(_) => len,
@@ -151,11 +213,25 @@ fn bare_len(text: &str, key: Option<&str>, commas: Commas) -> usize {
     }
 }
 
-/// The keyword that a word stands for. Unless it is exact, its case and a final s make no difference.
-pub(crate) fn find_keyword<'k>(word: &str, keywords: impl IntoIterator<Item = &'k str> + Clone) -> Option<&'k str> {
+/// The keyword that a word stands for. Unless it is exact, its case and a final s make no
+/// difference.
+pub(crate) fn find_keyword<'k>(
+    word: &str,
+    keywords: impl IntoIterator<Item = &'k str> + Clone,
+) -> Option<&'k str> {
     let lower = word.to_lowercase();
-    let forms = [Some(word), Some(&lower), lower.strip_suffix('s'), lower.strip_suffix("es")];
-    forms.into_iter().flatten().find_map(|form| keywords.clone().into_iter().find(|keyword| *keyword == form))
+    let forms = [
+        Some(word),
+        Some(&lower),
+        lower.strip_suffix('s'),
+        lower.strip_suffix("es"),
+    ];
+    forms.into_iter().flatten().find_map(|form| {
+        keywords
+            .clone()
+            .into_iter()
+            .find(|keyword| *keyword == form)
+    })
 }
 
 /// A user's text in an error message.
@@ -170,17 +246,25 @@ impl Word {
 
     /// The value without its quotes.
     pub(crate) fn value(&self) -> String {
-        let unquoted = self.is_quoted().then(|| JsonValue::parse(&self.text).and_then(|doc| doc.string()).ok());
+        let unquoted = self.is_quoted().then(|| {
+            JsonValue::parse(&self.text)
+                .and_then(|doc| doc.string())
+                .ok()
+        });
         unquoted.flatten().unwrap_or_else(|| self.text.clone())
     }
 
     /// Like [`Word::value`], where `a=b` is just a text.
     pub(crate) fn whole_value(&self) -> String {
-        self.key.as_ref().map_or_else(|| self.value(), |key| format!("{key}={}", self.value()))
+        self.key
+            .as_ref()
+            .map_or_else(|| self.value(), |key| format!("{key}={}", self.value()))
     }
 
     pub(crate) fn to_source(&self) -> String {
-        self.key.as_ref().map_or_else(|| self.text.clone(), |key| format!("{key}={}", self.text))
+        self.key
+            .as_ref()
+            .map_or_else(|| self.text.clone(), |key| format!("{key}={}", self.text))
     }
 
     pub(crate) fn is(&self, keyword: &str) -> bool {
@@ -193,34 +277,54 @@ impl Word {
 
     /// Another word in the same place.
     pub(crate) fn with_text(&self, text: impl Into<String>) -> Word {
-        Word { key: None, text: text.into(), span: self.span.clone(), ..*self }
+        Word {
+            key: None,
+            text: text.into(),
+            span: self.span.clone(),
+            ..*self
+        }
     }
 
     pub(crate) fn error<T>(&self, message: impl Into<String>) -> Result<T> {
-        Err(ScriptError { line: self.line, column: self.column, message: message.into(), command: None })
+        Err(ScriptError {
+            line: self.line,
+            column: self.column,
+            message: message.into(),
+            command: None,
+        })
     }
 
     /// Reads the word as JSON, or as a string if it is none.
-    pub(crate) fn read<T>(&self, read: impl FnOnce(&JsonValue<'_>) -> std::result::Result<T, InputError>) -> Result<T> {
+    pub(crate) fn read<T>(
+        &self,
+        read: impl FnOnce(&JsonValue<'_>) -> std::result::Result<T, InputError>,
+    ) -> Result<T> {
         let quoted = quote(&self.text);
         let doc = JsonValue::parse(&self.text).or_else(|_| JsonValue::parse(&quoted));
-        doc.and_then(|doc| read(&doc)).or_else(|error| self.error(error.what))
+        doc.and_then(|doc| read(&doc))
+            .or_else(|error| self.error(error.what))
     }
 
     /// Reads milliseconds, and returns µs.
     pub(crate) fn time_us(&self) -> Result<u64> {
-        self.with_text(self.text.trim_end_matches("ms").trim_end()).read(|doc| doc.millis(0, TIME_US_MAX))
+        self.with_text(self.text.trim_end_matches("ms").trim_end())
+            .read(|doc| doc.millis(0, TIME_US_MAX))
     }
 
     /// Reads a user's name for a process or an event.
     pub(crate) fn name(&self) -> Result<String> {
         let name = self.value();
-        lightcone_scenario::check_name(&name).map_or_else(|problem| self.error(problem), |()| Ok(name))
+        lightcone_scenario::check_name(&name)
+            .map_or_else(|problem| self.error(problem), |()| Ok(name))
     }
 }
 
 pub(crate) fn join_words(words: &[Word]) -> String {
-    words.iter().map(Word::to_source).collect::<Vec<_>>().join(" ")
+    words
+        .iter()
+        .map(Word::to_source)
+        .collect::<Vec<_>>()
+        .join(" ")
 }
 
 /// The bytes from the first word to the last.

@@ -20,7 +20,8 @@ pub struct BuiltinScenario {
     /// Overrides the file's title.
     pub(crate) title: Option<&'static str>,
     pub(crate) steps: Option<&'static str>,
-    /// Titles of the panels to show an audience beside the diagram. If empty, the lab's first panel.
+    /// Titles of the panels to show an audience beside the diagram. If empty, the lab's first
+    /// panel.
     pub lesson: &'static [&'static str],
 }
 
@@ -45,12 +46,18 @@ impl BuiltinScenario {
     }
 
     pub const fn with_views(self, panels: &'static [&'static str]) -> BuiltinScenario {
-        BuiltinScenario { lesson: panels, ..self }
+        BuiltinScenario {
+            lesson: panels,
+            ..self
+        }
     }
 
     /// Sets the steps, as a JSON list.
     pub const fn with_steps(self, steps: &'static str) -> BuiltinScenario {
-        BuiltinScenario { steps: Some(steps), ..self }
+        BuiltinScenario {
+            steps: Some(steps),
+            ..self
+        }
     }
 
     /// Sets switches that break the implementation on purpose.
@@ -59,7 +66,10 @@ impl BuiltinScenario {
     }
 
     pub const fn titled(self, title: &'static str) -> BuiltinScenario {
-        BuiltinScenario { title: Some(title), ..self }
+        BuiltinScenario {
+            title: Some(title),
+            ..self
+        }
     }
 
     /// Whether this is one of a lab's plain first scenarios, whose ids start with `intro`.
@@ -80,13 +90,17 @@ impl BuiltinScenario {
         if self.switches.is_empty() && self.title.is_none() {
             return Cow::Borrowed(self.file);
         }
-        Cow::Owned(self.apply_overrides().unwrap_or_else(|e| panic!("{}: {e}", self.id)))
+        Cow::Owned(
+            self.apply_overrides()
+                .unwrap_or_else(|e| panic!("{}: {e}", self.id)),
+        )
     }
 
     /// Like [`BuiltinScenario::json`], without white space.
     pub(crate) fn compact_json(&self) -> String {
         let json = self.json();
-        // Only a scenario with a long program exceeds the size of a payload, and it is on one line already.
+        // Only a scenario with a long program exceeds the size of a payload, and it is on one line
+        // already.
         JsonValue::parse(&json)
             .and_then(|doc| doc.payload())
             .map_or_else(|_| json.to_string(), |line| line.json().into())
@@ -105,7 +119,10 @@ impl BuiltinScenario {
         if let Some(title) = self.title.or(file_title.as_deref()) {
             derived.text("title", title);
         }
-        setup.raw("broken", &list(self.switches.iter().map(|switch| quote(switch))));
+        setup.raw(
+            "broken",
+            &list(self.switches.iter().map(|switch| quote(switch))),
+        );
         Ok(derived.raw("setup", &setup.end()).end())
     }
 }

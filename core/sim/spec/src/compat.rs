@@ -1,7 +1,8 @@
 //! The names that methods and types had in released versions, for code outside this repository.
 
 use crate::{
-    Delay, ExerciseSettings, Fields, HttpKey, HttpRoute, NodeSelection, Param, ParamType, Phases, Setup, Value, Values,
+    Delay, ExerciseSettings, Fields, HttpKey, HttpRoute, NodeSelection, Param, ParamType, Phases,
+    Setup, Value, Values,
 };
 
 pub use crate::{ClockLabels as Labels, RuleKind as Sort};
@@ -63,7 +64,11 @@ impl NodeSelection {
 
 #[doc(hidden)]
 impl Param {
-    pub const fn needed(name: &'static str, param_type: ParamType, description: &'static str) -> Param {
+    pub const fn needed(
+        name: &'static str,
+        param_type: ParamType,
+        description: &'static str,
+    ) -> Param {
         Self::required(name, param_type, description)
     }
 }

@@ -5,11 +5,13 @@
 pub struct DiagramStyle {
     /// Write the operation beside each request.
     pub label_requests: bool,
-    /// Write the label beside each request, reply, delivery and local event, and the reason beside a crash.
+    /// Write the label beside each request, reply, delivery and local event, and the reason beside
+    /// a crash.
     pub label_marks: bool,
     /// Draw a mark for each `state` record. Turn it off if the band shows all of them.
     pub mark_states: bool,
-    /// Kinds of messages that are sent all the time, such as heartbeats. They are folded or drawn faintly.
+    /// Kinds of messages that are sent all the time, such as heartbeats. They are folded or drawn
+    /// faintly.
     pub routine: &'static [&'static str],
     /// Kinds of replies that are routine if the message they answer is.
     pub routine_replies: &'static [&'static str],
@@ -46,7 +48,8 @@ pub enum ClockLabels {
     Own,
 }
 
-/// How to derive phases, such as Raft terms, and their leaders from bands. A band's number is its phase.
+/// How to derive phases, such as Raft terms, and their leaders from bands. A band's number is its
+/// phase.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Phases {
     /// What a phase is called: `term`.

@@ -23,7 +23,8 @@ pub enum ExerciseKind {
 }
 
 impl ExerciseKind {
-    pub const ALL: [ExerciseKind; ExerciseKind::VARIANTS.len()] = *ExerciseKind::VARIANTS.first_chunk().unwrap();
+    pub const ALL: [ExerciseKind; ExerciseKind::VARIANTS.len()] =
+        *ExerciseKind::VARIANTS.first_chunk().unwrap();
 
     /// The name, as on the command line.
     pub const fn name(self) -> &'static str {
@@ -37,12 +38,13 @@ pub struct LabExercise {
     pub kind: ExerciseKind,
     /// The rules that a student needs to answer, in a few sentences.
     pub rules: &'static str,
-    /// Set-up fields and the JSON values that `rules` assume. Every run used for the exercise must have them.
+    /// Set-up fields and the JSON values that `rules` assume. Every run used for the exercise must
+    /// have them.
     pub needs: &'static [(&'static str, &'static str)],
     /// Further set-up fields of a random run, with a JSON value per level.
     pub setup: &'static [(&'static str, [&'static str; 3])],
-    /// Requests (operation, arguments) for a random run, issued one at a time. The exercise asks for every process's
-    /// state after each request. Empty if it asks about single events instead.
+    /// Requests (operation, arguments) for a random run, issued one at a time. The exercise asks
+    /// for every process's state after each request. Empty if it asks about single events instead.
     pub turns: &'static [(&'static str, &'static str)],
 }
 
@@ -62,7 +64,12 @@ pub struct ExerciseSettings {
 impl ExerciseSettings {
     /// The exercises on clocks and causality, which work in any lab.
     pub const DEFAULT: ExerciseSettings = ExerciseSettings {
-        kinds: &[ExerciseKind::Clocks, ExerciseKind::Order, ExerciseKind::Relation, ExerciseKind::Cut],
+        kinds: &[
+            ExerciseKind::Clocks,
+            ExerciseKind::Order,
+            ExerciseKind::Relation,
+            ExerciseKind::Cut,
+        ],
         own: &[],
         size: &[],
         operations: &[],
@@ -70,14 +77,19 @@ impl ExerciseSettings {
 
     /// The general kinds, followed by the lab-specific ones.
     pub fn all(&self) -> impl Iterator<Item = ExerciseKind> + use<> {
-        self.kinds.iter().copied().chain(self.own.iter().map(|own| own.kind))
+        self.kinds
+            .iter()
+            .copied()
+            .chain(self.own.iter().map(|own| own.kind))
     }
 
-    /// The kinds that a menu offers. A lab that is taught one request at a time, such as MESI, offers only its own,
-    /// because its messages and clocks are not its subject. Links and commands can still name any of [`Self::all`].
+    /// The kinds that a menu offers. A lab that is taught one request at a time, such as MESI,
+    /// offers only its own, because its messages and clocks are not its subject. Links and commands
+    /// can still name any of [`Self::all`].
     pub fn offered(&self) -> impl Iterator<Item = ExerciseKind> + use<> {
         let is_turn_based = self.own.iter().any(|own| !own.turns.is_empty());
-        self.all().skip(if is_turn_based { self.kinds.len() } else { 0 })
+        self.all()
+            .skip(if is_turn_based { self.kinds.len() } else { 0 })
     }
 
     /// Looks up a lab-specific exercise.

@@ -22,12 +22,16 @@ impl HoldPeriod {
     pub fn read_all(doc: &JsonValue<'_>) -> Result<Vec<HoldPeriod>, InputError> {
         let mut periods: Vec<HoldPeriod> = Vec::new();
         for item in doc.list()? {
-            let Some(earliest_us) = periods.last().map_or(Some(0), |previous| previous.until_us) else {
+            let Some(earliest_us) = periods.last().map_or(Some(0), |previous| previous.until_us)
+            else {
                 return item.error("the period before this one has no until_ms");
             };
             let mut object = item.object()?;
             let from_us = object.need("from_ms")?.millis(earliest_us, TIME_US_MAX)?;
-            let until_us = object.take("until_ms").map(|doc| doc.millis(from_us, TIME_US_MAX)).transpose()?;
+            let until_us = object
+                .take("until_ms")
+                .map(|doc| doc.millis(from_us, TIME_US_MAX))
+                .transpose()?;
             object.finish()?;
             periods.push(HoldPeriod { from_us, until_us });
         }
@@ -65,7 +69,9 @@ impl Setup {
 
     /// Whether an action at this time finds the messages held.
     pub fn is_holding_at(&self, at_us: u64) -> bool {
-        let begun = self.hold_periods().partition_point(|period| period.from_us <= at_us);
+        let begun = self
+            .hold_periods()
+            .partition_point(|period| period.from_us <= at_us);
         self.hold_periods()[..begun]
             .last()
             .is_some_and(|period| period.until_us.is_none_or(|until_us| at_us < until_us))

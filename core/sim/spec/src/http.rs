@@ -12,11 +12,17 @@ pub struct HttpKey {
 
 impl HttpKey {
     pub const fn required(name: &'static str) -> HttpKey {
-        HttpKey { name, required: true }
+        HttpKey {
+            name,
+            required: true,
+        }
     }
 
     pub const fn optional(name: &'static str) -> HttpKey {
-        HttpKey { name, required: false }
+        HttpKey {
+            name,
+            required: false,
+        }
     }
 }
 
@@ -60,7 +66,9 @@ impl HttpRoute {
     /// The key that selects a client, if it belongs to the given part (body or query).
     fn client_key(&self, in_body: bool) -> Option<HttpKey> {
         match self.performer {
-            HttpTarget::Client { key, .. } if self.takes_body() == in_body => Some(HttpKey::optional(key)),
+            HttpTarget::Client { key, .. } if self.takes_body() == in_body => {
+                Some(HttpKey::optional(key))
+            }
             _ => None,
         }
     }
@@ -73,39 +81,62 @@ impl HttpRoute {
 
     /// A usage line such as `POST <node> /put {"key":…,"value":…}`. Optional keys end in `?`.
     pub fn usage(&self) -> String {
-        let addressee = if self.at.is_empty() { "process".into() } else { self.at.join("|") };
+        let addressee = if self.at.is_empty() {
+            "process".into()
+        } else {
+            self.at.join("|")
+        };
         let mut text = format!("{} <{addressee}> {}", self.method, self.path);
         for (i, key) in self.keys(false).enumerate() {
-            let (separator, optional_suffix) = (if i == 0 { '?' } else { '&' }, if key.required { "" } else { "?" });
+            let (separator, optional_suffix) = (
+                if i == 0 { '?' } else { '&' },
+                if key.required { "" } else { "?" },
+            );
             text += &format!("{separator}{}=…{optional_suffix}", key.name);
         }
         if self.takes_body() {
-            let key = |key: HttpKey| format!("\"{}\":…{}", key.name, if key.required { "" } else { "?" });
-            text += &format!(" {{{}}}", self.keys(true).map(key).collect::<Vec<_>>().join(", "));
+            let key =
+                |key: HttpKey| format!("\"{}\":…{}", key.name, if key.required { "" } else { "?" });
+            text += &format!(
+                " {{{}}}",
+                self.keys(true).map(key).collect::<Vec<_>>().join(", ")
+            );
         }
         text
     }
 
     /// Whether `target` matches this form's path, ignoring any query.
     pub fn matches_path(&self, target: &str) -> bool {
-        self.capture_args(target.split('?').next().unwrap_or_default()).is_some()
+        self.capture_args(target.split('?').next().unwrap_or_default())
+            .is_some()
     }
 
     /// The form in the listing of `lightcone labs --json`.
     pub fn json(&self) -> String {
-        let key = |key: &HttpKey| JsonObject::new().text("name", key.name).bool("required", key.required).end();
+        let key = |key: &HttpKey| {
+            JsonObject::new()
+                .text("name", key.name)
+                .bool("required", key.required)
+                .end()
+        };
         let mut o = JsonObject::new();
-        o.text("method", self.method).text("path", self.path).list("at", self.at.iter().map(|r| quote(r)));
+        o.text("method", self.method)
+            .text("path", self.path)
+            .list("at", self.at.iter().map(|r| quote(r)));
         o.text("op", self.operation);
         if let Some(addressee) = self.asked {
             o.text("asked", addressee);
         }
         if let HttpTarget::Client { role, key } = self.performer {
             let mut client = JsonObject::new();
-            client.text("role", role).text("key", key).text("in", if self.takes_body() { "body" } else { "query" });
+            client
+                .text("role", role)
+                .text("key", key)
+                .text("in", if self.takes_body() { "body" } else { "query" });
             o.raw("client", &client.end());
         }
-        o.list("query", self.query.iter().map(key)).list("body", self.body.iter().map(key));
+        o.list("query", self.query.iter().map(key))
+            .list("body", self.body.iter().map(key));
         o.text("usage", &self.usage()).end()
     }
 

@@ -1,11 +1,17 @@
 //! Static descriptions of labs.
 //!
-//! Set-up fields, operations, rules, switches, built-in scenarios, HTTP forms, loads, series and link settings are
-//! plain data. The scenario parser, the command line, the page's forms and the console all read the same data, so
-//! they cannot disagree and need no lab-specific code.
+//! Set-up fields, operations, rules, switches, built-in scenarios, HTTP forms, loads, series and
+//! link settings are plain data. The scenario parser, the command line, the page's forms and the
+//! console all read the same data, so they cannot disagree and need no lab-specific code.
 //!
 //! This crate does not depend on any lab, protocol or run.
-#![cfg_attr(not(test), deny(clippy::float_arithmetic, reason = "results must be the same on every platform"))]
+#![cfg_attr(
+    not(test),
+    deny(
+        clippy::float_arithmetic,
+        reason = "results must be the same on every platform"
+    )
+)]
 
 mod builtin_scenario;
 mod compat;
@@ -31,12 +37,15 @@ pub use diagram::{ClockLabels, DiagramStyle, Phases};
 pub use exercises::{ExerciseKind, ExerciseSettings, LabExercise};
 pub use hold::HoldPeriod;
 pub use http::{HttpKey, HttpRoute, HttpTarget};
-pub use network::{DELAY_US_MIN, Delay, LinkChange, LinkSettings, MEAN_US_MAX, TIME_US_MAX, read_range};
+pub use network::{
+    DELAY_US_MIN, Delay, LinkChange, LinkSettings, MEAN_US_MAX, TIME_US_MAX, read_range,
+};
 pub use params::{Fields, Param, ParamType, Setup, Value, Values, read_node};
 pub use program::{DisabledScenario, ExampleProgram, Program, ProgramError};
 pub use random_args::{RequestTarget, random_argument, to_form_text};
 pub use screen::{ScreenHints, Topic};
 pub use spec::{
-    Aggregation, Chapter, LabSpec, LegacyName, Operation, Rule, RuleKind, Sample, Series, Switch, TimerSpec, specs_json,
+    Aggregation, Chapter, LabSpec, LegacyName, Operation, Rule, RuleKind, Sample, Series, Switch,
+    TimerSpec, specs_json,
 };
 pub use workload_preset::{NodeSelection, WorkloadPreset, WorkloadSettings, WorkloadSpec};

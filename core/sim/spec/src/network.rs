@@ -1,6 +1,8 @@
 //! What links do to messages: delay, loss, duplication, order.
 
-use lightcone_base::json::{InputError, JsonObject, JsonValue, ObjectReader, millis_text, probability_text};
+use lightcone_base::json::{
+    InputError, JsonObject, JsonValue, ObjectReader, millis_text, probability_text,
+};
 use lightcone_base::random::{exponential, in_range};
 
 /// Longest delay and latest time: 1,000 hours. Keeps every sum of times far from overflow.
@@ -71,7 +73,10 @@ impl Delay {
             fields.finish()?;
             Delay::Exponential { min_us, mean_us }
         } else {
-            return doc.error("expected a number, {\"uniform\":[min,max]} or {\"exponential\":{\"min\",\"mean\"}}");
+            return doc.error(
+                "expected a number, {\"uniform\":[min,max]} or \
+                 {\"exponential\":{\"min\",\"mean\"}}",
+            );
         };
         object.finish()?;
         Ok(delay)
@@ -82,10 +87,18 @@ impl Delay {
         match self {
             Delay::Constant(us) => millis_text(us),
             Delay::Uniform { min_us, max_us } => {
-                format!("{{\"uniform\":[{},{}]}}", millis_text(min_us), millis_text(max_us))
+                format!(
+                    "{{\"uniform\":[{},{}]}}",
+                    millis_text(min_us),
+                    millis_text(max_us)
+                )
             }
             Delay::Exponential { min_us, mean_us } => {
-                format!("{{\"exponential\":{{\"min\":{},\"mean\":{}}}}}", millis_text(min_us), millis_text(mean_us))
+                format!(
+                    "{{\"exponential\":{{\"min\":{},\"mean\":{}}}}}",
+                    millis_text(min_us),
+                    millis_text(mean_us)
+                )
             }
         }
     }
@@ -123,7 +136,10 @@ pub struct LinkSettings {
 impl Default for LinkSettings {
     fn default() -> Self {
         LinkSettings {
-            delay: Delay::Uniform { min_us: 5_000, max_us: 20_000 },
+            delay: Delay::Uniform {
+                min_us: 5_000,
+                max_us: 20_000,
+            },
             loss_ppm: 0,
             duplicate_ppm: 0,
             fifo: false,
@@ -146,17 +162,41 @@ pub struct LinkChange {
 
 impl LinkChange {
     /// Takes the link settings from `object`, leaving its other keys.
-    pub fn take(object: &mut ObjectReader<'_>, is_single_link: bool) -> Result<LinkChange, InputError> {
-        let delay = object.take("delay_ms").map(|d| Delay::read(&d)).transpose()?;
+    pub fn take(
+        object: &mut ObjectReader<'_>,
+        is_single_link: bool,
+    ) -> Result<LinkChange, InputError> {
+        let delay = object
+            .take("delay_ms")
+            .map(|d| Delay::read(&d))
+            .transpose()?;
         let loss_ppm = object.take("loss").map(|d| d.probability()).transpose()?;
-        let duplicate_ppm = object.take("duplicate").map(|d| d.probability()).transpose()?;
+        let duplicate_ppm = object
+            .take("duplicate")
+            .map(|d| d.probability())
+            .transpose()?;
         let fifo = object.take("fifo").map(|d| d.bool()).transpose()?;
-        let blocked = if is_single_link { object.take("blocked").map(|d| d.bool()).transpose()? } else { None };
-        let reset = match if is_single_link { object.take("reset") } else { None } {
+        let blocked = if is_single_link {
+            object.take("blocked").map(|d| d.bool()).transpose()?
+        } else {
+            None
+        };
+        let reset = match if is_single_link {
+            object.take("reset")
+        } else {
+            None
+        } {
             Some(doc) if !doc.bool()? => return doc.error("the only valid value is true"),
             reset => reset.is_some(),
         };
-        Ok(LinkChange { delay, loss_ppm, duplicate_ppm, fifo, blocked, reset })
+        Ok(LinkChange {
+            delay,
+            loss_ppm,
+            duplicate_ppm,
+            fifo,
+            blocked,
+            reset,
+        })
     }
 
     /// Writes the changed settings to `object`.
@@ -193,7 +233,11 @@ impl LinkChange {
 
     /// Combines two changes; `later` takes precedence.
     pub fn then(&self, later: &LinkChange) -> LinkChange {
-        let before = if later.reset { LinkChange::default() } else { *self };
+        let before = if later.reset {
+            LinkChange::default()
+        } else {
+            *self
+        };
         LinkChange {
             delay: later.delay.or(before.delay),
             loss_ppm: later.loss_ppm.or(before.loss_ppm),

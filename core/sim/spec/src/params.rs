@@ -100,8 +100,15 @@ impl Fields {
 
     /// A copy with the defaults filled in.
     pub fn with_defaults(&self, params: &'static [Param]) -> Fields {
-        let with_value = params.iter().filter(|p| p.default.is_some() || self.explicit_value(p.name).is_some());
-        Fields(with_value.map(|p| (p.name, self.value(params, p.name))).collect(), self.1.clone())
+        let with_value = params
+            .iter()
+            .filter(|p| p.default.is_some() || self.explicit_value(p.name).is_some());
+        Fields(
+            with_value
+                .map(|p| (p.name, self.value(params, p.name)))
+                .collect(),
+            self.1.clone(),
+        )
     }
 
     pub fn set(&mut self, name: &'static str, value: Value) {
@@ -112,11 +119,17 @@ impl Fields {
     }
 
     /// Sets a value, or removes the field if the value equals the default.
-    pub fn set_unless_default(&mut self, params: &'static [Param], name: &'static str, value: Value) {
+    pub fn set_unless_default(
+        &mut self,
+        params: &'static [Param],
+        name: &'static str,
+        value: Value,
+    ) {
         self.0.retain(|(n, _)| *n != name);
         if value != self.value(params, name) {
             self.0.push((name, value));
-            self.0.sort_by_key(|(n, _)| params.iter().position(|p| p.name == *n));
+            self.0
+                .sort_by_key(|(n, _)| params.iter().position(|p| p.name == *n));
         }
     }
 
@@ -130,10 +143,18 @@ impl Fields {
         if let Some(value) = self.explicit_value(name) {
             return value.clone();
         }
-        let param = params.iter().find(|p| p.name == name).unwrap_or_else(|| panic!("there is no parameter {name}"));
-        let default = param.default.unwrap_or_else(|| panic!("the required parameter {name} was not validated"));
+        let param = params
+            .iter()
+            .find(|p| p.name == name)
+            .unwrap_or_else(|| panic!("there is no parameter {name}"));
+        let default = param
+            .default
+            .unwrap_or_else(|| panic!("the required parameter {name} was not validated"));
         let doc = JsonValue::parse(default).expect("a parameter's default is valid JSON");
-        param.takes.read(&doc, &[], &[]).expect("a parameter's default has its declared type and range")
+        param
+            .takes
+            .read(&doc, &[], &[])
+            .expect("a parameter's default has its declared type and range")
     }
 
     /// An integer, or a time in µs.
@@ -172,7 +193,11 @@ impl Fields {
             Value::Node(node) => Some((*name, Value::Node(map_node(*node)?))),
             other => Some((*name, other.clone())),
         };
-        self.0.iter().map(map_field).collect::<Option<Vec<_>>>().map(|values| Fields(values, self.1.clone()))
+        self.0
+            .iter()
+            .map(map_field)
+            .collect::<Option<Vec<_>>>()
+            .map(|values| Fields(values, self.1.clone()))
     }
 
     /// The names of all values that were given.
@@ -187,14 +212,19 @@ impl Fields {
     /// Writes a param's value into an object, if one was given.
     pub fn write_one(&self, param: &Param, object: &mut JsonObject) {
         if let Some(value) = self.explicit_value(param.name) {
-            object.raw(param.name, &value.json(&[], matches!(param.takes, ParamType::Millis { .. })));
+            object.raw(
+                param.name,
+                &value.json(&[], matches!(param.takes, ParamType::Millis { .. })),
+            );
         }
     }
 
     /// Writes the given values into an object.
     pub fn write(&self, params: &'static [Param], names: &[String], object: &mut JsonObject) {
         for (name, value) in &self.0 {
-            let millis = params.iter().any(|p| p.name == *name && matches!(p.takes, ParamType::Millis { .. }));
+            let millis = params
+                .iter()
+                .any(|p| p.name == *name && matches!(p.takes, ParamType::Millis { .. }));
             object.raw(name, &value.json(names, millis));
         }
     }
@@ -206,14 +236,26 @@ impl Fields {
         for (name, value) in &self.0 {
             let param = params.iter().find(|p| p.name == *name);
             let millis = param.is_some_and(|p| matches!(p.takes, ParamType::Millis { .. }));
-            object.raw(param.map_or(*name, crate::plain_names::argument_key), &value.json(names, millis));
+            object.raw(
+                param.map_or(*name, crate::plain_names::argument_key),
+                &value.json(names, millis),
+            );
         }
     }
 
-    /// Like [`Fields::write`], but truncates long values for display. The result may not be valid JSON.
-    pub fn write_short(&self, params: &'static [Param], names: &[String], chars_max: usize, object: &mut JsonObject) {
+    /// Like [`Fields::write`], but truncates long values for display. The result may not be valid
+    /// JSON.
+    pub fn write_short(
+        &self,
+        params: &'static [Param],
+        names: &[String],
+        chars_max: usize,
+        object: &mut JsonObject,
+    ) {
         for (name, value) in &self.0 {
-            let millis = params.iter().any(|p| p.name == *name && matches!(p.takes, ParamType::Millis { .. }));
+            let millis = params
+                .iter()
+                .any(|p| p.name == *name && matches!(p.takes, ParamType::Millis { .. }));
             object.raw(name, &shorten(&value.json(names, millis), chars_max));
         }
     }
@@ -247,7 +289,8 @@ impl Setup {
 /// Typed access to a lab's validated settings or arguments, falling back to defaults.
 ///
 /// # Panics
-/// The getters panic on an unknown name or the wrong type, which means that the lab and its table disagree.
+/// The getters panic on an unknown name or the wrong type, which means that the lab and its table
+/// disagree.
 #[derive(Clone, Copy, Debug)]
 pub struct Values<'a> {
     params: &'static [Param],
@@ -339,7 +382,12 @@ impl Value {
 
 impl ParamType {
     /// Reads and validates a value of this type.
-    pub fn read(self, doc: &JsonValue<'_>, names: &[String], roles: &[&'static str]) -> Result<Value, InputError> {
+    pub fn read(
+        self,
+        doc: &JsonValue<'_>,
+        names: &[String],
+        roles: &[&'static str],
+    ) -> Result<Value, InputError> {
         Ok(match self {
             ParamType::Int { min, max } => Value::Int(doc.int(min, max)?),
             ParamType::Millis { min_us, max_us } => Value::Int(doc.millis(min_us, max_us)?),
@@ -351,19 +399,29 @@ impl ParamType {
             ParamType::Text { max_bytes } => {
                 let text = doc.string()?;
                 if text.len() > max_bytes {
-                    return doc.error(format!("this text is {} bytes long; the limit is {max_bytes}", text.len()));
+                    return doc.error(format!(
+                        "this text is {} bytes long; the limit is {max_bytes}",
+                        text.len()
+                    ));
                 }
                 Value::Text(text)
             }
             ParamType::Choice(words) => {
                 let word = doc.string()?;
                 if !words.contains(&word.as_str()) {
-                    return doc.error(format!("expected one of {}, found {}", words.join(", "), quote(&word)));
+                    return doc.error(format!(
+                        "expected one of {}, found {}",
+                        words.join(", "),
+                        quote(&word)
+                    ));
                 }
                 Value::Text(word)
             }
             ParamType::Node(allowed) => Value::Node(read_node(doc, names, roles, allowed)?),
-            ParamType::NodeOr { roles: allowed, words } => match doc.string()? {
+            ParamType::NodeOr {
+                roles: allowed,
+                words,
+            } => match doc.string()? {
                 word if words.contains(&word.as_str()) => Value::Text(word),
                 _ => Value::Node(read_node(doc, names, roles, allowed)?),
             },
@@ -374,18 +432,27 @@ impl ParamType {
     fn json(self) -> String {
         let mut o = JsonObject::new();
         match self {
-            ParamType::Int { min, max } => o.text("type", "integer").int("min", min).int("max", max),
-            ParamType::Millis { min_us, max_us } => {
-                o.text("type", "milliseconds").raw("min", &millis_text(min_us)).raw("max", &millis_text(max_us))
+            ParamType::Int { min, max } => {
+                o.text("type", "integer").int("min", min).int("max", max)
             }
+            ParamType::Millis { min_us, max_us } => o
+                .text("type", "milliseconds")
+                .raw("min", &millis_text(min_us))
+                .raw("max", &millis_text(max_us)),
             ParamType::MillisRange { min_us, max_us } => o
                 .text("type", "range of milliseconds")
                 .raw("min", &millis_text(min_us))
                 .raw("max", &millis_text(max_us)),
             ParamType::Bool => o.text("type", "boolean"),
-            ParamType::Text { max_bytes } => o.text("type", "string").int("max_bytes", max_bytes as u64),
-            ParamType::Choice(words) => o.text("type", "choice").list("of", words.iter().map(|w| quote(w))),
-            ParamType::Node(roles) => o.text("type", "process").list("roles", roles.iter().map(|r| quote(r))),
+            ParamType::Text { max_bytes } => {
+                o.text("type", "string").int("max_bytes", max_bytes as u64)
+            }
+            ParamType::Choice(words) => o
+                .text("type", "choice")
+                .list("of", words.iter().map(|w| quote(w))),
+            ParamType::Node(roles) => o
+                .text("type", "process")
+                .list("roles", roles.iter().map(|r| quote(r))),
             ParamType::NodeOr { roles, words } => o
                 .text("type", "process")
                 .list("roles", roles.iter().map(|r| quote(r)))
@@ -405,12 +472,25 @@ pub fn read_node(
 ) -> Result<NodeId, InputError> {
     let name = doc.string()?;
     let has_allowed_role = |i: usize| allowed.is_empty() || allowed.contains(&roles[i]);
-    let candidates =
-        || (0..names.len()).filter(|&i| has_allowed_role(i)).map(|i| names[i].as_str()).collect::<Vec<_>>().join(", ");
+    let candidates = || {
+        (0..names.len())
+            .filter(|&i| has_allowed_role(i))
+            .map(|i| names[i].as_str())
+            .collect::<Vec<_>>()
+            .join(", ")
+    };
     match names.iter().position(|n| *n == name) {
         Some(i) if has_allowed_role(i) => Ok(i as NodeId),
-        Some(i) => doc.error(format!("{name} is a {}; expected one of {}", roles[i], candidates())),
-        None => doc.error(format!("there is no process {} (available: {})", quote(&name), candidates())),
+        Some(i) => doc.error(format!(
+            "{name} is a {}; expected one of {}",
+            roles[i],
+            candidates()
+        )),
+        None => doc.error(format!(
+            "there is no process {} (available: {})",
+            quote(&name),
+            candidates()
+        )),
     }
 }
 
@@ -422,12 +502,26 @@ impl Param {
         default: &'static str,
         description: &'static str,
     ) -> Param {
-        Param { name, takes: param_type, default: Some(default), says: description }
+        Param {
+            name,
+            takes: param_type,
+            default: Some(default),
+            says: description,
+        }
     }
 
     /// A required parameter.
-    pub const fn required(name: &'static str, param_type: ParamType, description: &'static str) -> Param {
-        Param { name, takes: param_type, default: None, says: description }
+    pub const fn required(
+        name: &'static str,
+        param_type: ParamType,
+        description: &'static str,
+    ) -> Param {
+        Param {
+            name,
+            takes: param_type,
+            default: None,
+            says: description,
+        }
     }
 
     pub const fn int(
@@ -436,7 +530,15 @@ impl Param {
         default: &'static str,
         description: &'static str,
     ) -> Param {
-        Param::new(name, ParamType::Int { min: *range.start(), max: *range.end() }, default, description)
+        Param::new(
+            name,
+            ParamType::Int {
+                min: *range.start(),
+                max: *range.end(),
+            },
+            default,
+            description,
+        )
     }
 
     /// A time that users write in milliseconds. Its range is given in µs.
@@ -446,7 +548,15 @@ impl Param {
         default: &'static str,
         description: &'static str,
     ) -> Param {
-        Param::new(name, ParamType::Millis { min_us: *range_us.start(), max_us: *range_us.end() }, default, description)
+        Param::new(
+            name,
+            ParamType::Millis {
+                min_us: *range_us.start(),
+                max_us: *range_us.end(),
+            },
+            default,
+            description,
+        )
     }
 
     /// The param in the listing of `lightcone labs --json`.

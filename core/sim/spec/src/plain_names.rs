@@ -67,16 +67,20 @@ const PLAIN_NAMES: &[(&str, &str)] = &[
 ];
 
 fn look_up(table: &[(&str, &'static str)], id: &str) -> Option<&'static str> {
-    table.iter().find(|(known, _)| *known == id).map(|(_, words)| *words)
+    table
+        .iter()
+        .find(|(known, _)| *known == id)
+        .map(|(_, words)| *words)
 }
 
 impl Param {
     /// Its capitalised name for a form, without the unit of time.
     pub fn label(&self) -> String {
-        // A program's parameters are all flags or JSON, and its `size` need not be the size of a cache.
+        // A program's parameters are all flags or JSON, and its `size` need not be the size of a
+        // cache.
         let may_be_from_program = matches!(self.takes, ParamType::Json | ParamType::Bool);
-        let is_specific =
-            self.name.contains('_') && !self.name.ends_with("_ms") || matches!(self.name, "noop" | "prevote");
+        let is_specific = self.name.contains('_') && !self.name.ends_with("_ms")
+            || matches!(self.name, "noop" | "prevote");
         match look_up(PARAM_LABELS, self.name).filter(|_| is_specific || !may_be_from_program) {
             Some(label) => label.into(),
             None if may_be_from_program => capitalised(&identifier_to_words(self.name)),
@@ -96,5 +100,7 @@ impl LabSpec {
 
 /// An argument's name within a sentence, for `humanize`, which also handles units.
 pub(crate) fn argument_key(param: &Param) -> &'static str {
-    look_up(PLAIN_NAMES, param.name).filter(|_| param.name.contains('_')).unwrap_or(param.name)
+    look_up(PLAIN_NAMES, param.name)
+        .filter(|_| param.name.contains('_'))
+        .unwrap_or(param.name)
 }

@@ -6,15 +6,18 @@ use std::fmt;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Program {
     pub source: &'static str,
-    /// `setup.processes` as JSON, for a program that leaves it to the scenario which of its classes run.
+    /// `setup.processes` as JSON, for a program that leaves it to the scenario which of its classes
+    /// run.
     pub processes: Option<&'static str>,
     /// The classes to choose from, each with the parameters of its constructor.
     pub classes: &'static [(&'static str, &'static [&'static str])],
     /// The source of a second file, which supplies the processes, rules and scenarios.
     pub tests: Option<&'static str>,
-    /// The operations that its scenarios request, if it has scenarios. Others may be helpers, so searches leave them out.
+    /// The operations that its scenarios request, if it has scenarios. Others may be helpers, so
+    /// searches leave them out.
     pub requested_operations: Option<&'static [&'static str]>,
-    /// Whether it assumes that a crashed process stays down. Then neither a search nor settling restarts one.
+    /// Whether it assumes that a crashed process stays down. Then neither a search nor settling
+    /// restarts one.
     pub is_crash_stop: bool,
     /// Whether a message that arrives exactly when a timer expires is handled first.
     pub has_messages_first: bool,
@@ -32,17 +35,24 @@ pub struct DisabledScenario {
 
 impl std::fmt::Display for DisabledScenario {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let DisabledScenario { id, error: ProgramError { line, message } } = self;
-        write!(f, "The scenario {id} is disabled by line {line}: {message}.")
+        let DisabledScenario {
+            id,
+            error: ProgramError { line, message },
+        } = self;
+        write!(
+            f,
+            "The scenario {id} is disabled by line {line}: {message}."
+        )
     }
 }
 
 impl Program {
-    /// The operation of a program that [takes any request](Program::takes_any_request), with the type and the data of a
-    /// local message as its arguments.
+    /// The operation of a program that [takes any request](Program::takes_any_request), with the
+    /// type and the data of a local message as its arguments.
     pub const ANY_REQUEST: &'static str = "local";
 
-    /// Whether its operations are only guesses, as for anysystem. Then a request may have any name and any arguments.
+    /// Whether its operations are only guesses, as for anysystem. Then a request may have any name
+    /// and any arguments.
     pub fn takes_any_request(&self) -> bool {
         self.processes.is_some()
     }

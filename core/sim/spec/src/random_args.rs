@@ -12,13 +12,22 @@ pub struct RequestTarget<'a> {
     pub node: NodeId,
 }
 
-/// Generates a plausible argument from 64 uniform `bits` for request `number`, counted from 0. Used if the lab provides
-/// none. Returns `None` if the default will do or no value fits.
-pub fn random_argument(param: &Param, target: RequestTarget<'_>, number: u64, bits: u64) -> Option<Value> {
+/// Generates a plausible argument from 64 uniform `bits` for request `number`, counted from 0. Used
+/// if the lab provides none. Returns `None` if the default will do or no value fits.
+pub fn random_argument(
+    param: &Param,
+    target: RequestTarget<'_>,
+    number: u64,
+    bits: u64,
+) -> Option<Value> {
     let others = |roles: &[&str]| -> Vec<NodeId> {
-        let is_candidate =
-            |n: &NodeId| *n != target.node && (roles.is_empty() || roles.contains(&target.roles[usize::from(*n)]));
-        (0..target.roles.len() as NodeId).filter(is_candidate).collect()
+        let is_candidate = |n: &NodeId| {
+            *n != target.node
+                && (roles.is_empty() || roles.contains(&target.roles[usize::from(*n)]))
+        };
+        (0..target.roles.len() as NodeId)
+            .filter(is_candidate)
+            .collect()
     };
     Some(match param.takes {
         ParamType::Node(roles) => {
@@ -29,13 +38,20 @@ pub fn random_argument(param: &Param, target: RequestTarget<'_>, number: u64, bi
         ParamType::NodeOr { roles, words } => {
             let others = others(roles);
             let choice = in_range(bits, 0, (others.len() + words.len()) as u64 - 1) as usize;
-            others.get(choice).map_or_else(|| Value::Text(words[choice - others.len()].into()), |n| Value::Node(*n))
+            others.get(choice).map_or_else(
+                || Value::Text(words[choice - others.len()].into()),
+                |n| Value::Node(*n),
+            )
         }
         // Optional payloads stay null.
         ParamType::Json if param.default == Some("null") => return None,
         ParamType::Json => Value::Json(Payload::from_text(&format!("w{}", number + 1))),
-        ParamType::Choice(words) => Value::Text(words[in_range(bits, 0, words.len() as u64 - 1) as usize].into()),
-        ParamType::Int { min, max } if param.default.is_none() => Value::Int(in_range(bits, min, max)),
+        ParamType::Choice(words) => {
+            Value::Text(words[in_range(bits, 0, words.len() as u64 - 1) as usize].into())
+        }
+        ParamType::Int { min, max } if param.default.is_none() => {
+            Value::Int(in_range(bits, min, max))
+        }
         _ => return None,
     })
 }

@@ -1,13 +1,15 @@
 //! Reads the files of built-in scenarios at compile time.
 //!
-//! The parser only finds where each value starts and ends, so a [`BuiltinScenario`] consists of slices of its file and
-//! costs nothing at start-up. The scenario and its steps are validated when they are used, and by each lab's tests.
+//! The parser only finds where each value starts and ends, so a [`BuiltinScenario`] consists of
+//! slices of its file and costs nothing at start-up. The scenario and its steps are validated when
+//! they are used, and by each lab's tests.
 
 use crate::BuiltinScenario;
 
 /// Declares a lab's built-in scenarios, as a `&'static [BuiltinScenario]` in the given order.
 ///
-/// Each id names a file `scenarios/ID.json` beside the calling source file. It holds an object with these keys:
+/// Each id names a file `scenarios/ID.json` beside the calling source file. It holds an object with
+/// these keys:
 ///
 /// | Key | Value |
 /// |---|---|
@@ -20,7 +22,8 @@ use crate::BuiltinScenario;
 /// | `panels` | Optional. Titles of the panels to show in a presentation. |
 /// | `steps` | Optional. They are outside `scenario` because they would lengthen every link. |
 ///
-/// Strings outside `scenario` and `steps` cannot contain escapes, so write quotation marks as “ and ”.
+/// Strings outside `scenario` and `steps` cannot contain escapes, so write quotation marks as “ and
+/// ”.
 #[macro_export]
 macro_rules! builtin_scenarios {
     ($($id:literal),+ $(,)?) => {{
@@ -51,7 +54,8 @@ pub struct ScenarioFile {
 
 impl ScenarioFile {
     /// # Panics
-    /// If the text is not an object with the documented keys. In a constant, that is a compile error.
+    /// If the text is not an object with the documented keys. In a constant, that is a compile
+    /// error.
     pub const fn parse(id: &'static str, text: &'static str) -> ScenarioFile {
         let empty_list = StringList(Cursor { id, rest: "[]" });
         let mut file = ScenarioFile {
@@ -77,9 +81,22 @@ impl ScenarioFile {
                 b"based_on" => file.based_on = Some(cursor.string()),
                 b"title" => file.title = Some(cursor.string()),
                 b"steps" => file.steps = Some(cursor.object_or_list()),
-                b"broken" => file.broken = StringList(Cursor { id, rest: cursor.object_or_list() }),
-                b"panels" => file.panels = StringList(Cursor { id, rest: cursor.object_or_list() }),
-                _ => fail(id, "unknown key; see the documentation of builtin_scenarios!"),
+                b"broken" => {
+                    file.broken = StringList(Cursor {
+                        id,
+                        rest: cursor.object_or_list(),
+                    })
+                }
+                b"panels" => {
+                    file.panels = StringList(Cursor {
+                        id,
+                        rest: cursor.object_or_list(),
+                    })
+                }
+                _ => fail(
+                    id,
+                    "unknown key; see the documentation of builtin_scenarios!",
+                ),
             }
             if !cursor.accept(b',') {
                 cursor.require(b'}', "expected a comma or a closing brace after a value");
@@ -115,13 +132,26 @@ impl ScenarioFile {
         let scenario = match (self.scenario, self.based_on) {
             (Some(scenario), None) => scenario,
             (None, Some(base)) => match ScenarioFile::find(files, base) {
-                Some(ScenarioFile { scenario: Some(scenario), .. }) => *scenario,
-                _ => fail(self.id, "`based_on` must name a listed file that has a `scenario`"),
+                Some(ScenarioFile {
+                    scenario: Some(scenario),
+                    ..
+                }) => *scenario,
+                _ => fail(
+                    self.id,
+                    "`based_on` must name a listed file that has a `scenario`",
+                ),
             },
-            _ => fail(self.id, "exactly one of `scenario` and `based_on` is required"),
+            _ => fail(
+                self.id,
+                "exactly one of `scenario` and `based_on` is required",
+            ),
         };
         let builtin = BuiltinScenario::new(self.id, stop_ms * 1000, scenario, description);
-        BuiltinScenario { title: self.title, steps: self.steps, ..builtin.broken(broken).with_views(panels) }
+        BuiltinScenario {
+            title: self.title,
+            steps: self.steps,
+            ..builtin.broken(broken).with_views(panels)
+        }
     }
 }
 
@@ -224,10 +254,14 @@ impl Cursor {
 
     /// The JSON text of an object or a list.
     const fn object_or_list(&mut self) -> &'static str {
-        let [b'{' | b'[', unread @ ..] = self.unread_bytes() else { fail(self.id, "expected an object or a list") };
+        let [b'{' | b'[', unread @ ..] = self.unread_bytes() else {
+            fail(self.id, "expected an object or a list")
+        };
         let (mut unread, mut depth, mut in_string) = (unread, 1, false);
         while depth > 0 {
-            let [byte, rest @ ..] = unread else { fail(self.id, "an object or a list is not closed") };
+            let [byte, rest @ ..] = unread else {
+                fail(self.id, "an object or a list is not closed")
+            };
             unread = rest;
             match (*byte, rest) {
                 (b'\\', [_escaped, rest @ ..]) => unread = rest,
@@ -241,13 +275,19 @@ impl Cursor {
     }
 }
 
-/// Panics with the file's name and the error. A panic in a constant can format only a single string.
+/// Panics with the file's name and the error. A panic in a constant can format only a single
+/// string.
 const fn fail(id: &str, error: &str) -> ! {
     let mut buffer = [0; 512];
     let mut len = 0;
     let mut parts: &[&str] = &["scenarios/", id, ".json: ", error];
     while let [part, rest @ ..] = parts {
-        buffer.split_at_mut(len).1.split_at_mut(part.len()).0.copy_from_slice(part.as_bytes());
+        buffer
+            .split_at_mut(len)
+            .1
+            .split_at_mut(part.len())
+            .0
+            .copy_from_slice(part.as_bytes());
         len += part.len();
         parts = rest;
     }

@@ -56,13 +56,31 @@ pub struct Rule {
 
 impl Rule {
     /// A rule that is checked after every event.
-    pub const fn safety(name: &'static str, description: &'static str, source: &'static str) -> Rule {
-        Rule { name, sort: RuleKind::Safety, says: description, source }
+    pub const fn safety(
+        name: &'static str,
+        description: &'static str,
+        source: &'static str,
+    ) -> Rule {
+        Rule {
+            name,
+            sort: RuleKind::Safety,
+            says: description,
+            source,
+        }
     }
 
     /// A rule that is checked after settling.
-    pub const fn liveness(name: &'static str, description: &'static str, source: &'static str) -> Rule {
-        Rule { name, sort: RuleKind::Liveness, says: description, source }
+    pub const fn liveness(
+        name: &'static str,
+        description: &'static str,
+        source: &'static str,
+    ) -> Rule {
+        Rule {
+            name,
+            sort: RuleKind::Liveness,
+            says: description,
+            source,
+        }
     }
 }
 
@@ -77,8 +95,16 @@ pub struct TimerSpec {
 }
 
 impl TimerSpec {
-    pub const fn new(name: &'static str, explanation: &'static str, source: &'static str) -> TimerSpec {
-        TimerSpec { name, why: explanation, source }
+    pub const fn new(
+        name: &'static str,
+        explanation: &'static str,
+        source: &'static str,
+    ) -> TimerSpec {
+        TimerSpec {
+            name,
+            why: explanation,
+            source,
+        }
     }
 }
 
@@ -91,7 +117,8 @@ pub struct Switch {
     pub sort: RuleKind,
     /// What the broken implementation does, in one sentence.
     pub says: &'static str,
-    /// Id of a built-in scenario that shows the violation. A program may leave this and `rule` empty.
+    /// Id of a built-in scenario that shows the violation. A program may leave this and `rule`
+    /// empty.
     pub scenario: &'static str,
 }
 
@@ -103,7 +130,13 @@ impl Switch {
         description: &'static str,
         scenario: &'static str,
     ) -> Switch {
-        Switch { name, rule, sort: RuleKind::Safety, says: description, scenario }
+        Switch {
+            name,
+            rule,
+            sort: RuleKind::Safety,
+            says: description,
+            scenario,
+        }
     }
 
     /// A switch that breaks a liveness rule.
@@ -113,7 +146,13 @@ impl Switch {
         description: &'static str,
         scenario: &'static str,
     ) -> Switch {
-        Switch { name, rule, sort: RuleKind::Liveness, says: description, scenario }
+        Switch {
+            name,
+            rule,
+            sort: RuleKind::Liveness,
+            says: description,
+            scenario,
+        }
     }
 }
 
@@ -123,8 +162,8 @@ pub enum Aggregation {
     /// Median and 95th percentile.
     Spread,
     Sum,
-    /// Like `Sum`, but counts only the first sample for each id in `of`. For things that several processes report, or
-    /// that are reported again after a restart.
+    /// Like `Sum`, but counts only the first sample for each id in `of`. For things that several
+    /// processes report, or that are reported again after a restart.
     Once,
     /// The running sum of `value` divided by the running sum of `of`.
     Ratio,
@@ -179,7 +218,8 @@ pub struct Chapter {
 pub enum LegacyName {
     /// Lab, current name and former name of a process's field.
     Field(&'static str, &'static str, &'static str),
-    /// Lab (empty for all), current phrase and former phrase. A phrase with `{}` is a template for a whole text.
+    /// Lab (empty for all), current phrase and former phrase. A phrase with `{}` is a template for
+    /// a whole text.
     Phrase(&'static str, &'static str, &'static str),
     /// Scenario, name and former caption of a chapter.
     Caption(&'static str, &'static str, &'static str),
@@ -224,7 +264,8 @@ pub struct LabSpec {
     pub buffers_on_disk: bool,
     /// Chapters of the scenarios, in order. New labs use steps instead.
     pub chapters: &'static [Chapter],
-    /// A JSON object with the steps, by id, of scenarios that were made with [`BuiltinScenario::new`].
+    /// A JSON object with the steps, by id, of scenarios that were made with
+    /// [`BuiltinScenario::new`].
     pub steps: &'static str,
     /// Message kinds. Their order assigns shapes and colours, which are thus the same in every run.
     pub sorts: &'static [&'static str],
@@ -241,7 +282,8 @@ pub struct LabSpec {
     pub exercises: ExerciseSettings,
     pub diagram: DiagramStyle,
     pub screen: ScreenHints,
-    /// Names of the faults that the protocol tolerates, which a search uses by default. `None` means all.
+    /// Names of the faults that the protocol tolerates, which a search uses by default. `None`
+    /// means all.
     pub faults: Option<&'static [&'static str]>,
     /// Former names that must keep working. Rows of other labs are ignored.
     pub former: &'static [LegacyName],
@@ -290,7 +332,9 @@ impl LabSpec {
     /// The former name of a process's field, if it had another.
     pub fn legacy_field_name(&self, name: &str) -> Option<&'static str> {
         self.former.iter().find_map(|row| match *row {
-            LegacyName::Field(lab, current, legacy) if lab == self.id && current == name => Some(legacy),
+            LegacyName::Field(lab, current, legacy) if lab == self.id && current == name => {
+                Some(legacy)
+            }
             _ => None,
         })
     }
@@ -308,7 +352,8 @@ impl LabSpec {
         self.scenario("intro").or(self.scenarios.first())
     }
 
-    /// The scenarios with the introductions first. Those come last in `scenarios`, whose first entry is the default.
+    /// The scenarios with the introductions first. Those come last in `scenarios`, whose first
+    /// entry is the default.
     pub fn scenarios_for_menu(&self) -> impl Iterator<Item = &'static BuiltinScenario> + use<> {
         let all = self.scenarios.iter();
         all.clone()
@@ -323,13 +368,17 @@ impl LabSpec {
     /// The listing of `lightcone labs --json`.
     pub fn json(&self) -> String {
         let mut o = JsonObject::new();
-        o.text("id", self.id).text("title", self.title).text("says", self.says);
+        o.text("id", self.id)
+            .text("title", self.title)
+            .text("says", self.says);
         o.list("setup", self.setup.iter().map(Param::json));
         o.list(
             "operations",
             self.operations.iter().map(|op| {
                 let mut o = JsonObject::new();
-                o.text("op", op.name).text("says", op.says).list("at", op.at.iter().map(|r| quote(r)));
+                o.text("op", op.name)
+                    .text("says", op.says)
+                    .list("at", op.at.iter().map(|r| quote(r)));
                 o.list("args", op.args.iter().map(Param::json)).end()
             }),
         );
@@ -337,15 +386,28 @@ impl LabSpec {
             "rules",
             self.rules.iter().map(|r| {
                 let mut o = JsonObject::new();
-                o.text("rule", r.name).text("kind", r.sort.name()).text("says", r.says).text("source", r.source).end()
+                o.text("rule", r.name)
+                    .text("kind", r.sort.name())
+                    .text("says", r.says)
+                    .text("source", r.source)
+                    .end()
             }),
         );
         o.list(
             "switches",
             self.switches.iter().map(|s| {
                 let mut o = JsonObject::new();
-                o.text("switch", s.name).text("rule", s.rule).text("kind", s.sort.name()).text("says", s.says);
-                o.raw("scenario", &self.scenario(s.scenario).map_or("null".into(), BuiltinScenario::compact_json)).end()
+                o.text("switch", s.name)
+                    .text("rule", s.rule)
+                    .text("kind", s.sort.name())
+                    .text("says", s.says);
+                o.raw(
+                    "scenario",
+                    &self
+                        .scenario(s.scenario)
+                        .map_or("null".into(), BuiltinScenario::compact_json),
+                )
+                .end()
             }),
         );
         o.raw("http", &http::routes_json(self.http));
@@ -354,7 +416,9 @@ impl LabSpec {
             "scenarios",
             self.scenarios.iter().map(|b| {
                 let mut o = JsonObject::new();
-                o.text("id", b.id).text("watch", b.watch).raw("stop_ms", &millis_text(b.stop_us));
+                o.text("id", b.id)
+                    .text("watch", b.watch)
+                    .raw("stop_ms", &millis_text(b.stop_us));
                 o.raw("scenario", &b.compact_json()).end()
             }),
         );

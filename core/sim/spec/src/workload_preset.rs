@@ -59,5 +59,10 @@ pub struct WorkloadSettings {
 }
 
 impl WorkloadSettings {
-    pub const NONE: WorkloadSettings = WorkloadSettings { named: &[], drawn: &[], metrics: &[], panel: None };
+    pub const NONE: WorkloadSettings = WorkloadSettings {
+        named: &[],
+        drawn: &[],
+        metrics: &[],
+        panel: None,
+    };
 }

@@ -112,8 +112,8 @@ pub enum Action {
     },
     Request(RequestAction),
     Workload(Workload),
-    /// Ends all faults: heals links, stops message loss and workloads, and restarts or resumes all processes. Liveness
-    /// rules are checked once only periodic traffic remains.
+    /// Ends all faults: heals links, stops message loss and workloads, and restarts or resumes all
+    /// processes. Liveness rules are checked once only periodic traffic remains.
     Settle,
 }
 
@@ -123,7 +123,10 @@ impl Action {
         let name = |node: &NodeId| quote(&names[usize::from(*node)]);
         let mut o = JsonObject::new();
         let kind = match self {
-            Action::Crash(node) | Action::Restart(node) | Action::Pause(node) | Action::Resume(node) => {
+            Action::Crash(node)
+            | Action::Restart(node)
+            | Action::Pause(node)
+            | Action::Resume(node) => {
                 o.raw("node", &name(node));
                 self.kind()
             }
@@ -143,7 +146,9 @@ impl Action {
             Action::Message { which, surgery } => {
                 match which {
                     MessageSelector::Id(id) => o.int("id", *id),
-                    MessageSelector::Copy(id, copy) => o.int("id", *id).int("copy", u32::from(*copy)),
+                    MessageSelector::Copy(id, copy) => {
+                        o.int("id", *id).int("copy", u32::from(*copy))
+                    }
                     MessageSelector::OnLink { from, to, n } => {
                         o.raw("from", &name(from)).raw("to", &name(to)).int("n", *n)
                     }
@@ -159,8 +164,14 @@ impl Action {
                 o.raw("node", &name(node)).text("timer", timer);
                 self.kind()
             }
-            Action::Timer { node, timer, due_in_us } => {
-                o.raw("node", &name(node)).text("timer", timer).raw("due_in_ms", &millis_text(*due_in_us));
+            Action::Timer {
+                node,
+                timer,
+                due_in_us,
+            } => {
+                o.raw("node", &name(node))
+                    .text("timer", timer)
+                    .raw("due_in_ms", &millis_text(*due_in_us));
                 self.kind()
             }
             Action::Request(request) => {
@@ -169,8 +180,10 @@ impl Action {
                 self.kind()
             }
             Action::Workload(workload) => {
-                o.text("op", workload.operation.name).list("nodes", workload.nodes.iter().map(name));
-                o.int("count", workload.count).raw("every_ms", &millis_text(workload.every_us));
+                o.text("op", workload.operation.name)
+                    .list("nodes", workload.nodes.iter().map(name));
+                o.int("count", workload.count)
+                    .raw("every_ms", &millis_text(workload.every_us));
                 write_args(&workload.args, workload.operation, names, &mut o);
                 self.kind()
             }
@@ -178,45 +191,81 @@ impl Action {
         format!("{{{}:{}}}", quote(kind), o.end())
     }
 
-    /// Maps process ids through `map_node`; `None` if the action needs a removed process. Partition groups and
-    /// workloads just omit removed processes.
+    /// Maps process ids through `map_node`; `None` if the action needs a removed process. Partition
+    /// groups and workloads just omit removed processes.
     pub fn renumbered(&self, map_node: &dyn Fn(NodeId) -> Option<NodeId>) -> Option<Action> {
-        let map_nodes = |nodes: &[NodeId]| nodes.iter().filter_map(|node| map_node(*node)).collect::<Vec<NodeId>>();
+        let map_nodes = |nodes: &[NodeId]| {
+            nodes
+                .iter()
+                .filter_map(|node| map_node(*node))
+                .collect::<Vec<NodeId>>()
+        };
         Some(match self {
             Action::Crash(node) => Action::Crash(map_node(*node)?),
             Action::Restart(node) => Action::Restart(map_node(*node)?),
             Action::Pause(node) => Action::Pause(map_node(*node)?),
             Action::Resume(node) => Action::Resume(map_node(*node)?),
-            Action::Partition(groups) => {
-                Action::Partition(groups.iter().map(|g| map_nodes(g)).filter(|g| !g.is_empty()).collect())
-            }
+            Action::Partition(groups) => Action::Partition(
+                groups
+                    .iter()
+                    .map(|g| map_nodes(g))
+                    .filter(|g| !g.is_empty())
+                    .collect(),
+            ),
             Action::Heal | Action::Settle | Action::Network(_) => self.clone(),
-            Action::Link { from, to, change } => {
-                Action::Link { from: map_node(*from)?, to: map_node(*to)?, change: *change }
-            }
+            Action::Link { from, to, change } => Action::Link {
+                from: map_node(*from)?,
+                to: map_node(*to)?,
+                change: *change,
+            },
             Action::Message { which, surgery } => {
                 let which = match *which {
-                    MessageSelector::OnLink { from, to, n } => {
-                        MessageSelector::OnLink { from: map_node(from)?, to: map_node(to)?, n }
-                    }
+                    MessageSelector::OnLink { from, to, n } => MessageSelector::OnLink {
+                        from: map_node(from)?,
+                        to: map_node(to)?,
+                        n,
+                    },
                     by_id => by_id,
                 };
-                Action::Message { which, surgery: *surgery }
+                Action::Message {
+                    which,
+                    surgery: *surgery,
+                }
             }
-            Action::Timeout { node, timer } => Action::Timeout { node: map_node(*node)?, timer },
-            Action::Timer { node, timer, due_in_us } => {
-                Action::Timer { node: map_node(*node)?, timer, due_in_us: *due_in_us }
-            }
+            Action::Timeout { node, timer } => Action::Timeout {
+                node: map_node(*node)?,
+                timer,
+            },
+            Action::Timer {
+                node,
+                timer,
+                due_in_us,
+            } => Action::Timer {
+                node: map_node(*node)?,
+                timer,
+                due_in_us: *due_in_us,
+            },
             Action::Request(r) => {
                 let (node, args) = (map_node(r.node)?, r.args.renumbered(map_node)?);
-                Action::Request(RequestAction { node, operation: r.operation, args })
+                Action::Request(RequestAction {
+                    node,
+                    operation: r.operation,
+                    args,
+                })
             }
             Action::Workload(workload) => {
-                let (nodes, args) = (map_nodes(&workload.nodes), workload.args.renumbered(map_node)?);
+                let (nodes, args) = (
+                    map_nodes(&workload.nodes),
+                    workload.args.renumbered(map_node)?,
+                );
                 if nodes.is_empty() {
                     return None;
                 }
-                Action::Workload(Workload { nodes, args, ..workload.clone() })
+                Action::Workload(Workload {
+                    nodes,
+                    args,
+                    ..workload.clone()
+                })
             }
         })
     }
@@ -246,10 +295,19 @@ impl Action {
         self.label_with(names, &|id| id.to_string())
     }
 
-    /// Like [`Action::label_with`], but with all details and no JSON. Traces keep the released wording.
-    pub fn plain_label(&self, names: &[String], message_name: &dyn Fn(MessageId) -> String) -> String {
+    /// Like [`Action::label_with`], but with all details and no JSON. Traces keep the released
+    /// wording.
+    pub fn plain_label(
+        &self,
+        names: &[String],
+        message_name: &dyn Fn(MessageId) -> String,
+    ) -> String {
         match self {
-            Action::Request(request) => format!("{}: {}", names[usize::from(request.node)], request.plain_label(names)),
+            Action::Request(request) => format!(
+                "{}: {}",
+                names[usize::from(request.node)],
+                request.plain_label(names)
+            ),
             Action::Link { change, .. } | Action::Network(change) => {
                 let mut settings = JsonObject::new();
                 change.write(&mut settings);
@@ -260,7 +318,11 @@ impl Action {
     }
 
     /// Like [`Action::label`], with custom names for messages.
-    pub fn label_with(&self, names: &[String], message_name: &dyn Fn(MessageId) -> String) -> String {
+    pub fn label_with(
+        &self,
+        names: &[String],
+        message_name: &dyn Fn(MessageId) -> String,
+    ) -> String {
         let name = |node: &NodeId| names[usize::from(*node)].as_str();
         match self {
             Action::Crash(node) => format!("crash {}", name(node)),
@@ -268,33 +330,51 @@ impl Action {
             Action::Pause(node) => format!("pause {}", name(node)),
             Action::Resume(node) => format!("resume {}", name(node)),
             Action::Partition(groups) => {
-                let sides: Vec<String> =
-                    groups.iter().map(|g| g.iter().map(name).collect::<Vec<_>>().join(" ")).collect();
+                let sides: Vec<String> = groups
+                    .iter()
+                    .map(|g| g.iter().map(name).collect::<Vec<_>>().join(" "))
+                    .collect();
                 format!("partition {}", sides.join(" | "))
             }
             Action::Heal => "heal".into(),
             Action::Settle => "clear all faults".into(),
-            Action::Link { from, to, .. } => format!("change link from {} to {}", name(from), name(to)),
+            Action::Link { from, to, .. } => {
+                format!("change link from {} to {}", name(from), name(to))
+            }
             Action::Network(_) => "change network settings".into(),
             Action::Message { which, surgery } => {
                 let message_label = match which {
                     MessageSelector::Id(id) => format!("message {}", message_name(*id)),
-                    MessageSelector::Copy(id, copy) => format!("copy {copy} of message {}", message_name(*id)),
+                    MessageSelector::Copy(id, copy) => {
+                        format!("copy {copy} of message {}", message_name(*id))
+                    }
                     MessageSelector::OnLink { from, to, n } => {
                         format!("message {n} from {} to {}", name(from), name(to))
                     }
                 };
                 match surgery {
                     MessageChange::Drop => format!("drop {message_label}"),
-                    MessageChange::DeliverIn(us) => format!("deliver {message_label} in {} ms", millis_text(*us)),
+                    MessageChange::DeliverIn(us) => {
+                        format!("deliver {message_label} in {} ms", millis_text(*us))
+                    }
                     MessageChange::Duplicate => format!("duplicate {message_label}"),
                 }
             }
             Action::Timeout { node, timer } => format!("expire {}'s {timer} timer", name(node)),
-            Action::Timer { node, timer, due_in_us } => {
-                format!("expire {}'s {timer} timer in {} ms", name(node), millis_text(*due_in_us))
+            Action::Timer {
+                node,
+                timer,
+                due_in_us,
+            } => {
+                format!(
+                    "expire {}'s {timer} timer in {} ms",
+                    name(node),
+                    millis_text(*due_in_us)
+                )
             }
-            Action::Request(request) => format!("{}: {}", name(&request.node), request.label(names)),
+            Action::Request(request) => {
+                format!("{}: {}", name(&request.node), request.label(names))
+            }
             Action::Workload(workload) => {
                 format!(
                     "{} × {}, one every {} ms",
@@ -318,14 +398,21 @@ impl RequestAction {
     pub fn plain_label(&self, names: &[String]) -> String {
         let mut args = JsonObject::new();
         self.args.write_plain(self.operation.args, names, &mut args);
-        format!("{} {}", self.operation.name, humanize(&args.end())).trim_end().into()
+        format!("{} {}", self.operation.name, humanize(&args.end()))
+            .trim_end()
+            .into()
     }
 
     /// The request's label, with long values truncated.
     pub fn label(&self, names: &[String]) -> String {
         let mut args = JsonObject::new();
-        self.args.write_short(self.operation.args, names, VALUE_CHARS_MAX, &mut args);
-        if args.is_empty() { self.operation.name.into() } else { format!("{} {}", self.operation.name, args.end()) }
+        self.args
+            .write_short(self.operation.args, names, VALUE_CHARS_MAX, &mut args);
+        if args.is_empty() {
+            self.operation.name.into()
+        } else {
+            format!("{} {}", self.operation.name, args.end())
+        }
     }
 }
 

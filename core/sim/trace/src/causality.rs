@@ -1,7 +1,7 @@
 //! The happened-before relation, causal paths and cuts.
 //!
-//! For distinct events, a → b exactly when `V(b)[node(a)] ≥ V(a)[node(a)]` (Mattern 1989). So each query costs one
-//! comparison, and a light cone is one pass over the visible records.
+//! For distinct events, a → b exactly when `V(b)[node(a)] ≥ V(a)[node(a)]` (Mattern 1989). So each
+//! query costs one comparison, and a light cone is one pass over the visible records.
 
 pub use crate::compat::reaches;
 use crate::{LAYER_LINK, MessageId, NO_NODE, NONE, Record, RecordId, RecordKind, Trace};
@@ -14,8 +14,8 @@ pub fn is_event(record: &Record) -> bool {
 
 /// Whether program order and messages lead from record `a` to record `b`.
 ///
-/// A record that does not tick has the stamp of the event before it. Other processes can learn of it only through a
-/// later event, so comparing the two stamps is not enough.
+/// A record that does not tick has the stamp of the event before it. Other processes can learn of
+/// it only through a later event, so comparing the two stamps is not enough.
 pub fn happened_before(trace: &Trace, a: RecordId, b: RecordId) -> bool {
     let (first, second) = (trace.record(a), trace.record(b));
     if a >= b || first.node == NO_NODE || second.node == NO_NODE {
@@ -23,7 +23,8 @@ pub fn happened_before(trace: &Trace, a: RecordId, b: RecordId) -> bool {
     }
     let process = usize::from(first.node);
     let needed = || trace.component(first, process) + u32::from(!is_event(first));
-    first.node == second.node || (first.stamp != NONE && trace.component(second, process) >= needed())
+    first.node == second.node
+        || (first.stamp != NONE && trace.component(second, process) >= needed())
 }
 
 /// How two records are related; `None` if one of them has no stamp.
@@ -56,27 +57,42 @@ pub fn step_input(trace: &Trace, id: RecordId) -> Option<RecordId> {
     let is_input = |kind| {
         matches!(
             kind,
-            RecordKind::Receive | RecordKind::Timeout | RecordKind::Request | RecordKind::Boot | RecordKind::Restart
+            RecordKind::Receive
+                | RecordKind::Timeout
+                | RecordKind::Request
+                | RecordKind::Boot
+                | RecordKind::Restart
         )
     };
-    let mut instant = (trace.first()..=id).rev().take_while(|&i| trace.record(i).at_us == at_us);
+    let mut instant = (trace.first()..=id)
+        .rev()
+        .take_while(|&i| trace.record(i).at_us == at_us);
     instant.find(|&i| trace.record(i).node == node && is_input(trace.record(i).kind))
 }
 
-/// The message that a record sends, receives or loses, or else the one whose arrival led to the record.
+/// The message that a record sends, receives or loses, or else the one whose arrival led to the
+/// record.
 pub fn related_message(trace: &Trace, id: RecordId) -> Option<MessageId> {
     let message_of = |id| Some(trace.record(id).message).filter(|&message| message != NONE);
     message_of(id).or_else(|| message_of(step_input(trace, id)?))
 }
 
 /// The record before `end` that receives a message, or else the one that first loses it.
-pub fn receive_or_drop_record(trace: &Trace, message: MessageId, end: RecordId) -> Option<RecordId> {
+pub fn receive_or_drop_record(
+    trace: &Trace,
+    message: MessageId,
+    end: RecordId,
+) -> Option<RecordId> {
     let since = trace.message(message).send.max(trace.first());
-    let first = |kind| (since..end).find(|&id| (trace.record(id).kind, trace.record(id).message) == (kind, message));
+    let first = |kind| {
+        (since..end)
+            .find(|&id| (trace.record(id).kind, trace.record(id).message) == (kind, message))
+    };
     first(RecordKind::Receive).or_else(|| first(RecordKind::Drop))
 }
 
-/// A causal path from `a` to `b` inclusive, along program order and messages. Empty if there is none.
+/// A causal path from `a` to `b` inclusive, along program order and messages. Empty if there is
+/// none.
 pub fn path(trace: &Trace, a: RecordId, b: RecordId) -> Vec<RecordId> {
     let start = trace.record(a);
     if start.node == NO_NODE || (a != b && !happened_before(trace, a, b)) {
@@ -94,7 +110,9 @@ pub fn path(trace: &Trace, a: RecordId, b: RecordId) -> Vec<RecordId> {
         let by_message = (record.kind == RecordKind::Receive && record.cause != NONE)
             .then_some(record.cause)
             .filter(|&send| send == a || happened_before(trace, a, send));
-        let Some(next) = by_message.or_else(|| previous_event(trace, current)) else { return Vec::new() };
+        let Some(next) = by_message.or_else(|| previous_event(trace, current)) else {
+            return Vec::new();
+        };
         path.push(next);
         current = next;
     }
@@ -112,7 +130,8 @@ pub struct Cut {
 }
 
 impl Cut {
-    /// Whether every message received inside the cut was also sent inside it (Chandy and Lamport 1985).
+    /// Whether every message received inside the cut was also sent inside it (Chandy and Lamport
+    /// 1985).
     pub fn is_consistent(&self) -> bool {
         self.backwards.is_empty()
     }
@@ -138,7 +157,11 @@ impl MessageEnds {
 /// # Panics
 /// Unless there is one bound per process.
 pub fn cut(trace: &Trace, bounds: &[RecordId]) -> Cut {
-    assert_eq!(bounds.len(), trace.width(), "a cut has a bound for each process");
+    assert_eq!(
+        bounds.len(),
+        trace.width(),
+        "a cut has a bound for each process"
+    );
     let mut cut = Cut::default();
     let sent = trace.messages.iter_from(0);
     let mut ends: Vec<MessageEnds> = sent
@@ -151,8 +174,8 @@ pub fn cut(trace: &Trace, bounds: &[RecordId]) -> Cut {
     for id in 0..trace.len() {
         let record = trace.record(id);
         // The link layer retransmits lost frames, so their messages are still in transit.
-        let ends_here =
-            record.kind == RecordKind::Receive || record.kind == RecordKind::Drop && record.code & LAYER_LINK == 0;
+        let ends_here = record.kind == RecordKind::Receive
+            || record.kind == RecordKind::Drop && record.code & LAYER_LINK == 0;
         if !ends_here || record.message == NONE {
             continue;
         }
@@ -167,7 +190,11 @@ pub fn cut(trace: &Trace, bounds: &[RecordId]) -> Cut {
             cut.backwards.push((record.message, id));
         }
     }
-    cut.in_flight =
-        ends.iter().enumerate().filter(|(_, message)| message.is_in_flight()).map(|(id, _)| id as MessageId).collect();
+    cut.in_flight = ends
+        .iter()
+        .enumerate()
+        .filter(|(_, message)| message.is_in_flight())
+        .map(|(id, _)| id as MessageId)
+        .collect();
     cut
 }

@@ -1,4 +1,5 @@
-//! Former names of methods, and released functions that nothing here calls, for code outside this repository.
+//! Former names of methods, and released functions that nothing here calls, for code outside this
+//! repository.
 
 use crate::explanation::Question;
 use crate::frame::{Band, Cell};
@@ -8,13 +9,21 @@ use lightcone_base::shared_vec::LargeSharedVec;
 
 #[doc(hidden)]
 impl Action {
-    pub fn plain_words(&self, names: &[String], message_name: &dyn Fn(MessageId) -> String) -> String {
+    pub fn plain_words(
+        &self,
+        names: &[String],
+        message_name: &dyn Fn(MessageId) -> String,
+    ) -> String {
         self.plain_label(names, message_name)
     }
     pub fn words(&self, names: &[String]) -> String {
         self.label(names)
     }
-    pub fn words_with(&self, names: &[String], message_name: &dyn Fn(MessageId) -> String) -> String {
+    pub fn words_with(
+        &self,
+        names: &[String],
+        message_name: &dyn Fn(MessageId) -> String,
+    ) -> String {
         self.label_with(names, message_name)
     }
 }

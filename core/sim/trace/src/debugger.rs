@@ -82,49 +82,81 @@ impl Handler {
     /// The variables that it set, each with its earlier value.
     pub fn changes(&self) -> impl Iterator<Item = (Option<&Variable>, &Variable)> {
         let with_old = |new| (self.old_value(new), new);
-        self.after.iter().map(with_old).filter(|(old, new)| *old != Some(*new))
+        self.after
+            .iter()
+            .map(with_old)
+            .filter(|(old, new)| *old != Some(*new))
     }
 
     fn old_value(&self, new: &Variable) -> Option<&Variable> {
         self.before.iter().find(|old| old.name == new.name)
     }
 
-    /// Such as "P3 runs on_request, where 2 > 1 is true; term 1 → 2." `Run::explain_handler` also names the values.
+    /// Such as "P3 runs on_request, where 2 > 1 is true; term 1 → 2." `Run::explain_handler` also
+    /// names the values.
     pub fn explain(&self, process: &str) -> Option<String> {
-        let HandlerTrace { conditions, line: first, ran, skipped, .. } = &self.trace;
+        let HandlerTrace {
+            conditions,
+            line: first,
+            ran,
+            skipped,
+            ..
+        } = &self.trace;
         let clause = |LineNote { line, text }: &LineNote| match text.rsplit_once(": ") {
             _ if text.contains("; ") || text.contains('×') => None,
-            Some((values, outcome)) => Some(format!("{} is {outcome}", shorten(values, VALUE_CHARS_MAX))),
+            Some((values, outcome)) => {
+                Some(format!("{} is {outcome}", shorten(values, VALUE_CHARS_MAX)))
+            }
             None => Some(format!("line {line} is {text}")),
         };
         // The conditions of helpers would crowd out the handler's own.
-        let own_lines = *first..(*first..).find(|line| !ran.contains(line) && !skipped.contains(line))?;
-        let own = conditions.iter().filter(|condition| own_lines.contains(&condition.line));
+        let own_lines =
+            *first..(*first..).find(|line| !ran.contains(line) && !skipped.contains(line))?;
+        let own = conditions
+            .iter()
+            .filter(|condition| own_lines.contains(&condition.line));
         self.explain_with_findings(process, &Vec::from_iter(own.filter_map(clause)))
     }
 
     /// `findings` are statements about the handler's conditions, in the order of their evaluation.
     pub fn explain_with_findings(&self, process: &str, findings: &[String]) -> Option<String> {
-        let HandlerTrace { function, failure, .. } = &self.trace;
+        let HandlerTrace {
+            function, failure, ..
+        } = &self.trace;
         if function.is_empty() || failure.is_some() {
             return None;
         }
         // The last conditions are those that choose between the branches that remain.
         let clauses = findings[findings.len().saturating_sub(CONDITIONS_MAX)..].join(" and ");
-        let conditions = if clauses.is_empty() { clauses } else { format!(", where {clauses}") };
+        let conditions = if clauses.is_empty() {
+            clauses
+        } else {
+            format!(", where {clauses}")
+        };
         Some(match self.describe_changes() {
-            changes if changes.is_empty() => format!("{process} runs {function}{conditions}. No variable changes."),
+            changes if changes.is_empty() => {
+                format!("{process} runs {function}{conditions}. No variable changes.")
+            }
             changes => format!("{process} runs {function}{conditions}; {changes}."),
         })
     }
 
     /// Such as "term 1 → 2, log gains x". Empty if nothing changed.
     pub fn describe_changes(&self) -> String {
-        let (on_disk, in_memory): (Vec<_>, Vec<_>) = self.changes().partition(|(_, new)| new.name.starts_with("disk["));
+        let (on_disk, in_memory): (Vec<_>, Vec<_>) = self
+            .changes()
+            .partition(|(_, new)| new.name.starts_with("disk["));
         // What is saved usually repeats what has changed in memory.
         let is_saved = !on_disk.is_empty() && !in_memory.is_empty();
-        let listed = if is_saved { in_memory } else { on_disk.into_iter().chain(in_memory).collect() };
-        let mut changes: Vec<String> = listed.into_iter().map(|(old, new)| describe_change(old, new)).collect();
+        let listed = if is_saved {
+            in_memory
+        } else {
+            on_disk.into_iter().chain(in_memory).collect()
+        };
+        let mut changes: Vec<String> = listed
+            .into_iter()
+            .map(|(old, new)| describe_change(old, new))
+            .collect();
         if changes.len() > CHANGES_MAX {
             let omitted = changes.drain(CHANGES_MAX - 1..).count();
             changes.push(format!("and {omitted} more"));
@@ -136,17 +168,33 @@ impl Handler {
 
 /// An item with several parts needs brackets outside its box.
 fn list_items(items: &[String]) -> String {
-    let bracketed = |item: &String| if item.contains(", ") { format!("({item})") } else { item.clone() };
-    items.iter().map(bracketed).collect::<Vec<_>>().join(" and ")
+    let bracketed = |item: &String| {
+        if item.contains(", ") {
+            format!("({item})")
+        } else {
+            item.clone()
+        }
+    };
+    items
+        .iter()
+        .map(bracketed)
+        .collect::<Vec<_>>()
+        .join(" and ")
 }
 
 fn describe_change(old: Option<&Variable>, new: &Variable) -> String {
     let (name, brief) = (&new.name, |text: &str| shorten(text, VALUE_CHARS_MAX));
-    let Some(old) = old else { return format!("{name} = {}", brief(&new.text)) };
+    let Some(old) = old else {
+        return format!("{name} = {}", brief(&new.text));
+    };
     if let (Some(old), Some(new)) = (&old.items, &new.items) {
         match (new.strip_prefix(&old[..]), old.strip_prefix(&new[..])) {
-            (Some(added @ [_, ..]), _) => return format!("{name} gains {}", brief(&list_items(added))),
-            (_, Some(removed @ [_, ..])) => return format!("{name} loses {}", brief(&list_items(removed))),
+            (Some(added @ [_, ..]), _) => {
+                return format!("{name} gains {}", brief(&list_items(added)));
+            }
+            (_, Some(removed @ [_, ..])) => {
+                return format!("{name} loses {}", brief(&list_items(removed)));
+            }
             _ => {}
         }
     }

@@ -31,22 +31,41 @@ pub struct Refusal {
     pub reason: String,
 }
 
-/// Reasons as they are shown, and as they are hashed. Add a row when you reword one, in the engine or in a lab.
+/// Reasons as they are shown, and as they are hashed. Add a row when you reword one, in the engine
+/// or in a lab.
 const STABLE_REASONS: &[(&str, &str)] = &[
     ("the network is not partitioned", "nothing is cut"),
-    ("the link from a process to itself cannot be changed", "a process's way to itself is no link that can change"),
+    (
+        "the link from a process to itself cannot be changed",
+        "a process's way to itself is no link that can change",
+    ),
     ("{} is already down", "{} is down already"),
-    ("{} crashed before it handled this request", "{} crashed before it took this in"),
-    ("this message is not in transit", "this message is not under way"),
-    ("no value can be generated for the argument {} of {}", "nothing fits the argument {} of {}"),
+    (
+        "{} crashed before it handled this request",
+        "{} crashed before it took this in",
+    ),
+    (
+        "this message is not in transit",
+        "this message is not under way",
+    ),
+    (
+        "no value can be generated for the argument {} of {}",
+        "nothing fits the argument {} of {}",
+    ),
     ("the key {} appears twice", "the key {} stands there twice"),
     ("expected 1 to {} keys", "name 1 to {} keys"),
     (
         "expected an object that maps nodes to write counts, such as {}",
         "expected an object from nodes to numbers of writes, such as {}",
     ),
-    ("there is no node {} (available: {})", "there is no node {}; there are {}"),
-    ("the key must not be empty", "a key has a character at least"),
+    (
+        "there is no node {} (available: {})",
+        "there is no node {}; there are {}",
+    ),
+    (
+        "the key must not be empty",
+        "a key has a character at least",
+    ),
     (
         "expected a message id (producer and sequence number) such as {}",
         "a message is named by its producer and its number there, such as {}",
@@ -57,14 +76,23 @@ const STABLE_REASONS: &[(&str, &str)] = &[
     ),
     ("only a server can become leader", "only a server can lead"),
     ("expected 1 to {} resource names", "name 1 to {} resources"),
-    ("expected a path such as \"/lock\", found {}", "a path such as \"/lock\" is needed here, and {} is none"),
-    ("expected a whole number or \"any\", found {}", "a whole number or \"any\" is needed here, and {} is neither"),
+    (
+        "expected a path such as \"/lock\", found {}",
+        "a path such as \"/lock\" is needed here, and {} is none",
+    ),
+    (
+        "expected a whole number or \"any\", found {}",
+        "a whole number or \"any\" is needed here, and {} is neither",
+    ),
 ];
 
 impl Refusal {
-    /// The reason for the trace hash and the record's `data`, which must not change when the text is reworded.
+    /// The reason for the trace hash and the record's `data`, which must not change when the text
+    /// is reworded.
     pub fn stable_reason(&self) -> String {
-        let stable = STABLE_REASONS.iter().find_map(|(shown, stable)| rewrite_by_template(&self.reason, shown, stable));
+        let stable = STABLE_REASONS
+            .iter()
+            .find_map(|(shown, stable)| rewrite_by_template(&self.reason, shown, stable));
         stable.unwrap_or_else(|| self.reason.clone())
     }
 }
@@ -82,14 +110,19 @@ pub struct Violation {
 
 impl Detail {
     /// The detail of a record, if it has one.
-    pub fn for_record<'a>(details: &'a LargeSharedVec<Detail>, record: &Record) -> Option<&'a Detail> {
+    pub fn for_record<'a>(
+        details: &'a LargeSharedVec<Detail>,
+        record: &Record,
+    ) -> Option<&'a Detail> {
         (record.detail != NONE).then(|| details.at(record.detail as usize))
     }
 
     /// The protocol's note, if it attached one.
     pub fn note(&self) -> Option<NoteId> {
         match self {
-            Detail::Note(note) | Detail::Timer(_, note) | Detail::Request(_, note) => (*note != NONE).then_some(*note),
+            Detail::Note(note) | Detail::Timer(_, note) | Detail::Request(_, note) => {
+                (*note != NONE).then_some(*note)
+            }
             _ => None,
         }
     }

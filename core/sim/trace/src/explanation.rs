@@ -18,7 +18,8 @@ pub enum Topic {
     Lost,
 }
 
-/// Identifies something in a lab's view that the lab can explain. Valid only for the moment that the view shows.
+/// Identifies something in a lab's view that the lab can explain. Valid only for the moment that
+/// the view shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Question {
     pub topic: Topic,
@@ -30,7 +31,11 @@ pub struct Question {
 impl Topic {
     /// The question on this topic about an item of a process.
     pub const fn about(self, node: NodeId, item: usize) -> Question {
-        Question { topic: self, node, item }
+        Question {
+            topic: self,
+            node,
+            item,
+        }
     }
 }
 
@@ -49,13 +54,25 @@ pub struct Explanation {
 impl Explanation {
     /// Keeps the first distinct `arrows` that exist, so list the most important ones first.
     pub fn new(event: RecordId, sentence: String, arrows: &[Option<MessageId>]) -> Explanation {
-        let without_arrows = Explanation { event, sentence, arrows: Vec::new(), rejection: false };
-        arrows.iter().flatten().copied().fold(without_arrows, Explanation::with_arrow)
+        let without_arrows = Explanation {
+            event,
+            sentence,
+            arrows: Vec::new(),
+            rejection: false,
+        };
+        arrows
+            .iter()
+            .flatten()
+            .copied()
+            .fold(without_arrows, Explanation::with_arrow)
     }
 
     /// Adds an arrow if there is room for it.
     pub fn with_arrow(mut self, arrow: MessageId) -> Explanation {
-        if let (Err(index), true) = (self.arrows.binary_search(&arrow), self.arrows.len() < ARROWS_MAX) {
+        if let (Err(index), true) = (
+            self.arrows.binary_search(&arrow),
+            self.arrows.len() < ARROWS_MAX,
+        ) {
             self.arrows.insert(index, arrow);
         }
         self
@@ -63,19 +80,32 @@ impl Explanation {
 
     /// Marks it as a [`rejection`](Explanation::rejection).
     pub fn rejecting(self) -> Explanation {
-        Explanation { rejection: true, ..self }
+        Explanation {
+            rejection: true,
+            ..self
+        }
     }
 
     /// Points it at another record, if there is one.
     pub fn at(self, event: Option<RecordId>) -> Explanation {
-        Explanation { event: event.unwrap_or(self.event), ..self }
+        Explanation {
+            event: event.unwrap_or(self.event),
+            ..self
+        }
     }
 }
 
 /// The first sentence of a text. Full stops in quotes and in "(no. 2)" do not end it.
 pub fn first_sentence(text: &str) -> &str {
     let ends_sentence = |&offset: &usize| {
-        text[..offset].matches(['"', '“', '”']).count().is_multiple_of(2) && !text[..offset].ends_with("(no")
+        text[..offset]
+            .matches(['"', '“', '”'])
+            .count()
+            .is_multiple_of(2)
+            && !text[..offset].ends_with("(no")
     };
-    text.match_indices(". ").map(|(offset, _)| offset).find(ends_sentence).map_or(text, |offset| &text[..=offset])
+    text.match_indices(". ")
+        .map(|(offset, _)| offset)
+        .find(ends_sentence)
+        .map_or(text, |offset| &text[..=offset])
 }

@@ -7,15 +7,15 @@ mod ring_details;
 
 use crate::explanation::Question;
 pub use caches::{
-    ActiveTransaction, BusPanelData, BusRequest, CachePanelData, CacheSet, CacheWay, FinishedTransaction, MemoryLine,
-    PlainTable, SelectableRow, caches_as_table, state_tone,
+    ActiveTransaction, BusPanelData, BusRequest, CachePanelData, CacheSet, CacheWay,
+    FinishedTransaction, MemoryLine, PlainTable, SelectableRow, caches_as_table, state_tone,
 };
 pub use chips::{Chip, ChipRow, ChipStyle};
 use lightcone_base::inline_string::InlineString;
 use lightcone_spec::LabSpec;
 pub use panel_data::{
-    Badge, BadgeStatus, Ballot, CellStyle, GraphEdge, GraphNode, MatrixCell, MatrixRow, Pin, PinStyle, RingKey,
-    RingMember, RingMove, RingPosition,
+    Badge, BadgeStatus, Ballot, CellStyle, GraphEdge, GraphNode, MatrixCell, MatrixRow, Pin,
+    PinStyle, RingKey, RingMember, RingMove, RingPosition,
 };
 pub use ring_details::RingDetails;
 use serde::Serialize;
@@ -47,7 +47,10 @@ pub struct Field {
 
 impl Field {
     pub fn new(name: impl Into<String>, value: impl Into<String>) -> Field {
-        Field { name: name.into(), value: value.into() }
+        Field {
+            name: name.into(),
+            value: value.into(),
+        }
     }
 }
 
@@ -79,7 +82,10 @@ impl Band {
 
     /// The text of a band whose number counts phases, such as "follower (term 2)".
     pub fn text_with_counter_name(&self, phase: &str) -> String {
-        self.number.map_or_else(|| self.text(), |number| format!("{} ({phase} {number})", self.word))
+        self.number.map_or_else(
+            || self.text(),
+            |number| format!("{} ({phase} {number})", self.word),
+        )
     }
 }
 
@@ -119,23 +125,42 @@ impl Cell {
     }
 
     pub fn marked(text: impl Into<String>, highlight: Highlight) -> Cell {
-        Cell { text: text.into(), mark: highlight, why: None }
+        Cell {
+            text: text.into(),
+            mark: highlight,
+            why: None,
+        }
     }
 
     /// Makes the cell a link that asks a question.
     pub fn with_question(self, question: impl Into<Option<Question>>) -> Cell {
-        Cell { why: question.into(), ..self }
+        Cell {
+            why: question.into(),
+            ..self
+        }
     }
 }
 
-/// A lab-specific view, as data for a component to draw. In each variant, `says` is a one-sentence caption.
+/// A lab-specific view, as data for a component to draw. In each variant, `says` is a one-sentence
+/// caption.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(tag = "panel", rename_all = "lowercase")]
 pub enum Panel {
     /// A table with row and column headers.
-    Table { title: String, says: String, columns: Vec<String>, rows: Vec<(String, Vec<Cell>)> },
-    /// A table with selectable rows. The selection is stored in the set-up field named by `LabSpec::shows`.
-    Things { title: String, says: String, columns: Vec<String>, rows: Vec<SelectableRow> },
+    Table {
+        title: String,
+        says: String,
+        columns: Vec<String>,
+        rows: Vec<(String, Vec<Cell>)>,
+    },
+    /// A table with selectable rows. The selection is stored in the set-up field named by
+    /// `LabSpec::shows`.
+    Things {
+        title: String,
+        says: String,
+        columns: Vec<String>,
+        rows: Vec<SelectableRow>,
+    },
     /// Lists side by side, such as queues, buffers or delivery orders.
     Lists {
         title: String,
@@ -152,11 +177,28 @@ pub enum Panel {
         edges: Vec<GraphEdge>,
     },
     /// Rows of aligned cells with markers between columns, such as replicated logs.
-    Matrix { title: String, says: String, columns: Vec<String>, rows: Vec<MatrixRow> },
+    Matrix {
+        title: String,
+        says: String,
+        columns: Vec<String>,
+        rows: Vec<MatrixRow>,
+    },
     /// A consistent-hashing ring.
-    Ring { title: String, says: String, members: Vec<RingMember>, keys: Vec<RingKey>, moves: Vec<RingMove> },
+    Ring {
+        title: String,
+        says: String,
+        members: Vec<RingMember>,
+        keys: Vec<RingKey>,
+        moves: Vec<RingMove>,
+    },
     /// Caches with their lines, the bus between them, and memory.
-    Caches { title: String, says: String, caches: Vec<CachePanelData>, bus: BusPanelData, memory: Vec<MemoryLine> },
+    Caches {
+        title: String,
+        says: String,
+        caches: Vec<CachePanelData>,
+        bus: BusPanelData,
+        memory: Vec<MemoryLine>,
+    },
     /// A table of coloured chips.
     Chips {
         title: String,
@@ -179,7 +221,13 @@ impl Panel {
         conclusion: impl Into<String>,
     ) -> Panel {
         let columns = columns.iter().map(ToString::to_string).collect();
-        Panel::Chips { title: title.into(), says: says.into(), columns, rows, conclusion: conclusion.into() }
+        Panel::Chips {
+            title: title.into(),
+            says: says.into(),
+            columns,
+            rows,
+            conclusion: conclusion.into(),
+        }
     }
 
     pub fn title(&self) -> &str {
@@ -309,8 +357,14 @@ impl Frame {
     /// Repeats each renamed field under its former name, for scripts that read it.
     pub fn with_legacy_fields(mut self, spec: &LabSpec) -> Frame {
         for process in &mut self.processes {
-            let legacy_field = |field: &Field| Some(Field::new(spec.legacy_field_name(&field.name)?, &field.value));
-            let legacy_fields: Vec<Field> = process.fields.iter().filter_map(legacy_field).collect();
+            let legacy_field = |field: &Field| {
+                Some(Field::new(
+                    spec.legacy_field_name(&field.name)?,
+                    &field.value,
+                ))
+            };
+            let legacy_fields: Vec<Field> =
+                process.fields.iter().filter_map(legacy_field).collect();
             process.fields.extend(legacy_fields);
         }
         self

@@ -1,4 +1,5 @@
-//! What a lab tells the diagram about its records. Hints are for display only, and never change a trace.
+//! What a lab tells the diagram about its records. Hints are for display only, and never change a
+//! trace.
 
 use crate::{MessageId, NodeId, RecordId};
 use std::collections::BTreeMap;
@@ -25,19 +26,39 @@ pub enum Hue {
 }
 
 impl Hue {
-    /// The colour of the `index`th multicast or write. Colours repeat, so labels must name the item too.
+    /// The colour of the `index`th multicast or write. Colours repeat, so labels must name the item
+    /// too.
     pub const fn of_item(index: usize) -> Hue {
-        [Hue::Blue, Hue::Magenta, Hue::Green, Hue::Purple, Hue::Teal, Hue::Amber][index % 6]
+        [
+            Hue::Blue,
+            Hue::Magenta,
+            Hue::Green,
+            Hue::Purple,
+            Hue::Teal,
+            Hue::Amber,
+        ][index % 6]
     }
 
-    /// The colour of a log entry with a cell's tone. There is one more tone than there are colours of items.
+    /// The colour of a log entry with a cell's tone. There is one more tone than there are colours
+    /// of items.
     pub const fn of_entry(tone: u8) -> Hue {
-        if tone < 6 { Hue::of_item(tone as usize) } else { Hue::Grey }
+        if tone < 6 {
+            Hue::of_item(tone as usize)
+        } else {
+            Hue::Grey
+        }
     }
 
     /// The colour of the `index`th kind of message in a run.
     pub const fn of_kind(index: usize) -> Hue {
-        [Hue::Amber, Hue::Blue, Hue::Green, Hue::Magenta, Hue::Purple, Hue::Teal][index % 6]
+        [
+            Hue::Amber,
+            Hue::Blue,
+            Hue::Green,
+            Hue::Magenta,
+            Hue::Purple,
+            Hue::Teal,
+        ][index % 6]
     }
 }
 
@@ -46,7 +67,8 @@ impl Hue {
 pub enum Stroke {
     #[default]
     Strong,
-    /// Thin and pale, for acknowledgements and late replies. A crowded figure leaves these out first.
+    /// Thin and pale, for acknowledgements and late replies. A crowded figure leaves these out
+    /// first.
     Faint,
     /// Thin and dashed, for notifications such as snoops.
     Dashed,
@@ -55,7 +77,8 @@ pub enum Stroke {
 /// How a message is drawn.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct MessageHint {
-    /// The label, longest wording first. `None` uses the label in the trace; an empty list draws no label.
+    /// The label, longest wording first. `None` uses the label in the trace; an empty list draws no
+    /// label.
     pub wordings: Option<Vec<String>>,
     pub hue: Hue,
     pub stroke: Stroke,
@@ -66,21 +89,33 @@ pub struct MessageHint {
 impl MessageHint {
     /// A strong arrow with the label in the trace.
     pub fn new(hue: Hue) -> MessageHint {
-        MessageHint { hue, ..MessageHint::default() }
+        MessageHint {
+            hue,
+            ..MessageHint::default()
+        }
     }
 
     /// Sets the label, longest wording first.
     pub fn saying(self, wordings: &[&str]) -> MessageHint {
-        MessageHint { wordings: Some(wordings.iter().map(ToString::to_string).collect()), ..self }
+        MessageHint {
+            wordings: Some(wordings.iter().map(ToString::to_string).collect()),
+            ..self
+        }
     }
 
     pub fn faint(self) -> MessageHint {
-        MessageHint { stroke: Stroke::Faint, ..self }
+        MessageHint {
+            stroke: Stroke::Faint,
+            ..self
+        }
     }
 
     /// Hides the message in a summary, whose note calls such messages `plural`.
     pub fn hidden_as(self, plural: &'static str) -> MessageHint {
-        MessageHint { bookkeeping: Some(plural), ..self }
+        MessageHint {
+            bookkeeping: Some(plural),
+            ..self
+        }
     }
 }
 
@@ -108,7 +143,11 @@ pub struct BandHint {
 
 impl BandHint {
     pub fn new(hue: Hue, wordings: &[&str]) -> BandHint {
-        BandHint { wordings: wordings.iter().map(ToString::to_string).collect(), hue, ..BandHint::default() }
+        BandHint {
+            wordings: wordings.iter().map(ToString::to_string).collect(),
+            hue,
+            ..BandHint::default()
+        }
     }
 }
 
@@ -142,7 +181,10 @@ pub struct CutHint {
 
 impl CutHint {
     pub fn new(label: &str) -> CutHint {
-        CutHint { label: label.into(), ..CutHint::default() }
+        CutHint {
+            label: label.into(),
+            ..CutHint::default()
+        }
     }
 }
 
@@ -157,7 +199,8 @@ pub struct RunHints {
     pub chip_meaning: &'static str,
     pub faint_meaning: &'static str,
     pub dashed_meaning: &'static str,
-    /// Whether clocks are the lab's subject. A summary then writes them large, and otherwise starts without them.
+    /// Whether clocks are the lab's subject. A summary then writes them large, and otherwise starts
+    /// without them.
     pub features_clocks: bool,
 }
 
@@ -200,7 +243,8 @@ pub enum Hint {
     Name(String),
     /// This record starts a column with a heading. Columns replace the times above a summary.
     Column(String),
-    /// A summary hides a delivery, a local event or a timeout. Its note calls such records by the plural, if any.
+    /// A summary hides a delivery, a local event or a timeout. Its note calls such records by the
+    /// plural, if any.
     Bookkeeping(RecordId, &'static str),
     /// The word under a lane's name.
     Role(NodeId, &'static str),

@@ -55,7 +55,8 @@ pub enum RecordKind {
 
 impl RecordKind {
     /// All kinds, in the order of their discriminants.
-    pub const ALL: [RecordKind; RecordKind::VARIANTS.len()] = *RecordKind::VARIANTS.first_chunk().unwrap();
+    pub const ALL: [RecordKind; RecordKind::VARIANTS.len()] =
+        *RecordKind::VARIANTS.first_chunk().unwrap();
 
     /// The name in the trace format.
     pub const fn name(self) -> &'static str {
@@ -64,7 +65,10 @@ impl RecordKind {
 
     /// Whether this kind increments the process's own clock component.
     pub const fn ticks(self) -> bool {
-        matches!(self, RecordKind::Local | RecordKind::Send | RecordKind::Receive | RecordKind::Timeout)
+        matches!(
+            self,
+            RecordKind::Local | RecordKind::Send | RecordKind::Receive | RecordKind::Timeout
+        )
     }
 }
 
@@ -95,12 +99,14 @@ impl DropReason {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
 pub struct Record {
     pub at_us: u64,
-    /// The record that led to this one: a receive's send, an effect's input; [`NONE`] if nothing did.
+    /// The record that led to this one: a receive's send, an effect's input; [`NONE`] if nothing
+    /// did.
     pub cause: RecordId,
     /// The message of a receive or drop, the first one of a send; else [`NONE`].
     pub message: MessageId,
-    /// The stamp row with the other processes' components; [`NONE`] for network records. Together with `tick` it forms
-    /// the vector stamp. Only receives change these components, so most records share a row.
+    /// The stamp row with the other processes' components; [`NONE`] for network records. Together
+    /// with `tick` it forms the vector stamp. Only receives change these components, so most
+    /// records share a row.
     pub stamp: u32,
     /// The process's own component of the vector stamp.
     #[borsh(skip)]
@@ -114,7 +120,8 @@ pub struct Record {
     /// For a send: the number of messages. For a receive or drop: which copy, counted from 1.
     pub count: u16,
     pub kind: RecordKind,
-    /// For a drop: the [`DropReason`], possibly with the `LAYER_LINK` flag. For a timeout: 1 if the user fired it.
+    /// For a drop: the [`DropReason`], possibly with the `LAYER_LINK` flag. For a timeout: 1 if the
+    /// user fired it.
     pub code: u8,
 }
 
@@ -159,7 +166,10 @@ pub struct Trace {
 
 impl Trace {
     pub fn new(processes: usize) -> Trace {
-        Trace { process_count: processes, ..Trace::default() }
+        Trace {
+            process_count: processes,
+            ..Trace::default()
+        }
     }
 
     /// Number of processes.
@@ -179,7 +189,9 @@ impl Trace {
 
     /// Time of the last record; 0 if the trace is empty.
     pub fn last_us(&self) -> u64 {
-        self.len().checked_sub(1).map_or(0, |last| self.record(last).at_us)
+        self.len()
+            .checked_sub(1)
+            .map_or(0, |last| self.record(last).at_us)
     }
 
     /// Looks up a record. Panics if it does not exist or was discarded.
@@ -211,7 +223,11 @@ impl Trace {
 
     /// The vector stamp of a record, if it has one.
     pub fn vector(&self, record: &Record) -> Option<Vec<u32>> {
-        (record.stamp != NONE).then(|| (0..self.process_count).map(|process| self.component(record, process)).collect())
+        (record.stamp != NONE).then(|| {
+            (0..self.process_count)
+                .map(|process| self.component(record, process))
+                .collect()
+        })
     }
 
     #[inline]
@@ -220,7 +236,11 @@ impl Trace {
     }
 
     pub fn push_stamp(&mut self, clock: &[u32]) {
-        assert_eq!(clock.len(), self.process_count, "a row has a component for each process");
+        assert_eq!(
+            clock.len(),
+            self.process_count,
+            "a row has a component for each process"
+        );
         self.stamps.extend(clock);
         self.stamp_row_count += 1;
     }
@@ -259,8 +279,9 @@ impl Trace {
         self.records.first_position() as RecordId
     }
 
-    /// Discards the start of the trace, except for `records` with their stamps, `messages` and the stamp `rows`.
-    /// `before` counts the records, messages, stamp rows and band changes up to the cut-off.
+    /// Discards the start of the trace, except for `records` with their stamps, `messages` and the
+    /// stamp `rows`. `before` counts the records, messages, stamp rows and band changes up to the
+    /// cut-off.
     pub fn discard_before(
         &mut self,
         before: [u32; 4],
@@ -269,11 +290,15 @@ impl Trace {
         rows: &[u32],
     ) {
         let [record_count, message_count, row_count, bands] = before.map(|n| n as usize);
-        let stamps = records.iter().map(|id| self.records.at(*id).stamp).filter(|row| *row != NONE);
+        let stamps = records
+            .iter()
+            .map(|id| self.records.at(*id).stamp)
+            .filter(|row| *row != NONE);
         let width = self.process_count;
         let cells = |row: u32| (0..width).map(move |process| row as usize * width + process);
         let stamps: BTreeSet<usize> = stamps.chain(rows.iter().copied()).flat_map(cells).collect();
-        self.stamps.discard_before(row_count * self.process_count, &stamps);
+        self.stamps
+            .discard_before(row_count * self.process_count, &stamps);
         self.records.discard_before(record_count, records);
         self.messages.discard_before(message_count, messages);
         self.bands.discard_before(bands, &BTreeSet::new());

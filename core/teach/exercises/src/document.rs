@@ -1,4 +1,5 @@
-//! Lays out text, figures and tables on A4 pages, for exercise sheets and reports. Each page is a scene.
+//! Lays out text, figures and tables on A4 pages, for exercise sheets and reports. Each page is a
+//! scene.
 
 pub(crate) mod label_placer;
 mod table;
@@ -37,28 +38,88 @@ pub(crate) struct ShapeList {
 
 impl ShapeList {
     pub(crate) fn add(&mut self, shape: Shape, ink: ColourRole) {
-        self.items.push(SceneItem { shape, ink, alpha: 1.0, clipped: false, part: None });
+        self.items.push(SceneItem {
+            shape,
+            ink,
+            alpha: 1.0,
+            clipped: false,
+            part: None,
+        });
     }
 
     pub(crate) fn line(&mut self, from: Point, to: Point, width: f32, ink: ColourRole) {
-        self.add(Shape::Line { from, to, width, dash: None }, ink);
+        self.add(
+            Shape::Line {
+                from,
+                to,
+                width,
+                dash: None,
+            },
+            ink,
+        );
     }
 
-    pub(crate) fn text(&mut self, at: Point, size: f32, bold: bool, anchor: TextAnchor, text: impl Into<String>) {
-        self.add(Shape::Text { at, size, bold, anchor, text: text.into(), halo: false, along: None }, ColourRole::Text);
+    pub(crate) fn text(
+        &mut self,
+        at: Point,
+        size: f32,
+        bold: bool,
+        anchor: TextAnchor,
+        text: impl Into<String>,
+    ) {
+        self.add(
+            Shape::Text {
+                at,
+                size,
+                bold,
+                anchor,
+                text: text.into(),
+                halo: false,
+                along: None,
+            },
+            ColourRole::Text,
+        );
     }
 
     /// Centres a text in a rectangle as high as its font, with a halo.
     pub(crate) fn label(&mut self, rect: Rect, bold: bool, text: String) {
-        let (at, anchor) = ((rect.x + rect.w / 2.0, rect.y + rect.h * 0.82), TextAnchor::Middle);
-        self.add(Shape::Text { at, size: rect.h, bold, anchor, text, halo: true, along: None }, ColourRole::Text);
+        let (at, anchor) = (
+            (rect.x + rect.w / 2.0, rect.y + rect.h * 0.82),
+            TextAnchor::Middle,
+        );
+        self.add(
+            Shape::Text {
+                at,
+                size: rect.h,
+                bold,
+                anchor,
+                text,
+                halo: true,
+                along: None,
+            },
+            ColourRole::Text,
+        );
     }
 
     /// Draws a circled number.
     pub(crate) fn circled_number(&mut self, centre: Point, number: usize) {
         let (x, y) = centre;
-        self.add(Shape::Ring { at: (x, y), r: 8.5, width: 1.1, filled: true }, ColourRole::Text);
-        self.text((x, y + 3.8), SMALL_SIZE, true, TextAnchor::Middle, number.to_string());
+        self.add(
+            Shape::Ring {
+                at: (x, y),
+                r: 8.5,
+                width: 1.1,
+                filled: true,
+            },
+            ColourRole::Text,
+        );
+        self.text(
+            (x, y + 3.8),
+            SMALL_SIZE,
+            true,
+            TextAnchor::Middle,
+            number.to_string(),
+        );
     }
 }
 
@@ -86,11 +147,18 @@ pub(crate) struct Document {
 
 impl Document {
     pub(crate) fn new(page_format: PageFormat) -> Document {
-        Document { format: page_format, ..Document::default() }
+        Document {
+            format: page_format,
+            ..Document::default()
+        }
     }
 
     fn size(&self) -> (f32, f32) {
-        if self.format == PageFormat::Landscape { (A4.1, A4.0) } else { A4 }
+        if self.format == PageFormat::Landscape {
+            (A4.1, A4.0)
+        } else {
+            A4
+        }
     }
 
     fn width(&self) -> f32 {
@@ -100,7 +168,9 @@ impl Document {
     /// Starts a new page unless `height` fits on this one. Returns whether it did.
     pub(crate) fn keep_together(&mut self, height: f32) -> bool {
         let available_px = self.size().1 - 2.0 * MARGIN - self.used_height;
-        let breaks = height > available_px && self.used_height > 0.0 && self.format != PageFormat::Continuous;
+        let breaks = height > available_px
+            && self.used_height > 0.0
+            && self.format != PageFormat::Continuous;
         if breaks {
             let page = self.take_page();
             self.finished_pages.push(page);
@@ -130,7 +200,11 @@ impl Document {
 
     /// Writes wrapped text, keeping its line breaks. An empty text takes no room.
     pub(crate) fn paragraph(&mut self, text: &str, size: f32, bold: bool) {
-        let lines = wrap_lines(text, size, self.width() / if bold { BOLD_WIDTH_FACTOR } else { 1.0 });
+        let lines = wrap_lines(
+            text,
+            size,
+            self.width() / if bold { BOLD_WIDTH_FACTOR } else { 1.0 },
+        );
         for line in &lines {
             let (shapes, top) = self.reserve_block(size * LINE_HEIGHT);
             shapes.text((MARGIN, top + size), size, bold, TextAnchor::Start, line);
@@ -150,8 +224,14 @@ impl Document {
         let text = shorten(text, LINK_CHARS_MAX);
         let h = self.paragraph_height(&text, SMALL_SIZE);
         self.heading(heading, h);
-        let area = Rect { x: MARGIN, y: MARGIN + self.used_height, w: self.width(), h };
-        self.links.extend(address.map(|address| (area, address.into())));
+        let area = Rect {
+            x: MARGIN,
+            y: MARGIN + self.used_height,
+            w: self.width(),
+            h,
+        };
+        self.links
+            .extend(address.map(|address| (area, address.into())));
         self.paragraph(&text, SMALL_SIZE, false);
     }
 
@@ -160,15 +240,24 @@ impl Document {
         let left = (self.size().0 - figure.width) / 2.0;
         let (shapes, top) = self.reserve_block(figure.height + PARAGRAPH_GAP);
         for item in &figure.items {
-            let mut item = SceneItem { part: None, ..item.clone() };
+            let mut item = SceneItem {
+                part: None,
+                ..item.clone()
+            };
             item.shape.shift(left, top);
             shapes.items.push(item);
         }
-        let clip = figure.clip.map(|clip| Rect { x: clip.x + left, y: 0.0, w: clip.w, h: self.size().1 });
+        let clip = figure.clip.map(|clip| Rect {
+            x: clip.x + left,
+            y: 0.0,
+            w: clip.w,
+            h: self.size().1,
+        });
         self.clip = clip.or(self.clip);
     }
 
-    /// Ends the current page and returns it. A block that is higher than the paper makes its page longer.
+    /// Ends the current page and returns it. A block that is higher than the paper makes its page
+    /// longer.
     pub(crate) fn take_page(&mut self) -> Page {
         let (width, height) = self.size();
         let scene = Scene {
@@ -179,7 +268,10 @@ impl Document {
             millimetres: Some((width / 96.0 * 25.4).round()),
             ..Scene::default()
         };
-        Page { scene, links: std::mem::take(&mut self.links) }
+        Page {
+            scene,
+            links: std::mem::take(&mut self.links),
+        }
     }
 
     /// All pages, each with `footer` and its number.
@@ -189,7 +281,13 @@ impl Document {
         let count = self.finished_pages.len();
         for (number, Page { scene, .. }) in (1..).zip(&mut self.finished_pages) {
             let (mut shapes, y) = (ShapeList::default(), scene.height - MARGIN / 2.0);
-            shapes.text((MARGIN, y), SMALL_SIZE, false, TextAnchor::Start, shorten(footer, FOOTER_CHARS_MAX));
+            shapes.text(
+                (MARGIN, y),
+                SMALL_SIZE,
+                false,
+                TextAnchor::Start,
+                shorten(footer, FOOTER_CHARS_MAX),
+            );
             shapes.text(
                 (scene.width - MARGIN, y),
                 SMALL_SIZE,
@@ -205,7 +303,10 @@ impl Document {
 
 /// Wraps each line of a text to `available_px` pixels.
 pub(crate) fn wrap_lines(text: &str, size: f32, available_px: f32) -> Vec<String> {
-    text.trim().lines().flat_map(|line| wrap_text(line, size, available_px)).collect()
+    text.trim()
+        .lines()
+        .flat_map(|line| wrap_text(line, size, available_px))
+        .collect()
 }
 
 #[cfg(test)]
@@ -215,14 +316,19 @@ mod tests {
 
     #[test]
     fn a_long_table_repeats_its_header_and_loses_no_row() {
-        let rows = (0..150).map(|i| vec![format!("row{i}"), "long text ".repeat(i % 40)]).collect();
+        let rows = (0..150)
+            .map(|i| vec![format!("row{i}"), "long text ".repeat(i % 40)])
+            .collect();
         let mut document = Document::default();
-        document.table(&TextTable { columns: vec!["Header".into(), "Text".into()], rows, ..TextTable::default() });
+        document.table(&TextTable {
+            columns: vec!["Header".into(), "Text".into()],
+            rows,
+            ..TextTable::default()
+        });
         let (pages, mut found) = (document.finish(""), 0);
         for Page { scene, .. } in &pages {
             let count = |start: &str| {
-                let has_prefix =
-                    |item: &&SceneItem| matches!(&item.shape, Shape::Text { text, .. } if text.starts_with(start));
+                let has_prefix = |item: &&SceneItem| matches!(&item.shape, Shape::Text { text, .. } if text.starts_with(start));
                 scene.items.iter().filter(has_prefix).count()
             };
             assert_eq!((count("Header"), scene.height), (1, A4.1));

@@ -18,9 +18,14 @@ impl Exercise {
             ExerciseKind::Order => self.explain_order(question, &answer),
             ExerciseKind::Relation => {
                 let (a, b) = (&question.about[0], &question.about[1]);
-                self.explain_happened_before(a, b).or_else(|| self.explain_happened_before(b, a)).unwrap_or_else(|| {
-                    format!("No path along lanes and arrows leads from {a} to {b} or back, so they are concurrent. Being further left is not enough.")
-                })
+                self.explain_happened_before(a, b)
+                    .or_else(|| self.explain_happened_before(b, a))
+                    .unwrap_or_else(|| {
+                        format!(
+                            "No path along lanes and arrows leads from {a} to {b} or back, so \
+                             they are concurrent. Being further left is not enough."
+                        )
+                    })
             }
             ExerciseKind::Cut => self.explain_cut(question, &answer),
             ExerciseKind::HoldBack => self.explain_hold_back_answer(question, &answer),
@@ -37,9 +42,17 @@ impl Exercise {
             if last == to {
                 return Some(path);
             }
-            let later =
-                self.lanes.iter().flat_map(|lane| lane.events.iter().map(|e| &e.id).skip_while(|id| *id != last));
-            let receipts = self.messages.iter().filter(|message| message.sent == last).flat_map(|m| &m.received);
+            let later = self.lanes.iter().flat_map(|lane| {
+                lane.events
+                    .iter()
+                    .map(|e| &e.id)
+                    .skip_while(|id| *id != last)
+            });
+            let receipts = self
+                .messages
+                .iter()
+                .filter(|message| message.sent == last)
+                .flat_map(|m| &m.received);
             for next in later.chain(receipts).map(String::as_str) {
                 if !visited.contains(&next) {
                     visited.push(next);
@@ -51,14 +64,20 @@ impl Exercise {
     }
 
     fn explain_happened_before(&self, a: &str, b: &str) -> Option<String> {
-        Some(format!("{a} happened before {b}: follow the path {}.", self.causal_path(a, b)?.join(" → ")))
+        Some(format!(
+            "{a} happened before {b}: follow the path {}.",
+            self.causal_path(a, b)?.join(" → ")
+        ))
     }
 
     /// What every correct order of `events` must satisfy, without what follows by transitivity.
     pub(super) fn order_constraints(&self, events: &[String]) -> Vec<String> {
         let before = |a: &String, b: &String| a != b && self.causal_path(a, b).is_some();
-        let pairs = events.iter().flat_map(|a| events.iter().map(move |b| (a, b)));
-        let direct = pairs.filter(|(a, b)| before(a, b) && !events.iter().any(|c| before(a, c) && before(c, b)));
+        let pairs = events
+            .iter()
+            .flat_map(|a| events.iter().map(move |b| (a, b)));
+        let direct = pairs
+            .filter(|(a, b)| before(a, b) && !events.iter().any(|c| before(a, c) && before(c, b)));
         direct.map(|(a, b)| format!("{a} before {b}")).collect()
     }
 
@@ -66,68 +85,157 @@ impl Exercise {
         let correct = normalise_answer(&question.accept[0], self.kind);
         if !answer.is_empty() && answer.len() != correct.len() {
             let names: Vec<String> = self.lanes.iter().map(|lane| lane.process.clone()).collect();
-            return format!("The clock needs one number each for {}.", join_with_and(&names));
+            return format!(
+                "The clock needs one number each for {}.",
+                join_with_and(&names)
+            );
         }
-        let reason = |i: usize| match (&self.lanes[i].process, correct[i].parse::<u32>().unwrap_or(0)) {
+        let reason = |i: usize| match (
+            &self.lanes[i].process,
+            correct[i].parse::<u32>().unwrap_or(0),
+        ) {
             (process, count) if process == split_event_id(&question.about[0]).0 => {
-                format!("{process} has had {}, counting this one.", pluralize(count, "event", "events"))
+                format!(
+                    "{process} has had {}, counting this one.",
+                    pluralize(count, "event", "events")
+                )
             }
-            (process, 0) => format!("No chain of messages leads here from {process}, so its component is 0."),
+            (process, 0) => {
+                format!("No chain of messages leads here from {process}, so its component is 0.")
+            }
             (process, count) => {
-                format!("The last event of {process} that happened before this one is {process}.{count}.")
+                format!(
+                    "The last event of {process} that happened before this one is \
+                     {process}.{count}."
+                )
             }
         };
-        (0..correct.len()).filter(|&i| answer.get(i) != Some(&correct[i])).map(reason).collect::<Vec<_>>().join(" ")
+        (0..correct.len())
+            .filter(|&i| answer.get(i) != Some(&correct[i]))
+            .map(reason)
+            .collect::<Vec<_>>()
+            .join(" ")
     }
 
-    fn explain_order(&self, Question { about: subjects, .. }: &Question, answer: &[String]) -> String {
-        let position = |event: &String| answer.iter().position(|word| *word == event.to_lowercase());
+    fn explain_order(
+        &self,
+        Question {
+            about: subjects, ..
+        }: &Question,
+        answer: &[String],
+    ) -> String {
+        let position =
+            |event: &String| answer.iter().position(|word| *word == event.to_lowercase());
         if !answer.is_empty()
-            && (answer.len() != subjects.len() || subjects.iter().any(|event| position(event).is_none()))
+            && (answer.len() != subjects.len()
+                || subjects.iter().any(|event| position(event).is_none()))
         {
             return format!("List each of {} exactly once.", join_with_and(subjects));
         }
-        let pairs = subjects.iter().flat_map(|a| subjects.iter().map(move |b| (a, b)));
-        let mistake =
-            pairs.filter(|(a, b)| position(a) > position(b)).find_map(|(a, b)| self.explain_happened_before(a, b));
-        mistake.unwrap_or_else(|| format!("The order must have {}.", join_with_and(&self.order_constraints(subjects))))
+        let pairs = subjects
+            .iter()
+            .flat_map(|a| subjects.iter().map(move |b| (a, b)));
+        let mistake = pairs
+            .filter(|(a, b)| position(a) > position(b))
+            .find_map(|(a, b)| self.explain_happened_before(a, b));
+        mistake.unwrap_or_else(|| {
+            format!(
+                "The order must have {}.",
+                join_with_and(&self.order_constraints(subjects))
+            )
+        })
     }
 
-    fn explain_cut(&self, Question { about: subjects, accept, .. }: &Question, answer: &[String]) -> String {
-        if answer.iter().any(|word| word == "inconsistent" || word == "no") && accept[0] != "consistent" {
-            return "The cut is inconsistent. Answer with just the name of a message that makes it so.".into();
+    fn explain_cut(
+        &self,
+        Question {
+            about: subjects,
+            accept,
+            ..
+        }: &Question,
+        answer: &[String],
+    ) -> String {
+        if answer
+            .iter()
+            .any(|word| word == "inconsistent" || word == "no")
+            && accept[0] != "consistent"
+        {
+            return "The cut is inconsistent. Answer with just the name of a message that makes \
+                    it so."
+                .into();
         }
         let named = |id: &String| self.messages.iter().find(|message| message.id == *id);
-        let Some(message) = answer.iter().filter(|word| !accept.contains(word)).chain(accept).find_map(named) else {
-            return "Every message received inside the cut is also sent inside it, so the cut is consistent.".into();
+        let Some(message) = answer
+            .iter()
+            .filter(|word| !accept.contains(word))
+            .chain(accept)
+            .find_map(named)
+        else {
+            return "Every message received inside the cut is also sent inside it, so the cut is \
+                    consistent."
+                .into();
         };
         let (id, send) = (&message.id, &message.sent);
-        match (is_inside_cut(send, subjects), message.received.iter().find(|receipt| is_inside_cut(receipt, subjects)))
-        {
+        match (
+            is_inside_cut(send, subjects),
+            message
+                .received
+                .iter()
+                .find(|receipt| is_inside_cut(receipt, subjects)),
+        ) {
             (false, Some(receipt)) => {
-                format!("{id} is received inside the cut, at {receipt}, but sent outside it, at {send}.")
+                format!(
+                    "{id} is received inside the cut, at {receipt}, but sent outside it, at \
+                     {send}."
+                )
             }
             (true, None) => {
-                format!("{id} is sent inside the cut and not received inside it. A consistent cut allows that.")
+                format!(
+                    "{id} is sent inside the cut and not received inside it. A consistent cut \
+                     allows that."
+                )
             }
-            (true, Some(_)) => format!("{id} is both sent and received inside the cut, so it does no harm."),
-            (false, None) => format!("{id} is neither sent nor received inside the cut, so it does no harm."),
+            (true, Some(_)) => {
+                format!("{id} is both sent and received inside the cut, so it does no harm.")
+            }
+            (false, None) => {
+                format!("{id} is neither sent nor received inside the cut, so it does no harm.")
+            }
         }
     }
 
     fn explain_hold_back_answer(
         &self,
-        Question { about: subjects, accept, reason, .. }: &Question,
+        Question {
+            about: subjects,
+            accept,
+            reason,
+            ..
+        }: &Question,
         answer: &[String],
     ) -> String {
-        let (process, correct) = (split_event_id(&subjects[0]).0, normalise_answer(&accept[0], self.kind));
-        let Some(extra) = answer.iter().find(|word| !correct.contains(word) && *word != "none") else {
+        let (process, correct) = (
+            split_event_id(&subjects[0]).0,
+            normalise_answer(&accept[0], self.kind),
+        );
+        let Some(extra) = answer
+            .iter()
+            .find(|word| !correct.contains(word) && *word != "none")
+        else {
             return reason.clone();
         };
-        let copies = self.messages.iter().filter(|message| message.says.as_ref() == Some(extra));
-        let events: Vec<&String> = copies.flat_map(|message| message.received.iter().chain([&message.sent])).collect();
+        let copies = self
+            .messages
+            .iter()
+            .filter(|message| message.says.as_ref() == Some(extra));
+        let events: Vec<&String> = copies
+            .flat_map(|message| message.received.iter().chain([&message.sent]))
+            .collect();
         if events.is_empty() {
-            format!("The figure has no multicast “{extra}”. Answer with letters separated by commas, or with “none”.")
+            format!(
+                "The figure has no multicast “{extra}”. Answer with letters separated by commas, \
+                 or with “none”."
+            )
         } else if events.iter().any(|event| is_inside_cut(event, subjects)) {
             format!("{process} has already delivered {extra}. {reason}")
         } else {
@@ -137,9 +245,21 @@ impl Exercise {
 
     fn explain_access(&self, question: &Question) -> String {
         let cache = split_event_id(&question.about[0]).0;
-        let previous = self.questions.iter().take_while(|other| other.id != question.id).last();
-        let is_write = |event: &Event| event.says.as_ref().is_some_and(|description| description.starts_with("write"));
-        let rule = if self.events().any(|event| event.id == question.about[0] && is_write(event)) {
+        let previous = self
+            .questions
+            .iter()
+            .take_while(|other| other.id != question.id)
+            .last();
+        let is_write = |event: &Event| {
+            event
+                .says
+                .as_ref()
+                .is_some_and(|description| description.starts_with("write"))
+        };
+        let rule = if self
+            .events()
+            .any(|event| event.id == question.about[0] && is_write(event))
+        {
             "writes, so its copy is modified (M) and all others are invalid (I)"
         } else if previous.is_some_and(|previous| previous.accept == question.accept) {
             "reads its own valid copy, so nothing changes"
@@ -149,7 +269,10 @@ impl Exercise {
             "reads a line that another cache has, so all valid copies are now shared (S)"
         };
         match previous {
-            Some(previous) => format!("The states before are {}. {cache} {rule}.", previous.accept[0]),
+            Some(previous) => format!(
+                "The states before are {}. {cache} {rule}.",
+                previous.accept[0]
+            ),
             None => format!("No cache has the line yet. {cache} {rule}."),
         }
     }
@@ -164,27 +287,45 @@ fn triggering_input(run: &Run, node: NodeId, record: RecordId) -> Option<RecordI
 }
 
 fn sender_name(run: &Run, receipt: RecordId) -> &str {
-    &run.names()[usize::from(run.trace().message(run.trace().record(receipt).message).from)]
+    &run.names()[usize::from(
+        run.trace()
+            .message(run.trace().record(receipt).message)
+            .from,
+    )]
 }
 
-/// What the multicasts in `answer` wait for after `event`. The rest of the run shows what releases them.
+/// What the multicasts in `answer` wait for after `event`. The rest of the run shows what releases
+/// them.
 pub(super) fn explain_held_back(run: &Run, event: RecordId, answer: &str) -> String {
     let (trace, letters) = (run.trace(), multicast_names(run));
     let node = trace.record(event).node;
     let process = &run.names()[usize::from(node)];
     if answer == "none" {
         return format!(
-            "Everything that the multicasts at {process} had to wait for has arrived, so none is held back."
+            "Everything that the multicasts at {process} had to wait for has arrived, so none is \
+             held back."
         );
     }
-    let letter = |id: RecordId| letters.get(&run.application_message(id)?).map(String::as_str);
+    let letter = |id: RecordId| {
+        letters
+            .get(&run.application_message(id)?)
+            .map(String::as_str)
+    };
     let reason = |held: &str| {
         let delivers = |&id: &RecordId| {
-            trace.record(id).node == node && trace.record(id).kind == RecordKind::Deliver && letter(id) == Some(held)
+            trace.record(id).node == node
+                && trace.record(id).kind == RecordKind::Deliver
+                && letter(id) == Some(held)
         };
-        let release = (event..trace.len()).find(delivers).and_then(|delivery| triggering_input(run, node, delivery));
+        let release = (event..trace.len())
+            .find(delivers)
+            .and_then(|delivery| triggering_input(run, node, delivery));
         let missing = match release.filter(|id| trace.record(*id).kind == RecordKind::Receive) {
-            Some(id) => format!("{} from {}", letter(id).unwrap_or("an acknowledgement"), sender_name(run, id)),
+            Some(id) => format!(
+                "{} from {}",
+                letter(id).unwrap_or("an acknowledgement"),
+                sender_name(run, id)
+            ),
             None => "a message that has not arrived".into(),
         };
         format!("{process} has {held}, but must wait for {missing} before delivering it.")
@@ -196,18 +337,34 @@ pub(super) fn explain_held_back(run: &Run, event: RecordId, answer: &str) -> Str
 pub(super) fn explain_role(run: &Run, event: RecordId) -> Option<String> {
     let trace = run.trace();
     let (node, end) = (trace.record(event).node, end_of_step(trace, event)?);
-    let changes = trace.bands.iter_from(0).take_while(|change| change.record < end);
+    let changes = trace
+        .bands
+        .iter_from(0)
+        .take_while(|change| change.record < end);
     let change = changes.filter(|change| change.node == node).last()?;
-    let (process, role) = (&run.names()[usize::from(node)], lightcone_diagram::tooltips::band_label(run, change.band?));
+    let (process, role) = (
+        &run.names()[usize::from(node)],
+        lightcone_diagram::tooltips::band_label(run, change.band?),
+    );
     let Some(cause) = triggering_input(run, node, change.record) else {
-        return Some(format!("{process} starts as {role}, and nothing has changed that."));
+        return Some(format!(
+            "{process} starts as {role}, and nothing has changed that."
+        ));
     };
     let when = match trace.record(cause).kind {
         RecordKind::Timeout => format!("its {} timer expires", run.timer_of(trace.record(cause))?),
         _ => {
-            format!("it receives “{}” from {}", run.message_label(trace.record(cause).message), sender_name(run, cause))
+            format!(
+                "it receives “{}” from {}",
+                run.message_label(trace.record(cause).message),
+                sender_name(run, cause)
+            )
         }
     };
-    let since = if cause == event { "" } else { " Nothing up to this event changes that." };
+    let since = if cause == event {
+        ""
+    } else {
+        " Nothing up to this event changes that."
+    };
     Some(format!("{process} becomes {role} when {when}.{since}"))
 }

@@ -6,7 +6,8 @@ use lightcone_engine::Run;
 use lightcone_scenario::Scenario;
 use lightcone_spec::{ExerciseKind, LabExercise, Value};
 use lightcone_trace::{
-    Action, LAYER_LINK, MessageId, NO_NODE, NONE, NodeId, Record, RecordId, RecordKind, Trace, causality,
+    Action, LAYER_LINK, MessageId, NO_NODE, NONE, NodeId, Record, RecordId, RecordKind, Trace,
+    causality,
 };
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,21 +21,32 @@ pub(super) struct GivenEvents {
 }
 
 impl GivenEvents {
-    /// Takes up to `max_events` events from the start of a run. `protocol_exercise` adds the details that the protocol's rules need.
-    pub(super) fn from_run(run: &Run, max_events: usize, protocol_exercise: Option<&LabExercise>) -> GivenEvents {
+    /// Takes up to `max_events` events from the start of a run. `protocol_exercise` adds the
+    /// details that the protocol's rules need.
+    pub(super) fn from_run(
+        run: &Run,
+        max_events: usize,
+        protocol_exercise: Option<&LabExercise>,
+    ) -> GivenEvents {
         let (trace, names) = (run.trace(), run.names());
-        let is_turn_based = protocol_exercise.is_some_and(|protocol_exercise| !protocol_exercise.turns.is_empty());
+        let is_turn_based =
+            protocol_exercise.is_some_and(|protocol_exercise| !protocol_exercise.turns.is_empty());
         let records = if is_turn_based {
             first_sequential_requests(run, max_events)
         } else {
             first_events(trace, max_events, protocol_exercise.is_some())
         };
-        let lane = |name: &String| Lane { process: name.clone(), events: Vec::new() };
+        let lane = |name: &String| Lane {
+            process: name.clone(),
+            events: Vec::new(),
+        };
         let mut lanes: Vec<Lane> = names.iter().take(trace.width()).map(lane).collect();
         let mut ids = BTreeMap::new();
         for (place, &id) in records.iter().enumerate() {
             let record = trace.record(id);
-            let Some(lane) = lanes.get_mut(usize::from(record.node)) else { continue };
+            let Some(lane) = lanes.get_mut(usize::from(record.node)) else {
+                continue;
+            };
             let name = format!("{}.{}", lane.process, lane.events.len() + 1);
             ids.insert(id, name.clone());
             let messages = message_ids(record).map(message_name).collect();
@@ -55,13 +67,19 @@ impl GivenEvents {
         if let Some(protocol_exercise) = protocol_exercise {
             annotate_messages(run, protocol_exercise.kind, &mut messages);
         }
-        GivenEvents { lanes, messages: messages.into_values().collect(), event_names: ids, records }
+        GivenEvents {
+            lanes,
+            messages: messages.into_values().collect(),
+            event_names: ids,
+            records,
+        }
     }
 
     /// Removes all lanes but those of `nodes`.
     pub(super) fn retain_lanes(&mut self, nodes: &[NodeId]) {
         let mut node = 0..;
-        self.lanes.retain(|_| node.next().is_some_and(|node| nodes.contains(&node)));
+        self.lanes
+            .retain(|_| node.next().is_some_and(|node| nodes.contains(&node)));
     }
 
     /// How many events of a process are given.
@@ -71,30 +89,48 @@ impl GivenEvents {
 }
 
 /// The first setup field that lacks the value the exercise needs.
-pub(super) fn first_mismatched_setting(scenario: &Scenario, protocol_exercise: &LabExercise) -> Option<&'static str> {
+pub(super) fn first_mismatched_setting(
+    scenario: &Scenario,
+    protocol_exercise: &LabExercise,
+) -> Option<&'static str> {
     let fits = |(field, value): &&(&str, &str)| {
         let changed = scenario.with_setup_field(field, value);
         let params = scenario.lab.spec().setup;
         changed.is_ok_and(|changed| {
-            changed.setup.fields.with_defaults(params) == scenario.setup.fields.with_defaults(params)
+            changed.setup.fields.with_defaults(params)
+                == scenario.setup.fields.with_defaults(params)
         })
     };
-    protocol_exercise.needs.iter().find(|need| !fits(need)).map(|(field, _)| *field)
+    protocol_exercise
+        .needs
+        .iter()
+        .find(|need| !fits(need))
+        .map(|(field, _)| *field)
 }
 
-/// Reruns the scenario with the lab showing the subject of the first request; `None` if no change is needed.
+/// Reruns the scenario with the lab showing the subject of the first request; `None` if no change
+/// is needed.
 pub(super) fn rerun_showing_subject(run: &Run) -> Option<Run> {
     let (trace, scenario) = (run.trace(), run.scenario());
     let first = (0..trace.len()).find(|id| trace.record(*id).kind == RecordKind::Request)?;
-    let next =
-        scenario.with_setup_field(scenario.lab.spec().shows?, &quote(&request_subject(run.action_of(first)?)?)).ok()?;
+    let next = scenario
+        .with_setup_field(
+            scenario.lab.spec().shows?,
+            &quote(&request_subject(run.action_of(first)?)?),
+        )
+        .ok()?;
     (next.setup != scenario.setup).then(|| lightcone_engine::run(next))
 }
 
 /// The first argument of a request, if it is text.
 fn request_subject(action: &Action) -> Option<String> {
-    let Action::Request(request) = action else { return None };
-    match request.args.value(request.operation.args, request.operation.args.first()?.name) {
+    let Action::Request(request) = action else {
+        return None;
+    };
+    match request
+        .args
+        .value(request.operation.args, request.operation.args.first()?.name)
+    {
         Value::Text(text) => Some(text),
         _ => None,
     }
@@ -105,26 +141,38 @@ pub(super) fn has_nonzero_initial_clock(run: &Run) -> bool {
     let trace = run.trace();
     let first = |node: NodeId| {
         let mut own_records = (0..trace.len()).filter(|id| trace.record(*id).node == node);
-        own_records.find_map(|id| run.own_clock(id)).is_some_and(|(before, _)| before.iter().any(|count| *count > 0))
+        own_records
+            .find_map(|id| run.own_clock(id))
+            .is_some_and(|(before, _)| before.iter().any(|count| *count > 0))
     };
     (0..run.names().len() as NodeId).any(first)
 }
 
 /// A request's operation and first argument: `write x`.
 fn request_label(action: &Action) -> Option<String> {
-    let Action::Request(request) = action else { return None };
-    Some(format!("{} {}", request.operation.name, request_subject(action).unwrap_or_default()))
+    let Action::Request(request) = action else {
+        return None;
+    };
+    Some(format!(
+        "{} {}",
+        request.operation.name,
+        request_subject(action).unwrap_or_default()
+    ))
 }
 
-/// The first events of a run. Stops before a receipt without a matching send, which would make questions unanswerable.
-/// With `stop_at_fault`, also stops at the first fault, since the stated rules do not cover faults.
+/// The first events of a run. Stops before a receipt without a matching send, which would make
+/// questions unanswerable. With `stop_at_fault`, also stops at the first fault, since the stated
+/// rules do not cover faults.
 fn first_events(trace: &Trace, max_events: usize, stop_at_fault: bool) -> Vec<RecordId> {
     let mut records = Vec::new();
     let mut known = BTreeSet::new();
     for id in 0..trace.len() {
         let record = trace.record(id);
         if stop_at_fault
-            && matches!(record.kind, RecordKind::Crash | RecordKind::Restart | RecordKind::Pause | RecordKind::Resume)
+            && matches!(
+                record.kind,
+                RecordKind::Crash | RecordKind::Restart | RecordKind::Pause | RecordKind::Resume
+            )
         {
             break;
         }
@@ -153,9 +201,17 @@ fn first_sequential_requests(run: &Run, max_events: usize) -> Vec<RecordId> {
         match trace.record(id).kind {
             RecordKind::Reply => answered += 1,
             RecordKind::Crash | RecordKind::Pause | RecordKind::Drop => break,
-            RecordKind::Request if records.len() == max_events || answered != records.len() => break,
+            RecordKind::Request if records.len() == max_events || answered != records.len() => {
+                break;
+            }
             // All requests must have the same subject.
-            RecordKind::Request if records.first().is_some_and(|first| subject_of(*first) != subject_of(id)) => break,
+            RecordKind::Request
+                if records
+                    .first()
+                    .is_some_and(|first| subject_of(*first) != subject_of(id)) =>
+            {
+                break;
+            }
             RecordKind::Request => records.push(id),
             _ => {}
         }
@@ -179,7 +235,11 @@ fn message_ids(record: &Record) -> std::ops::Range<MessageId> {
         RecordKind::Receive => 1,
         _ => 0,
     };
-    if record.message == NONE { 0..0 } else { record.message..record.message.saturating_add(count) }
+    if record.message == NONE {
+        0..0
+    } else {
+        record.message..record.message.saturating_add(count)
+    }
 }
 
 /// The messages that the chosen events send, with their receipts among those events.
@@ -198,14 +258,26 @@ fn given_messages(
                 let (from, to) = (name(record.node), name(trace.message(message).to));
                 let sent = ids[&id].clone();
                 let (id, received) = (message_name(message), Vec::new());
-                all.insert(message, Message { id, from, to, sent, received, lost: false, says: None });
+                all.insert(
+                    message,
+                    Message {
+                        id,
+                        from,
+                        to,
+                        sent,
+                        received,
+                        lost: false,
+                        says: None,
+                    },
+                );
             } else if let Some(known) = all.get_mut(&message) {
                 known.received.push(ids[&id].clone());
             }
         }
     }
     // A lost link-layer frame does not mean that its message is lost.
-    let is_lost = |record: &&Record| record.kind == RecordKind::Drop && record.code & LAYER_LINK == 0;
+    let is_lost =
+        |record: &&Record| record.kind == RecordKind::Drop && record.code & LAYER_LINK == 0;
     for record in trace.records.iter_from(0).filter(is_lost) {
         if let Some(known) = all.get_mut(&record.message) {
             known.lost = known.received.is_empty();
@@ -214,11 +286,15 @@ fn given_messages(
     all
 }
 
-/// Names the multicasts `a`, `b` and so on, in the order sent. The key is the origin and sequence number.
+/// Names the multicasts `a`, `b` and so on, in the order sent. The key is the origin and sequence
+/// number.
 pub(super) fn multicast_names(run: &Run) -> BTreeMap<(NodeId, u64), String> {
     let mut names = BTreeMap::new();
     for id in 0..run.trace().len() {
-        if let Some(item) = run.application_message(id).filter(|_| run.trace().record(id).kind == RecordKind::Send) {
+        if let Some(item) = run
+            .application_message(id)
+            .filter(|_| run.trace().record(id).kind == RecordKind::Send)
+        {
             let count = names.len();
             names.entry(item).or_insert_with(|| multicast_letter(count));
         }
@@ -229,7 +305,11 @@ pub(super) fn multicast_names(run: &Run) -> BTreeMap<(NodeId, u64), String> {
 /// `a` to `z`, then `a1` and so on.
 fn multicast_letter(count: usize) -> String {
     let letter = char::from(b'a' + (count % 26) as u8);
-    if count < 26 { letter.into() } else { format!("{letter}{}", count / 26) }
+    if count < 26 {
+        letter.into()
+    } else {
+        format!("{letter}{}", count / 26)
+    }
 }
 
 /// Annotates each message with its multicast's letter or its label.
@@ -237,9 +317,10 @@ fn annotate_messages(run: &Run, kind: ExerciseKind, messages: &mut BTreeMap<Mess
     let names = multicast_names(run);
     for (id, message) in messages {
         message.says = match kind {
-            ExerciseKind::HoldBack => {
-                run.application_message(run.trace().message(*id).send).and_then(|item| names.get(&item)).cloned()
-            }
+            ExerciseKind::HoldBack => run
+                .application_message(run.trace().message(*id).send)
+                .and_then(|item| names.get(&item))
+                .cloned(),
             _ => Some(run.message_label(*id)),
         };
     }
@@ -252,5 +333,6 @@ pub(super) fn nodes_accepting_requests(run: &Run, requests: &[RecordId]) -> Vec<
         Some(Action::Request(request)) => Some(request.operation),
         _ => None,
     });
-    all.filter(|node| operation.is_none_or(|o| o.is_taken_by(run.role(*node)))).collect()
+    all.filter(|node| operation.is_none_or(|o| o.is_taken_by(run.role(*node))))
+        .collect()
 }

@@ -1,9 +1,10 @@
 //! Exercises about a run: the given events, the questions and the accepted answers.
 //!
-//! Students see the first events of each process and their messages, but no clocks. The answers come from the run's
-//! timestamps.
+//! Students see the first events of each process and their messages, but no clocks. The answers
+//! come from the run's timestamps.
 //!
-//! [`sheet`] combines exercises into sheets and quizzes for a class. [`report`] lays out a student's report on a run.
+//! [`sheet`] combines exercises into sheets and quizzes for a class. [`report`] lays out a
+//! student's report on a run.
 
 mod document;
 mod explain;
@@ -44,7 +45,8 @@ const ATTEMPTS_EDITION_2: u64 = 1_500;
 /// An exercise uses only the start of a run, so simulating more records than this is pointless.
 const RECORDS_MAX: u32 = 4_000;
 
-/// The version of the generator. Within an edition, a seed always gives the same questions and answers.
+/// The version of the generator. Within an edition, a seed always gives the same questions and
+/// answers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(into = "u8")]
 pub enum Edition {
@@ -104,7 +106,8 @@ impl Level {
         }
     }
 
-    /// Maximum number of given events or turns. Protocol-specific exercises need more events to get interesting.
+    /// Maximum number of given events or turns. Protocol-specific exercises need more events to get
+    /// interesting.
     const fn max_given(self, protocol_exercise: Option<&LabExercise>) -> usize {
         match (self, protocol_exercise) {
             (_, None) => self.events(),
@@ -174,8 +177,8 @@ pub struct Message {
 pub struct Question {
     /// `q1`, `q2` and so on.
     pub id: String,
-    /// Event ids: one for a clock, two for a relation, several for an order. For a cut, each lane's last event inside
-    /// it, or number 0 if there is none.
+    /// Event ids: one for a clock, two for a relation, several for an order. For a cut, each lane's
+    /// last event inside it, or number 0 if there is none.
     pub about: Vec<String>,
     /// The question as a sentence.
     pub text: String,
@@ -196,45 +199,83 @@ impl Question {
     /// For a relation: the options to tick, and the index of the correct one.
     fn relation_choices(&self) -> ([String; 3], usize) {
         let (a, b) = (&self.about[0], &self.about[1]);
-        let correct = RELATIONS.iter().take_while(|sign| **sign != self.accept[0]).count();
-        ([format!("{a} → {b}"), format!("{b} → {a}"), "concurrent".into()], correct)
+        let correct = RELATIONS
+            .iter()
+            .take_while(|sign| **sign != self.accept[0])
+            .count();
+        (
+            [
+                format!("{a} → {b}"),
+                format!("{b} → {a}"),
+                "concurrent".into(),
+            ],
+            correct,
+        )
     }
 
-    /// Whether an answer is correct. Ignores case, punctuation, filler words and the order of held-back messages.
+    /// Whether an answer is correct. Ignores case, punctuation, filler words and the order of
+    /// held-back messages.
     pub fn accepts(&self, answer: &str, kind: ExerciseKind) -> bool {
         let mut answer = normalise_answer(answer, kind);
         // A relation may be written out, in either direction: `P2.1 <- P1.3`.
-        if let (ExerciseKind::Relation, [a, b], [first, sign, second]) = (kind, &self.about[..], &answer[..]) {
+        if let (ExerciseKind::Relation, [a, b], [first, sign, second]) =
+            (kind, &self.about[..], &answer[..])
+        {
             let names = [a.to_lowercase(), b.to_lowercase()];
             if names == [first.as_str(), second] {
                 answer = vec![sign.clone()];
             } else if names == [second.as_str(), first] {
-                answer = vec![if sign == "→" { "←".into() } else { sign.replace('←', "→") }];
+                answer = vec![if sign == "→" {
+                    "←".into()
+                } else {
+                    sign.replace('←', "→")
+                }];
             }
         }
-        self.accept.iter().map(|correct| normalise_answer(correct, kind)).any(|correct| {
-            // One-letter states, as in MESI, need no separators.
-            let letters = correct.iter().all(|part| part.len() == 1 && part.chars().all(char::is_alphabetic));
-            correct == answer || letters && kind == ExerciseKind::States && correct.concat() == answer.concat()
-        })
+        self.accept
+            .iter()
+            .map(|correct| normalise_answer(correct, kind))
+            .any(|correct| {
+                // One-letter states, as in MESI, need no separators.
+                let letters = correct
+                    .iter()
+                    .all(|part| part.len() == 1 && part.chars().all(char::is_alphabetic));
+                correct == answer
+                    || letters
+                        && kind == ExerciseKind::States
+                        && correct.concat() == answer.concat()
+            })
     }
 }
 
 /// Splits an answer into words in a normal form.
 fn normalise_answer(answer: &str, kind: ExerciseKind) -> Vec<String> {
     // Phones turn two hyphens into a dash.
-    let text = answer.to_lowercase().replace(['–', '—'], "-").replace("--", "-").replace("->", "→");
+    let text = answer
+        .to_lowercase()
+        .replace(['–', '—'], "-")
+        .replace("--", "-")
+        .replace("->", "→");
     let text = text.replace("<-", "←").replace("||", "∥");
-    let text = RELATIONS.iter().fold(text, |text, sign| text.replace(sign, &format!(" {sign} ")));
+    let text = RELATIONS
+        .iter()
+        .fold(text, |text, sign| text.replace(sign, &format!(" {sign} ")));
     // In a relation, the arrow is the answer, not a separator.
-    let separators = if kind == ExerciseKind::Relation { ",;()" } else { ",;()[]{}<>|∥/→≺" };
-    let parts =
-        text.split(|c: char| c.is_whitespace() || separators.contains(c)).map(|part| part.trim_end_matches('.'));
-    let parts = parts.filter(|part| !["", "and", "then", "term"].contains(part)).map(|part| match part {
-        "‖" | "concurrent" => "∥",
-        "yes" => "consistent",
-        part => part,
-    });
+    let separators = if kind == ExerciseKind::Relation {
+        ",;()"
+    } else {
+        ",;()[]{}<>|∥/→≺"
+    };
+    let parts = text
+        .split(|c: char| c.is_whitespace() || separators.contains(c))
+        .map(|part| part.trim_end_matches('.'));
+    let parts = parts
+        .filter(|part| !["", "and", "then", "term"].contains(part))
+        .map(|part| match part {
+            "‖" | "concurrent" => "∥",
+            "yes" => "consistent",
+            part => part,
+        });
     let mut parts: Vec<String> = parts.map(str::to_string).collect();
     if kind == ExerciseKind::HoldBack {
         parts.sort_unstable();
@@ -244,13 +285,19 @@ fn normalise_answer(answer: &str, kind: ExerciseKind) -> Vec<String> {
 
 /// The process and the number in an event's id.
 fn split_event_id(event: &str) -> (&str, usize) {
-    event.rsplit_once('.').map_or((event, 0), |(process, number)| (process, number.parse().unwrap_or(0)))
+    event
+        .rsplit_once('.')
+        .map_or((event, 0), |(process, number)| {
+            (process, number.parse().unwrap_or(0))
+        })
 }
 
 /// Whether an event is inside the cut that ends at the events in `cut`.
 fn is_inside_cut(event: &str, cut: &[String]) -> bool {
     let (process, number) = split_event_id(event);
-    cut.iter().map(|last| split_event_id(last)).any(|last| last.0 == process && number <= last.1)
+    cut.iter()
+        .map(|last| split_event_id(last))
+        .any(|last| last.0 == process && number <= last.1)
 }
 
 /// Simulates as much of a scenario as an exercise needs.
@@ -277,8 +324,13 @@ pub struct Exercise {
 }
 
 /// Serialises a scenario in its file format.
-fn serialize_scenario<S: Serializer>(scenario: &Scenario, serializer: S) -> Result<S::Ok, S::Error> {
-    RawValue::from_string(scenario.to_json_line()).map_err(S::Error::custom)?.serialize(serializer)
+fn serialize_scenario<S: Serializer>(
+    scenario: &Scenario,
+    serializer: S,
+) -> Result<S::Ok, S::Error> {
+    RawValue::from_string(scenario.to_json_line())
+        .map_err(S::Error::custom)?
+        .serialize(serializer)
 }
 
 impl Exercise {
@@ -286,40 +338,81 @@ impl Exercise {
     ///
     /// # Errors
     /// If the lab has no exercises of this kind, or the run is unsuitable.
-    pub fn of(run: &Run, ExerciseParams { kind, level, seed, edition }: ExerciseParams) -> Result<Exercise, String> {
+    pub fn of(
+        run: &Run,
+        ExerciseParams {
+            kind,
+            level,
+            seed,
+            edition,
+        }: ExerciseParams,
+    ) -> Result<Exercise, String> {
         // Answers are typed and compared as single words, which the user's names need not be.
         let run = &*run.with_ids();
         let spec = run.scenario().lab.spec();
         check_kind_supported(spec, kind)?;
         let protocol_exercise = spec.exercises.own(kind);
-        let is_turn_based = protocol_exercise.is_some_and(|protocol_exercise| !protocol_exercise.turns.is_empty());
-        protocol_exercise.map_or(Ok(()), |protocol_exercise| check_assumptions(run, protocol_exercise))?;
+        let is_turn_based =
+            protocol_exercise.is_some_and(|protocol_exercise| !protocol_exercise.turns.is_empty());
+        protocol_exercise.map_or(Ok(()), |protocol_exercise| {
+            check_assumptions(run, protocol_exercise)
+        })?;
         let scenario = run.scenario().clone();
-        let rerun = if is_turn_based { given_events::rerun_showing_subject(run) } else { None };
+        let rerun = if is_turn_based {
+            given_events::rerun_showing_subject(run)
+        } else {
+            None
+        };
         let run = rerun.as_ref().unwrap_or(run);
-        let mut given = GivenEvents::from_run(run, level.max_given(protocol_exercise), protocol_exercise);
+        let mut given =
+            GivenEvents::from_run(run, level.max_given(protocol_exercise), protocol_exercise);
         let mut rng = Rng::new(seed);
         let candidates = candidate_questions(kind, run, &mut given, &mut rng);
         if candidates.is_empty() {
             let kind = kind.name();
-            return Err(format!("the start of this run is not suitable for questions of kind {kind}"));
+            return Err(format!(
+                "the start of this run is not suitable for questions of kind {kind}"
+            ));
         }
-        let GivenEvents { lanes, messages, event_names: ids, .. } = given;
-        let mut exercise = Exercise { kind, level, seed, edition, scenario, lanes, messages, questions: Vec::new() };
+        let GivenEvents {
+            lanes,
+            messages,
+            event_names: ids,
+            ..
+        } = given;
+        let mut exercise = Exercise {
+            kind,
+            level,
+            seed,
+            edition,
+            scenario,
+            lanes,
+            messages,
+            questions: Vec::new(),
+        };
         exercise.questions = match edition {
             // Turns form a table, so keep all of them in order.
             _ if is_turn_based => candidates,
             Edition::First => select::pick_balanced(candidates, kind, &mut rng),
             Edition::Second => exercise.pick_evenly(candidates, &mut rng),
         };
-        let record = |question: &Question| ids.iter().find(|(_, id)| **id == question.about[0]).map(|(id, _)| *id);
-        if matches!(kind, ExerciseKind::Clocks | ExerciseKind::HoldBack | ExerciseKind::States) {
+        let record = |question: &Question| {
+            ids.iter()
+                .find(|(_, id)| **id == question.about[0])
+                .map(|(id, _)| *id)
+        };
+        if matches!(
+            kind,
+            ExerciseKind::Clocks | ExerciseKind::HoldBack | ExerciseKind::States
+        ) {
             exercise.questions.sort_by_key(record);
         }
         for (i, question) in exercise.questions.iter_mut().enumerate() {
             question.id = format!("q{}", i + 1);
             question.reason = match (kind, record(question)) {
-                (ExerciseKind::HoldBack, Some(event)) => explain::explain_held_back(run, event, &question.accept[0]),
+                (ExerciseKind::HoldBack, Some(event)) => {
+                    explain::explain_held_back(run, event, &question.accept[0])
+                }
                 (ExerciseKind::States, Some(event)) if !is_turn_based => {
                     explain::explain_role(run, event).unwrap_or_default()
                 }
@@ -333,12 +426,18 @@ impl Exercise {
         Ok(exercise)
     }
 
-    /// An exercise about the first random run that fits the level, or else the best one tried. Deterministic.
+    /// An exercise about the first random run that fits the level, or else the best one tried.
+    /// Deterministic.
     ///
     /// # Errors
     /// If the lab has no exercises of this kind, or no run yields a question.
     pub fn random(lab: &'static dyn Lab, params: ExerciseParams) -> Result<Exercise, String> {
-        let ExerciseParams { kind, level, seed, edition } = params;
+        let ExerciseParams {
+            kind,
+            level,
+            seed,
+            edition,
+        } = params;
         check_kind_supported(lab.spec(), kind)?;
         let attempts = match (edition, lab.spec().exercises.own(kind)) {
             // Programs are too slow for many attempts.
@@ -349,7 +448,13 @@ impl Exercise {
         let mut best = (0, Err(String::new()));
         for attempt in 0..attempts {
             // 32 bits are short enough to type, and exact in every JSON parser.
-            let run_seed = random_u64(seed, Purpose::Explore, kind as u32, u8::from(level).into(), attempt) >> 32;
+            let run_seed = random_u64(
+                seed,
+                Purpose::Explore,
+                kind as u32,
+                u8::from(level).into(),
+                attempt,
+            ) >> 32;
             let mut scenario = random_run::random_scenario(lab, kind, level, run_seed);
             if edition == Edition::Second {
                 random_run::vary_delays(&mut scenario, kind, attempt);
@@ -387,26 +492,39 @@ impl Exercise {
 
     /// Whether the states of all processes are asked for after each request.
     fn is_turn_based(&self) -> bool {
-        self.protocol_exercise().is_some_and(|protocol_exercise| !protocol_exercise.turns.is_empty())
+        self.protocol_exercise()
+            .is_some_and(|protocol_exercise| !protocol_exercise.turns.is_empty())
     }
 }
 
 /// Checks that a run meets the assumptions of a protocol-specific exercise.
 fn check_assumptions(run: &Run, protocol_exercise: &LabExercise) -> Result<(), String> {
     if !run.scenario().setup.broken.is_empty() {
-        return Err("the exercise assumes the correct protocol, but this run has a switch turned on".into());
+        return Err(
+            "the exercise assumes the correct protocol, but this run has a switch turned on".into(),
+        );
     }
     if let Some(field) = given_events::first_mismatched_setting(run.scenario(), protocol_exercise) {
-        return Err(format!("the exercise needs a different value for the setting {field}"));
+        return Err(format!(
+            "the exercise needs a different value for the setting {field}"
+        ));
     }
     if given_events::has_nonzero_initial_clock(run) {
-        return Err("the exercise assumes that all clocks start at zero, but in this run they do not".into());
+        return Err(
+            "the exercise assumes that all clocks start at zero, but in this run they do not"
+                .into(),
+        );
     }
     Ok(())
 }
 
 /// All candidate questions about the given events.
-fn candidate_questions(kind: ExerciseKind, run: &Run, given: &mut GivenEvents, rng: &mut Rng) -> Vec<Question> {
+fn candidate_questions(
+    kind: ExerciseKind,
+    run: &Run,
+    given: &mut GivenEvents,
+    rng: &mut Rng,
+) -> Vec<Question> {
     let trace = run.trace();
     match kind {
         ExerciseKind::Clocks => questions::clock_questions(trace, given),
@@ -415,13 +533,18 @@ fn candidate_questions(kind: ExerciseKind, run: &Run, given: &mut GivenEvents, r
         ExerciseKind::Cut => questions::cut_questions(trace, given, rng),
         ExerciseKind::HoldBack => questions::hold_back_questions(run, given),
         ExerciseKind::States => {
-            let is_turn_based =
-                given.records.first().is_some_and(|first| trace.record(*first).kind == RecordKind::Request);
+            let is_turn_based = given
+                .records
+                .first()
+                .is_some_and(|first| trace.record(*first).kind == RecordKind::Request);
             let (candidates, nodes) = if is_turn_based {
                 let nodes = given_events::nodes_accepting_requests(run, &given.records);
                 (questions::turn_state_questions(run, given, &nodes), nodes)
             } else {
-                (questions::state_questions(run, given), questions::nodes_with_roles(run, given))
+                (
+                    questions::state_questions(run, given),
+                    questions::nodes_with_roles(run, given),
+                )
             };
             given.retain_lanes(&nodes);
             candidates
@@ -435,5 +558,10 @@ fn check_kind_supported(spec: &LabSpec, kind: ExerciseKind) -> Result<(), String
     if kinds.contains(&kind.name()) {
         return Ok(());
     }
-    Err(format!("the {} lab has no exercises of kind {}; expected one of {}", spec.id, kind.name(), kinds.join(", ")))
+    Err(format!(
+        "the {} lab has no exercises of kind {}; expected one of {}",
+        spec.id,
+        kind.name(),
+        kinds.join(", ")
+    ))
 }

@@ -15,7 +15,12 @@ const ORDERS_MAX: usize = 8;
 const SAMPLES: usize = 40;
 
 fn new_question(subjects: Vec<String>, text: String, accept: Vec<String>) -> Question {
-    Question { about: subjects, text, accept, ..Question::default() }
+    Question {
+        about: subjects,
+        text,
+        accept,
+        ..Question::default()
+    }
 }
 
 /// A random number in `0..count`. `count` must be positive.
@@ -30,14 +35,24 @@ pub(super) fn clock_questions(trace: &Trace, given: &GivenEvents) -> Vec<Questio
         let parts: Vec<String> = clock.iter().map(u32::to_string).collect();
         let process = &given.lanes[usize::from(trace.record(*id).node)].process;
         let text = format!("What is {process}'s vector clock at event {name}?");
-        Some(new_question(vec![name.clone()], text, vec![format!("({})", parts.join(", "))]))
+        Some(new_question(
+            vec![name.clone()],
+            text,
+            vec![format!("({})", parts.join(", "))],
+        ))
     };
     let knows_others = |id: &&RecordId| {
         let record = trace.record(**id);
-        (0..trace.width()).any(|other| other != usize::from(record.node) && trace.component(record, other) > 0)
+        (0..trace.width())
+            .any(|other| other != usize::from(record.node) && trace.component(record, other) > 0)
     };
-    let informed_events: Vec<RecordId> = given.records.iter().filter(knows_others).copied().collect();
-    let events = if informed_events.len() < super::QUESTIONS_MAX { &given.records } else { &informed_events };
+    let informed_events: Vec<RecordId> =
+        given.records.iter().filter(knows_others).copied().collect();
+    let events = if informed_events.len() < super::QUESTIONS_MAX {
+        &given.records
+    } else {
+        &informed_events
+    };
     events.iter().filter_map(make_question).collect()
 }
 
@@ -60,7 +75,11 @@ pub(super) fn relation_questions(trace: &Trace, given: &GivenEvents) -> Vec<Ques
             };
             if let (Some(a), Some(b)) = (given.event_names.get(&a), given.event_names.get(&b)) {
                 let text = format!("How are {a} and {b} related: →, ← or ∥?");
-                questions.push(new_question(vec![a.clone(), b.clone()], text, vec![answer.to_string()]));
+                questions.push(new_question(
+                    vec![a.clone(), b.clone()],
+                    text,
+                    vec![answer.to_string()],
+                ));
             }
         }
     }
@@ -75,16 +94,26 @@ pub(super) fn order_questions(trace: &Trace, given: &GivenEvents, rng: &mut Rng)
     }
     for _ in 0..SAMPLES {
         let mut remaining = given.records.clone();
-        let set: Vec<RecordId> =
-            (0..ORDER_QUESTION_EVENTS).map(|_| remaining.swap_remove(random_index(rng, remaining.len()))).collect();
+        let set: Vec<RecordId> = (0..ORDER_QUESTION_EVENTS)
+            .map(|_| remaining.swap_remove(random_index(rng, remaining.len())))
+            .collect();
         let mut lanes: Vec<_> = set.iter().map(|id| trace.record(*id).node).collect();
         lanes.sort_unstable();
         lanes.dedup();
         // The order is obvious if the events span too few lanes.
-        if lanes.len() < 3.min(given.lanes.iter().filter(|lane| !lane.events.is_empty()).count()) {
+        if lanes.len()
+            < 3.min(
+                given
+                    .lanes
+                    .iter()
+                    .filter(|lane| !lane.events.is_empty())
+                    .count(),
+            )
+        {
             continue;
         }
-        let before = |a: RecordId, b: RecordId| causality::relation(trace, a, b) == Some(Relation::Before);
+        let before =
+            |a: RecordId, b: RecordId| causality::relation(trace, a, b) == Some(Relation::Before);
         let mut accepted = Vec::new();
         collect_topological_orders(&mut Vec::new(), &set, &before, &mut accepted);
         if accepted.len() > ORDERS_MAX {
@@ -94,11 +123,18 @@ pub(super) fn order_questions(trace: &Trace, given: &GivenEvents, rng: &mut Rng)
         let subjects: Vec<String> = set.iter().map(name).collect();
         let mut sorted = subjects.clone();
         sorted.sort();
-        if questions.iter().any(|known| sorted.iter().all(|name| known.about.contains(name))) {
+        if questions
+            .iter()
+            .any(|known| sorted.iter().all(|name| known.about.contains(name)))
+        {
             continue;
         }
-        let text = format!("Put {} in an order that respects happened-before.", join_with_and(&subjects));
-        let format_order = |order: &Vec<RecordId>| order.iter().map(name).collect::<Vec<_>>().join(", ");
+        let text = format!(
+            "Put {} in an order that respects happened-before.",
+            join_with_and(&subjects)
+        );
+        let format_order =
+            |order: &Vec<RecordId>| order.iter().map(name).collect::<Vec<_>>().join(", ");
         let mut accept: Vec<String> = accepted.iter().map(format_order).collect();
         accept.sort();
         questions.push(new_question(subjects, text, accept));
@@ -130,11 +166,18 @@ fn collect_topological_orders(
 /// Asks whether random cuts are consistent.
 pub(super) fn cut_questions(trace: &Trace, given: &GivenEvents, rng: &mut Rng) -> Vec<Question> {
     let lanes = given.lanes.len();
-    let of_lane =
-        |lane: usize| given.records.iter().copied().filter(move |id| usize::from(trace.record(*id).node) == lane);
+    let of_lane = |lane: usize| {
+        given
+            .records
+            .iter()
+            .copied()
+            .filter(move |id| usize::from(trace.record(*id).node) == lane)
+    };
     let mut questions: Vec<Question> = Vec::new();
     for _ in 0..SAMPLES {
-        let counts: Vec<usize> = (0..lanes).map(|lane| random_index(rng, given.event_count(lane) + 1)).collect();
+        let counts: Vec<usize> = (0..lanes)
+            .map(|lane| random_index(rng, given.event_count(lane) + 1))
+            .collect();
         // The empty cut and the full cut are always consistent.
         let inside: usize = counts.iter().sum();
         if inside == 0 || inside == given.records.len() {
@@ -150,8 +193,12 @@ pub(super) fn cut_questions(trace: &Trace, given: &GivenEvents, rng: &mut Rng) -
         // Receipts after the given events are outside the cut.
         let given_only = |id: &RecordId| given.event_names.contains_key(id);
         let cut = causality::cut(trace, &bounds);
-        let mut breaking: Vec<_> =
-            cut.backwards.iter().filter(|(_, receive)| given_only(receive)).map(|(message, _)| *message).collect();
+        let mut breaking: Vec<_> = cut
+            .backwards
+            .iter()
+            .filter(|(_, receive)| given_only(receive))
+            .map(|(message, _)| *message)
+            .collect();
         breaking.sort_unstable();
         breaking.dedup();
         let accept = if breaking.is_empty() {
@@ -168,17 +215,28 @@ pub(super) fn cut_questions(trace: &Trace, given: &GivenEvents, rng: &mut Rng) -
 /// The question about the cut that ends at these events.
 pub(super) fn cut_question_text(subjects: &[String]) -> String {
     // Event 0 means that the cut contains no event of that process.
-    let (none, some): (Vec<String>, Vec<String>) = subjects.iter().cloned().partition(|event| event.ends_with(".0"));
-    let none: Vec<String> = none.iter().map(|event| event.trim_end_matches(".0").to_string()).collect();
-    let none = if none.is_empty() { String::new() } else { format!(" (with no events from {})", join_with_and(&none)) };
+    let (none, some): (Vec<String>, Vec<String>) = subjects
+        .iter()
+        .cloned()
+        .partition(|event| event.ends_with(".0"));
+    let none: Vec<String> = none
+        .iter()
+        .map(|event| event.trim_end_matches(".0").to_string())
+        .collect();
+    let none = if none.is_empty() {
+        String::new()
+    } else {
+        format!(" (with no events from {})", join_with_and(&none))
+    };
     format!(
-        "Is the cut that ends at {}{none} consistent? If not, name a message that makes it inconsistent.",
+        "Is the cut that ends at {}{none} consistent? If not, name a message that makes it \
+         inconsistent.",
         join_with_and(&some)
     )
 }
 
-/// The process's next event, or the end of the run. `None` if the next event is at the same instant, which would make
-/// "right after" ambiguous.
+/// The process's next event, or the end of the run. `None` if the next event is at the same
+/// instant, which would make "right after" ambiguous.
 pub(super) fn end_of_step(trace: &Trace, event: RecordId) -> Option<RecordId> {
     let own = trace.record(event);
     let next = (event + 1..trace.len()).find(|&id| {
@@ -198,15 +256,27 @@ pub(super) fn hold_back_questions(run: &Run, given: &GivenEvents) -> Vec<Questio
         let node = trace.record(event).node;
         let mut held_back: BTreeSet<&String> = BTreeSet::new();
         for id in (0..end_of_step(trace, event)?).filter(|id| trace.record(*id).node == node) {
-            let Some(name) = run.application_message(id).and_then(|item| names.get(&item)) else { continue };
+            let Some(name) = run
+                .application_message(id)
+                .and_then(|item| names.get(&item))
+            else {
+                continue;
+            };
             match trace.record(id).kind {
                 RecordKind::Deliver => drop(held_back.remove(name)),
                 _ => drop(held_back.insert(name)),
             }
         }
         let list: Vec<&str> = held_back.into_iter().map(String::as_str).collect();
-        let accept = if list.is_empty() { "none".into() } else { list.join(", ") };
-        let (name, process) = (given.event_names.get(&event)?, &run.names()[usize::from(node)]);
+        let accept = if list.is_empty() {
+            "none".into()
+        } else {
+            list.join(", ")
+        };
+        let (name, process) = (
+            given.event_names.get(&event)?,
+            &run.names()[usize::from(node)],
+        );
         let text = format!("Which multicasts is {process} holding back right after {name}?");
         Some(new_question(vec![name.clone()], text, vec![accept]))
     };
@@ -215,14 +285,18 @@ pub(super) fn hold_back_questions(run: &Run, given: &GivenEvents) -> Vec<Questio
 
 /// The state of a process before a record.
 fn state_before(trace: &Trace, node: NodeId, end: RecordId) -> Option<Band> {
-    let known = trace.bands.iter_from(0).take_while(|change| change.record < end);
+    let known = trace
+        .bands
+        .iter_from(0)
+        .take_while(|change| change.record < end);
     known.filter(|change| change.node == node).last()?.band
 }
 
 /// The processes that have a role in the run's phases or a given event.
 pub(super) fn nodes_with_roles(run: &Run, given: &GivenEvents) -> Vec<NodeId> {
-    let has_role =
-        |node: &NodeId| state_before(run.trace(), *node, run.trace().len()).is_some_and(|b| is_role(run, &b));
+    let has_role = |node: &NodeId| {
+        state_before(run.trace(), *node, run.trace().len()).is_some_and(|b| is_role(run, &b))
+    };
     (0..run.names().len() as NodeId)
         .filter(|node| has_role(node) || given.event_count(usize::from(*node)) > 0)
         .collect()
@@ -230,7 +304,11 @@ pub(super) fn nodes_with_roles(run: &Run, given: &GivenEvents) -> Vec<NodeId> {
 
 /// Whether a state is a role in a phase.
 fn is_role(run: &Run, band: &Band) -> bool {
-    run.scenario().lab.spec().phases.is_none_or(|phases| phases.is_phase_band(band.word))
+    run.scenario()
+        .lab
+        .spec()
+        .phases
+        .is_none_or(|phases| phases.is_phase_band(band.word))
 }
 
 /// Asks for the state of each event's process right after the event.
@@ -238,9 +316,17 @@ pub(super) fn state_questions(run: &Run, given: &GivenEvents) -> Vec<Question> {
     let trace = run.trace();
     let make_question = |&event: &RecordId| {
         let node = trace.record(event).node;
-        let state = state_before(trace, node, end_of_step(trace, event)?).filter(|band| is_role(run, band))?.text();
-        let (name, process) = (given.event_names.get(&event)?, &run.names()[usize::from(node)]);
-        let text = format!("What are {process}'s role and {} right after {name}?", phase_name(run));
+        let state = state_before(trace, node, end_of_step(trace, event)?)
+            .filter(|band| is_role(run, band))?
+            .text();
+        let (name, process) = (
+            given.event_names.get(&event)?,
+            &run.names()[usize::from(node)],
+        );
+        let text = format!(
+            "What are {process}'s role and {} right after {name}?",
+            phase_name(run)
+        );
         Some(new_question(vec![name.clone()], text, vec![state]))
     };
     given.records.iter().filter_map(make_question).collect()
@@ -248,23 +334,55 @@ pub(super) fn state_questions(run: &Run, given: &GivenEvents) -> Vec<Question> {
 
 /// The lab's word for a phase, such as "term".
 fn phase_name(run: &Run) -> &'static str {
-    run.scenario().lab.spec().phases.map_or("phase", |phases| phases.word)
+    run.scenario()
+        .lab
+        .spec()
+        .phases
+        .map_or("phase", |phases| phases.word)
 }
 
 /// Asks for the states of `nodes` after each request has been answered.
-pub(super) fn turn_state_questions(run: &Run, given: &GivenEvents, nodes: &[NodeId]) -> Vec<Question> {
+pub(super) fn turn_state_questions(
+    run: &Run,
+    given: &GivenEvents,
+    nodes: &[NodeId],
+) -> Vec<Question> {
     let trace = run.trace();
-    let names: Vec<String> = nodes.iter().map(|node| run.names()[usize::from(*node)].clone()).collect();
+    let names: Vec<String> = nodes
+        .iter()
+        .map(|node| run.names()[usize::from(*node)].clone())
+        .collect();
     let make_question = |(i, event): (usize, &RecordId)| {
-        let next = (event + 1..trace.len()).find(|id| trace.record(*id).kind == RecordKind::Request);
-        let end = given.records.get(i + 1).copied().or(next).unwrap_or(trace.len());
+        let next =
+            (event + 1..trace.len()).find(|id| trace.record(*id).kind == RecordKind::Request);
+        let end = given
+            .records
+            .get(i + 1)
+            .copied()
+            .or(next)
+            .unwrap_or(trace.len());
         // There is only one cache line, so the question need not name it.
-        let states: Option<Vec<&str>> = nodes.iter().map(|node| Some(state_before(trace, *node, end)?.word)).collect();
+        let states: Option<Vec<&str>> = nodes
+            .iter()
+            .map(|node| Some(state_before(trace, *node, end)?.word))
+            .collect();
         let name = given.event_names.get(event)?;
-        let text = format!("What is the state of the line in {} after {name}?", join_with_and(&names));
-        Some(new_question(vec![name.clone()], text, vec![states?.join(", ")]))
+        let text = format!(
+            "What is the state of the line in {} after {name}?",
+            join_with_and(&names)
+        );
+        Some(new_question(
+            vec![name.clone()],
+            text,
+            vec![states?.join(", ")],
+        ))
     };
-    given.records.iter().enumerate().filter_map(make_question).collect()
+    given
+        .records
+        .iter()
+        .enumerate()
+        .filter_map(make_question)
+        .collect()
 }
 
 /// `a, b and c`.

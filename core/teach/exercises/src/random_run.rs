@@ -19,11 +19,27 @@ const UNTIL_US: u64 = 400_000;
 /// The network of a level: FIFO, then reordering, then also losses.
 fn link_settings(level: Level) -> LinkSettings {
     let uniform = |min_us, max_us| Delay::Uniform { min_us, max_us };
-    let plain = LinkSettings { fifo: false, loss_ppm: 0, duplicate_ppm: 0, ..LinkSettings::default() };
+    let plain = LinkSettings {
+        fifo: false,
+        loss_ppm: 0,
+        duplicate_ppm: 0,
+        ..LinkSettings::default()
+    };
     match level {
-        Level::One => LinkSettings { delay: uniform(10_000, 30_000), fifo: true, ..plain },
-        Level::Two => LinkSettings { delay: uniform(5_000, 60_000), ..plain },
-        Level::Three => LinkSettings { delay: uniform(2_000, 90_000), loss_ppm: 120_000, ..plain },
+        Level::One => LinkSettings {
+            delay: uniform(10_000, 30_000),
+            fifo: true,
+            ..plain
+        },
+        Level::Two => LinkSettings {
+            delay: uniform(5_000, 60_000),
+            ..plain
+        },
+        Level::Three => LinkSettings {
+            delay: uniform(2_000, 90_000),
+            loss_ppm: 120_000,
+            ..plain
+        },
     }
 }
 
@@ -37,16 +53,28 @@ fn request_count(level: Level) -> u64 {
 }
 
 /// A random scenario. The seed determines both the requests and the run.
-pub(super) fn random_scenario(lab: &'static dyn Lab, kind: ExerciseKind, level: Level, seed: u64) -> Scenario {
+pub(super) fn random_scenario(
+    lab: &'static dyn Lab,
+    kind: ExerciseKind,
+    level: Level,
+    seed: u64,
+) -> Scenario {
     let spec = lab.spec();
     let mut scenario = Scenario::empty(lab);
     scenario.title = format!("Exercise {seed}");
     (scenario.seed, scenario.until_us, scenario.network) = (seed, UNTIL_US, link_settings(level));
     for (field, sizes) in spec.exercises.size {
-        scenario.setup.fields.set_unless_default(spec.setup, field, Value::Int(sizes[level as usize]));
+        scenario.setup.fields.set_unless_default(
+            spec.setup,
+            field,
+            Value::Int(sizes[level as usize]),
+        );
     }
     let protocol_exercise = spec.exercises.own(kind);
-    let needs = protocol_exercise.map_or(&[][..], |protocol_exercise| protocol_exercise.needs).iter().copied();
+    let needs = protocol_exercise
+        .map_or(&[][..], |protocol_exercise| protocol_exercise.needs)
+        .iter()
+        .copied();
     let more = protocol_exercise
         .map_or(&[][..], |protocol_exercise| protocol_exercise.setup)
         .iter()
@@ -57,12 +85,19 @@ pub(super) fn random_scenario(lab: &'static dyn Lab, kind: ExerciseKind, level: 
     }
     if kind == ExerciseKind::HoldBack {
         // Vary delays widely, so that effects overtake their causes.
-        scenario.network.delay = Delay::Uniform { min_us: 2_000, max_us: 90_000 };
+        scenario.network.delay = Delay::Uniform {
+            min_us: 2_000,
+            max_us: 90_000,
+        };
     }
-    match protocol_exercise.filter(|protocol_exercise| protocol_exercise.kind == ExerciseKind::States) {
+    match protocol_exercise
+        .filter(|protocol_exercise| protocol_exercise.kind == ExerciseKind::States)
+    {
         // States change without any requests.
         Some(LabExercise { turns: [], .. }) => return scenario,
-        Some(protocol_exercise) => return with_sequential_requests(scenario, protocol_exercise, level, seed),
+        Some(protocol_exercise) => {
+            return with_sequential_requests(scenario, protocol_exercise, level, seed);
+        }
         None => {}
     }
     let processes = scenario.processes();
@@ -85,20 +120,33 @@ pub(super) fn random_scenario(lab: &'static dyn Lab, kind: ExerciseKind, level: 
         let nodes = vec![nodes[pick_index(nodes.len())]];
         let at_us = 1_000 * (1 + pick_index(LAST_REQUEST_US as usize / 1_000) as u64);
         // A workload of one request, so that its arguments are random.
-        let workload = Workload { operation, nodes, count: 1, every_us: 1_000, args: Fields::default() };
-        actions.push(PlannedAction { when: ActionTime::At(at_us), act: Action::Workload(workload) });
+        let workload = Workload {
+            operation,
+            nodes,
+            count: 1,
+            every_us: 1_000,
+            args: Fields::default(),
+        };
+        actions.push(PlannedAction {
+            when: ActionTime::At(at_us),
+            act: Action::Workload(workload),
+        });
     }
     scenario.acts = actions;
     scenario
 }
 
-/// Edition 2: changes the delays in most attempts, where the level's own rarely give varied answers.
+/// Edition 2: changes the delays in most attempts, where the level's own rarely give varied
+/// answers.
 pub(super) fn vary_delays(scenario: &mut Scenario, kind: ExerciseKind, attempt: u64) {
     match kind {
         _ if attempt % 4 == 3 => {}
         // Without requests, only timers change states. Slow messages make them compete.
         ExerciseKind::States if scenario.acts.is_empty() => {
-            scenario.network.delay = Delay::Uniform { min_us: 5_000, max_us: 200_000 };
+            scenario.network.delay = Delay::Uniform {
+                min_us: 5_000,
+                max_us: 200_000,
+            };
             scenario.until_us = 2 * UNTIL_US;
         }
         ExerciseKind::States => {}
@@ -110,13 +158,23 @@ pub(super) fn vary_delays(scenario: &mut Scenario, kind: ExerciseKind, attempt: 
 /// Makes each link either fast or slow, so that whole chains of messages overtake a single one.
 fn skew_links(scenario: &mut Scenario) {
     let (processes, mut rng) = (scenario.processes(), Rng::new(!scenario.seed));
-    scenario.network.delay = Delay::Uniform { min_us: 2_000, max_us: 12_000 };
-    for (from, to) in processes.iter().flat_map(|from| processes.iter().map(move |to| (from, to))) {
+    scenario.network.delay = Delay::Uniform {
+        min_us: 2_000,
+        max_us: 12_000,
+    };
+    for (from, to) in processes
+        .iter()
+        .flat_map(|from| processes.iter().map(move |to| (from, to)))
+    {
         if from.name != to.name && rng.percent(35) {
             let (from, to) = (quote(&from.name), quote(&to.name));
-            let action = scenario
-                .read_action(&format!(r#"{{"link":{{"from":{from},"to":{to},"delay_ms":{{"uniform":[50,130]}}}}}}"#));
-            scenario.acts.extend(action.map(|action| PlannedAction { when: ActionTime::At(0), act: action }));
+            let action = scenario.read_action(&format!(
+                r#"{{"link":{{"from":{from},"to":{to},"delay_ms":{{"uniform":[50,130]}}}}}}"#
+            ));
+            scenario.acts.extend(action.map(|action| PlannedAction {
+                when: ActionTime::At(0),
+                act: action,
+            }));
         }
     }
 }
@@ -128,17 +186,32 @@ fn with_sequential_requests(
     level: Level,
     seed: u64,
 ) -> Scenario {
-    let delay = Delay::Uniform { min_us: 500, max_us: 1_500 };
-    scenario.network = LinkSettings { delay, ..link_settings(Level::One) };
+    let delay = Delay::Uniform {
+        min_us: 500,
+        max_us: 1_500,
+    };
+    scenario.network = LinkSettings {
+        delay,
+        ..link_settings(Level::One)
+    };
     let (processes, mut rng) = (scenario.processes(), Rng::new(seed));
     for turn in 0..level.max_turns() as u64 {
-        let (name, args) = protocol_exercise.turns[random_index(&mut rng, protocol_exercise.turns.len())];
-        let Some(operation) = scenario.lab.spec().operation(name) else { continue };
+        let (name, args) =
+            protocol_exercise.turns[random_index(&mut rng, protocol_exercise.turns.len())];
+        let Some(operation) = scenario.lab.spec().operation(name) else {
+            continue;
+        };
         let nodes = accepting_nodes(operation, &processes);
         let node = quote(&processes[usize::from(nodes[random_index(&mut rng, nodes.len())])].name);
-        let action = format!("{{\"request\":{{\"node\":{node},\"op\":{},\"args\":{args}}}}}", quote(name));
+        let action = format!(
+            "{{\"request\":{{\"node\":{node},\"op\":{},\"args\":{args}}}}}",
+            quote(name)
+        );
         if let Ok(action) = scenario.read_action(&action) {
-            scenario.acts.push(PlannedAction { when: ActionTime::At(1_000 + turn * TURN_US), act: action });
+            scenario.acts.push(PlannedAction {
+                when: ActionTime::At(1_000 + turn * TURN_US),
+                act: action,
+            });
         }
     }
     scenario
@@ -147,5 +220,10 @@ fn with_sequential_requests(
 /// The processes that accept an operation.
 fn accepting_nodes(operation: &Operation, processes: &[ProcessInfo]) -> Vec<NodeId> {
     let accepts = |p: &ProcessInfo| operation.is_taken_by(p.role);
-    processes.iter().enumerate().filter(|(_, p)| accepts(p)).map(|(i, _)| i as NodeId).collect()
+    processes
+        .iter()
+        .enumerate()
+        .filter(|(_, p)| accepts(p))
+        .map(|(i, _)| i as NodeId)
+        .collect()
 }

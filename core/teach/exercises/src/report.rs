@@ -1,5 +1,5 @@
-//! A student's report on a run: the figure, the lab's table, the events with their clocks, and answers to
-//! "is a → b?".
+//! A student's report on a run: the figure, the lab's table, the events with their clocks, and
+//! answers to "is a → b?".
 
 mod figure;
 mod markdown;
@@ -20,7 +20,8 @@ use serde::{Deserialize, Serialize};
 const EVENTS_HEADING: &str = "Events and clocks";
 const QUESTIONS_HEADING: &str = "Happened-before questions";
 const LINK_HEADING: &str = "Link to the run";
-const NO_LINK_TEXT: &str = "This run is too long for a link. Hand in its scenario file with the report.";
+const NO_LINK_TEXT: &str =
+    "This run is too long for a link. Hand in its scenario file with the report.";
 /// Room for the first lines below a heading.
 const FIRST_LINES_HEIGHT: f32 = 70.0;
 /// A causal path with more events than this is abridged.
@@ -40,32 +41,61 @@ pub use lightcone_diagram::event_name;
 
 fn find_event(run: &Run, name: &str) -> Option<RecordId> {
     let (process, number) = name.rsplit_once('.')?;
-    let (node, trace) = (run.names().iter().position(|known| known == process)?, run.trace());
-    let is_own = |id: &RecordId| usize::from(trace.record(*id).node) == node && causality::is_event(trace.record(*id));
-    (0..trace.len()).filter(is_own).nth(number.parse::<usize>().ok()?.checked_sub(1)?)
+    let (node, trace) = (
+        run.names().iter().position(|known| known == process)?,
+        run.trace(),
+    );
+    let is_own = |id: &RecordId| {
+        usize::from(trace.record(*id).node) == node && causality::is_event(trace.record(*id))
+    };
+    (0..trace.len())
+        .filter(is_own)
+        .nth(number.parse::<usize>().ok()?.checked_sub(1)?)
 }
 
 fn format_vector(clock: &[u32]) -> String {
-    format!("({})", clock.iter().map(u32::to_string).collect::<Vec<_>>().join(", "))
+    format!(
+        "({})",
+        clock
+            .iter()
+            .map(u32::to_string)
+            .collect::<Vec<_>>()
+            .join(", ")
+    )
 }
 
 /// A pair of [`ReportInput::questions`] with display names: `a → b`.
 pub fn format_question(run: &Run, pair: &[String; 2]) -> String {
-    let name =
-        |key: &String| find_event(run, key).and_then(|id| display_event_name(run, id)).unwrap_or_else(|| key.clone());
+    let name = |key: &String| {
+        find_event(run, key)
+            .and_then(|id| display_event_name(run, id))
+            .unwrap_or_else(|| key.clone())
+    };
     pair.each_ref().map(name).join(" → ")
 }
 
-/// Whether the first event happened before the second, and why. `None` if the run lacks one of them.
+/// Whether the first event happened before the second, and why. `None` if the run lacks one of
+/// them.
 pub fn answer_happened_before(run: &Run, [a, b]: &[String; 2]) -> Option<String> {
     let (first, second) = (find_event(run, a)?, find_event(run, b)?);
-    let (a, b) = (&display_event_name(run, first)?, &display_event_name(run, second)?);
+    let (a, b) = (
+        &display_event_name(run, first)?,
+        &display_event_name(run, second)?,
+    );
     let (clock_a, clock_b) = (run.observer_clock(first)?, run.observer_clock(second)?);
-    let (va, vb, trace) = (format_vector(&clock_a), format_vector(&clock_b), run.trace());
+    let (va, vb, trace) = (
+        format_vector(&clock_a),
+        format_vector(&clock_b),
+        run.trace(),
+    );
     Some(if first == second {
         "No. An event does not happen before itself.".into()
     } else if trace.record(first).node == trace.record(second).node {
-        let (verdict, earlier) = if first < second { ("Yes", a) } else { ("No", b) };
+        let (verdict, earlier) = if first < second {
+            ("Yes", a)
+        } else {
+            ("No", b)
+        };
         format!("{verdict}. Both events happen at the same process, where {earlier} comes first.")
     } else if causality::happened_before(trace, first, second) {
         format!(
@@ -81,8 +111,8 @@ pub fn answer_happened_before(run: &Run, [a, b]: &[String; 2]) -> Option<String>
         let [i, j] = [first, second].map(|id| usize::from(trace.record(id).node));
         let (p, q) = (&run.display_names()[i], &run.display_names()[j]);
         format!(
-            "No, they are concurrent: no causal path leads from either to the other. Compared with {vb}, the clock \
-             {va} is larger for {p} and smaller for {q}."
+            "No, they are concurrent: no causal path leads from either to the other. Compared \
+             with {vb}, the clock {va} is larger for {p} and smaller for {q}."
         )
     })
 }
@@ -91,8 +121,11 @@ pub fn answer_happened_before(run: &Run, [a, b]: &[String; 2]) -> Option<String>
 fn format_causal_path(run: &Run, from: RecordId, to: RecordId) -> String {
     let all = causality::path(run.trace(), from, to);
     let node = |i: usize| all.get(i).map(|id| run.trace().record(*id).node);
-    let turns = (0..all.len()).filter(|&i| i == 0 || node(i - 1) != node(i) || node(i + 1) != node(i));
-    let mut names: Vec<String> = turns.filter_map(|i| display_event_name(run, all[i])).collect();
+    let turns =
+        (0..all.len()).filter(|&i| i == 0 || node(i - 1) != node(i) || node(i + 1) != node(i));
+    let mut names: Vec<String> = turns
+        .filter_map(|i| display_event_name(run, all[i]))
+        .collect();
     if names.len() > PATH_EVENTS_MAX {
         names.drain(PATH_EVENTS_MAX / 2..names.len() - PATH_EVENTS_MAX / 2);
         names.insert(PATH_EVENTS_MAX / 2, "…".into());
@@ -112,12 +145,18 @@ pub struct Report<'a> {
 impl Report<'_> {
     /// The user's title, or else the scenario's.
     pub fn title(&self) -> &str {
-        Some(self.draft.title.trim()).filter(|title| !title.is_empty()).unwrap_or(self.run.scenario().name())
+        Some(self.draft.title.trim())
+            .filter(|title| !title.is_empty())
+            .unwrap_or(self.run.scenario().name())
     }
 
     /// Like [`Report::title`], but a changed run has the title of its story.
     fn heading(&self) -> String {
-        if self.draft.title.trim().is_empty() { Story::of(self.run).title } else { self.title().into() }
+        if self.draft.title.trim().is_empty() {
+            Story::of(self.run).title
+        } else {
+            self.title().into()
+        }
     }
 
     /// The report on A4 pages.
@@ -125,7 +164,10 @@ impl Report<'_> {
         let mut document = Document::default();
         document.title(&self.heading());
         document.paragraph(&self.draft.name, TEXT_SIZE, true);
-        self.drawing.figures.iter().for_each(|figure| document.figure(figure));
+        self.drawing
+            .figures
+            .iter()
+            .for_each(|figure| document.figure(figure));
         document.paragraph(&self.draft.caption, TEXT_SIZE, false);
         document.paragraph(&self.drawing.extent, SMALL_SIZE, false);
         for table in self.tables() {
@@ -138,7 +180,8 @@ impl Report<'_> {
                 document.heading(QUESTIONS_HEADING, FIRST_LINES_HEIGHT);
             }
             document.keep_together(
-                document.paragraph_height(question, TEXT_SIZE) + document.paragraph_height(answer, TEXT_SIZE),
+                document.paragraph_height(question, TEXT_SIZE)
+                    + document.paragraph_height(answer, TEXT_SIZE),
             );
             document.paragraph(question, TEXT_SIZE, true);
             document.paragraph(answer, TEXT_SIZE, false);
@@ -150,15 +193,25 @@ impl Report<'_> {
     /// The questions about events that still exist, with their answers.
     fn answers(&self) -> Vec<(String, String)> {
         let answered = |pair: &[String; 2]| {
-            Some((format!("Is {}?", format_question(self.run, pair)), answer_happened_before(self.run, pair)?))
+            Some((
+                format!("Is {}?", format_question(self.run, pair)),
+                answer_happened_before(self.run, pair)?,
+            ))
         };
         self.draft.questions.iter().filter_map(answered).collect()
     }
 
     /// The tables that have rows.
     fn tables(&self) -> impl Iterator<Item = TextTable> {
-        let tables = [Some(self.step_table()), self.lab_table(), Some(self.event_table())];
-        tables.into_iter().flatten().filter(|table| !table.rows.is_empty())
+        let tables = [
+            Some(self.step_table()),
+            self.lab_table(),
+            Some(self.event_table()),
+        ];
+        tables
+            .into_iter()
+            .flatten()
+            .filter(|table| !table.rows.is_empty())
     }
 
     fn step_table(&self) -> TextTable {
@@ -168,13 +221,23 @@ impl Report<'_> {
         let row = |event: KeyEvent| {
             // The numbers are those in the figures, from which an author can exclude a step.
             let number = event.step.figure.then(|| numbers.next()).flatten();
-            vec![number.map(|number| number.to_string()).unwrap_or_default(), time(event.id), event.step.says]
+            vec![
+                number.map(|number| number.to_string()).unwrap_or_default(),
+                time(event.id),
+                event.step.says,
+            ]
         };
         TextTable {
             title: "What happens".into(),
             says: format!("At the end: {}", story.outcome),
-            columns: ["Step", "Time (ms)", "Description"].map(String::from).into(),
-            rows: ResolvedSteps::with_story(self.run, &story).events.into_iter().map(row).collect(),
+            columns: ["Step", "Time (ms)", "Description"]
+                .map(String::from)
+                .into(),
+            rows: ResolvedSteps::with_story(self.run, &story)
+                .events
+                .into_iter()
+                .map(row)
+                .collect(),
         }
     }
 
@@ -186,62 +249,125 @@ impl Report<'_> {
         }
         let mut run = self.run.fork();
         run.seek(run.trace().len());
-        let panel = run.views().into_iter().find(|panel| panel.title() == title)?;
-        let table::TextTable { columns, rows, conclusion } = table::TextTable::from_panel(&panel)?;
-        let caption = format!("The run up to {} ms. {conclusion}", millis_text(run.trace().last_us()));
-        Some(TextTable { title: title.into(), says: caption.trim_end().into(), columns, rows })
+        let panel = run
+            .views()
+            .into_iter()
+            .find(|panel| panel.title() == title)?;
+        let table::TextTable {
+            columns,
+            rows,
+            conclusion,
+        } = table::TextTable::from_panel(&panel)?;
+        let caption = format!(
+            "The run up to {} ms. {conclusion}",
+            millis_text(run.trace().last_us())
+        );
+        Some(TextTable {
+            title: title.into(),
+            says: caption.trim_end().into(),
+            columns,
+            rows,
+        })
     }
 
-    /// The events in the questions. Those in the figures are listed too, unless the lab's table takes their place.
+    /// The events in the questions. Those in the figures are listed too, unless the lab's table
+    /// takes their place.
     fn event_table(&self) -> TextTable {
         let run = self.run;
         let mut events = self.drawing.events.clone();
         if !figure::lists_events(run, self.drawing.shows_clocks) {
             events.clear();
         }
-        events.extend(self.draft.questions.iter().flatten().filter_map(|name| find_event(run, name)));
-        event_table(run, &Vec::from_iter(events), &|id| display_event_name(run, id))
+        events.extend(
+            self.draft
+                .questions
+                .iter()
+                .flatten()
+                .filter_map(|name| find_event(run, name)),
+        );
+        event_table(run, &Vec::from_iter(events), &|id| {
+            display_event_name(run, id)
+        })
     }
 }
 
-/// The lab's table up to the cursor, with all its rows. A lab without one gets its events and their clocks.
+/// The lab's table up to the cursor, with all its rows. A lab without one gets its events and their
+/// clocks.
 pub fn complete_table(run: &Run) -> TextTable {
     let from_view = || {
         let view = run.unabridged_table()?;
-        let table::TextTable { columns, rows, conclusion } = table::TextTable::from_panel(&view)?;
-        Some(TextTable { title: view.title().into(), says: conclusion, columns, rows })
+        let table::TextTable {
+            columns,
+            rows,
+            conclusion,
+        } = table::TextTable::from_panel(&view)?;
+        Some(TextTable {
+            title: view.title().into(),
+            says: conclusion,
+            columns,
+            rows,
+        })
     };
     run.summary_table().or_else(from_view).unwrap_or_else(|| {
         let index = DiagramIndex::of(run);
-        let events = Vec::from_iter((0..run.position()).filter(|&id| causality::is_event(run.trace().record(id))));
-        event_table(run, &events, &|id| index.drawn_name(id).map(String::from).or_else(|| display_event_name(run, id)))
+        let events = Vec::from_iter(
+            (0..run.position()).filter(|&id| causality::is_event(run.trace().record(id))),
+        );
+        event_table(run, &events, &|id| {
+            index
+                .drawn_name(id)
+                .map(String::from)
+                .or_else(|| display_event_name(run, id))
+        })
     })
 }
 
-fn event_table(run: &Run, events: &[RecordId], name: &dyn Fn(RecordId) -> Option<String>) -> TextTable {
+fn event_table(
+    run: &Run,
+    events: &[RecordId],
+    name: &dyn Fn(RecordId) -> Option<String>,
+) -> TextTable {
     let trace = run.trace();
     // The protocol's clock gets a column unless it repeats one of the others.
     let protocol_clock = |id: RecordId| run.own_clock(id).map(|(_, after)| after);
     let differs = |&id: &RecordId| {
-        protocol_clock(id)
-            .is_some_and(|clock| clock != [trace.record(id).lamport] && Some(clock) != run.observer_clock(id))
+        protocol_clock(id).is_some_and(|clock| {
+            clock != [trace.record(id).lamport] && Some(clock) != run.observer_clock(id)
+        })
     };
     let count = 5 + usize::from(events.iter().any(differs));
     let row = |&id: &RecordId| {
         let record = trace.record(id);
-        let sent_at = (record.kind == RecordKind::Receive).then(|| name(trace.message(record.message).send));
-        let sent_at = sent_at.flatten().map(|send| format!(" (sent at {send})")).unwrap_or_default();
+        let sent_at =
+            (record.kind == RecordKind::Receive).then(|| name(trace.message(record.message).send));
+        let sent_at = sent_at
+            .flatten()
+            .map(|send| format!(" (sent at {send})"))
+            .unwrap_or_default();
         let cells = [
             name(id).unwrap_or_default(),
             millis_text(record.at_us),
             tooltips::describe_event(run, id) + &sent_at,
             record.lamport.to_string(),
-            run.observer_clock(id).as_deref().map(format_vector).unwrap_or_default(),
-            protocol_clock(id).as_deref().map(format_vector).unwrap_or_default(),
+            run.observer_clock(id)
+                .as_deref()
+                .map(format_vector)
+                .unwrap_or_default(),
+            protocol_clock(id)
+                .as_deref()
+                .map(format_vector)
+                .unwrap_or_default(),
         ];
         cells[..count].to_vec()
     };
-    let columns = ["Event", "Time (ms)", "Description", "Lamport clock", "Vector clock", "Protocol's clock"];
+    let columns = [
+        "Event",
+        "Time (ms)",
+        "Description",
+        "Lamport clock",
+        "Vector clock",
+        "Protocol's clock",
+    ];
     TextTable {
         title: EVENTS_HEADING.into(),
         says: format!(

@@ -1,6 +1,7 @@
 //! Selects an exercise's questions and judges its run.
 //!
-//! Lecturers hold printed answer keys, so an edition's choices must never change. Improvements need a new edition.
+//! Lecturers hold printed answer keys, so an edition's choices must never change. Improvements need
+//! a new edition.
 
 use super::questions::random_index;
 use super::{Exercise, QUESTIONS_MAX, Question};
@@ -8,13 +9,16 @@ use lightcone_base::random::Rng;
 use lightcone_spec::ExerciseKind;
 use std::collections::BTreeMap;
 
-/// Edition 2 insists on an event at every process for this many runs. In some labs, a few always start late.
+/// Edition 2 insists on an event at every process for this many runs. In some labs, a few always
+/// start late.
 const ATTEMPTS_FOR_ALL_LANES: u64 = 12;
-/// For this many runs, it also insists that at most one hold-back queue is empty, since that is the easiest guess.
+/// For this many runs, it also insists that at most one hold-back queue is empty, since that is the
+/// easiest guess.
 const ATTEMPTS_FOR_ONE_NONE: u64 = 150;
 
 impl Exercise {
-    /// Edition 1: whether it has enough questions, distinct answers, events and receipts for its level.
+    /// Edition 1: whether it has enough questions, distinct answers, events and receipts for its
+    /// level.
     pub(super) fn fits_level(&self) -> bool {
         let protocol_exercise = self.protocol_exercise();
         let given = self.level.max_given(protocol_exercise);
@@ -23,60 +27,106 @@ impl Exercise {
         }
         let full = self.questions.len() == QUESTIONS_MAX && self.distinct_answer_count() >= 2;
         let events: usize = self.lanes.iter().map(|lane| lane.events.len()).sum();
-        let received = self.messages.iter().filter(|message| !message.received.is_empty()).count();
-        full && events == given && received * 4 >= events && self.trivial_question_count() <= QUESTIONS_MAX / 2
+        let received = self
+            .messages
+            .iter()
+            .filter(|message| !message.received.is_empty())
+            .count();
+        full && events == given
+            && received * 4 >= events
+            && self.trivial_question_count() <= QUESTIONS_MAX / 2
     }
 
     /// Edition 1: a score for choosing among exercises that do not fit.
     pub(super) fn fallback_score(&self) -> usize {
-        let received = self.messages.iter().filter(|message| !message.received.is_empty()).count();
-        1 + (self.questions.len() - self.trivial_question_count()) * 8 + self.distinct_answer_count() * 6 + received
+        let received = self
+            .messages
+            .iter()
+            .filter(|message| !message.received.is_empty())
+            .count();
+        1 + (self.questions.len() - self.trivial_question_count()) * 8
+            + self.distinct_answer_count() * 6
+            + received
     }
 
     /// Number of trivial hold-back questions, whose answer is `none`.
     fn trivial_question_count(&self) -> usize {
-        self.questions.iter().filter(|question| question.accept[0] == "none").count()
+        self.questions
+            .iter()
+            .filter(|question| question.accept[0] == "none")
+            .count()
     }
 
     /// Number of distinct answers.
     fn distinct_answer_count(&self) -> usize {
-        let mut all: Vec<&String> = self.questions.iter().filter_map(|question| question.accept.first()).collect();
+        let mut all: Vec<&String> = self
+            .questions
+            .iter()
+            .filter_map(|question| question.accept.first())
+            .collect();
         all.sort_unstable();
         all.dedup();
         all.len()
     }
 
-    /// Edition 2: how far the exercise from run number `attempt` is from a good one; 0 if it is good.
+    /// Edition 2: how far the exercise from run number `attempt` is from a good one; 0 if it is
+    /// good.
     pub(super) fn shortfall(&self, attempt: u64) -> usize {
         let size = self.level.max_given(self.protocol_exercise());
-        let wanted = if self.is_turn_based() { size } else { QUESTIONS_MAX };
+        let wanted = if self.is_turn_based() {
+            size
+        } else {
+            QUESTIONS_MAX
+        };
         let repeats_max = wanted.div_ceil(if self.kind == ExerciseKind::Cut { 2 } else { 3 });
-        let repeats = |i: &usize| self.count_same_answer(&self.questions[..*i], &self.questions[*i]) >= repeats_max;
+        let repeats = |i: &usize| {
+            self.count_same_answer(&self.questions[..*i], &self.questions[*i]) >= repeats_max
+        };
         let uneven = (0..self.questions.len()).filter(repeats).count();
-        let drawn = self.lanes.iter().filter(|lane| !lane.events.is_empty()).count();
+        let drawn = self
+            .lanes
+            .iter()
+            .filter(|lane| !lane.events.is_empty())
+            .count();
         let omits_lanes = self.protocol_exercise().is_none()
             && attempt < ATTEMPTS_FOR_ALL_LANES
             && drawn < self.scenario.processes().len();
-        let received = self.messages.iter().filter(|message| !message.received.is_empty()).count();
-        let is_sparse = self.events().count() < size || !self.is_turn_based() && received * 4 < size;
+        let received = self
+            .messages
+            .iter()
+            .filter(|message| !message.received.is_empty())
+            .count();
+        let is_sparse =
+            self.events().count() < size || !self.is_turn_based() && received * 4 < size;
         16 * (wanted - self.questions.len() + self.lanes.len() - drawn)
             + 4 * uneven
             + 2 * usize::from(is_sparse)
-            + usize::from(omits_lanes || attempt < ATTEMPTS_FOR_ONE_NONE && self.trivial_question_count() > 1)
+            + usize::from(
+                omits_lanes || attempt < ATTEMPTS_FOR_ONE_NONE && self.trivial_question_count() > 1,
+            )
     }
 
-    /// Edition 2: picks questions with answers as different as possible, avoiding those that need no thought.
+    /// Edition 2: picks questions with answers as different as possible, avoiding those that need
+    /// no thought.
     pub(super) fn pick_evenly(&self, candidates: Vec<Question>, rng: &mut Rng) -> Vec<Question> {
-        let mut remaining: Vec<(bool, Question)> =
-            shuffle(candidates, rng).into_iter().map(|question| (self.is_obvious(&question), question)).collect();
+        let mut remaining: Vec<(bool, Question)> = shuffle(candidates, rng)
+            .into_iter()
+            .map(|question| (self.is_obvious(&question), question))
+            .collect();
         let mut picked = Vec::new();
         while picked.len() < QUESTIONS_MAX {
             let rank = |i: &usize| {
                 let (is_obvious, question) = &remaining[*i];
                 let same_answers = self.count_same_answer(&picked, question);
-                (same_answers, same_answers > 0 && question.accept[0] == "none", *is_obvious)
+                (
+                    same_answers,
+                    same_answers > 0 && question.accept[0] == "none",
+                    *is_obvious,
+                )
             };
-            let Some(next) = (0..remaining.len()).min_by_key(rank) else { break };
+            let Some(next) = (0..remaining.len()).min_by_key(rank) else {
+                break;
+            };
             picked.push(remaining.remove(next).1);
         }
         shuffle(picked, rng)
@@ -85,21 +135,34 @@ impl Exercise {
     /// How many of `others` have the same answer. All inconsistent cuts count as one answer.
     fn count_same_answer(&self, others: &[Question], question: &Question) -> usize {
         let has_same_answer = |other: &&Question| match self.kind {
-            ExerciseKind::Cut => (other.accept[0] == "consistent") == (question.accept[0] == "consistent"),
+            ExerciseKind::Cut => {
+                (other.accept[0] == "consistent") == (question.accept[0] == "consistent")
+            }
             _ => other.accept[0] == question.accept[0],
         };
         others.iter().filter(has_same_answer).count()
     }
 
     /// Whether nobody would consider any answer but the correct one.
-    fn is_obvious(&self, Question { about: subjects, accept, .. }: &Question) -> bool {
-        let mut arrows = self.messages.iter().flat_map(|m| m.received.iter().map(move |receipt| (&m.sent, receipt)));
+    fn is_obvious(
+        &self,
+        Question {
+            about: subjects,
+            accept,
+            ..
+        }: &Question,
+    ) -> bool {
+        let mut arrows = self
+            .messages
+            .iter()
+            .flat_map(|m| m.received.iter().map(move |receipt| (&m.sent, receipt)));
         match self.kind {
             ExerciseKind::Relation => {
                 arrows.any(|(send, receipt)| subjects.contains(send) && subjects.contains(receipt))
             }
-            ExerciseKind::Cut => arrows
-                .all(|(send, receipt)| super::is_inside_cut(send, subjects) == super::is_inside_cut(receipt, subjects)),
+            ExerciseKind::Cut => arrows.all(|(send, receipt)| {
+                super::is_inside_cut(send, subjects) == super::is_inside_cut(receipt, subjects)
+            }),
             ExerciseKind::Order => accept.contains(&subjects.join(", ")),
             ExerciseKind::HoldBack => arrows.all(|(_, receipt)| *receipt != subjects[0]),
             ExerciseKind::Clocks | ExerciseKind::States => false,
@@ -108,13 +171,27 @@ impl Exercise {
 
     /// Edition 2: removes the processes without events, also from clocks and cuts.
     pub(super) fn remove_idle_lanes(&mut self) {
-        let active: Vec<bool> = self.lanes.iter().map(|lane| !lane.events.is_empty()).collect();
+        let active: Vec<bool> = self
+            .lanes
+            .iter()
+            .map(|lane| !lane.events.is_empty())
+            .collect();
         let keep = |parts: Vec<&str>| -> Vec<String> {
-            parts.into_iter().zip(&active).filter(|(_, active)| **active).map(|(part, _)| part.into()).collect()
+            parts
+                .into_iter()
+                .zip(&active)
+                .filter(|(_, active)| **active)
+                .map(|(part, _)| part.into())
+                .collect()
         };
         for question in &mut self.questions {
             if self.kind == ExerciseKind::Clocks {
-                let components = keep(question.accept[0].trim_matches(['(', ')']).split(", ").collect());
+                let components = keep(
+                    question.accept[0]
+                        .trim_matches(['(', ')'])
+                        .split(", ")
+                        .collect(),
+                );
                 question.accept[0] = format!("({})", components.join(", "));
             } else if self.kind == ExerciseKind::Cut {
                 question.about = keep(question.about.iter().map(String::as_str).collect());
@@ -126,7 +203,11 @@ impl Exercise {
 }
 
 /// Edition 1: picks and shuffles questions, balancing the different kinds of answer.
-pub(super) fn pick_balanced(candidates: Vec<Question>, kind: ExerciseKind, rng: &mut Rng) -> Vec<Question> {
+pub(super) fn pick_balanced(
+    candidates: Vec<Question>,
+    kind: ExerciseKind,
+    rng: &mut Rng,
+) -> Vec<Question> {
     let group_key = |question: &Question| match (kind, question.accept[0].as_str()) {
         (ExerciseKind::Relation, answer) => answer.to_string(),
         (ExerciseKind::Cut, answer) => (answer == "consistent").to_string(),
@@ -136,11 +217,17 @@ pub(super) fn pick_balanced(candidates: Vec<Question>, kind: ExerciseKind, rng: 
     };
     let mut groups: BTreeMap<String, Vec<Question>> = BTreeMap::new();
     for question in candidates {
-        groups.entry(group_key(&question)).or_default().push(question);
+        groups
+            .entry(group_key(&question))
+            .or_default()
+            .push(question);
     }
     let mut picked = Vec::new();
     while picked.len() < QUESTIONS_MAX && groups.values().any(|remaining| !remaining.is_empty()) {
-        for remaining in groups.values_mut().filter(|remaining| !remaining.is_empty()) {
+        for remaining in groups
+            .values_mut()
+            .filter(|remaining| !remaining.is_empty())
+        {
             picked.push(remaining.swap_remove(random_index(rng, remaining.len())));
         }
     }

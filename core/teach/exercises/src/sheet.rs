@@ -1,4 +1,5 @@
-//! Complete exercise sheets: several tasks with points, a different variant for each student, and one answer key.
+//! Complete exercise sheets: several tasks with points, a different variant for each student, and
+//! one answer key.
 
 mod moodle;
 mod qti;
@@ -35,7 +36,8 @@ impl TaskGenerator {
     fn new(task: &Task, labs: &[&'static dyn Lab]) -> Result<TaskGenerator, String> {
         match &task.source {
             TaskSource::Run(json) => {
-                let scenario = Scenario::parse(json, labs).map_err(|e| format!("in its run, {e}"))?;
+                let scenario =
+                    Scenario::parse(json, labs).map_err(|e| format!("in its run, {e}"))?;
                 Ok(TaskGenerator::Run(Box::new(simulate_prefix(scenario))))
             }
             TaskSource::Lab(id) => {
@@ -56,8 +58,8 @@ struct TaskVariant {
     picture: Scene,
 }
 
-/// The sheets of a class. They are generated one student at a time, so that the page can show progress; the outputs
-/// cover the students done so far.
+/// The sheets of a class. They are generated one student at a time, so that the page can show
+/// progress; the outputs cover the students done so far.
 pub struct ClassSheets {
     spec: SheetSpec,
     generators: Vec<TaskGenerator>,
@@ -72,14 +74,31 @@ impl ClassSheets {
     /// # Errors
     /// Names the task or the line of the names that is wrong.
     pub fn new(spec: SheetSpec, labs: &[&'static dyn Lab]) -> Result<ClassSheets, String> {
-        let generator =
-            |(task, number)| TaskGenerator::new(task, labs).map_err(|error| format!("task {number}: {error}"));
-        let generators = spec.tasks.iter().zip(1..).map(generator).collect::<Result<_, _>>()?;
-        let mut students = spec.roster().map_err(|error| format!("names, {error}"))?.students;
+        let generator = |(task, number)| {
+            TaskGenerator::new(task, labs).map_err(|error| format!("task {number}: {error}"))
+        };
+        let generators = spec
+            .tasks
+            .iter()
+            .zip(1..)
+            .map(generator)
+            .collect::<Result<_, _>>()?;
+        let mut students = spec
+            .roster()
+            .map_err(|error| format!("names, {error}"))?
+            .students;
         if students.is_empty() {
-            students.push(Student { name: String::new(), seed: 1 });
+            students.push(Student {
+                name: String::new(),
+                seed: 1,
+            });
         }
-        Ok(ClassSheets { spec, generators, students, variants: Vec::new() })
+        Ok(ClassSheets {
+            spec,
+            generators,
+            students,
+            variants: Vec::new(),
+        })
     }
 
     /// The number of students done, and of all students.
@@ -92,17 +111,28 @@ impl ClassSheets {
     /// # Errors
     /// If a task's run is unsuitable for its kind of question.
     pub fn generate_next(&mut self) -> Result<bool, String> {
-        let Some(student) = self.students.get(self.variants.len()) else { return Ok(false) };
+        let Some(student) = self.students.get(self.variants.len()) else {
+            return Ok(false);
+        };
         let mut variants = Vec::new();
         for ((task, generator), number) in self.spec.tasks.iter().zip(&self.generators).zip(1..) {
-            let seed = random_u64(self.spec.seed, Purpose::Explore, number, 0, student.seed) % SEED_LIMIT;
-            let params = ExerciseParams { kind: task.kind, level: task.level, seed, edition: Edition::Second };
+            let seed =
+                random_u64(self.spec.seed, Purpose::Explore, number, 0, student.seed) % SEED_LIMIT;
+            let params = ExerciseParams {
+                kind: task.kind,
+                level: task.level,
+                seed,
+                edition: Edition::Second,
+            };
             let exercise = match generator {
                 TaskGenerator::Lab(lab) => Exercise::random(*lab, params),
                 TaskGenerator::Run(run) => Exercise::of(run, params),
             };
             let exercise = exercise.map_err(|error| format!("task {number}: {error}"))?;
-            variants.push(TaskVariant { picture: exercise.picture(), exercise });
+            variants.push(TaskVariant {
+                picture: exercise.picture(),
+                exercise,
+            });
         }
         self.variants.push(variants);
         Ok(true)
@@ -110,12 +140,21 @@ impl ClassSheets {
 
     /// The lecturer's heading, or a default.
     pub fn title(&self) -> &str {
-        Some(self.spec.title.trim()).filter(|title| !title.is_empty()).unwrap_or("Exercise sheet")
+        Some(self.spec.title.trim())
+            .filter(|title| !title.is_empty())
+            .unwrap_or("Exercise sheet")
     }
 
     fn task_heading(&self, task: usize) -> String {
-        let title = self.variants.first().map_or("", |variants| variants[task].exercise.title());
-        format!("Task {}: {title} ({})", task + 1, format_points(self.spec.tasks[task].points))
+        let title = self
+            .variants
+            .first()
+            .map_or("", |variants| variants[task].exercise.title());
+        format!(
+            "Task {}: {title} ({})",
+            task + 1,
+            format_points(self.spec.tasks[task].points)
+        )
     }
 
     /// Every student's pages.
@@ -129,13 +168,22 @@ impl ClassSheets {
                 write_name_line(&mut document);
             }
             document.paragraph(&student.name, TEXT_SIZE, true);
-            document.paragraph(&format!("Seed {} · {total} in total", student.seed), SMALL_SIZE, false);
+            document.paragraph(
+                &format!("Seed {} · {total} in total", student.seed),
+                SMALL_SIZE,
+                false,
+            );
             document.paragraph(&self.spec.text, TEXT_SIZE, false);
-            for (i, (task, TaskVariant { exercise, picture })) in self.spec.tasks.iter().zip(variants).enumerate() {
-                let height =
-                    document.paragraph_height(&task.text, TEXT_SIZE) + exercise.body_height(&document, picture);
+            for (i, (task, TaskVariant { exercise, picture })) in
+                self.spec.tasks.iter().zip(variants).enumerate()
+            {
+                let height = document.paragraph_height(&task.text, TEXT_SIZE)
+                    + exercise.body_height(&document, picture);
                 // A page with only the title would be worse than a task that continues on the next.
-                document.heading(&self.task_heading(i), if i == 0 { picture.height } else { height });
+                document.heading(
+                    &self.task_heading(i),
+                    if i == 0 { picture.height } else { height },
+                );
                 document.paragraph(&task.text, TEXT_SIZE, false);
                 exercise.write_body(&mut document, picture, false);
             }
@@ -149,22 +197,47 @@ impl ClassSheets {
 
     /// The answer key: a row per student and task, and a column per question.
     pub fn key(&self) -> TextTable {
-        let max_questions =
-            self.variants.iter().flatten().map(|variant| variant.exercise.questions.len()).max().unwrap_or(0);
-        let mut columns = ["Name", "Seed", "Task", "Points"].map(String::from).to_vec();
+        let max_questions = self
+            .variants
+            .iter()
+            .flatten()
+            .map(|variant| variant.exercise.questions.len())
+            .max()
+            .unwrap_or(0);
+        let mut columns = ["Name", "Seed", "Task", "Points"]
+            .map(String::from)
+            .to_vec();
         columns.extend((1..=max_questions).map(|number| format!("Q{number}")));
         let mut rows = Vec::new();
         for (student, variants) in self.students.iter().zip(&self.variants) {
-            for (i, (task, TaskVariant { exercise, .. })) in self.spec.tasks.iter().zip(variants).enumerate() {
-                let mut row =
-                    vec![student.name.clone(), student.seed.to_string(), (i + 1).to_string(), task.points.to_string()];
-                row.extend(exercise.questions.iter().map(|question| answer_key_entry(exercise, question)));
+            for (i, (task, TaskVariant { exercise, .. })) in
+                self.spec.tasks.iter().zip(variants).enumerate()
+            {
+                let mut row = vec![
+                    student.name.clone(),
+                    student.seed.to_string(),
+                    (i + 1).to_string(),
+                    task.points.to_string(),
+                ];
+                row.extend(
+                    exercise
+                        .questions
+                        .iter()
+                        .map(|question| answer_key_entry(exercise, question)),
+                );
                 row.resize(columns.len(), String::new());
                 rows.push(row);
             }
         }
-        let tasks: Vec<String> = (0..self.spec.tasks.len()).map(|task| self.task_heading(task)).collect();
-        TextTable { title: format!("Answer key: {}", self.title()), says: tasks.join(" · "), columns, rows }
+        let tasks: Vec<String> = (0..self.spec.tasks.len())
+            .map(|task| self.task_heading(task))
+            .collect();
+        TextTable {
+            title: format!("Answer key: {}", self.title()),
+            says: tasks.join(" · "),
+            columns,
+            rows,
+        }
     }
 
     /// The answer key on landscape pages.
@@ -188,7 +261,9 @@ fn answer_key_entry(exercise: &Exercise, question: &Question) -> String {
             let (choices, correct) = question.relation_choices();
             choices[correct].clone()
         }
-        ExerciseKind::Order if question.accept.len() > 1 => exercise.order_constraints(&question.about).join(";\n"),
+        ExerciseKind::Order if question.accept.len() > 1 => {
+            exercise.order_constraints(&question.about).join(";\n")
+        }
         _ => question.accept.join(" or "),
     }
 }

@@ -11,7 +11,8 @@ use std::collections::BTreeMap;
 
 /// Several times a gradebook of 2,000 students with 200 columns.
 const TEXT_BYTES_MAX: usize = 16 << 20;
-const TOO_LARGE: &str = "this spreadsheet is too large; save only the worksheet and the columns that you need";
+const TOO_LARGE: &str =
+    "this spreadsheet is too large; save only the worksheet and the columns that you need";
 const ZIP_MAGIC: &[u8] = b"PK\x03\x04";
 /// Starts Office files from before 2007, and newer ones that have a password.
 const COMPOUND_FILE_MAGIC: &[u8] = b"\xd0\xcf\x11\xe0";
@@ -24,7 +25,8 @@ pub struct Worksheet {
     pub text: String,
 }
 
-/// Whether a file starts like an office document. Its extension says little: Blackboard's `.xls` files are text.
+/// Whether a file starts like an office document. Its extension says little: Blackboard's `.xls`
+/// files are text.
 pub fn is_office_file(bytes: &[u8]) -> bool {
     bytes.starts_with(ZIP_MAGIC) || bytes.starts_with(COMPOUND_FILE_MAGIC)
 }
@@ -37,12 +39,22 @@ pub fn read_workbook(bytes: &[u8]) -> Result<Vec<Worksheet>, String> {
     read(bytes, WorkbookBuilder::default())
 }
 
-/// Like [`read_workbook`], but each row ends with a cell for each of its hyperlinks whose address `keeps_link` accepts.
+/// Like [`read_workbook`], but each row ends with a cell for each of its hyperlinks whose address
+/// `keeps_link` accepts.
 ///
 /// # Errors
 /// Says what the file is instead, and what to do.
-pub fn read_workbook_with_links(bytes: &[u8], keeps_link: fn(&str) -> bool) -> Result<Vec<Worksheet>, String> {
-    read(bytes, WorkbookBuilder { keeps_link: Some(keeps_link), ..WorkbookBuilder::default() })
+pub fn read_workbook_with_links(
+    bytes: &[u8],
+    keeps_link: fn(&str) -> bool,
+) -> Result<Vec<Worksheet>, String> {
+    read(
+        bytes,
+        WorkbookBuilder {
+            keeps_link: Some(keeps_link),
+            ..WorkbookBuilder::default()
+        },
+    )
 }
 
 fn damaged<E>(_: E) -> String {
@@ -51,22 +63,45 @@ fn damaged<E>(_: E) -> String {
 
 fn read(bytes: &[u8], mut workbook: WorkbookBuilder) -> Result<Vec<Worksheet>, String> {
     if bytes.starts_with(COMPOUND_FILE_MAGIC) {
-        return Err("this is an old Office file (.xls or .doc), or it has a password; save it as .xlsx or CSV".into());
+        return Err(
+            "this is an old Office file (.xls or .doc), or it has a password; save it as .xlsx or \
+             CSV"
+            .into(),
+        );
     }
     let mut package = Package::open(bytes)?;
-    if package.files.iter().any(|(path, _)| xlsx::is_workbook_part(path)) {
+    if package
+        .files
+        .iter()
+        .any(|(path, _)| xlsx::is_workbook_part(path))
+    {
         xlsx::read(bytes, &mut package, &mut workbook)?;
-    } else if package.read("mimetype")?.is_some_and(|media_type| media_type.starts_with(ods::MEDIA_TYPE)) {
+    } else if package
+        .read("mimetype")?
+        .is_some_and(|media_type| media_type.starts_with(ods::MEDIA_TYPE))
+    {
         ods::read(&mut package, &mut workbook)?;
     } else if package.contains("word/document.xml") || package.contains("content.xml") {
-        return Err("this is a word processor's file; copy its table into a spreadsheet or a text file".into());
+        return Err(
+            "this is a word processor's file; copy its table into a spreadsheet or a text file"
+                .into(),
+        );
     } else {
-        return Err("this is an archive or an unsupported kind of spreadsheet; use an .xlsx, .ods or CSV file".into());
+        return Err(
+            "this is an archive or an unsupported kind of spreadsheet; use an .xlsx, .ods or CSV \
+             file"
+                .into(),
+        );
     }
-    if workbook.sheets.is_empty() { Err("this spreadsheet is empty".into()) } else { Ok(workbook.sheets) }
+    if workbook.sheets.is_empty() {
+        Err("this spreadsheet is empty".into())
+    } else {
+        Ok(workbook.sheets)
+    }
 }
 
-/// Collects cells, and counts their size, since a small file can repeat a long text any number of times.
+/// Collects cells, and counts their size, since a small file can repeat a long text any number of
+/// times.
 #[derive(Default)]
 struct WorkbookBuilder {
     sheets: Vec<Worksheet>,
@@ -81,16 +116,28 @@ struct WorkbookBuilder {
 impl WorkbookBuilder {
     fn reserve(&mut self, bytes: usize) -> Result<(), String> {
         self.bytes = self.bytes.saturating_add(bytes);
-        if self.bytes > TEXT_BYTES_MAX { Err(TOO_LARGE.into()) } else { Ok(()) }
+        if self.bytes > TEXT_BYTES_MAX {
+            Err(TOO_LARGE.into())
+        } else {
+            Ok(())
+        }
     }
 
     fn set_cell(&mut self, row: usize, column: usize, text: &str) -> Result<(), String> {
         // An entry of the map costs more than a short text.
         const ENTRY_BYTES: usize = 8;
-        let text = text.replace("\r\n", "\n").replace(char::is_control, " ").trim().to_string();
+        let text = text
+            .replace("\r\n", "\n")
+            .replace(char::is_control, " ")
+            .trim()
+            .to_string();
         if !text.is_empty() {
             self.reserve(text.len() + ENTRY_BYTES)?;
-            let text = if text.contains('"') { format!("\"{}\"", text.replace('"', "\"\"")) } else { text };
+            let text = if text.contains('"') {
+                format!("\"{}\"", text.replace('"', "\"\""))
+            } else {
+                text
+            };
             self.cells.insert((row, column), text);
         }
         Ok(())
@@ -104,9 +151,12 @@ impl WorkbookBuilder {
         Ok(())
     }
 
-    /// Adds the address of `HYPERLINK("address", "text")`. A long one is joined from several strings.
+    /// Adds the address of `HYPERLINK("address", "text")`. A long one is joined from several
+    /// strings.
     fn add_formula_link(&mut self, row: usize, formula: &str) -> Result<(), String> {
-        let Some(start) = formula.to_ascii_uppercase().find("HYPERLINK(") else { return Ok(()) };
+        let Some(start) = formula.to_ascii_uppercase().find("HYPERLINK(") else {
+            return Ok(());
+        };
         let (mut address, mut parts) = (String::new(), formula[start..].split('"').skip(1));
         address.extend(parts.next());
         while parts.next().is_some_and(|operator| operator.trim() == "&") {
@@ -118,11 +168,19 @@ impl WorkbookBuilder {
     fn finish_sheet(&mut self, name: String) -> Result<(), String> {
         for (row, address) in std::mem::take(&mut self.links) {
             let last = self.cells.range((row, 0)..=(row, usize::MAX)).next_back();
-            self.set_cell(row, last.map_or(0, |((_, column), _)| column.saturating_add(1)), &address)?;
+            self.set_cell(
+                row,
+                last.map_or(0, |((_, column), _)| column.saturating_add(1)),
+                &address,
+            )?;
         }
         let (mut text, mut at) = (String::new(), (0, 0));
         for ((row, column), cell) in std::mem::take(&mut self.cells) {
-            let (lines, tabs) = if row == at.0 { (0, column - at.1) } else { (row - at.0, column) };
+            let (lines, tabs) = if row == at.0 {
+                (0, column - at.1)
+            } else {
+                (row - at.0, column)
+            };
             self.reserve(lines.saturating_add(tabs))?;
             text.extend(["\n".repeat(lines), "\t".repeat(tabs), cell]);
             at = (row, column);

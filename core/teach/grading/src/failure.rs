@@ -10,11 +10,19 @@ use lightcone_program::{FoundViolation, NO_ERRORS, PYTHON, public_tests};
 use lightcone_scenario::Scenario;
 use lightcone_trace::{Action, ActionTime};
 
-/// The scenario of a run, ending at its first violation. It includes the settling, if that came first.
+/// The scenario of a run, ending at its first violation. It includes the settling, if that came
+/// first.
 pub(crate) fn up_to_violation(run: &Run) -> Scenario {
-    let end_us = run.violations().first().map_or(run.now_us(), |violation| run.trace().record(violation.id).at_us);
-    let mut scenario = Scenario { until_us: end_us, ..run.scenario().clone() };
-    scenario.acts.retain(|planned| !matches!(planned.when, ActionTime::At(us) if us > end_us));
+    let end_us = run.violations().first().map_or(run.now_us(), |violation| {
+        run.trace().record(violation.id).at_us
+    });
+    let mut scenario = Scenario {
+        until_us: end_us,
+        ..run.scenario().clone()
+    };
+    scenario
+        .acts
+        .retain(|planned| !matches!(planned.when, ActionTime::At(us) if us > end_us));
     if !lightcone_engine::run(scenario.clone()).is_violated() {
         // With routine traffic, a run is found to be quiet only when its next event is due.
         scenario.until_us = run.fork().next_us().unwrap_or(end_us).max(end_us);
@@ -25,55 +33,101 @@ pub(crate) fn up_to_violation(run: &Run) -> Scenario {
 /// The minimised run, unless it fails for another reason than the original.
 pub(crate) fn smaller_of(original: Scenario, minimised: &MinimisedRun) -> Scenario {
     let has_requests = |scenario: &Scenario| {
-        scenario.acts.iter().any(|planned| matches!(planned.act, Action::Request(_) | Action::Workload(_)))
+        scenario
+            .acts
+            .iter()
+            .any(|planned| matches!(planned.act, Action::Request(_) | Action::Workload(_)))
     };
-    // A rule such as "three messages are delivered" is violated by any program if nobody asks for them.
+    // A rule such as "three messages are delivered" is violated by any program if nobody asks for
+    // them.
     if minimised.settle && has_requests(&original) && !has_requests(&minimised.scenario) {
         return original;
     }
-    if minimised.settle { up_to_violation(&minimised.replay()) } else { minimised.scenario.clone() }
+    if minimised.settle {
+        up_to_violation(&minimised.replay())
+    } else {
+        minimised.scenario.clone()
+    }
 }
 
 /// The result of a test whose scenario violates a rule.
 pub(crate) fn failed_status(name: &str, scenario: Scenario) -> TestStatus {
-    let scenario = Scenario { title: format!("A run of the test “{}”", identifier_to_words(name)), ..scenario };
+    let scenario = Scenario {
+        title: format!("A run of the test “{}”", identifier_to_words(name)),
+        ..scenario
+    };
     let run = run(scenario);
     let Some(violation) = run.violations().into_iter().next() else {
-        return TestStatus::Failed { explain: "A run violated a rule, but could not be repeated.".into(), run: None };
+        return TestStatus::Failed {
+            explain: "A run violated a rule, but could not be repeated.".into(),
+            run: None,
+        };
     };
     let explain = match violation.rule {
         NO_ERRORS => violation.explain.clone(),
-        rule => format!("The rule “{}” is violated. {}", identifier_to_words(rule), violation.explain),
+        rule => format!(
+            "The rule “{}” is violated. {}",
+            identifier_to_words(rule),
+            violation.explain
+        ),
     };
     let failing_run = FailingRun {
         scenario: run.scenario().to_json_line(),
         public_scenario: without_tests(&run, &violation).to_json_line(),
         rule: violation.rule.into(),
         record: violation.id,
-        story: summary_steps(&run, &violation).map(|step| step.sentence).into(),
+        story: summary_steps(&run, &violation)
+            .map(|step| step.sentence)
+            .into(),
     };
-    TestStatus::Failed { explain, run: Some(Box::new(failing_run)) }
+    TestStatus::Failed {
+        explain,
+        run: Some(Box::new(failing_run)),
+    }
 }
 
 /// The same scenario, with a tests file that only repeats the violation.
 fn without_tests(failed: &Run, violation: &ViolationReport) -> Scenario {
     let scenario = failed.scenario();
-    let program = scenario.lab.spec().program.expect("only programs have tests");
+    let program = scenario
+        .lab
+        .spec()
+        .program
+        .expect("only programs have tests");
     if program.tests.is_none() {
         return scenario.clone();
     }
     let with_tests = |violation| {
-        let lab = (PYTHON.load_with_tests)(program.source, None, Some(&public_tests(scenario, violation)?)).ok()?;
+        let lab = (PYTHON.load_with_tests)(
+            program.source,
+            None,
+            Some(&public_tests(scenario, violation)?),
+        )
+        .ok()?;
         Some(scenario.with_lab(lab))
     };
-    let ViolationReport { id, rule, explain, events } = violation;
-    let found = FoundViolation { trace: failed.trace(), record: *id, rule, explain, events };
+    let ViolationReport {
+        id,
+        rule,
+        explain,
+        events,
+    } = violation;
+    let found = FoundViolation {
+        trace: failed.trace(),
+        record: *id,
+        rule,
+        explain,
+        events,
+    };
     // An exception, or a history that is not linearizable, is found again without any rule.
     let repeats = |public: &Scenario| run(public.clone()).violations().first() == Some(violation);
-    let public = with_tests(None).filter(repeats).or_else(|| with_tests(Some(found)));
+    let public = with_tests(None)
+        .filter(repeats)
+        .or_else(|| with_tests(Some(found)));
     // If the options of the tests cannot be written back as source, give nothing away.
     public.unwrap_or_else(|| {
-        let lab = (PYTHON.load)(program.source, None).or_else(|_| (PYTHON.load)(STARTER_PROGRAM, None));
+        let lab =
+            (PYTHON.load)(program.source, None).or_else(|_| (PYTHON.load)(STARTER_PROGRAM, None));
         scenario.with_lab(lab.expect("the starter program loads"))
     })
 }

@@ -1,7 +1,8 @@
-//! Runs the tests of a Python program: its own scenarios and a search, or the scenarios of a tests file.
+//! Runs the tests of a Python program: its own scenarios and a search, or the scenarios of a tests
+//! file.
 //!
-//! A [`TestRunner`] makes one run per step, so that callers can show progress and stop it. Its results depend only on the
-//! two files.
+//! A [`TestRunner`] makes one run per step, so that callers can show progress and stop it. Its
+//! results depend only on the two files.
 
 mod failure;
 mod report;
@@ -12,7 +13,9 @@ use lightcone_base::format::identifier_to_words;
 use lightcone_engine::Run;
 use lightcone_engine::explore::{self, BATCH_SIZE, Limits, RunResult, Search};
 use lightcone_engine::shrink::Shrinker;
-use lightcone_program::{NO_ERRORS, PYTHON, TestCase, TestOptions, error_in_tests, outline_tests, test_cases};
+use lightcone_program::{
+    NO_ERRORS, PYTHON, TestCase, TestOptions, error_in_tests, outline_tests, test_cases,
+};
 use lightcone_protocol::Lab;
 use lightcone_scenario::Scenario;
 use lightcone_spec::ProgramError;
@@ -62,11 +65,20 @@ pub struct TestRunner {
 
 /// Lists the tests of a tests file, all pending.
 pub fn list_tests(tests: &str) -> Result<TestReport, ProgramError> {
-    Ok(TestReport { tests: outline_tests(tests, "")?.iter().map(pending_result).collect() })
+    Ok(TestReport {
+        tests: outline_tests(tests, "")?
+            .iter()
+            .map(pending_result)
+            .collect(),
+    })
 }
 
 fn load_failure(error: &ProgramError) -> String {
-    let full_stop = if error.message.ends_with(['.', '?']) { "" } else { "." };
+    let full_stop = if error.message.ends_with(['.', '?']) {
+        ""
+    } else {
+        "."
+    };
     format!("The program does not load: {error}{full_stop}")
 }
 
@@ -74,29 +86,50 @@ fn load_failure(error: &ProgramError) -> String {
 fn has_checked_rule(run: &Run) -> bool {
     let unchecked = run.unchecked_rules();
     let mut rules = run.scenario().lab.spec().rules.iter();
-    rules.any(|rule| rule.name != NO_ERRORS && unchecked.iter().all(|unchecked| unchecked.rule != rule.name))
+    rules.any(|rule| {
+        rule.name != NO_ERRORS
+            && unchecked
+                .iter()
+                .all(|unchecked| unchecked.rule != rule.name)
+    })
 }
 
 fn pending_result(case: &TestCase) -> TestResult {
-    let TestOptions { points, search_runs, violated_rules } = &case.options;
+    let TestOptions {
+        points,
+        search_runs,
+        violated_rules,
+    } = &case.options;
     TestResult {
         name: case.name.clone(),
         description: case.description.clone(),
         max_points: *points,
         runs: 0,
-        max_runs: if violated_rules.is_empty() { 1 + search_runs } else { 1 },
+        max_runs: if violated_rules.is_empty() {
+            1 + search_runs
+        } else {
+            1
+        },
         status: TestStatus::Pending,
     }
 }
 
 impl TestRunner {
     /// `processes` is `setup.processes` of an anysystem program without a tests file.
-    pub fn new(program: &str, processes: Option<&str>, tests: Option<&str>) -> Result<TestRunner, InputError> {
+    pub fn new(
+        program: &str,
+        processes: Option<&str>,
+        tests: Option<&str>,
+    ) -> Result<TestRunner, InputError> {
         let loaded = (PYTHON.load_with_tests)(program, processes, tests);
         let cases = match (&loaded, tests) {
             (Err(error), None) => return Err(InputError::Program(error.clone())),
-            (Err(error), Some(_)) if let Some(error) = error_in_tests(error) => return Err(InputError::Tests(error)),
-            (Err(error), Some(tests)) => outline_tests(tests, &load_failure(error)).map_err(InputError::Tests)?,
+            (Err(error), Some(_)) if let Some(error) = error_in_tests(error) => {
+                return Err(InputError::Tests(error));
+            }
+            (Err(error), Some(tests)) => {
+                outline_tests(tests, &load_failure(error)).map_err(InputError::Tests)?
+            }
             (Ok(lab), Some(tests)) if test_cases(*lab).is_empty() => {
                 outline_tests(tests, "").map_err(InputError::Tests)?
             }
@@ -104,16 +137,20 @@ impl TestRunner {
         };
         let task = |case: &TestCase| match (&case.scenario, &loaded) {
             (Ok(builtin), Ok(lab)) => Task::Scenario {
-                scenario: Scenario::parse(&builtin.json(), &[*lab]).expect("loading has checked the scenario"),
+                scenario: Scenario::parse(&builtin.json(), &[*lab])
+                    .expect("loading has checked the scenario"),
                 options: case.options.clone(),
                 notes: Vec::new(),
             },
-            (scenario, _) => {
-                Task::Finish(TestStatus::Failed { explain: scenario.clone().err().unwrap_or_default(), run: None })
-            }
+            (scenario, _) => Task::Finish(TestStatus::Failed {
+                explain: scenario.clone().err().unwrap_or_default(),
+                run: None,
+            }),
         };
         let mut runner = TestRunner {
-            report: TestReport { tests: cases.iter().map(pending_result).collect() },
+            report: TestReport {
+                tests: cases.iter().map(pending_result).collect(),
+            },
             tasks: cases.iter().map(task).collect(),
             shrink_budget: DEFAULT_SHRINK_BUDGET,
         };
@@ -130,7 +167,11 @@ impl TestRunner {
             let advice = "Add a rule named always_… or finally_…, or use a tests file.";
             notes.splice(..0, [NOT_CHECKED_NOTE.into(), advice.into()]);
         }
-        self.tasks.push_back(Task::Search { search, batch: Vec::new(), notes });
+        self.tasks.push_back(Task::Search {
+            search,
+            batch: Vec::new(),
+            notes,
+        });
         self.report.tests.push(TestResult {
             name: SEARCH_TEST.into(),
             description: format!("Tries {SEARCH_RUNS} runs with random requests and faults."),
@@ -143,12 +184,18 @@ impl TestRunner {
 
     /// Sets the number of runs that minimising a failing run may take.
     pub fn with_shrink_budget(self, runs: u32) -> TestRunner {
-        TestRunner { shrink_budget: runs, ..self }
+        TestRunner {
+            shrink_budget: runs,
+            ..self
+        }
     }
 
     /// Shortens each search to this many runs, for a quicker but weaker verdict.
     pub fn with_run_limit(mut self, runs: u32) -> TestRunner {
-        self.report.tests.iter_mut().for_each(|test| test.max_runs = test.max_runs.min(runs));
+        self.report
+            .tests
+            .iter_mut()
+            .for_each(|test| test.max_runs = test.max_runs.min(runs));
         self
     }
 
@@ -166,8 +213,13 @@ impl TestRunner {
     /// Makes one run. Returns false when all tests are done.
     pub fn step(&mut self) -> bool {
         let index = self.report.tests.len() - self.tasks.len();
-        let Some(task) = self.tasks.pop_front() else { return false };
-        let mut test = CurrentTest { result: &mut self.report.tests[index], shrink_budget: self.shrink_budget };
+        let Some(task) = self.tasks.pop_front() else {
+            return false;
+        };
+        let mut test = CurrentTest {
+            result: &mut self.report.tests[index],
+            shrink_budget: self.shrink_budget,
+        };
         match test.advance(task) {
             Task::Finish(status) => test.result.status = status,
             next => self.tasks.push_front(next),
@@ -184,9 +236,20 @@ struct CurrentTest<'a> {
 impl CurrentTest<'_> {
     fn advance(&mut self, task: Task) -> Task {
         match task {
-            Task::Scenario { scenario, options, notes } => self.run_scenario(scenario, options, notes),
-            Task::Search { search, batch, notes } => self.search(search, batch, notes),
-            Task::Shrink { original, mut shrinker } => match shrinker.step() {
+            Task::Scenario {
+                scenario,
+                options,
+                notes,
+            } => self.run_scenario(scenario, options, notes),
+            Task::Search {
+                search,
+                batch,
+                notes,
+            } => self.search(search, batch, notes),
+            Task::Shrink {
+                original,
+                mut shrinker,
+            } => match shrinker.step() {
                 true => Task::Shrink { original, shrinker },
                 false => self.fail(failure::smaller_of(original, &shrinker.best_so_far())),
             },
@@ -194,23 +257,50 @@ impl CurrentTest<'_> {
         }
     }
 
-    fn run_scenario(&mut self, scenario: Scenario, options: TestOptions, mut notes: Vec<String>) -> Task {
+    fn run_scenario(
+        &mut self,
+        scenario: Scenario,
+        options: TestOptions,
+        mut notes: Vec<String>,
+    ) -> Task {
         let mut run = match self.result.runs {
             0 => lightcone_engine::run(scenario.clone()),
-            number => explore::run_variation(&scenario, number.into(), &Limits::from_spec(scenario.lab.spec())),
+            number => explore::run_variation(
+                &scenario,
+                number.into(),
+                &Limits::from_spec(scenario.lab.spec()),
+            ),
         };
         self.result.runs += 1;
         let unsettled = run.scenario().clone();
-        let is_missing = |run: &Run, rule: &String| run.violations().iter().all(|violation| violation.rule != rule);
-        if !run.is_violated() || options.violated_rules.iter().any(|rule| is_missing(&run, rule)) {
+        let is_missing = |run: &Run, rule: &String| {
+            run.violations()
+                .iter()
+                .all(|violation| violation.rule != rule)
+        };
+        if !run.is_violated()
+            || options
+                .violated_rules
+                .iter()
+                .any(|rule| is_missing(&run, rule))
+        {
             run.settle();
         }
         if let Some(interruption) = run.interruption() {
-            return Task::Finish(TestStatus::Failed { explain: format!("{}.", interruption.message), run: None });
+            return Task::Finish(TestStatus::Failed {
+                explain: format!("{}.", interruption.message),
+                run: None,
+            });
         }
-        if let Some(rule) = options.violated_rules.iter().find(|rule| is_missing(&run, rule)) {
-            let explain =
-                format!("This scenario should violate the rule “{}”, but it does not.", identifier_to_words(rule));
+        if let Some(rule) = options
+            .violated_rules
+            .iter()
+            .find(|rule| is_missing(&run, rule))
+        {
+            let explain = format!(
+                "This scenario should violate the rule “{}”, but it does not.",
+                identifier_to_words(rule)
+            );
             return Task::Finish(TestStatus::Failed { explain, run: None });
         }
         // The scenario itself must keep the rules, whatever it does.
@@ -220,26 +310,46 @@ impl CurrentTest<'_> {
         }
         if self.result.runs == 1 && options.violated_rules.is_empty() {
             let note = |unchecked: lightcone_protocol::UncheckedRule| {
-                format!("The rule “{}” was not checked: {}.", identifier_to_words(unchecked.rule), unchecked.reason)
+                format!(
+                    "The rule “{}” was not checked: {}.",
+                    identifier_to_words(unchecked.rule),
+                    unchecked.reason
+                )
             };
             notes.push(NOT_CHECKED_NOTE.into());
             notes.extend(run.unchecked_rules().into_iter().map(note));
-            notes.extend(run.broken_assumptions().first().map(|assumption| assumption.explain.clone()));
+            notes.extend(
+                run.broken_assumptions()
+                    .first()
+                    .map(|assumption| assumption.explain.clone()),
+            );
         }
         if !is_ignored && has_checked_rule(&run) {
             notes.retain(|note| note != NOT_CHECKED_NOTE);
         }
         match self.result.runs < self.result.max_runs {
-            true => Task::Scenario { scenario, options, notes },
+            true => Task::Scenario {
+                scenario,
+                options,
+                notes,
+            },
             false => Task::Finish(TestStatus::Passed { notes }),
         }
     }
 
-    fn search(&mut self, mut search: Box<Search>, mut batch: Vec<RunResult>, notes: Vec<String>) -> Task {
+    fn search(
+        &mut self,
+        mut search: Box<Search>,
+        mut batch: Vec<RunResult>,
+        notes: Vec<String>,
+    ) -> Task {
         let attempt = search.attempt(self.result.runs.into());
         self.result.runs += 1;
         if let Some(found) = &attempt.found {
-            return self.shrink(&found.scenario, &explore::run_and_settle(found.scenario.clone()));
+            return self.shrink(
+                &found.scenario,
+                &explore::run_and_settle(found.scenario.clone()),
+            );
         }
         if self.result.runs == self.result.max_runs {
             return Task::Finish(TestStatus::Passed { notes });
@@ -248,14 +358,24 @@ impl CurrentTest<'_> {
         if batch.len() as u64 == BATCH_SIZE {
             search.merge_batch(std::mem::take(&mut batch));
         }
-        Task::Search { search, batch, notes }
+        Task::Search {
+            search,
+            batch,
+            notes,
+        }
     }
 
     /// `failed` is the run of `unsettled`, and has been settled if it needs that to fail.
     fn shrink(&self, unsettled: &Scenario, failed: &Run) -> Task {
         let original = failure::up_to_violation(failed);
-        match (self.shrink_budget > 0).then(|| Shrinker::new(unsettled, self.shrink_budget)).flatten() {
-            Some(shrinker) => Task::Shrink { original, shrinker: Box::new(shrinker) },
+        match (self.shrink_budget > 0)
+            .then(|| Shrinker::new(unsettled, self.shrink_budget))
+            .flatten()
+        {
+            Some(shrinker) => Task::Shrink {
+                original,
+                shrinker: Box::new(shrinker),
+            },
             None => self.fail(original),
         }
     }

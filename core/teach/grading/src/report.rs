@@ -3,7 +3,8 @@
 use lightcone_base::format::pluralize;
 use serde::{Deserialize, Serialize};
 
-/// The first note of a test that has checked no rule. [`TestStatus`] is released, so it cannot get a variant for that.
+/// The first note of a test that has checked no rule. [`TestStatus`] is released, so it cannot get
+/// a variant for that.
 pub(crate) const NOT_CHECKED_NOTE: &str =
     "No rule was checked, so this only shows that no handler raised an exception.";
 
@@ -31,7 +32,8 @@ pub enum TestStatus {
     Passed {
         notes: Vec<String>,
     },
-    /// There is no run if the program does not load, lacks an operation, or fails by not violating a rule.
+    /// There is no run if the program does not load, lacks an operation, or fails by not violating
+    /// a rule.
     Failed {
         explain: String,
         run: Option<Box<FailingRun>>,
@@ -41,7 +43,8 @@ pub enum TestStatus {
 /// The smallest run that fails a test.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct FailingRun {
-    /// One line of JSON, with the source of the tests. It reaches the violation without further settling.
+    /// One line of JSON, with the source of the tests. It reaches the violation without further
+    /// settling.
     pub scenario: String,
     /// The same run with only the recorded verdict of the tests, for those who must not see them.
     pub public_scenario: String,
@@ -53,7 +56,8 @@ pub struct FailingRun {
 }
 
 impl TestResult {
-    /// Whether it earns its points. Show a tick only if it is not also [unchecked](TestResult::is_unchecked).
+    /// Whether it earns its points. Show a tick only if it is not also
+    /// [unchecked](TestResult::is_unchecked).
     pub fn passed(&self) -> bool {
         matches!(self.status, TestStatus::Passed { .. })
     }

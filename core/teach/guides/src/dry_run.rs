@@ -1,11 +1,14 @@
-//! A dry run of a guide: loads every scenario, finds every event, answers every question and solves every task.
+//! A dry run of a guide: loads every scenario, finds every event, answers every question and solves
+//! every task.
 
 use crate::guide::{
-    CommonMistake, Guide, GuideLink, GuideQuestion, GuideStep, GuideTask, LinkTarget, LocatedCommand, check_known_name,
-    load_scenario,
+    CommonMistake, Guide, GuideLink, GuideQuestion, GuideStep, GuideTask, LinkTarget,
+    LocatedCommand, check_known_name, load_scenario,
 };
 use crate::language::{Answer, CLUSTER_VIEW, EventRef, Query, StepCommand};
-use crate::task::{DiagramSelection, TaskCheck, TaskCondition, TaskVerdict, check_process_names, cut_after};
+use crate::task::{
+    DiagramSelection, TaskCheck, TaskCondition, TaskVerdict, check_process_names, cut_after,
+};
 use crate::{GuideError, RECORDS_MAX, error_at, fail_at};
 use lightcone_base::format::with_thousands;
 use lightcone_diagram::DiagramIndex;
@@ -15,45 +18,82 @@ use lightcone_spec::ClockLabels;
 use lightcone_trace::frame::Panel;
 use std::cell::Cell;
 
-/// Limit on the records that all commands together simulate or search, so that no guide freezes the page.
+/// Limit on the records that all commands together simulate or search, so that no guide freezes the
+/// page.
 const RECORDS_PROCESSED_MAX: u32 = 25 * RECORDS_MAX;
 /// The page has room for this many lab views.
 const VIEWS_MAX: usize = 2;
 
-/// Runs all steps and returns the answer to each step's question, or else the first error of each step.
+/// Runs all steps and returns the answer to each step's question, or else the first error of each
+/// step.
 pub fn dry_run(labs: Labs, guide: &Guide) -> Result<Vec<Option<Answer>>, Vec<GuideError>> {
     let answers = play_steps(labs, guide)?;
-    let errors: Vec<GuideError> = guide.tasks().filter_map(|task| test_programs(labs, task).err()).collect();
-    if errors.is_empty() { Ok(answers) } else { Err(errors) }
+    let errors: Vec<GuideError> = guide
+        .tasks()
+        .filter_map(|task| test_programs(labs, task).err())
+        .collect();
+    if errors.is_empty() {
+        Ok(answers)
+    } else {
+        Err(errors)
+    }
 }
 
-/// Checks that the starter code of a programming task fails a test, and that its solution passes them all.
-fn test_programs(labs: Labs, GuideTask { step, check, .. }: GuideTask<'_>) -> Result<(), GuideError> {
-    let Some(task) = step.programming_task() else { return Ok(()) };
+/// Checks that the starter code of a programming task fails a test, and that its solution passes
+/// them all.
+fn test_programs(
+    labs: Labs,
+    GuideTask { step, check, .. }: GuideTask<'_>,
+) -> Result<(), GuideError> {
+    let Some(task) = step.programming_task() else {
+        return Ok(());
+    };
     if task.run_tests(task.starter).is_ok() {
         return fail_at(check.line, "the starter code already passes all tests");
     }
-    if let Some(LocatedCommand { line, command: StepCommand::Load(json) }) = check.solution_commands.first()
-        && let Some(solution) = load_scenario(labs, json).map_err(error_at(*line))?.lab.spec().program
+    if let Some(LocatedCommand {
+        line,
+        command: StepCommand::Load(json),
+    }) = check.solution_commands.first()
+        && let Some(solution) = load_scenario(labs, json)
+            .map_err(error_at(*line))?
+            .lab
+            .spec()
+            .program
         && let Err(failures) = task.run_tests(solution.source)
     {
-        return fail_at(*line, format!("the solution does not solve the task: {failures}"));
+        return fail_at(
+            *line,
+            format!("the solution does not solve the task: {failures}"),
+        );
     }
     Ok(())
 }
 
 /// A dry run without the tests of programming tasks.
-pub(crate) fn play_steps(labs: Labs, guide: &Guide) -> Result<Vec<Option<Answer>>, Vec<GuideError>> {
+pub(crate) fn play_steps(
+    labs: Labs,
+    guide: &Guide,
+) -> Result<Vec<Option<Answer>>, Vec<GuideError>> {
     let (mut answers, mut errors, records_processed) = (Vec::new(), Vec::new(), Cell::new(0));
     if guide.is_assignment && guide.tasks().next().is_none() {
-        errors.push(error_at(1)("an assignment needs at least one check block".into()));
+        errors.push(error_at(1)(
+            "an assignment needs at least one check block".into(),
+        ));
     }
     let mut page = None;
-    for (i, step) in guide.steps.iter().enumerate().take_while(|_| records_processed.get() <= RECORDS_PROCESSED_MAX) {
+    for (i, step) in guide
+        .steps
+        .iter()
+        .enumerate()
+        .take_while(|_| records_processed.get() <= RECORDS_PROCESSED_MAX)
+    {
         if let Some(start) = &step.start {
             page = Some(SimulatedPage::new(labs, start.clone(), &records_processed));
         } else if let Some(reason) = why_needs_scenario(guide, i) {
-            errors.push(error_at(step.line)(format!("{reason} must open a scenario, with load or a scenario block")));
+            errors.push(error_at(step.line)(format!(
+                "{reason} must open a scenario, with load or a scenario block"
+            )));
             page = None;
         }
         match page.as_mut().map(|page| page.run_step(step)) {
@@ -62,7 +102,11 @@ pub(crate) fn play_steps(labs: Labs, guide: &Guide) -> Result<Vec<Option<Answer>
             None => {}
         }
     }
-    if errors.is_empty() { Ok(answers) } else { Err(errors) }
+    if errors.is_empty() {
+        Ok(answers)
+    } else {
+        Err(errors)
+    }
 }
 
 /// Describes a step that cannot continue the previous step's run.
@@ -70,7 +114,8 @@ fn why_needs_scenario(guide: &Guide, i: usize) -> Option<&'static str> {
     match i {
         0 => Some("the first step"),
         _ if guide.steps[i - 1].check.is_some() => Some("a step that follows a task"),
-        _ => (guide.is_assignment && guide.steps[i].check.is_some()).then_some("each task of an assignment"),
+        _ => (guide.is_assignment && guide.steps[i].check.is_some())
+            .then_some("each task of an assignment"),
     }
 }
 
@@ -103,15 +148,28 @@ impl<'a> SimulatedPage<'a> {
         self.selection.selected = [None, None];
         for LocatedCommand { line, command } in &step.commands {
             // The page drops such an action when a student acts before it.
-            if matches!(command, StepCommand::Act(_)) && step.check.as_ref().is_some_and(|check| check.is_start_fixed) {
-                return fail_at(*line, "in an assignment, put a task's given actions in a scenario block");
+            if matches!(command, StepCommand::Act(_))
+                && step
+                    .check
+                    .as_ref()
+                    .is_some_and(|check| check.is_start_fixed)
+            {
+                return fail_at(
+                    *line,
+                    "in an assignment, put a task's given actions in a scenario block",
+                );
             }
             self.run_command(command).map_err(error_at(*line))?;
         }
         // Views come and go during a run, so look for them where the step ends.
         let panels = self.run.views();
-        let view =
-            |title: &String| check_known_name("view", title, panels.iter().map(Panel::title).chain([CLUSTER_VIEW]));
+        let view = |title: &String| {
+            check_known_name(
+                "view",
+                title,
+                panels.iter().map(Panel::title).chain([CLUSTER_VIEW]),
+            )
+        };
         for LocatedCommand { line, command } in &step.commands {
             if let StepCommand::View(titles) = command {
                 titles.iter().try_for_each(view).map_err(error_at(*line))?;
@@ -119,14 +177,23 @@ impl<'a> SimulatedPage<'a> {
         }
         for GuideLink { line, target } in &step.links {
             match target {
-                LinkTarget::Event(event) => self.check_event_exists(event).map_err(error_at(*line))?,
+                LinkTarget::Event(event) => {
+                    self.check_event_exists(event).map_err(error_at(*line))?
+                }
                 LinkTarget::View(title) => view(title).map_err(error_at(*line))?,
             }
         }
-        if let Some(check) = step.check.as_ref().filter(|check| check.condition != TaskCondition::Tests) {
+        if let Some(check) = step
+            .check
+            .as_ref()
+            .filter(|check| check.condition != TaskCondition::Tests)
+        {
             self.check_task(check)?;
         }
-        step.question.as_ref().map(|question| self.check_question(question)).transpose()
+        step.question
+            .as_ref()
+            .map(|question| self.check_question(question))
+            .transpose()
     }
 
     /// Accounts for one pass over the run.
@@ -135,7 +202,9 @@ impl<'a> SimulatedPage<'a> {
             records_processed + self.complete_run.trace().len().max(self.run.trace().len())
         });
         if self.records_processed.get() > RECORDS_PROCESSED_MAX {
-            return Err("the guide takes too long to play; shorten its scenarios or split it".into());
+            return Err(
+                "the guide takes too long to play; shorten its scenarios or split it".into(),
+            );
         }
         Ok(())
     }
@@ -147,15 +216,25 @@ impl<'a> SimulatedPage<'a> {
 
     fn simulate_to_end(&mut self) -> Result<(), String> {
         self.complete_run = self.run.fork();
-        let done = seek_within_limit(&mut self.complete_run, self.run.scenario().until_us.max(self.at_us));
+        let done = seek_within_limit(
+            &mut self.complete_run,
+            self.run.scenario().until_us.max(self.at_us),
+        );
         self.count_pass().and(done)
     }
 
     fn run_command(&mut self, command: &StepCommand) -> Result<(), String> {
-        command.events().into_iter().try_for_each(|event| self.check_event_exists(event))?;
+        command
+            .events()
+            .into_iter()
+            .try_for_each(|event| self.check_event_exists(event))?;
         match command {
             StepCommand::Load(source) => {
-                *self = SimulatedPage::new(self.labs, load_scenario(self.labs, source)?, self.records_processed);
+                *self = SimulatedPage::new(
+                    self.labs,
+                    load_scenario(self.labs, source)?,
+                    self.records_processed,
+                );
                 self.simulate_to_end()?;
                 seek_within_limit(&mut self.run, 0)?;
             }
@@ -172,7 +251,11 @@ impl<'a> SimulatedPage<'a> {
                 }
             }
             StepCommand::Act(line) => {
-                let action = self.run.scenario().read_line(line).map_err(|e| e.to_string())?;
+                let action = self
+                    .run
+                    .scenario()
+                    .read_line(line)
+                    .map_err(|e| e.to_string())?;
                 self.run.apply_action(action, self.at_us);
                 if self.run.frame().mid_step {
                     seek_within_limit(&mut self.run, self.at_us)?;
@@ -181,16 +264,23 @@ impl<'a> SimulatedPage<'a> {
             }
             StepCommand::Hide(kind, _) => {
                 self.count_pass()?;
-                check_known_name("message kind", kind, DiagramIndex::of(&self.complete_run).kinds().iter().copied())?;
+                check_known_name(
+                    "message kind",
+                    kind,
+                    DiagramIndex::of(&self.complete_run).kinds().iter().copied(),
+                )?;
             }
             StepCommand::Choose(a, b) => {
-                self.selection.selected = [Some(a), b.as_ref()].map(|event| event?.find(&self.complete_run))
+                self.selection.selected =
+                    [Some(a), b.as_ref()].map(|event| event?.find(&self.complete_run))
             }
             StepCommand::Cut(events) => self.selection.cut = cut_after(events, &self.complete_run)?,
             StepCommand::View(titles) if titles.len() > VIEWS_MAX => {
                 return Err(format!("a step can show at most {VIEWS_MAX} views"));
             }
-            StepCommand::Labels(ClockLabels::Own) if self.run.scenario().lab.spec().own_clock.is_none() => {
+            StepCommand::Labels(ClockLabels::Own)
+                if self.run.scenario().lab.spec().own_clock.is_none() =>
+            {
                 return Err("this lab's protocol has no clock of its own".into());
             }
             StepCommand::Ring(_)
@@ -204,44 +294,71 @@ impl<'a> SimulatedPage<'a> {
     }
 
     fn check_task(&mut self, check: &TaskCheck) -> Result<(), GuideError> {
-        check.condition.validate(&self.run).map_err(error_at(check.line))?;
+        check
+            .condition
+            .validate(&self.run)
+            .map_err(error_at(check.line))?;
         if check.is_start_fixed && matches!(check.condition, TaskCondition::SwitchOn(_)) {
-            return fail_at(check.line, "students may not change switches in an assignment");
+            return fail_at(
+                check.line,
+                "students may not change switches in an assignment",
+            );
         }
         let start = self.run.scenario().clone();
         if check.evaluate(&start, &self.run, &self.selection) == TaskVerdict::Solved {
-            return fail_at(check.line, "the task is already solved when the step begins");
+            return fail_at(
+                check.line,
+                "the task is already solved when the step begins",
+            );
         }
-        if check.is_start_fixed && check.evaluate(&start, &self.complete_run, &self.selection) == TaskVerdict::Solved {
-            return fail_at(check.line, "playing the scenario solves this task, so remove some of its actions");
+        if check.is_start_fixed
+            && check.evaluate(&start, &self.complete_run, &self.selection) == TaskVerdict::Solved
+        {
+            return fail_at(
+                check.line,
+                "playing the scenario solves this task, so remove some of its actions",
+            );
         }
-        let Some(&LocatedCommand { line: first, .. }) = check.solution_commands.first() else { return Ok(()) };
+        let Some(&LocatedCommand { line: first, .. }) = check.solution_commands.first() else {
+            return Ok(());
+        };
         for LocatedCommand { line, command } in &check.solution_commands {
             self.run_command(command).map_err(error_at(*line))?;
         }
         // The effect may only show later in the run.
-        match [&self.run, &self.complete_run].map(|run| check.evaluate(&start, run, &self.selection)) {
+        match [&self.run, &self.complete_run]
+            .map(|run| check.evaluate(&start, run, &self.selection))
+        {
             [TaskVerdict::Solved, _] | [_, TaskVerdict::Solved] => Ok(()),
             [_, TaskVerdict::Unsolved] => fail_at(first, "the show lines do not solve the task"),
-            [_, TaskVerdict::Rejected(reason)] => {
-                fail_at(first, format!("the show lines do not solve the task: {reason}"))
-            }
+            [_, TaskVerdict::Rejected(reason)] => fail_at(
+                first,
+                format!("the show lines do not solve the task: {reason}"),
+            ),
         }
     }
 
     fn check_question(&self, question: &GuideQuestion) -> Result<Answer, GuideError> {
         if let Query::Count(event) | Query::Exists(event) = &question.query {
             check_process_names(event, &self.run).map_err(error_at(question.line))?;
-            crate::spelling::check_label_spelling(event, &self.complete_run, self.records_processed)
-                .map_err(error_at(question.line))?;
+            crate::spelling::check_label_spelling(
+                event,
+                &self.complete_run,
+                self.records_processed,
+            )
+            .map_err(error_at(question.line))?;
         }
         let answer = self
             .count_pass()
             .and_then(|()| question.query.answer(&self.complete_run, &question.choices))
             .map_err(error_at(question.line))?;
-        if question.query.is_clock() && question.query.events()[0].find(&self.complete_run) < Some(self.run.position())
+        if question.query.is_clock()
+            && question.query.events()[0].find(&self.complete_run) < Some(self.run.position())
         {
-            return fail_at(question.line, "a question about a clock must come before its event; use seek before …");
+            return fail_at(
+                question.line,
+                "a question about a clock must come before its event; use seek before …",
+            );
         }
         for mistake in &question.mistakes {
             check_mistake(mistake, &answer).map_err(error_at(mistake.line))?;
@@ -250,8 +367,9 @@ impl<'a> SimulatedPage<'a> {
             let Answer::Choice(options, _) = &answer else {
                 return fail_at(question.line, "the line wrong: … is missing");
             };
-            if let Some([option]) =
-                options.chunks(1).find(|given| !answer.is_correct(given) && question.feedback_for(given).is_empty())
+            if let Some([option]) = options
+                .chunks(1)
+                .find(|given| !answer.is_correct(given) && question.feedback_for(given).is_empty())
             {
                 return fail_at(
                     question.line,
@@ -267,8 +385,12 @@ fn check_mistake(mistake: &CommonMistake, answer: &Answer) -> Result<(), String>
     let texts = mistake.answer_parts();
     let possible = match answer {
         Answer::Choice(options, _) => options.chunks(1).any(|given| mistake.matches(given)),
-        Answer::Order(labels) => labels.len() == texts.len() && texts.iter().all(|t| labels.contains(t)),
-        Answer::Clock(names, _) => names.len() == texts.len() && texts.iter().all(|t| t.parse::<u32>().is_ok()),
+        Answer::Order(labels) => {
+            labels.len() == texts.len() && texts.iter().all(|t| labels.contains(t))
+        }
+        Answer::Clock(names, _) => {
+            names.len() == texts.len() && texts.iter().all(|t| t.parse::<u32>().is_ok())
+        }
         Answer::Number(_) => mistake.answer.parse::<u64>().is_ok(),
         Answer::Text(_) => true,
     };
@@ -280,7 +402,10 @@ fn check_mistake(mistake: &CommonMistake, answer: &Answer) -> Result<(), String>
         ));
     }
     if mistake.matches(&answer.correct_input()) || answer.is_correct(&texts) {
-        return Err(format!("“{}” is listed as wrong but is correct", mistake.answer));
+        return Err(format!(
+            "“{}” is listed as wrong but is correct",
+            mistake.answer
+        ));
     }
     Ok(())
 }
@@ -290,6 +415,9 @@ fn seek_within_limit(run: &mut Run, at_us: u64) -> Result<(), String> {
     if is_complete {
         Ok(())
     } else {
-        Err(format!("the run has more than {} events", with_thousands(RECORDS_MAX.into())))
+        Err(format!(
+            "the run has more than {} events",
+            with_thousands(RECORDS_MAX.into())
+        ))
     }
 }

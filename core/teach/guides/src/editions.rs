@@ -7,23 +7,39 @@ use lightcone_program::Edition;
 use lightcone_scenario::{Labs, Scenario};
 use std::borrow::Cow;
 
-/// A task's `start` for a student who had the program `source`, if that is another edition of the task's program.
+/// A task's `start` for a student who had the program `source`, if that is another edition of the
+/// task's program.
 pub(crate) fn start_with_source(start: &Scenario, source: &str) -> Option<Scenario> {
-    Edition::of(start)?.other_with_source(source)?.counterpart(start)
+    Edition::of(start)?
+        .other_with_source(source)?
+        .counterpart(start)
 }
 
 /// The start that a student's scenario is compared with.
 pub(crate) fn start_for<'a>(start: &'a Scenario, scenario: &Scenario) -> Cow<'a, Scenario> {
-    let program = scenario.lab.spec().program.filter(|_| scenario.lab != start.lab);
-    program.and_then(|program| start_with_source(start, program.source)).map_or(Cow::Borrowed(start), Cow::Owned)
+    let program = scenario
+        .lab
+        .spec()
+        .program
+        .filter(|_| scenario.lab != start.lab);
+    program
+        .and_then(|program| start_with_source(start, program.source))
+        .map_or(Cow::Borrowed(start), Cow::Owned)
 }
 
 /// The guide with the latest editions in which it has no errors.
-pub(crate) fn with_earlier_editions(labs: Labs, written: &Guide, mut errors: Vec<GuideError>) -> Option<Guide> {
+pub(crate) fn with_earlier_editions(
+    labs: Labs,
+    written: &Guide,
+    mut errors: Vec<GuideError>,
+) -> Option<Guide> {
     let mut guide = written.clone();
     loop {
         let line = errors.first()?.line;
-        let index = guide.steps.iter().rposition(|step| step.line <= line && step.start.is_some())?;
+        let index = guide
+            .steps
+            .iter()
+            .rposition(|step| step.line <= line && step.start.is_some())?;
         if !leaves_edition_open(&written.steps[index]) {
             return None;
         }
@@ -52,10 +68,17 @@ fn leaves_edition_open(step: &GuideStep) -> bool {
 
 fn go_back_one_edition(labs: Labs, step: &mut GuideStep, edition: Edition) -> Option<()> {
     // An edition is recognised by its text, so going back to an identical one would never end.
-    let previous = edition.previous().filter(|previous| previous.lab() != edition.lab())?;
-    let solution = step.check.iter_mut().flat_map(|check| &mut check.solution_commands);
+    let previous = edition
+        .previous()
+        .filter(|previous| previous.lab() != edition.lab())?;
+    let solution = step
+        .check
+        .iter_mut()
+        .flat_map(|check| &mut check.solution_commands);
     for (index, located) in step.commands.iter_mut().chain(solution).enumerate() {
-        let StepCommand::Load(name) = &mut located.command else { continue };
+        let StepCommand::Load(name) = &mut located.command else {
+            continue;
+        };
         if !name.contains('{') && Edition::of(&load_scenario(labs, name).ok()?) == Some(edition) {
             *name = format!("{previous}/{}", name.rsplit('/').next()?);
         }

@@ -1,7 +1,8 @@
 //! The glossary: one-sentence definitions, and how to find their terms in a text.
 //!
-//! It is written in Markdown (`guides/glossary.md`, format in `docs/guides.md`) and reaches the page as JSON. The page
-//! and the test that checks all labels share the matching code here, so they cannot disagree.
+//! It is written in Markdown (`guides/glossary.md`, format in `docs/guides.md`) and reaches the
+//! page as JSON. The page and the test that checks all labels share the matching code here, so they
+//! cannot disagree.
 
 mod source;
 
@@ -36,14 +37,18 @@ pub type TermMatches = Vec<(Range<usize>, usize)>;
 impl Glossary {
     /// Parses the JSON that the page receives.
     pub fn parse(json: &str) -> Result<Glossary, InputError> {
-        let entries = JsonValue::parse(json)?.list()?.iter().map(parse_entry).collect::<Result<Vec<_>, _>>()?;
+        let entries = JsonValue::parse(json)?
+            .list()?
+            .iter()
+            .map(parse_entry)
+            .collect::<Result<Vec<_>, _>>()?;
         Ok(Glossary { entries })
     }
 
     /// Finds a lab's terms in a text, from left to right and without overlaps.
     ///
-    /// The longest spelling wins. It must be a whole word. Unless it [`needs_exact_match`], it may have a plural `s` and its
-    /// first letter may be in either case.
+    /// The longest spelling wins. It must be a whole word. Unless it [`needs_exact_match`], it may
+    /// have a plural `s` and its first letter may be in either case.
     pub fn find(&self, text: &str, lab: &str) -> TermMatches {
         let mut spellings: Vec<(&str, usize)> = self.spellings(lab).collect();
         // Longest first. The sort is stable, so ties keep the glossary's order.
@@ -52,11 +57,15 @@ impl Glossary {
         let (mut end, mut before) = (0, None);
         for (at, first) in text.char_indices() {
             // Shortcut: no match starts inside a word.
-            let inside = before.replace(first).is_some_and(|before| are_in_same_word(before, first));
+            let inside = before
+                .replace(first)
+                .is_some_and(|before| are_in_same_word(before, first));
             if at < end || inside {
                 continue;
             }
-            let matched = spellings.iter().find_map(|(spelling, entry)| Some((match_end(text, at, spelling)?, *entry)));
+            let matched = spellings
+                .iter()
+                .find_map(|(spelling, entry)| Some((match_end(text, at, spelling)?, *entry)));
             if let Some((until, entry)) = matched {
                 found.push((at..until, entry));
                 end = until;
@@ -67,13 +76,19 @@ impl Glossary {
 
     /// Looks up an entry by any of its spellings.
     pub fn lookup(&self, word: &str, lab: &str) -> Option<&GlossaryEntry> {
-        let known = self.spellings(lab).find(|(spelling, _)| match_end(word, 0, spelling) == Some(word.len()));
+        let known = self
+            .spellings(lab)
+            .find(|(spelling, _)| match_end(word, 0, spelling) == Some(word.len()));
         known.map(|(_, entry)| &self.entries[entry])
     }
 
     /// All spellings that apply to a lab, with their entry indices.
     fn spellings(&self, lab: &str) -> impl Iterator<Item = (&str, usize)> {
-        let applicable = self.entries.iter().enumerate().filter(move |(_, entry)| entry.applies_to(lab));
+        let applicable = self
+            .entries
+            .iter()
+            .enumerate()
+            .filter(move |(_, entry)| entry.applies_to(lab));
         applicable.flat_map(|(i, entry)| entry.spellings().map(move |spelling| (spelling, i)))
     }
 }
@@ -86,12 +101,14 @@ impl GlossaryEntry {
 
     /// The term and its other spellings.
     pub fn spellings(&self) -> impl Iterator<Item = &str> {
-        std::iter::once(&self.term).chain(&self.also).map(String::as_str)
+        std::iter::once(&self.term)
+            .chain(&self.also)
+            .map(String::as_str)
     }
 }
 
-/// Whether a spelling must match exactly: it is a single character or has a capital after the first. So `S` does not
-/// match `s`, nor `DIFF` `diff`, but `lease` matches `Lease`.
+/// Whether a spelling must match exactly: it is a single character or has a capital after the
+/// first. So `S` does not match `s`, nor `DIFF` `diff`, but `lease` matches `Lease`.
 pub fn needs_exact_match(spelling: &str) -> bool {
     let mut rest = spelling.chars();
     rest.next();
@@ -106,7 +123,9 @@ fn match_end(text: &str, at: usize, spelling: &str) -> Option<usize> {
     for (i, wanted) in spelling.chars().enumerate() {
         let (offset, actual) = chars.next()?;
         let same = actual == wanted
-            || (i == 0 && actual.to_lowercase().eq(wanted.to_lowercase()) && !needs_exact_match(spelling));
+            || (i == 0
+                && actual.to_lowercase().eq(wanted.to_lowercase())
+                && !needs_exact_match(spelling));
         if !same {
             return None;
         }
@@ -114,18 +133,29 @@ fn match_end(text: &str, at: usize, spelling: &str) -> Option<usize> {
     }
     let (end, last) = last?;
     let first = text[at..].chars().next()?;
-    if text[..at].chars().next_back().is_some_and(|before| are_in_same_word(before, first)) {
+    if text[..at]
+        .chars()
+        .next_back()
+        .is_some_and(|before| are_in_same_word(before, first))
+    {
         return None;
     }
-    let ends = |end: usize, last: char| text[end..].chars().next().is_none_or(|next| !are_in_same_word(last, next));
-    let plural = text[end..].starts_with('s') && last.is_alphanumeric() && !needs_exact_match(spelling);
+    let ends = |end: usize, last: char| {
+        text[end..]
+            .chars()
+            .next()
+            .is_none_or(|next| !are_in_same_word(last, next))
+    };
+    let plural =
+        text[end..].starts_with('s') && last.is_alphanumeric() && !needs_exact_match(spelling);
     match ends(end, last) {
         true => Some(end),
         false => (plural && ends(end + 1, 's')).then_some(end + 1),
     }
 }
 
-/// Whether there is no word boundary between two characters. Next to a sign such as → there always is one.
+/// Whether there is no word boundary between two characters. Next to a sign such as → there always
+/// is one.
 fn are_in_same_word(a: char, b: char) -> bool {
     let is_word_char = |c: char| c.is_alphanumeric() || c == '_';
     is_word_char(a) && is_word_char(b)
@@ -135,8 +165,20 @@ fn parse_entry(doc: &JsonValue<'_>) -> Result<GlossaryEntry, InputError> {
     let mut o = doc.object()?;
     let mut text = |key: &str| o.need(key)?.string();
     let (term, definition, group) = (text("term")?, text("text")?, text("group")?);
-    let mut texts = |key: &str| o.need(key)?.list()?.iter().map(JsonValue::string).collect::<Result<Vec<_>, _>>();
+    let mut texts = |key: &str| {
+        o.need(key)?
+            .list()?
+            .iter()
+            .map(JsonValue::string)
+            .collect::<Result<Vec<_>, _>>()
+    };
     let (aliases, labs) = (texts("also")?, texts("labs")?);
     o.finish()?;
-    Ok(GlossaryEntry { term, also: aliases, labs, text: definition, group })
+    Ok(GlossaryEntry {
+        term,
+        also: aliases,
+        labs,
+        text: definition,
+        group,
+    })
 }

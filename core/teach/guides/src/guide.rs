@@ -11,8 +11,8 @@ pub struct Guide {
     /// The title as it is written, with any quotation marks. A student's work is stored under it.
     pub id: String,
     pub title: String,
-    /// The first line that would give a solution away. Such a guide must not be handed out, but students who have it can
-    /// still open it.
+    /// The first line that would give a solution away. Such a guide must not be handed out, but
+    /// students who have it can still open it.
     pub leak: Option<crate::GuideError>,
     /// A one-sentence summary.
     pub description: String,
@@ -28,7 +28,13 @@ impl Guide {
     /// The steps that have a task.
     pub fn tasks(&self) -> impl Iterator<Item = GuideTask<'_>> {
         let steps = self.steps.iter().enumerate();
-        steps.filter_map(|(step_index, step)| Some(GuideTask { step_index, step, check: step.check.as_ref()? }))
+        steps.filter_map(|(step_index, step)| {
+            Some(GuideTask {
+                step_index,
+                step,
+                check: step.check.as_ref()?,
+            })
+        })
     }
 }
 
@@ -71,9 +77,14 @@ pub struct GuideStep {
 impl GuideStep {
     /// The starter code and the tests, if the step's task is to write a program.
     pub fn programming_task(&self) -> Option<ProgrammingTask> {
-        self.check.as_ref().filter(|check| check.condition == TaskCondition::Tests)?;
+        self.check
+            .as_ref()
+            .filter(|check| check.condition == TaskCondition::Tests)?;
         let program = self.start.as_ref()?.lab.spec().program?;
-        Some(ProgrammingTask { starter: program.source, tests: program.tests? })
+        Some(ProgrammingTask {
+            starter: program.source,
+            tests: program.tests?,
+        })
     }
 }
 
@@ -119,10 +130,18 @@ pub struct CommonMistake {
 }
 
 impl CommonMistake {
-    /// Whether the reader gave this answer. For a choice with a colon, the text before the colon is enough.
+    /// Whether the reader gave this answer. For a choice with a colon, the text before the colon is
+    /// enough.
     pub fn matches(&self, given: &[String]) -> bool {
-        let given = given.iter().map(|text| text.trim()).collect::<Vec<_>>().join(", ");
-        given == self.answer || given.strip_prefix(&self.answer).is_some_and(|rest| rest.starts_with(':'))
+        let given = given
+            .iter()
+            .map(|text| text.trim())
+            .collect::<Vec<_>>()
+            .join(", ");
+        given == self.answer
+            || given
+                .strip_prefix(&self.answer)
+                .is_some_and(|rest| rest.starts_with(':'))
     }
 
     /// The parts of the answer.
@@ -145,10 +164,21 @@ impl GuideQuestion {
 pub fn load_scenario(labs: Labs, source: &str) -> Result<Scenario, String> {
     let json = match source.rsplit_once('/').filter(|_| !source.starts_with('{')) {
         Some((lab, id)) => {
-            let unknown = || format!("there is no lab {lab} (available: {})", labs.native_ids().join(", "));
+            let unknown = || {
+                format!(
+                    "there is no lab {lab} (available: {})",
+                    labs.native_ids().join(", ")
+                )
+            };
             let spec = labs.find(lab).ok_or_else(unknown)?.spec();
-            check_known_name("scenario", id, spec.scenarios.iter().map(|builtin| builtin.id))?;
-            spec.scenario(id).expect("the id was found among the lab's scenarios").json()
+            check_known_name(
+                "scenario",
+                id,
+                spec.scenarios.iter().map(|builtin| builtin.id),
+            )?;
+            spec.scenario(id)
+                .expect("the id was found among the lab's scenarios")
+                .json()
         }
         None => source.into(),
     };
@@ -165,6 +195,9 @@ pub(crate) fn check_known_name<'a>(
     if known.contains(&name) {
         Ok(())
     } else {
-        Err(format!("there is no {noun} {name} (available: {})", known.join(", ")))
+        Err(format!(
+            "there is no {noun} {name} (available: {})",
+            known.join(", ")
+        ))
     }
 }

@@ -19,7 +19,9 @@ pub mod task;
 
 pub use dry_run::dry_run;
 pub use glossary::{GLOSSARY_STEM, build_glossary};
-pub use guide::{CommonMistake, Guide, GuideQuestion, GuideStep, GuideTask, LocatedCommand, load_scenario};
+pub use guide::{
+    CommonMistake, Guide, GuideQuestion, GuideStep, GuideTask, LocatedCommand, load_scenario,
+};
 pub use parse::looks_like_guide;
 pub use programming::ProgrammingTask;
 
@@ -37,12 +39,19 @@ pub fn guides_folder() -> PathBuf {
 /// The lab and path of every guide.
 pub fn guide_files() -> Result<Vec<(String, PathBuf)>, String> {
     let folder = guides_folder();
-    let entries = std::fs::read_dir(&folder).map_err(|e| format!("cannot read {}: {e}", folder.display()))?;
+    let entries =
+        std::fs::read_dir(&folder).map_err(|e| format!("cannot read {}: {e}", folder.display()))?;
     let mut found = Vec::new();
     for path in entries.flatten().map(|entry| entry.path()) {
         let is_guide = path.file_stem().is_some_and(|stem| stem != GLOSSARY_STEM);
         if is_guide && path.extension().is_some_and(|e| e == "md") {
-            found.push((path.file_stem().unwrap_or_default().to_string_lossy().into_owned(), path));
+            found.push((
+                path.file_stem()
+                    .unwrap_or_default()
+                    .to_string_lossy()
+                    .into_owned(),
+                path,
+            ));
         }
     }
     found.sort();
@@ -51,8 +60,9 @@ pub fn guide_files() -> Result<Vec<(String, PathBuf)>, String> {
 
 /// Parses a guide and makes a dry run of it. Reports the first error of each step.
 ///
-/// Unlike [`dry_run()`], it does not run the tests of programming tasks, which would freeze the page. If the
-/// guide only works with an earlier edition of a gallery program, the result loads that edition.
+/// Unlike [`dry_run()`], it does not run the tests of programming tasks, which would freeze the
+/// page. If the guide only works with an earlier edition of a gallery program, the result loads
+/// that edition.
 pub fn check_guide(labs: Labs, source: &str) -> Result<Guide, Vec<GuideError>> {
     let guide = Guide::parse(labs, source)?;
     match dry_run::play_steps(labs, &guide) {
@@ -66,7 +76,13 @@ pub fn build_guide(labs: Labs, path: &Path) -> Result<Guide, String> {
     let name = path.file_name().unwrap_or_default().to_string_lossy();
     let source = std::fs::read_to_string(path).map_err(|e| format!("guides/{name}: {e}"))?;
     let format_error = |e: &GuideError| format!("guides/{name}:{}: {}", e.line, e.message);
-    check_guide(labs, &source).map_err(|errors| errors.iter().map(format_error).collect::<Vec<_>>().join("\n"))
+    check_guide(labs, &source).map_err(|errors| {
+        errors
+            .iter()
+            .map(format_error)
+            .collect::<Vec<_>>()
+            .join("\n")
+    })
 }
 
 /// An error in a Markdown file.
@@ -78,7 +94,10 @@ pub struct GuideError {
 }
 
 fn fail_at<T>(line: usize, message: impl Into<String>) -> Result<T, GuideError> {
-    Err(GuideError { line, message: message.into() })
+    Err(GuideError {
+        line,
+        message: message.into(),
+    })
 }
 
 /// Attaches a line to an error message.

@@ -28,16 +28,23 @@ pub fn unpack(packed: &str) -> Option<String> {
     // Whole groups of four always decode, and the stream has its own end and checksum.
     let padding = "A".repeat(packed.len().next_multiple_of(4) - packed.len());
     let bytes = URL_SAFE_NO_PAD.decode(format!("{packed}{padding}")).ok()?;
-    String::from_utf8(inflate::decompress_to_vec_zlib_with_limit(&bytes, UNPACKED_BYTES_MAX).ok()?).ok()
+    String::from_utf8(inflate::decompress_to_vec_zlib_with_limit(&bytes, UNPACKED_BYTES_MAX).ok()?)
+        .ok()
 }
 
 /// A link to the page at `site` that contains a guide or an answer.
 pub fn link_with_content(site: &str, text: &str) -> Result<String, String> {
     // The step also marks the end: mail programs leave a final - or _ out of a link.
-    let link = format!("{}#guide={PACKED_PREFIX}{}.1", site.split('#').next().unwrap_or(site), pack(text));
+    let link = format!(
+        "{}#guide={PACKED_PREFIX}{}.1",
+        site.split('#').next().unwrap_or(site),
+        pack(text)
+    );
     if link.len() > READ_CHARS_MAX {
         let [length, limit] = [link.len(), READ_CHARS_MAX].map(|n| with_thousands(n as u64));
-        return Err(format!("the link would have {length} characters, but the limit is {limit}; use a file instead"));
+        return Err(format!(
+            "the link would have {length} characters, but the limit is {limit}; use a file instead"
+        ));
     }
     Ok(link)
 }

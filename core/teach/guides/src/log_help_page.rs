@@ -14,6 +14,9 @@ pub fn read_source() -> Result<String, String> {
 /// Renders it as unstyled HTML.
 pub fn build_page() -> Result<String, String> {
     let mut page = String::from("<!DOCTYPE html>\n<meta charset=\"utf-8\">\n<title>Logs</title>\n");
-    html::push_html(&mut page, Parser::new_ext(&read_source()?, Options::ENABLE_TABLES));
+    html::push_html(
+        &mut page,
+        Parser::new_ext(&read_source()?, Options::ENABLE_TABLES),
+    );
     Ok(page)
 }

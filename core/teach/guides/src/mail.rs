@@ -15,16 +15,30 @@ pub(crate) fn split_messages(text: &str) -> Option<Vec<Vec<String>>> {
     while let Some(line) = lines.next() {
         // In an mbox file, this line starts a message, and a header follows.
         if line.starts_with("From ") && lines.peek().is_some_and(|next| is_header(next)) {
-            messages.push([std::mem::take(&mut plain)].into_iter().chain(attachments.drain(..)).collect());
+            messages.push(
+                [std::mem::take(&mut plain)]
+                    .into_iter()
+                    .chain(attachments.drain(..))
+                    .collect(),
+            );
         }
-        if header_value(line, ENCODING_HEADER).is_some_and(|value| value.eq_ignore_ascii_case("base64")) {
+        if header_value(line, ENCODING_HEADER)
+            .is_some_and(|value| value.eq_ignore_ascii_case("base64"))
+        {
             lines.find(|line| line.is_empty());
             let mut encoded = String::new();
-            while let Some(line) = lines.next_if(|line| !line.is_empty() && !line.starts_with("--")) {
+            while let Some(line) = lines.next_if(|line| !line.is_empty() && !line.starts_with("--"))
+            {
                 encoded += line.trim();
             }
             // Pictures and other binary attachments are left out.
-            attachments.extend(STANDARD.decode(encoded).ok().and_then(|bytes| decode(&bytes).ok()).map(|d| d.text));
+            attachments.extend(
+                STANDARD
+                    .decode(encoded)
+                    .ok()
+                    .and_then(|bytes| decode(&bytes).ok())
+                    .map(|d| d.text),
+            );
         } else {
             plain.extend([line, "\n"]);
         }
@@ -34,9 +48,12 @@ pub(crate) fn split_messages(text: &str) -> Option<Vec<Vec<String>>> {
 }
 
 fn is_header(line: &str) -> bool {
-    line.split_once(':').is_some_and(|(name, _)| name.chars().all(|c| c.is_ascii_alphanumeric() || c == '-'))
+    line.split_once(':')
+        .is_some_and(|(name, _)| name.chars().all(|c| c.is_ascii_alphanumeric() || c == '-'))
 }
 
 fn header_value<'a>(line: &'a str, name: &str) -> Option<&'a str> {
-    line.split_at_checked(name.len()).filter(|(start, _)| start.eq_ignore_ascii_case(name)).map(|(_, rest)| rest.trim())
+    line.split_at_checked(name.len())
+        .filter(|(start, _)| start.eq_ignore_ascii_case(name))
+        .map(|(_, rest)| rest.trim())
 }

@@ -4,7 +4,9 @@ mod front_matter;
 mod handout;
 mod program_blocks;
 
-use crate::guide::{CommonMistake, Guide, GuideQuestion, GuideStep, LocatedCommand, check_known_name, load_scenario};
+use crate::guide::{
+    CommonMistake, Guide, GuideQuestion, GuideStep, LocatedCommand, check_known_name, load_scenario,
+};
 use crate::language::{Query, StepCommand};
 use crate::markdown::{render_block, render_inline};
 use crate::task::{ACTION_KINDS, TaskCheck, TaskCondition};
@@ -16,7 +18,9 @@ use program_blocks::ProgramBlocks;
 use std::collections::BTreeSet;
 
 /// The tags of the fenced blocks that hold instructions.
-pub(crate) const BLOCK_TAGS: [&str; 8] = ["do", "scenario", "ask", "check", "notes", "program", "tests", "solution"];
+pub(crate) const BLOCK_TAGS: [&str; 8] = [
+    "do", "scenario", "ask", "check", "notes", "program", "tests", "solution",
+];
 const FENCE: &str = "```";
 /// Fifty times the size of the longest built-in guide.
 const BYTES_MAX: usize = 500_000;
@@ -30,11 +34,17 @@ struct SourceLine<'a> {
     text: &'a str,
 }
 
-/// Whether a text has a step, and starts with front matter or, if it has instructions, with a `#` heading.
+/// Whether a text has a step, and starts with front matter or, if it has instructions, with a `#`
+/// heading.
 pub fn looks_like_guide(text: &str) -> bool {
-    let has_block = || BLOCK_TAGS.iter().any(|tag| text.contains(&format!("\n{FENCE}{tag}")));
+    let has_block = || {
+        BLOCK_TAGS
+            .iter()
+            .any(|tag| text.contains(&format!("\n{FENCE}{tag}")))
+    };
     let start = text.trim_start();
-    (start.starts_with("---") && (text.contains("\ntitle:") || has_block()) || start.starts_with("# ") && has_block())
+    (start.starts_with("---") && (text.contains("\ntitle:") || has_block())
+        || start.starts_with("# ") && has_block())
         && text.contains("\n## ")
 }
 
@@ -42,13 +52,19 @@ impl Guide {
     /// Parses a guide without running it. Reports the first error of each step.
     pub fn parse(labs: Labs, source: &str) -> Result<Guide, Vec<GuideError>> {
         if source.len() > BYTES_MAX {
-            return Err(vec![error_at(1)(format!("a guide may have at most {} kB", BYTES_MAX / 1_000))]);
+            return Err(vec![error_at(1)(format!(
+                "a guide may have at most {} kB",
+                BYTES_MAX / 1_000
+            ))]);
         }
         let numbered = (1..).zip(source.trim_start_matches('\u{feff}').lines());
-        let lines: Vec<SourceLine<'_>> = numbered.map(|(line, text)| SourceLine { line, text }).collect();
+        let lines: Vec<SourceLine<'_>> = numbered
+            .map(|(line, text)| SourceLine { line, text })
+            .collect();
         let (front_matter, body) = FrontMatter::read(labs, &lines).map_err(|e| vec![e])?;
         let (introduction, body) = Introduction::read(body);
-        let mut parser = GuideParser::new(labs, front_matter, introduction.heading).map_err(|e| vec![e])?;
+        let mut parser =
+            GuideParser::new(labs, front_matter, introduction.heading).map_err(|e| vec![e])?;
         let mut errors = Vec::new();
         let sections = split_sections(body, lines.len()).map_err(|e| vec![e])?;
         parser.lab = parser.lab.or_else(|| implied_lab(labs, &sections));
@@ -58,7 +74,12 @@ impl Guide {
                 Err(e) => errors.push(e),
             }
         }
-        if let Some(Err(e)) = parser.guide.steps.first_mut().map(|first_step| introduction.prepend_to(first_step)) {
+        if let Some(Err(e)) = parser
+            .guide
+            .steps
+            .first_mut()
+            .map(|first_step| introduction.prepend_to(first_step))
+        {
             errors.insert(0, e);
         }
         if !errors.is_empty() {
@@ -66,29 +87,51 @@ impl Guide {
             errors.splice(..0, parser.guide.leak);
             return Err(errors);
         }
-        let GuideParser { mut guide, private_lines: private, .. } = parser;
-        let public = lines.iter().filter(|l| !guide.is_assignment || !private.contains(&l.line));
+        let GuideParser {
+            mut guide,
+            private_lines: private,
+            ..
+        } = parser;
+        let public = lines
+            .iter()
+            .filter(|l| !guide.is_assignment || !private.contains(&l.line));
         if guide.is_assignment && guide.leak.is_none() {
-            guide.leak = public.clone().try_for_each(handout::check_public_line).err();
+            guide.leak = public
+                .clone()
+                .try_for_each(handout::check_public_line)
+                .err();
         }
         guide.handout = public.flat_map(|l| [l.text, "\n"]).collect();
         Ok(guide)
     }
 }
 
-/// The only lab that has all the scenarios named by `load ID`, for a guide whose front matter names none.
+/// The only lab that has all the scenarios named by `load ID`, for a guide whose front matter names
+/// none.
 fn implied_lab(labs: Labs, sections: &[StepSection<'_>]) -> Option<String> {
     let blocks = sections.iter().flat_map(|section| &section.blocks);
     let commands = blocks.flat_map(|Block { tag, lines, .. }| {
-        lines.iter().filter_map(|l| if *tag == "do" { Some(l.text) } else { l.text.strip_prefix("show:") })
+        lines.iter().filter_map(|l| {
+            if *tag == "do" {
+                Some(l.text)
+            } else {
+                l.text.strip_prefix("show:")
+            }
+        })
     });
     let id = |command| match StepCommand::parse(command) {
         Ok(StepCommand::Load(source)) if !source.contains(['/', '{']) => Some(source),
         _ => None,
     };
     let ids: Vec<String> = commands.filter_map(id).collect();
-    let mut fitting = labs.native.iter().filter(|lab| ids.iter().all(|id| lab.spec().scenario(id).is_some()));
-    fitting.next().filter(|_| fitting.next().is_none()).map(|lab| lab.spec().id.into())
+    let mut fitting = labs
+        .native
+        .iter()
+        .filter(|lab| ids.iter().all(|id| lab.spec().scenario(id).is_some()));
+    fitting
+        .next()
+        .filter(|_| fitting.next().is_none())
+        .map(|lab| lab.spec().id.into())
 }
 
 /// The lines of one step.
@@ -109,17 +152,28 @@ struct Block<'a> {
     lines: &'a [SourceLine<'a>],
 }
 
-fn split_sections<'a>(mut lines: &'a [SourceLine<'a>], last_line: usize) -> Result<Vec<StepSection<'a>>, GuideError> {
+fn split_sections<'a>(
+    mut lines: &'a [SourceLine<'a>],
+    last_line: usize,
+) -> Result<Vec<StepSection<'a>>, GuideError> {
     let mut found: Vec<StepSection<'a>> = Vec::new();
     while let Some(&SourceLine { line, text }) = lines.split_off_first() {
         if let Some(title) = text.strip_prefix("## ") {
             if found.len() == STEPS_MAX {
                 return fail_at(line, format!("a guide may have at most {STEPS_MAX} steps"));
             }
-            found.push(StepSection { heading: SourceLine { line, text: title.trim() }, ..StepSection::default() });
+            found.push(StepSection {
+                heading: SourceLine {
+                    line,
+                    text: title.trim(),
+                },
+                ..StepSection::default()
+            });
             continue;
         }
-        let section = found.last_mut().expect("the caller removes the lines before the first heading");
+        let section = found
+            .last_mut()
+            .expect("the caller removes the lines before the first heading");
         let Some(tag) = text.strip_prefix(FENCE).map(str::trim) else {
             section.text.push(text);
             continue;
@@ -129,10 +183,20 @@ fn split_sections<'a>(mut lines: &'a [SourceLine<'a>], last_line: usize) -> Resu
             return fail_at(line, "this block is not closed");
         };
         if BLOCK_TAGS.contains(&tag) {
-            section.blocks.push(Block { line, tag, lines: &lines[..end] });
+            section.blocks.push(Block {
+                line,
+                tag,
+                lines: &lines[..end],
+            });
             section.text.extend(std::iter::repeat_n("", end + 2));
-        } else if lines[..end].iter().any(|l| l.text.starts_with("until:") || l.text.starts_with("question:")) {
-            return fail_at(line, "start a question with ```ask and a task with ```check");
+        } else if lines[..end]
+            .iter()
+            .any(|l| l.text.starts_with("until:") || l.text.starts_with("question:"))
+        {
+            return fail_at(
+                line,
+                "start a question with ```ask and a task with ```check",
+            );
         } else if tag.to_lowercase().contains("solution") {
             // Shown as code, it would stay in the students' copy.
             return fail_at(line, "start a solution with exactly ```solution");
@@ -142,7 +206,11 @@ fn split_sections<'a>(mut lines: &'a [SourceLine<'a>], last_line: usize) -> Resu
         }
         lines = &lines[end + 1..];
     }
-    if found.is_empty() { fail_at(last_line, "there is no step; start one with a ## heading") } else { Ok(found) }
+    if found.is_empty() {
+        fail_at(last_line, "there is no step; start one with a ## heading")
+    } else {
+        Ok(found)
+    }
 }
 
 /// A `key: value` line. Indented lines continue the value.
@@ -155,7 +223,9 @@ struct Field<'a> {
 
 impl Field<'_> {
     fn number(&self) -> Result<u32, GuideError> {
-        self.value.parse().or_else(|_| fail_at(self.line, format!("{} takes a whole number", self.key)))
+        self.value
+            .parse()
+            .or_else(|_| fail_at(self.line, format!("{} takes a whole number", self.key)))
     }
 }
 
@@ -167,7 +237,11 @@ fn parse_fields<'a>(
 ) -> Result<Vec<Field<'a>>, GuideError> {
     let (mut found, mut keys) = (Vec::<Field<'a>>::new(), BTreeSet::new());
     for &SourceLine { line, text } in lines.iter().filter(|l| !l.text.trim().is_empty()) {
-        match (text.starts_with([' ', '\t']), found.last_mut(), text.split_once(':')) {
+        match (
+            text.starts_with([' ', '\t']),
+            found.last_mut(),
+            text.split_once(':'),
+        ) {
             (true, Some(field), _) => {
                 field.value.extend([" ", text.trim()]);
                 field.last_line = line;
@@ -177,7 +251,12 @@ fn parse_fields<'a>(
                 if !keys.insert(key) && key != "show" {
                     return fail_at(line, format!("{key} appears twice"));
                 }
-                found.push(Field { line, last_line: line, key, value: value.trim().into() });
+                found.push(Field {
+                    line,
+                    last_line: line,
+                    key,
+                    value: value.trim().into(),
+                });
             }
             _ => return fail_at(line, "expected key: value"),
         }
@@ -191,7 +270,10 @@ fn parse_fields<'a>(
 /// Removes a field that [`parse_fields`] has required.
 fn take_required<'a>(fields: &mut Vec<Field<'a>>, key: &str) -> Field<'a> {
     fields.remove(
-        fields.iter().position(|field| field.key == key).expect("parse_fields checks that required fields are present"),
+        fields
+            .iter()
+            .position(|field| field.key == key)
+            .expect("parse_fields checks that required fields are present"),
     )
 }
 
@@ -205,33 +287,72 @@ struct GuideParser {
 }
 
 impl GuideParser {
-    fn new(labs: Labs, front_matter: FrontMatter, heading: Option<&str>) -> Result<GuideParser, GuideError> {
-        let FrontMatter { title, description, lab, is_assignment } = front_matter;
+    fn new(
+        labs: Labs,
+        front_matter: FrontMatter,
+        heading: Option<&str>,
+    ) -> Result<GuideParser, GuideError> {
+        let FrontMatter {
+            title,
+            description,
+            lab,
+            is_assignment,
+        } = front_matter;
         let Some(id) = title.or(heading.map(String::from)) else {
-            return fail_at(1, "a guide must begin with title: … between two lines of ---, or with a # heading");
+            return fail_at(
+                1,
+                "a guide must begin with title: … between two lines of ---, or with a # heading",
+            );
         };
         let title = front_matter::unquoted(&id);
-        let guide = Guide { id, title, description, is_assignment, ..Guide::default() };
-        Ok(GuideParser { labs, guide, lab, private_lines: BTreeSet::new() })
+        let guide = Guide {
+            id,
+            title,
+            description,
+            is_assignment,
+            ..Guide::default()
+        };
+        Ok(GuideParser {
+            labs,
+            guide,
+            lab,
+            private_lines: BTreeSet::new(),
+        })
     }
 
     fn parse_step(&mut self, section: StepSection<'_>) -> Result<GuideStep, GuideError> {
         let SourceLine { line, text: title } = section.heading;
-        let mut step = GuideStep { line, title: title.into(), ..GuideStep::default() };
+        let mut step = GuideStep {
+            line,
+            title: title.into(),
+            ..GuideStep::default()
+        };
         step.html = render_block(&section.text.join("\n"), line + 1, &mut step.links)?;
         let mut program_blocks = ProgramBlocks::default();
         for block @ Block { line, tag, lines } in section.blocks {
             let content = || lines.iter().map(|l| l.text).collect::<Vec<_>>().join("\n");
             match tag {
                 "scenario" => {
-                    let json = repair(&content()).map_err(error_at(line))?.text.trim().to_string();
+                    let json = repair(&content())
+                        .map_err(error_at(line))?
+                        .text
+                        .trim()
+                        .to_string();
                     if !json.starts_with('{') {
                         return fail_at(line, "a scenario block must contain a JSON object");
                     }
-                    step.commands.insert(0, LocatedCommand { line, command: StepCommand::Load(json) });
+                    step.commands.insert(
+                        0,
+                        LocatedCommand {
+                            line,
+                            command: StepCommand::Load(json),
+                        },
+                    );
                 }
                 "do" => {
-                    for &SourceLine { line, text } in lines.iter().filter(|l| !l.text.trim().is_empty()) {
+                    for &SourceLine { line, text } in
+                        lines.iter().filter(|l| !l.text.trim().is_empty())
+                    {
                         step.commands.push(self.parse_command(line, text)?);
                     }
                 }
@@ -258,7 +379,10 @@ impl GuideParser {
                     step.start = Some(load_scenario(self.labs, source).map_err(error_at(*line))?)
                 }
                 StepCommand::Load(_) => {
-                    return fail_at(*line, "a step may open only one scenario, and must do so first");
+                    return fail_at(
+                        *line,
+                        "a step may open only one scenario, and must do so first",
+                    );
                 }
                 _ => {}
             }
@@ -270,8 +394,14 @@ impl GuideParser {
     fn parse_command(&self, line: usize, text: &str) -> Result<LocatedCommand, GuideError> {
         match StepCommand::parse(text).map_err(error_at(line))? {
             StepCommand::Load(id) if !id.contains(['/', '{']) => match &self.lab {
-                Some(lab) => Ok(LocatedCommand { line, command: StepCommand::Load(format!("{lab}/{id}")) }),
-                None => fail_at(line, format!("write load LAB/{id}, or add lab: LAB to the front matter")),
+                Some(lab) => Ok(LocatedCommand {
+                    line,
+                    command: StepCommand::Load(format!("{lab}/{id}")),
+                }),
+                None => fail_at(
+                    line,
+                    format!("write load LAB/{id}, or add lab: LAB to the front matter"),
+                ),
             },
             command => Ok(LocatedCommand { line, command }),
         }
@@ -283,8 +413,12 @@ impl GuideParser {
         lines: &[SourceLine<'_>],
         step: &mut GuideStep,
     ) -> Result<TaskCheck, GuideError> {
-        if let Some(SourceLine { line, .. }) = lines.iter().find(|l| handout::is_indented_show(l.text)) {
-            self.guide.leak.get_or_insert_with(|| error_at(*line)("remove the indentation before show:".into()));
+        if let Some(SourceLine { line, .. }) =
+            lines.iter().find(|l| handout::is_indented_show(l.text))
+        {
+            self.guide.leak.get_or_insert_with(|| {
+                error_at(*line)("remove the indentation before show:".into())
+            });
         }
         let mut fields = parse_fields(first_line, lines, &["until"])?;
         let until = take_required(&mut fields, "until");
@@ -301,13 +435,19 @@ impl GuideParser {
         };
         let is_programming = check.condition == TaskCondition::Tests;
         if is_programming && !self.guide.is_assignment {
-            return fail_at(check.line, "until: tests needs the line kind: assignment in the front matter");
+            return fail_at(
+                check.line,
+                "until: tests needs the line kind: assignment in the front matter",
+            );
         }
         for field in fields {
             let (line, value) = (field.line, &field.value);
             match field.key {
                 key @ ("actions" | "allow" | "show") if is_programming => {
-                    return fail_at(line, format!("a programming task takes until, points, hint and done, not {key}"));
+                    return fail_at(
+                        line,
+                        format!("a programming task takes until, points, hint and done, not {key}"),
+                    );
                 }
                 "hint" => check.hint = render_inline(value, line, &mut step.links)?,
                 "done" => check.done_feedback = render_inline(value, line, &mut step.links)?,
@@ -320,7 +460,9 @@ impl GuideParser {
                     }
                 }
                 "show" => {
-                    check.solution_commands.push(self.parse_command(line, value)?);
+                    check
+                        .solution_commands
+                        .push(self.parse_command(line, value)?);
                     self.private_lines.extend(line..=field.last_line);
                 }
                 key => {
@@ -358,7 +500,13 @@ fn parse_question(
                 explanation: html(&field)?,
             }),
             ("wrong", _) => question.wrong_feedback = html(&field)?,
-            ("choices", _) => question.choices = field.value.split('|').map(|choice| choice.trim().into()).collect(),
+            ("choices", _) => {
+                question.choices = field
+                    .value
+                    .split('|')
+                    .map(|choice| choice.trim().into())
+                    .collect()
+            }
             (key, _) => {
                 let known = "question, answer, choices, right and wrong";
                 return fail_at(field.line, format!("an ask block takes {known}, not {key}"));

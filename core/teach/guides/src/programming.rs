@@ -19,9 +19,11 @@ impl ProgrammingTask {
         program.tests == Some(self.tests)
     }
 
-    /// Whether the grader would test exactly this program. It gets only the source, and not `setup.processes`.
+    /// Whether the grader would test exactly this program. It gets only the source, and not
+    /// `setup.processes`.
     pub fn is_graded_as(&self, program: Program) -> bool {
-        let with_default_processes = || (PYTHON.load_with_tests)(program.source, None, Some(self.tests));
+        let with_default_processes =
+            || (PYTHON.load_with_tests)(program.source, None, Some(self.tests));
         self.shares_tests_with(program)
             && (program.processes.is_none()
                 || with_default_processes().is_ok_and(|lab| lab.spec().program == Some(program)))
@@ -29,22 +31,30 @@ impl ProgrammingTask {
 
     /// Runs all tests, which may take minutes. The error says which of them fail.
     pub fn run_tests(&self, source: &str) -> Result<(), String> {
-        let runner = TestRunner::new(source, None, Some(self.tests)).map_err(|error| match error {
-            InputError::Program(error) => format!("The program cannot be loaded: {error}."),
-            InputError::Tests(error) => format!("The tests cannot be loaded: {error}."),
-        })?;
+        let runner =
+            TestRunner::new(source, None, Some(self.tests)).map_err(|error| match error {
+                InputError::Program(error) => format!("The program cannot be loaded: {error}."),
+                InputError::Tests(error) => format!("The tests cannot be loaded: {error}."),
+            })?;
         // Nobody looks at the failing runs.
         let mut runner = runner.with_shrink_budget(0);
         while runner.step() {}
         let report = runner.finish();
-        if report.all_passed() { Ok(()) } else { Err(describe_failures(&report)) }
+        if report.all_passed() {
+            Ok(())
+        } else {
+            Err(describe_failures(&report))
+        }
     }
 }
 
 /// The JSON of the first scenario of a program under tests.
 pub(crate) fn first_scenario_json(source: &str, tests: &str) -> Result<String, ProgramError> {
     let lab = (PYTHON.load_with_tests)(source, None, Some(tests))?;
-    Ok(lab.spec().scenarios.first().map_or_else(|| Scenario::empty(lab).to_json_line(), |first| first.json().into()))
+    Ok(lab.spec().scenarios.first().map_or_else(
+        || Scenario::empty(lab).to_json_line(),
+        |first| first.json().into(),
+    ))
 }
 
 /// Names the failed tests, and explains the first.
@@ -52,9 +62,15 @@ fn describe_failures(report: &TestReport) -> String {
     let failed: Vec<_> = report.tests.iter().filter(|test| !test.passed()).collect();
     let names: Vec<&str> = failed.iter().map(|test| test.name.as_str()).collect();
     let total = pluralize(report.tests.len() as u64, "test", "tests");
-    let summary = format!("The program fails {} of {total}: {}.", failed.len(), names.join(", "));
+    let summary = format!(
+        "The program fails {} of {total}: {}.",
+        failed.len(),
+        names.join(", ")
+    );
     match failed.first().map(|test| &test.status) {
-        Some(TestStatus::Failed { explain, .. }) if failed.len() == 1 => format!("{summary} {explain}"),
+        Some(TestStatus::Failed { explain, .. }) if failed.len() == 1 => {
+            format!("{summary} {explain}")
+        }
         Some(TestStatus::Failed { explain, .. }) => format!("{summary} In {}: {explain}", names[0]),
         _ => summary,
     }

@@ -1,4 +1,5 @@
-//! A student's answer to an assignment. It holds runs and programs but no verdicts, so editing it cannot earn points.
+//! A student's answer to an assignment. It holds runs and programs but no verdicts, so editing it
+//! cannot earn points.
 
 use crate::editions::{start_for, start_with_source};
 use crate::programming::first_scenario_json;
@@ -16,7 +17,8 @@ use xxhash_rust::xxh64::xxh64;
 const FORMAT: &str = "lightcone-answer/1";
 const MISSING_SOLUTION: &str = "No solution was handed in.";
 const PROGRAM_NOT_TESTED: &str = "Press Test to check the program.";
-/// How far the end of a run may lie after both its solution and the task's own end. The page simulates up to the end.
+/// How far the end of a run may lie after both its solution and the task's own end. The page
+/// simulates up to the end.
 const OVERRUN_US_MAX: u64 = 60_000_000;
 
 /// A run that is claimed to solve a task.
@@ -31,10 +33,15 @@ pub struct Solution {
 impl Solution {
     /// Records a run at its cursor.
     pub fn new(check: &TaskCheck, run: &Run, selection: DiagramSelection) -> Solution {
-        Solution { scenario: run.scenario().clone(), events: check.condition.records_needed(run), selection }
+        Solution {
+            scenario: run.scenario().clone(),
+            events: check.condition.records_needed(run),
+            selection,
+        }
     }
 
-    /// The solution that this run becomes if it is played to its end, which is at least a second after its cursor.
+    /// The solution that this run becomes if it is played to its end, which is at least a second
+    /// after its cursor.
     pub fn played_to_end(&self, check: &TaskCheck, start: &Scenario) -> Option<Solution> {
         let mut run = Run::new(self.scenario.clone());
         run.seek(self.events);
@@ -45,11 +52,16 @@ impl Solution {
     }
 
     fn to_saved_run(&self) -> SavedRun {
-        SavedRun { scenario: self.scenario.to_json_line(), events: self.events, selection: self.selection.clone() }
+        SavedRun {
+            scenario: self.scenario.to_json_line(),
+            events: self.events,
+            selection: self.selection.clone(),
+        }
     }
 }
 
-/// A [`Solution`] as it is in a file. Its scenario is still text, because parsing a scenario runs its program.
+/// A [`Solution`] as it is in a file. Its scenario is still text, because parsing a scenario runs
+/// its program.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SavedRun {
     scenario: String,
@@ -58,14 +70,21 @@ pub struct SavedRun {
 }
 
 impl SavedRun {
-    /// The answer to a programming task: a scenario with nothing but the program, which need not load.
+    /// The answer to a programming task: a scenario with nothing but the program, which need not
+    /// load.
     fn from_program(source: &str) -> SavedRun {
         let lab_id = lightcone_program::LAB.spec().id;
         let (mut setup, mut scenario) = (JsonObject::new(), JsonObject::new());
         setup.text(PROGRAM_KEY, source);
-        scenario.text("format", lightcone_scenario::FORMAT).text("lab", lab_id);
+        scenario
+            .text("format", lightcone_scenario::FORMAT)
+            .text("lab", lab_id);
         scenario.raw("setup", &setup.end());
-        SavedRun { scenario: scenario.end(), events: 0, selection: DiagramSelection::default() }
+        SavedRun {
+            scenario: scenario.end(),
+            events: 0,
+            selection: DiagramSelection::default(),
+        }
     }
 
     /// The source of the scenario's program. Reading it runs nothing.
@@ -77,7 +96,11 @@ impl SavedRun {
     fn setup_text(&self, key: &'static str) -> Result<Option<String>, InputError> {
         let setup = JsonValue::parse(&self.scenario)?.object()?.take("setup");
         let mut setup = setup.map(|setup| setup.object()).transpose()?;
-        setup.as_mut().and_then(|setup| setup.take(key)).map(|doc| doc.string()).transpose()
+        setup
+            .as_mut()
+            .and_then(|setup| setup.take(key))
+            .map(|doc| doc.string())
+            .transpose()
     }
 
     /// Reads what [`SavedRun::json`] writes.
@@ -88,55 +111,96 @@ impl SavedRun {
     fn from_json_value(doc: &JsonValue<'_>) -> Result<SavedRun, InputError> {
         let mut o = doc.object()?;
         let record = |doc: &JsonValue<'_>| doc.int(0, RECORDS_MAX.into()).map(|id| id as u32);
-        let mut records = |key| o.need(key)?.list()?.iter().map(record).collect::<Result<Vec<_>, _>>();
+        let mut records = |key| {
+            o.need(key)?
+                .list()?
+                .iter()
+                .map(record)
+                .collect::<Result<Vec<_>, _>>()
+        };
         let (selected, cut) = (records("chosen")?, records("cut")?);
-        let selection = DiagramSelection { selected: [0, 1].map(|i| selected.get(i).copied()), cut };
-        Ok(SavedRun { scenario: o.need("scenario")?.string()?, events: record(&o.need("events")?)?, selection })
+        let selection = DiagramSelection {
+            selected: [0, 1].map(|i| selected.get(i).copied()),
+            cut,
+        };
+        Ok(SavedRun {
+            scenario: o.need("scenario")?.string()?,
+            events: record(&o.need("events")?)?,
+            selection,
+        })
     }
 
     /// One line of JSON.
     pub fn json(&self) -> String {
         let mut o = JsonObject::new();
-        o.text("scenario", &self.scenario).int("events", self.events);
-        o.list("chosen", self.selection.selected.iter().flatten().map(u32::to_string));
-        o.list("cut", self.selection.cut.iter().map(u32::to_string)).end()
+        o.text("scenario", &self.scenario)
+            .int("events", self.events);
+        o.list(
+            "chosen",
+            self.selection.selected.iter().flatten().map(u32::to_string),
+        );
+        o.list("cut", self.selection.cut.iter().map(u32::to_string))
+            .end()
     }
 
-    /// Parses the scenario, unless it has another lab or program than the task's `start`. All editions of a
-    /// gallery program count as the same program.
+    /// Parses the scenario, unless it has another lab or program than the task's `start`. All
+    /// editions of a gallery program count as the same program.
     pub fn load(&self, start: &Scenario) -> Result<Solution, String> {
-        if !self.has_same_lab_and_program(start).map_err(damaged_message)? {
+        if !self
+            .has_same_lab_and_program(start)
+            .map_err(damaged_message)?
+        {
             return Err("The lab or program was changed.".into());
         }
         let scenario = Scenario::parse(&self.scenario, &[start.lab]).map_err(damaged_message)?;
-        Ok(Solution { scenario, events: self.events, selection: self.selection.clone() })
+        Ok(Solution {
+            scenario,
+            events: self.events,
+            selection: self.selection.clone(),
+        })
     }
 
     fn has_same_lab_and_program(&self, start: &Scenario) -> Result<bool, InputError> {
-        let (mut scenario, spec) = (JsonValue::parse(&self.scenario)?.object()?, start.lab.spec());
+        let (mut scenario, spec) = (
+            JsonValue::parse(&self.scenario)?.object()?,
+            start.lab.spec(),
+        );
         let source = self.setup_text(PROGRAM_KEY)?;
         let has_source = source.is_none_or(|source| {
-            spec.program.is_some_and(|program| program.source == source) || start_with_source(start, &source).is_some()
+            spec.program.is_some_and(|program| program.source == source)
+                || start_with_source(start, &source).is_some()
         });
         // Tests are Python too, and loading the scenario would run them.
-        let has_tests = self.setup_text(TESTS_KEY)?.as_deref() == spec.program.and_then(|program| program.tests);
+        let has_tests = self.setup_text(TESTS_KEY)?.as_deref()
+            == spec.program.and_then(|program| program.tests);
         Ok(scenario.need("lab")?.string()? == spec.id && has_source && has_tests)
     }
 
-    /// Replays the run against a task of a checked assignment, or runs the tests of a programming task. The error says
-    /// why it earns no points.
+    /// Replays the run against a task of a checked assignment, or runs the tests of a programming
+    /// task. The error says why it earns no points.
     pub fn verify(&self, assignment: &Guide, task: usize) -> Result<Solution, String> {
-        let GuideTask { step, check, .. } = assignment.tasks().nth(task).ok_or("The assignment has no such task.")?;
+        let GuideTask { step, check, .. } = assignment
+            .tasks()
+            .nth(task)
+            .ok_or("The assignment has no such task.")?;
         if let Some(task) = step.programming_task() {
             return self.verify_program(task);
         }
         let start = step.start.as_ref().ok_or("The task has no scenario.")?;
         let mut solution = self.load(start)?;
         // Do not simulate a scenario that cannot count.
-        check.rejection_reason(start, &solution.scenario).map_or(Ok(()), Err)?;
+        check
+            .rejection_reason(start, &solution.scenario)
+            .map_or(Ok(()), Err)?;
         // The dry run rules this out for one edition only.
-        if Edition::of(start).is_some() && is_solved_by_playing(check, &start_for(start, &solution.scenario)) {
-            return Err("The answer uses an edition of the program that solves the task without any action.".into());
+        if Edition::of(start).is_some()
+            && is_solved_by_playing(check, &start_for(start, &solution.scenario))
+        {
+            return Err(
+                "The answer uses an edition of the program that solves the task without any \
+                 action."
+                    .into(),
+            );
         }
         let mut run = Run::new(solution.scenario.clone());
         run.seek(self.events);
@@ -154,8 +218,13 @@ impl SavedRun {
         let source = self.program_source()?;
         task.run_tests(&source)?;
         let json = first_scenario_json(&source, task.tests).map_err(|e| e.to_string())?;
-        let scenario = Scenario::parse(&json, &[&lightcone_program::LAB]).map_err(|e| e.to_string())?;
-        Ok(Solution { scenario, events: 0, selection: DiagramSelection::default() })
+        let scenario =
+            Scenario::parse(&json, &[&lightcone_program::LAB]).map_err(|e| e.to_string())?;
+        Ok(Solution {
+            scenario,
+            events: 0,
+            selection: DiagramSelection::default(),
+        })
     }
 }
 
@@ -173,7 +242,8 @@ fn damaged_message(error: InputError) -> String {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Submission {
     pub name: String,
-    /// The assignment as the student had it. The page needs it to show the answer; grading ignores it.
+    /// The assignment as the student had it. The page needs it to show the answer; grading ignores
+    /// it.
     pub handout: String,
     /// One entry per task, in order.
     pub solutions: Vec<Option<Solution>>,
@@ -182,7 +252,8 @@ pub struct Submission {
 impl Submission {
     /// Whether a text is meant to be an answer file.
     pub fn is_answer_file(text: &str) -> bool {
-        text.trim_start().starts_with('{') && truncate_to_bytes(text, 100).contains("\"lightcone-answer/")
+        text.trim_start().starts_with('{')
+            && truncate_to_bytes(text, 100).contains("\"lightcone-answer/")
     }
 
     /// The text of an answer file, on one line.
@@ -193,8 +264,14 @@ impl Submission {
     /// The text of an answer file with the source of a program, if any, for each task.
     pub fn json_with_programs(&self, programs: &[Option<&str>]) -> String {
         let entry = |(task, solution): (usize, &Option<Solution>)| {
-            let program = programs.get(task).copied().flatten().map(SavedRun::from_program);
-            program.or_else(|| solution.as_ref().map(Solution::to_saved_run)).map_or("null".into(), |run| run.json())
+            let program = programs
+                .get(task)
+                .copied()
+                .flatten()
+                .map(SavedRun::from_program);
+            program
+                .or_else(|| solution.as_ref().map(Solution::to_saved_run))
+                .map_or("null".into(), |run| run.json())
         };
         let mut o = JsonObject::new();
         o.text("format", FORMAT).text("name", self.name.trim());
@@ -228,23 +305,40 @@ impl AnswerFile {
             }
         };
         let runs = o.need("solutions")?.list()?.iter().map(run).collect();
-        Ok(AnswerFile { name: o.need("name")?.string()?, handout: o.need("assignment")?.string()?, runs })
+        Ok(AnswerFile {
+            name: o.need("name")?.string()?,
+            handout: o.need("assignment")?.string()?,
+            runs,
+        })
     }
 
     /// The run for a task, or why there is none.
     pub fn run(&self, task: usize) -> Result<&SavedRun, String> {
-        self.runs.get(task).ok_or(MISSING_SOLUTION)?.as_ref().map_err(String::clone)
+        self.runs
+            .get(task)
+            .ok_or(MISSING_SOLUTION)?
+            .as_ref()
+            .map_err(String::clone)
     }
 
-    /// Replays the runs against a checked assignment. Gives each task's solution, or why it earns no points.
+    /// Replays the runs against a checked assignment. Gives each task's solution, or why it earns
+    /// no points.
     pub fn verify(&self, assignment: &Guide) -> Vec<Result<Solution, String>> {
-        (0..assignment.tasks().count()).map(|task| self.run(task)?.verify(assignment, task)).collect()
+        (0..assignment.tasks().count())
+            .map(|task| self.run(task)?.verify(assignment, task))
+            .collect()
     }
 
-    /// Like [`AnswerFile::verify`], but runs none of the student's programs, which may never finish.
+    /// Like [`AnswerFile::verify`], but runs none of the student's programs, which may never
+    /// finish.
     pub fn verify_without_programs(&self, assignment: &Guide) -> Vec<Result<Solution, String>> {
-        let verdict = |(task, GuideTask { step, .. }): (usize, GuideTask<'_>)| match step.programming_task() {
-            Some(_) => self.run(task)?.program_source().and(Err(PROGRAM_NOT_TESTED.into())),
+        let verdict = |(task, GuideTask { step, .. }): (usize, GuideTask<'_>)| match step
+            .programming_task()
+        {
+            Some(_) => self
+                .run(task)?
+                .program_source()
+                .and(Err(PROGRAM_NOT_TESTED.into())),
             None => self.run(task)?.verify(assignment, task),
         };
         assignment.tasks().enumerate().map(verdict).collect()
@@ -253,7 +347,8 @@ impl AnswerFile {
     /// For each task, the source that was handed in if it is a programming task.
     pub fn programs(&self, assignment: &Guide) -> Vec<Option<String>> {
         let source = |(task, GuideTask { step, .. }): (usize, GuideTask<'_>)| {
-            step.programming_task().and_then(|_| self.run(task).ok()?.program_source().ok())
+            step.programming_task()
+                .and_then(|_| self.run(task).ok()?.program_source().ok())
         };
         assignment.tasks().enumerate().map(source).collect()
     }
@@ -269,10 +364,14 @@ pub enum AnswerCandidate {
 }
 
 impl AnswerCandidate {
-    /// The text itself if it is an answer file, or else its links and, in mail, the attached answer files.
+    /// The text itself if it is an answer file, or else its links and, in mail, the attached answer
+    /// files.
     pub fn find_all(text: &str) -> Vec<AnswerCandidate> {
         match mail::split_messages(text) {
-            Some(messages) => messages.iter().flat_map(|parts| AnswerCandidate::find_in_message(parts)).collect(),
+            Some(messages) => messages
+                .iter()
+                .flat_map(|parts| AnswerCandidate::find_in_message(parts))
+                .collect(),
             None => AnswerCandidate::find_in_text(text),
         }
     }
@@ -280,27 +379,40 @@ impl AnswerCandidate {
     /// A message has its link both as text and as HTML, and may quote the link to the assignment.
     fn find_in_message(parts: &[String]) -> Vec<AnswerCandidate> {
         let (mut answers, mut others, mut seen) = (Vec::new(), Vec::new(), BTreeSet::new());
-        for candidate in parts.iter().flat_map(|part| AnswerCandidate::find_in_text(part)) {
+        for candidate in parts
+            .iter()
+            .flat_map(|part| AnswerCandidate::find_in_text(part))
+        {
             let json = match &candidate {
                 AnswerCandidate::File(json) => Some(json.clone()),
                 AnswerCandidate::Link(packed) => link_packing::unpack(packed),
             };
             match json {
                 Some(json) if Submission::is_answer_file(&json) => {
-                    answers.extend(seen.insert(Some(xxh64(json.trim().as_bytes(), 0))).then_some(candidate));
+                    answers.extend(
+                        seen.insert(Some(xxh64(json.trim().as_bytes(), 0)))
+                            .then_some(candidate),
+                    );
                 }
                 Some(_) => others.push(candidate),
                 None => answers.extend(seen.insert(None).then_some(candidate)),
             }
         }
-        if answers.is_empty() { others.into_iter().take(1).collect() } else { answers }
+        if answers.is_empty() {
+            others.into_iter().take(1).collect()
+        } else {
+            answers
+        }
     }
 
     fn find_in_text(text: &str) -> Vec<AnswerCandidate> {
         if Submission::is_answer_file(text) {
             return vec![AnswerCandidate::File(text.into())];
         }
-        link_packing::find_packed_links(text).into_iter().map(AnswerCandidate::Link).collect()
+        link_packing::find_packed_links(text)
+            .into_iter()
+            .map(AnswerCandidate::Link)
+            .collect()
     }
 
     /// The answer, or a sentence that says why it is not one.
@@ -308,8 +420,13 @@ impl AnswerCandidate {
         match self {
             AnswerCandidate::File(json) => AnswerFile::parse(json).map_err(damaged_message),
             AnswerCandidate::Link(packed) => match link_packing::unpack(packed) {
-                Some(json) if Submission::is_answer_file(&json) => AnswerFile::parse(&json).map_err(damaged_message),
-                Some(_) => Err("This link leads to the assignment; it was not made with Copy answer link.".into()),
+                Some(json) if Submission::is_answer_file(&json) => {
+                    AnswerFile::parse(&json).map_err(damaged_message)
+                }
+                Some(_) => Err(
+                    "This link leads to the assignment; it was not made with Copy answer link."
+                        .into(),
+                ),
                 None => Err("The link is damaged or incomplete.".into()),
             },
         }

@@ -1,4 +1,5 @@
-//! Tasks, and whether a run solves them. The page, the dry run and the grader all use [`TaskCheck::evaluate`].
+//! Tasks, and whether a run solves them. The page, the dry run and the grader all use
+//! [`TaskCheck::evaluate`].
 
 use crate::editions::start_for;
 use crate::guide::check_known_name;
@@ -81,11 +82,19 @@ pub enum TaskVerdict {
 
 impl TaskCheck {
     /// Judges a run at its cursor. `start` is the scenario that the task begins with.
-    pub fn evaluate(&self, start: &Scenario, run: &Run, selection: &DiagramSelection) -> TaskVerdict {
+    pub fn evaluate(
+        &self,
+        start: &Scenario,
+        run: &Run,
+        selection: &DiagramSelection,
+    ) -> TaskVerdict {
         match self.rejection_reason(start, run.scenario()) {
             Some(reason) => TaskVerdict::Rejected(reason),
             None if self.is_start_fixed && self.condition.records_needed(run) > RECORDS_MAX => {
-                TaskVerdict::Rejected(format!("The run has more than {} events.", with_thousands(RECORDS_MAX.into())))
+                TaskVerdict::Rejected(format!(
+                    "The run has more than {} events.",
+                    with_thousands(RECORDS_MAX.into())
+                ))
             }
             None => self.condition.evaluate(run, selection),
         }
@@ -100,27 +109,48 @@ impl TaskCheck {
         {
             return Some(format!("{part} was changed."));
         }
-        let is_allowed =
-            |kind: &str| self.allowed_actions.is_empty() || self.allowed_actions.iter().any(|allowed| allowed == kind);
-        if let Some(action) = added_actions(start, scenario).find(|action| !is_allowed(action.kind())) {
+        let is_allowed = |kind: &str| {
+            self.allowed_actions.is_empty()
+                || self.allowed_actions.iter().any(|allowed| allowed == kind)
+        };
+        if let Some(action) =
+            added_actions(start, scenario).find(|action| !is_allowed(action.kind()))
+        {
             return Some(format!("The action “{}” is not allowed.", action.kind()));
         }
         let (limit, used) = (self.actions_max?, actions_used(start, scenario));
-        (used > limit.into())
-            .then(|| format!("The run adds {}, but the limit is {limit}.", pluralize(used, "action", "actions")))
+        (used > limit.into()).then(|| {
+            format!(
+                "The run adds {}, but the limit is {limit}.",
+                pluralize(used, "action", "actions")
+            )
+        })
     }
 }
 
 /// The actions that remain after matching those of `start` in order.
-fn added_actions<'a>(start: &'a Scenario, scenario: &'a Scenario) -> impl Iterator<Item = &'a Action> {
+fn added_actions<'a>(
+    start: &'a Scenario,
+    scenario: &'a Scenario,
+) -> impl Iterator<Item = &'a Action> {
     let mut given = start.acts.iter().peekable();
-    scenario.acts.iter().filter(move |planned| given.next_if_eq(planned).is_none()).map(|planned| &planned.act)
+    scenario
+        .acts
+        .iter()
+        .filter(move |planned| given.next_if_eq(planned).is_none())
+        .map(|planned| &planned.act)
 }
 
 /// The number of actions added to `start`. Each request of a workload counts.
 pub fn actions_used(start: &Scenario, scenario: &Scenario) -> u64 {
     added_actions(&start_for(start, scenario), scenario)
-        .map(|action| if let Action::Workload(workload) = action { workload.count } else { 1 })
+        .map(|action| {
+            if let Action::Workload(workload) = action {
+                workload.count
+            } else {
+                1
+            }
+        })
         .sum()
 }
 
@@ -129,18 +159,26 @@ pub fn only_adds_actions(start: &Scenario, scenario: &Scenario) -> bool {
     first_changed_part(&start_for(start, scenario), scenario).is_none()
 }
 
-/// The first part of `start` that `scenario` does not keep. Titles, end times and display settings do not matter.
+/// The first part of `start` that `scenario` does not keep. Titles, end times and display settings
+/// do not matter.
 fn first_changed_part(start: &Scenario, scenario: &Scenario) -> Option<String> {
     if start.lab != scenario.lab {
         return Some("The lab or program".into());
     }
     let (spec, old, new) = (start.lab.spec(), &start.setup, &scenario.setup);
     let mut switches = old.broken.iter().chain(&new.broken);
-    if let Some(name) = switches.find(|name| old.broken.contains(name) != new.broken.contains(name)) {
+    if let Some(name) = switches.find(|name| old.broken.contains(name) != new.broken.contains(name))
+    {
         return Some(format!("The switch “{name}”"));
     }
-    let mut settings = old.fields.names().chain(new.fields.names()).filter(|name| spec.shows != Some(*name));
-    if let Some(name) = settings.find(|name| old.fields.value(spec.setup, name) != new.fields.value(spec.setup, name)) {
+    let mut settings = old
+        .fields
+        .names()
+        .chain(new.fields.names())
+        .filter(|name| spec.shows != Some(*name));
+    if let Some(name) = settings
+        .find(|name| old.fields.value(spec.setup, name) != new.fields.value(spec.setup, name))
+    {
         return Some(format!("The setting “{name}”"));
     }
     let kept = scenario.acts.len() - added_actions(start, scenario).count();
@@ -149,7 +187,10 @@ fn first_changed_part(start: &Scenario, scenario: &Scenario) -> Option<String> {
         (start.network != scenario.network, "The initial network"),
         (kept != start.acts.len(), "One of the given actions"),
     ];
-    parts.into_iter().find(|(is_changed, _)| *is_changed).map(|(_, part)| part.into())
+    parts
+        .into_iter()
+        .find(|(is_changed, _)| *is_changed)
+        .map(|(_, part)| part.into())
 }
 
 /// The condition that completes a task.
@@ -167,29 +208,34 @@ pub enum TaskCondition {
     Cut { consistent: bool },
     /// The text of an [`explore::Condition`].
     Where(String),
-    /// The program passes all tests of a [`ProgrammingTask`](crate::ProgrammingTask). No single run shows that.
+    /// The program passes all tests of a [`ProgrammingTask`](crate::ProgrammingTask). No single run
+    /// shows that.
     Tests,
 }
 
 impl TaskCondition {
     pub(crate) fn parse(line: &str) -> Result<TaskCondition, String> {
-        Ok(match line.split_whitespace().collect::<Vec<_>>().as_slice() {
-            ["violated"] => TaskCondition::Violated(None),
-            ["violated", rule] => TaskCondition::Violated(Some(rule.to_string())),
-            ["broken", switch] => TaskCondition::SwitchOn(switch.to_string()),
-            ["chosen", "concurrent"] => TaskCondition::Selected(Relation::Concurrent),
-            ["chosen", "before"] => TaskCondition::Selected(Relation::Before),
-            ["cut", "consistent"] => TaskCondition::Cut { consistent: true },
-            ["cut", "inconsistent"] => TaskCondition::Cut { consistent: false },
-            ["tests"] => TaskCondition::Tests,
-            ["where", words @ ..] => TaskCondition::Where(words.join(" ")),
-            [] | ["violated" | "broken" | "chosen" | "cut" | "tests", ..] => {
-                return Err("until takes an event, violated RULE, broken SWITCH, chosen concurrent, chosen before, \
-                            cut consistent, cut inconsistent, where CONDITION or tests"
-                    .into());
-            }
-            _ => TaskCondition::Event(EventRef::parse(line)?),
-        })
+        Ok(
+            match line.split_whitespace().collect::<Vec<_>>().as_slice() {
+                ["violated"] => TaskCondition::Violated(None),
+                ["violated", rule] => TaskCondition::Violated(Some(rule.to_string())),
+                ["broken", switch] => TaskCondition::SwitchOn(switch.to_string()),
+                ["chosen", "concurrent"] => TaskCondition::Selected(Relation::Concurrent),
+                ["chosen", "before"] => TaskCondition::Selected(Relation::Before),
+                ["cut", "consistent"] => TaskCondition::Cut { consistent: true },
+                ["cut", "inconsistent"] => TaskCondition::Cut { consistent: false },
+                ["tests"] => TaskCondition::Tests,
+                ["where", words @ ..] => TaskCondition::Where(words.join(" ")),
+                [] | ["violated" | "broken" | "chosen" | "cut" | "tests", ..] => {
+                    return Err(
+                        "until takes an event, violated RULE, broken SWITCH, chosen concurrent, \
+                         chosen before, cut consistent, cut inconsistent, where CONDITION or tests"
+                            .into(),
+                    );
+                }
+                _ => TaskCondition::Event(EventRef::parse(line)?),
+            },
+        )
     }
 
     /// Checks the names in the condition, since a misspelt one would make the task unsolvable.
@@ -200,10 +246,14 @@ impl TaskCondition {
             TaskCondition::Violated(Some(rule)) => {
                 check_known_name("rule", rule, spec.rules.iter().map(|rule| rule.name))
             }
-            TaskCondition::SwitchOn(switch) => {
-                check_known_name("switch", switch, spec.switches.iter().map(|switch| switch.name))
-            }
-            TaskCondition::Where(text) => explore::Condition::parse(text, spec).map(drop).map_err(|e| e.what),
+            TaskCondition::SwitchOn(switch) => check_known_name(
+                "switch",
+                switch,
+                spec.switches.iter().map(|switch| switch.name),
+            ),
+            TaskCondition::Where(text) => explore::Condition::parse(text, spec)
+                .map(drop)
+                .map_err(|e| e.what),
             TaskCondition::Violated(None)
             | TaskCondition::Selected(_)
             | TaskCondition::Cut { .. }
@@ -211,7 +261,8 @@ impl TaskCondition {
         }
     }
 
-    /// The number of records that a replay needs to reach the same judgement. Marks may lie after the cursor.
+    /// The number of records that a replay needs to reach the same judgement. Marks may lie after
+    /// the cursor.
     pub(crate) fn records_needed(&self, run: &Run) -> u32 {
         if matches!(self, TaskCondition::Selected(_) | TaskCondition::Cut { .. }) {
             run.trace().len()
@@ -223,43 +274,65 @@ impl TaskCondition {
     fn evaluate(&self, run: &Run, selection: &DiagramSelection) -> TaskVerdict {
         let holds = match self {
             TaskCondition::Event(event) => event.find(run).is_some_and(|id| id < run.position()),
-            TaskCondition::Violated(rule) => {
-                run.violations().iter().any(|v| rule.as_ref().is_none_or(|rule| rule == v.rule))
+            TaskCondition::Violated(rule) => run
+                .violations()
+                .iter()
+                .any(|v| rule.as_ref().is_none_or(|rule| rule == v.rule)),
+            TaskCondition::SwitchOn(switch) => {
+                run.scenario().setup.broken.iter().any(|b| b == switch)
             }
-            TaskCondition::SwitchOn(switch) => run.scenario().setup.broken.iter().any(|b| b == switch),
             TaskCondition::Where(text) => {
-                explore::Condition::parse(text, run.scenario().lab.spec()).is_ok_and(|c| c.find(run).is_some())
+                explore::Condition::parse(text, run.scenario().lab.spec())
+                    .is_ok_and(|c| c.find(run).is_some())
             }
             TaskCondition::Tests => false,
             TaskCondition::Selected(wanted) => {
-                return check_selected_pair(*wanted, run, selection.selected).unwrap_or(TaskVerdict::Unsolved);
+                return check_selected_pair(*wanted, run, selection.selected)
+                    .unwrap_or(TaskVerdict::Unsolved);
             }
             TaskCondition::Cut { .. } if selection.cut.len() != run.names().len() => false,
             TaskCondition::Cut { consistent } => {
                 let cut = causality::cut(run.trace(), &selection.cut);
-                return TaskVerdict::Rejected(String::from(match (consistent, cut.is_consistent()) {
-                    (false, true) => "This cut is consistent.",
-                    (true, false) => "This cut is not consistent.",
-                    (true, true) if cut.in_flight.is_empty() => "No message is in transit across this cut.",
-                    _ => return TaskVerdict::Solved,
-                }));
+                return TaskVerdict::Rejected(String::from(
+                    match (consistent, cut.is_consistent()) {
+                        (false, true) => "This cut is consistent.",
+                        (true, false) => "This cut is not consistent.",
+                        (true, true) if cut.in_flight.is_empty() => {
+                            "No message is in transit across this cut."
+                        }
+                        _ => return TaskVerdict::Solved,
+                    },
+                ));
             }
         };
-        if holds { TaskVerdict::Solved } else { TaskVerdict::Unsolved }
+        if holds {
+            TaskVerdict::Solved
+        } else {
+            TaskVerdict::Unsolved
+        }
     }
 }
 
 /// Checks the process names of an event that need not happen.
 pub(crate) fn check_process_names(event: &EventRef, run: &Run) -> Result<(), String> {
-    event.processes().try_for_each(|name| check_known_name("process", name, run.names().iter().map(String::as_str)))
+    event.processes().try_for_each(|name| {
+        check_known_name("process", name, run.names().iter().map(String::as_str))
+    })
 }
 
-fn check_selected_pair(wanted: Relation, run: &Run, selected: [Option<RecordId>; 2]) -> Option<TaskVerdict> {
+fn check_selected_pair(
+    wanted: Relation,
+    run: &Run,
+    selected: [Option<RecordId>; 2],
+) -> Option<TaskVerdict> {
     let [a, b] = selected.map(|id| id.filter(|id| *id < run.trace().len()));
     let (a, b) = (a?, b?);
     // The reader may select them in either order.
     if causality::relation(run.trace(), a.min(b), a.max(b))? == wanted {
         return Some(TaskVerdict::Solved);
     }
-    Some(TaskVerdict::Rejected(format!("Not this pair. {} Select two other events.", explain_comparison(run, a, b)?)))
+    Some(TaskVerdict::Rejected(format!(
+        "Not this pair. {} Select two other events.",
+        explain_comparison(run, a, b)?
+    )))
 }

@@ -4,7 +4,9 @@ use proptest::test_runner::RngSeed;
 use std::io::Write;
 
 fn gzip(bytes: &[u8]) -> Vec<u8> {
-    let mut encoder = flate2::GzBuilder::new().filename("a.log").write(Vec::new(), flate2::Compression::default());
+    let mut encoder = flate2::GzBuilder::new()
+        .filename("a.log")
+        .write(Vec::new(), flate2::Compression::default());
     encoder.write_all(bytes).expect("memory can be written");
     encoder.finish().expect("memory can be written")
 }
@@ -22,11 +24,17 @@ fn other_formats_and_damaged_files_are_named() {
     let complete = gzip(b"one line\nand another\n");
     for (bytes, expected) in [
         (&b"PK\x03\x04abc"[..], "zip archive"),
-        (&[&b"PK\x03\x04"[..], &[0; 26], b"[Content_Types].xml"].concat(), "Word"),
+        (
+            &[&b"PK\x03\x04"[..], &[0; 26], b"[Content_Types].xml"].concat(),
+            "Word",
+        ),
         (b"\xd4\xc3\xb2\xa1\x02\0\x04\0", "packet capture"),
         (b"\n\r\r\n\x1c\0\0\0\x4d\x3c\x2b\x1a", "packet capture"),
         (b"\xff\xd8\xff\xe0", "JPEG"),
-        (b"\n\x1a\n\x18\n\x16\n\x0cservice.name\x12\x06\n\x04shop", "OTLP JSON"),
+        (
+            b"\n\x1a\n\x18\n\x16\n\x0cservice.name\x12\x06\n\x04shop",
+            "OTLP JSON",
+        ),
         (b"\xef\xdcev\x04\0", "Fressian"),
         (b"JEPSEN\0\0\0\x01", "history.edn"),
         (&b"\x08\x01\x12\x02ab".repeat(20), "binary"),
@@ -35,10 +43,18 @@ fn other_formats_and_damaged_files_are_named() {
         (b"\x7fELF\x02\x01\xff\xff", "binary"),
         (b"\xff\xfea\0b", "UTF-16"),
     ] {
-        assert!(decode(bytes).expect_err(expected).contains(expected), "{expected}");
+        assert!(
+            decode(bytes).expect_err(expected).contains(expected),
+            "{expected}"
+        );
     }
     for end in 2..complete.len() {
-        assert!(decode(&complete[..end]).expect_err("cut off").contains("incomplete"), "{end}");
+        assert!(
+            decode(&complete[..end])
+                .expect_err("cut off")
+                .contains("incomplete"),
+            "{end}"
+        );
     }
 }
 
@@ -46,7 +62,12 @@ fn other_formats_and_damaged_files_are_named() {
 fn decompression_stops_at_the_limit() {
     let bomb = gzip(&[b'a'; 1 << 20]).repeat(4_000);
     let mut out = "a".repeat(BYTES_MAX - 1_000);
-    assert!(Decoder::default().push(&bomb, true, &mut out).expect_err("too large").contains("256 MiB"));
+    assert!(
+        Decoder::default()
+            .push(&bomb, true, &mut out)
+            .expect_err("too large")
+            .contains("256 MiB")
+    );
     assert!(out.len() < BYTES_MAX + (8 << 20));
 }
 
@@ -54,7 +75,13 @@ fn decompression_stops_at_the_limit() {
 fn colours_and_line_ends_are_removed() {
     let coloured = "\x1b]0;title\x07\x1b[1;38;5;9mA\x1b(B\x1b[m [1]\x1b[K\n#033[32mB";
     assert_eq!(strip_ansi_escapes(coloured).as_deref(), Some("A [1]\nB"));
-    assert_eq!([normalize_lines("a\r\r\n\u{feff}b\r\n"), normalize_lines("a\rb\r")], ["a\nb\n"; 2]);
+    assert_eq!(
+        [
+            normalize_lines("a\r\r\n\u{feff}b\r\n"),
+            normalize_lines("a\rb\r")
+        ],
+        ["a\nb\n"; 2]
+    );
 }
 
 proptest! {

@@ -10,11 +10,23 @@ fn only_one_is_singular() {
 
 #[test]
 fn a_template_must_match_the_whole_text() {
-    assert_eq!(rewrite_by_template("a of b.c.", "{} of {}.", "({}, {})").as_deref(), Some("(a, b.c)"));
-    assert_eq!(rewrite_by_template("f(1, 2)!", "f({}, {}){}", "f({}){-}{}").as_deref(), Some("f(1)!"));
-    assert_eq!(rewrite_by_template("up", "up", "down").as_deref(), Some("down"));
     assert_eq!(
-        [rewrite_by_template("upper", "up", "down"), rewrite_by_template("a of b", "{} of {}.", "{}{}")],
+        rewrite_by_template("a of b.c.", "{} of {}.", "({}, {})").as_deref(),
+        Some("(a, b.c)")
+    );
+    assert_eq!(
+        rewrite_by_template("f(1, 2)!", "f({}, {}){}", "f({}){-}{}").as_deref(),
+        Some("f(1)!")
+    );
+    assert_eq!(
+        rewrite_by_template("up", "up", "down").as_deref(),
+        Some("down")
+    );
+    assert_eq!(
+        [
+            rewrite_by_template("upper", "up", "down"),
+            rewrite_by_template("a of b", "{} of {}.", "{}{}")
+        ],
         [None, None]
     );
 }
@@ -23,7 +35,12 @@ fn a_template_must_match_the_whole_text() {
 fn large_numbers_get_thousands_separators() {
     let formatted = |n| with_thousands(n);
     assert_eq!(
-        [formatted(0), formatted(999), formatted(1_000), formatted(1_234_567)],
+        [
+            formatted(0),
+            formatted(999),
+            formatted(1_000),
+            formatted(1_234_567)
+        ],
         ["0", "999", "1,000", "1,234,567"]
     );
 }

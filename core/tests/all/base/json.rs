@@ -20,29 +20,60 @@ fn decimals_are_read_exactly() {
     ] {
         assert_eq!(doc(text).millis(0, u64::MAX), Ok(us), "{text}");
     }
-    for text in ["0.0001", "1.0000011", "-0.0001", "-1", "\"1\"", "1e99", "null", "1e999999999999999999999"] {
+    for text in [
+        "0.0001",
+        "1.0000011",
+        "-0.0001",
+        "-1",
+        "\"1\"",
+        "1e99",
+        "null",
+        "1e999999999999999999999",
+    ] {
         assert!(doc(text).millis(0, 1 << 50).is_err(), "{text}");
     }
 }
 
 #[test]
 fn probabilities_round_to_parts_per_million() {
-    for (text, ppm) in
-        [("0", 0), ("1", 1_000_000), ("0.25", 250_000), ("1e-05", 10), ("0.3333333333333333", 333_333), ("1e-300", 0)]
-    {
+    for (text, ppm) in [
+        ("0", 0),
+        ("1", 1_000_000),
+        ("0.25", 250_000),
+        ("1e-05", 10),
+        ("0.3333333333333333", 333_333),
+        ("1e-300", 0),
+    ] {
         assert_eq!(doc(text).probability(), Ok(ppm), "{text}");
     }
-    for text in ["1.0000001", "-0.1", "2", "true", "1.00000000000001", "-1e-30"] {
+    for text in [
+        "1.0000001",
+        "-0.1",
+        "2",
+        "true",
+        "1.00000000000001",
+        "-1e-30",
+    ] {
         assert!(doc(text).probability().is_err(), "{text}");
     }
 }
 
 #[test]
 fn a_payload_keeps_its_source_and_loses_only_white_space() {
-    let p = doc("{ \"a b\" : [1.50, 1e3 ,\n \"\\u0041 \\\" x\"] }").payload().expect("a payload");
+    let p = doc("{ \"a b\" : [1.50, 1e3 ,\n \"\\u0041 \\\" x\"] }")
+        .payload()
+        .expect("a payload");
     assert_eq!(p.json(), "{\"a b\":[1.50,1e3,\"\\u0041 \\\" x\"]}");
     assert_eq!(Payload::from_text("a\"b").display_text(), "a\"b");
-    assert!(doc(&"[".repeat(65).chars().chain("]".repeat(65).chars()).collect::<String>()).payload().is_err());
+    assert!(
+        doc(&"["
+            .repeat(65)
+            .chars()
+            .chain("]".repeat(65).chars())
+            .collect::<String>())
+        .payload()
+        .is_err()
+    );
 }
 
 #[test]
@@ -58,7 +89,13 @@ fn unknown_and_repeated_keys_are_named() {
     let d = doc("{\"a\":1,\"zz\":2}");
     let mut o = d.object().expect("an object");
     assert_eq!(o.need("a").and_then(|d| d.int(0, 9)), Ok(1));
-    assert_eq!(o.finish().expect_err("unknown").to_string(), "$.zz: unknown key (valid keys: a)");
-    let twice = doc("{\"a\":1,\"a\":2}").object().err().expect("a repeated key is an error");
+    assert_eq!(
+        o.finish().expect_err("unknown").to_string(),
+        "$.zz: unknown key (valid keys: a)"
+    );
+    let twice = doc("{\"a\":1,\"a\":2}")
+        .object()
+        .err()
+        .expect("a repeated key is an error");
     assert!(twice.what.contains("twice"), "{twice}");
 }

@@ -9,7 +9,15 @@ const TABLES: [(CoherenceProtocol, &[[&str; 7]]); 6] = [
     (
         CoherenceProtocol::Msi,
         &[
-            ["hit M", "hit M", "flush S", "flush I", IMPOSSIBLE, IMPOSSIBLE, "WriteBack I"],
+            [
+                "hit M",
+                "hit M",
+                "flush S",
+                "flush I",
+                IMPOSSIBLE,
+                IMPOSSIBLE,
+                "WriteBack I",
+            ],
             ["hit S", "BusUpgr M", "S S", "S I", "S I", IMPOSSIBLE, "S I"],
             ["BusRd S", "BusRdX M", "I I", "I I", "I I", "I I", "I I"],
         ],
@@ -17,8 +25,18 @@ const TABLES: [(CoherenceProtocol, &[[&str; 7]]); 6] = [
     (
         CoherenceProtocol::Mesi,
         &[
-            ["hit M", "hit M", "flush S", "flush I", IMPOSSIBLE, IMPOSSIBLE, "WriteBack I"],
-            ["hit E", "hit M", "E S", "E I", IMPOSSIBLE, IMPOSSIBLE, "E I"],
+            [
+                "hit M",
+                "hit M",
+                "flush S",
+                "flush I",
+                IMPOSSIBLE,
+                IMPOSSIBLE,
+                "WriteBack I",
+            ],
+            [
+                "hit E", "hit M", "E S", "E I", IMPOSSIBLE, IMPOSSIBLE, "E I",
+            ],
             ["hit S", "BusUpgr M", "S S", "S I", "S I", IMPOSSIBLE, "S I"],
             ["BusRd E", "BusRdX M", "I I", "I I", "I I", "I I", "I I"],
         ],
@@ -26,9 +44,27 @@ const TABLES: [(CoherenceProtocol, &[[&str; 7]]); 6] = [
     (
         CoherenceProtocol::Moesi,
         &[
-            ["hit M", "hit M", "supply O", "supply I", IMPOSSIBLE, IMPOSSIBLE, "WriteBack I"],
-            ["hit O", "BusUpgr M", "supply O", "supply I", "O I", IMPOSSIBLE, "WriteBack I"],
-            ["hit E", "hit M", "E S", "E I", IMPOSSIBLE, IMPOSSIBLE, "E I"],
+            [
+                "hit M",
+                "hit M",
+                "supply O",
+                "supply I",
+                IMPOSSIBLE,
+                IMPOSSIBLE,
+                "WriteBack I",
+            ],
+            [
+                "hit O",
+                "BusUpgr M",
+                "supply O",
+                "supply I",
+                "O I",
+                IMPOSSIBLE,
+                "WriteBack I",
+            ],
+            [
+                "hit E", "hit M", "E S", "E I", IMPOSSIBLE, IMPOSSIBLE, "E I",
+            ],
             ["hit S", "BusUpgr M", "S S", "S I", "S I", IMPOSSIBLE, "S I"],
             ["BusRd E", "BusRdX M", "I I", "I I", "I I", "I I", "I I"],
         ],
@@ -36,9 +72,27 @@ const TABLES: [(CoherenceProtocol, &[[&str; 7]]); 6] = [
     (
         CoherenceProtocol::Mesif,
         &[
-            ["hit M", "hit M", "flush S", "flush I", IMPOSSIBLE, IMPOSSIBLE, "WriteBack I"],
-            ["hit E", "hit M", "supply S", "supply I", IMPOSSIBLE, IMPOSSIBLE, "E I"],
-            ["hit F", "BusUpgr M", "supply S", "supply I", "F I", IMPOSSIBLE, "F I"],
+            [
+                "hit M",
+                "hit M",
+                "flush S",
+                "flush I",
+                IMPOSSIBLE,
+                IMPOSSIBLE,
+                "WriteBack I",
+            ],
+            [
+                "hit E", "hit M", "supply S", "supply I", IMPOSSIBLE, IMPOSSIBLE, "E I",
+            ],
+            [
+                "hit F",
+                "BusUpgr M",
+                "supply S",
+                "supply I",
+                "F I",
+                IMPOSSIBLE,
+                "F I",
+            ],
             ["hit S", "BusUpgr M", "S S", "S I", "S I", IMPOSSIBLE, "S I"],
             ["BusRd E", "BusRdX M", "I I", "I I", "I I", "I I", "I I"],
         ],
@@ -46,14 +100,18 @@ const TABLES: [(CoherenceProtocol, &[[&str; 7]]); 6] = [
     (
         CoherenceProtocol::Through,
         &[
-            ["hit V", "BusWr V", "V V", IMPOSSIBLE, IMPOSSIBLE, "V I", "V I"],
+            [
+                "hit V", "BusWr V", "V V", IMPOSSIBLE, IMPOSSIBLE, "V I", "V I",
+            ],
             ["BusRd V", "BusWr I", "I I", "I I", "I I", "I I", "I I"],
         ],
     ),
     (
         CoherenceProtocol::ThroughAllocate,
         &[
-            ["hit V", "BusWr V", "V V", IMPOSSIBLE, IMPOSSIBLE, "V I", "V I"],
+            [
+                "hit V", "BusWr V", "V V", IMPOSSIBLE, IMPOSSIBLE, "V I", "V I",
+            ],
             ["BusRd V", "BusRd V", "I I", "I I", "I I", "I I", "I I"],
         ],
     ),
@@ -61,22 +119,40 @@ const TABLES: [(CoherenceProtocol, &[[&str; 7]]); 6] = [
 
 #[test]
 fn transitions_match_the_published_tables() {
-    let describe = |coherence_protocol: CoherenceProtocol, state: LineState, event: CacheEvent| match lookup_transition(
-        coherence_protocol,
-        state,
-        event,
-    ) {
-        None => "cannot happen".to_string(),
-        Some(Transition { to, does: CacheAction::Hit }) => format!("hit {}", to.letter()),
-        Some(Transition { to, does: CacheAction::Nothing }) => format!("{} {}", state.letter(), to.letter()),
-        Some(Transition { to, does: CacheAction::Flush }) => format!("flush {}", to.letter()),
-        Some(Transition { to, does: CacheAction::Supply }) => format!("supply {}", to.letter()),
-        Some(Transition { to, does: CacheAction::Ask(transaction) }) => {
-            format!("{} {}", transaction.name(), to.letter())
+    let describe = |coherence_protocol: CoherenceProtocol, state: LineState, event: CacheEvent| {
+        match lookup_transition(coherence_protocol, state, event) {
+            None => "cannot happen".to_string(),
+            Some(Transition {
+                to,
+                does: CacheAction::Hit,
+            }) => format!("hit {}", to.letter()),
+            Some(Transition {
+                to,
+                does: CacheAction::Nothing,
+            }) => format!("{} {}", state.letter(), to.letter()),
+            Some(Transition {
+                to,
+                does: CacheAction::Flush,
+            }) => format!("flush {}", to.letter()),
+            Some(Transition {
+                to,
+                does: CacheAction::Supply,
+            }) => format!("supply {}", to.letter()),
+            Some(Transition {
+                to,
+                does: CacheAction::Ask(transaction),
+            }) => {
+                format!("{} {}", transaction.name(), to.letter())
+            }
         }
     };
     for (coherence_protocol, rows) in TABLES {
-        assert_eq!(coherence_protocol.states().len(), rows.len(), "{}", coherence_protocol.name());
+        assert_eq!(
+            coherence_protocol.states().len(),
+            rows.len(),
+            "{}",
+            coherence_protocol.name()
+        );
         for (state, row) in coherence_protocol.states().iter().zip(rows) {
             for (event, expected) in CacheEvent::ALL.into_iter().zip(row) {
                 assert_eq!(
@@ -114,11 +190,14 @@ struct ReferenceModel {
 impl ReferenceModel {
     fn state(&self, cpu: usize, line: u64) -> LineState {
         let set = &self.caches[cpu][(line % self.sets) as usize];
-        set.iter().find(|(key, _)| *key == line).map_or(LineState::I, |(_, state)| *state)
+        set.iter()
+            .find(|(key, _)| *key == line)
+            .map_or(LineState::I, |(_, state)| *state)
     }
 
     fn access(&mut self, cpu: usize, write: bool, line: u64) {
-        let others = (0..self.caches.len()).filter(|&other| other != cpu && self.state(other, line) != LineState::I);
+        let others = (0..self.caches.len())
+            .filter(|&other| other != cpu && self.state(other, line) != LineState::I);
         let others: Vec<usize> = others.collect();
         let index = (line % self.sets) as usize;
         let old_state = self.state(cpu, line);
@@ -134,7 +213,9 @@ impl ReferenceModel {
                 if write {
                     set.retain(|(key, _)| *key != line);
                 } else {
-                    set.iter_mut().filter(|(key, _)| *key == line).for_each(|(_, state)| *state = LineState::S);
+                    set.iter_mut()
+                        .filter(|(key, _)| *key == line)
+                        .for_each(|(_, state)| *state = LineState::S);
                 }
             }
         }
@@ -151,28 +232,55 @@ impl ReferenceModel {
 fn random_accesses_match_the_reference_model() {
     for (seed, ways) in [(3, 1), (5, 2), (7, 4), (11, 8)] {
         let (mut bits, line) = (seed, 16);
-        let geometry = CacheGeometry::new(4 * ways * line, ways, line).expect("the test's cache geometry is valid");
+        let geometry = CacheGeometry::new(4 * ways * line, ways, line)
+            .expect("the test's cache geometry is valid");
         let mut bus = SnoopingBus::new(3, geometry, CoherenceProtocol::Mesi);
-        let mut reference =
-            ReferenceModel { ways: ways as usize, sets: geometry.sets() as u64, caches: vec![vec![Vec::new(); 4]; 3] };
+        let mut reference = ReferenceModel {
+            ways: ways as usize,
+            sets: geometry.sets() as u64,
+            caches: vec![vec![Vec::new(); 4]; 3],
+        };
         let lines = 10 * ways;
         for step in 0..20_000 {
-            let (cpu, number) = ((next_random(&mut bits) % 3) as usize, next_random(&mut bits) % lines);
+            let (cpu, number) = (
+                (next_random(&mut bits) % 3) as usize,
+                next_random(&mut bits) % lines,
+            );
             let write = next_random(&mut bits).is_multiple_of(3);
             bus.access(cpu, write, number * line + next_random(&mut bits) % line);
             reference.access(cpu, write, number);
             if step % 50 == 0 {
                 for cpu in 0..3 {
                     for number in 0..lines {
-                        assert_eq!(bus.state(cpu, number * line), reference.state(cpu, number), "{ways} ways, {step}");
+                        assert_eq!(
+                            bus.state(cpu, number * line),
+                            reference.state(cpu, number),
+                            "{ways} ways, {step}"
+                        );
                     }
                 }
             }
         }
         for counters in bus.counters() {
-            let Counters { read_misses, write_misses, cache_to_cache, memory, write_backs, flushes, .. } = *counters;
-            assert_eq!(read_misses + write_misses, cache_to_cache + memory - write_backs);
-            assert!(flushes > 0 && write_backs >= flushes && counters.rdx == write_misses && counters.upgr > 0);
+            let Counters {
+                read_misses,
+                write_misses,
+                cache_to_cache,
+                memory,
+                write_backs,
+                flushes,
+                ..
+            } = *counters;
+            assert_eq!(
+                read_misses + write_misses,
+                cache_to_cache + memory - write_backs
+            );
+            assert!(
+                flushes > 0
+                    && write_backs >= flushes
+                    && counters.rdx == write_misses
+                    && counters.upgr > 0
+            );
         }
     }
 }
@@ -180,7 +288,9 @@ fn random_accesses_match_the_reference_model() {
 #[test]
 fn msi_needs_an_upgrade_for_the_first_write() {
     let geometry = CacheGeometry::new(1_024, 2, 64).expect("the test's cache geometry is valid");
-    for (coherence_protocol, upgrades) in [(CoherenceProtocol::Mesi, 0), (CoherenceProtocol::Msi, 10)] {
+    for (coherence_protocol, upgrades) in
+        [(CoherenceProtocol::Mesi, 0), (CoherenceProtocol::Msi, 10)]
+    {
         let mut bus = SnoopingBus::new(2, geometry, coherence_protocol);
         for line in 0..10 {
             bus.access(0, false, line * 64);
@@ -192,25 +302,38 @@ fn msi_needs_an_upgrade_for_the_first_write() {
 
 #[test]
 fn incompatible_settings_are_rejected() {
-    for (coherence_protocol, (protocol, write)) in
-        CoherenceProtocol::ALL.map(|coherence_protocol| (coherence_protocol, coherence_protocol.settings()))
+    for (coherence_protocol, (protocol, write)) in CoherenceProtocol::ALL
+        .map(|coherence_protocol| (coherence_protocol, coherence_protocol.settings()))
     {
-        assert_eq!(config_from_names(&protocol, write, "cache"), Ok(coherence_protocol.into()));
+        assert_eq!(
+            config_from_names(&protocol, write, "cache"),
+            Ok(coherence_protocol.into())
+        );
     }
     for (protocol, write, supplier, expected_index, expected) in [
         ("moesi", "through", "cache", 1, "leave it out"),
         ("mesif", "through-allocate", "memory", 1, "leave it out"),
         ("mesif", "back", "memory", 2, "the cache in F"),
     ] {
-        let (index, message) = config_from_names(protocol, write, supplier).expect_err("it does not go together");
-        assert!(index == expected_index && message.contains(expected), "{message}");
+        let (index, message) =
+            config_from_names(protocol, write, supplier).expect_err("it does not go together");
+        assert!(
+            index == expected_index && message.contains(expected),
+            "{message}"
+        );
     }
 }
 
 #[test]
 fn invalid_cache_sizes_are_rejected() {
-    assert_eq!(CacheGeometry::new(8_192, 8, 64).map(|g| (g.sets(), g.ways())), Ok((16, 8)));
-    assert_eq!(CacheGeometry::new(192, 3, 64).map(|g| (g.sets(), g.ways())), Ok((1, 3)));
+    assert_eq!(
+        CacheGeometry::new(8_192, 8, 64).map(|g| (g.sets(), g.ways())),
+        Ok((16, 8))
+    );
+    assert_eq!(
+        CacheGeometry::new(192, 3, 64).map(|g| (g.sets(), g.ways())),
+        Ok((1, 3))
+    );
     for (size, ways, line, expected) in [
         (8_192, 8, 48, "power of two"),
         (8_000, 8, 64, "sets"),
@@ -229,7 +352,10 @@ fn invalid_cache_sizes_are_rejected() {
 }
 
 /// Parses a trace in chunks of `chunk_bytes` bytes.
-fn parse_in_chunks(text: &[u8], chunk_bytes: usize) -> Result<Vec<(usize, bool, u64)>, TraceLineError> {
+fn parse_in_chunks(
+    text: &[u8],
+    chunk_bytes: usize,
+) -> Result<Vec<(usize, bool, u64)>, TraceLineError> {
     let (mut reader, mut found, mut buffer) = (TraceReader::new(4), Vec::new(), Vec::new());
     let mut on_access = |a: Access| found.push((a.processor, a.write, a.address));
     for part in text.chunks(chunk_bytes) {
@@ -255,7 +381,11 @@ fn chunk_size_does_not_change_the_parsed_trace() {
         (1, false, 0x40),
     ];
     for chunk_bytes in 1..=text.len() {
-        assert_eq!(parse_in_chunks(text, chunk_bytes), Ok(all.clone()), "in pieces of {chunk_bytes}");
+        assert_eq!(
+            parse_in_chunks(text, chunk_bytes),
+            Ok(all.clone()),
+            "in pieces of {chunk_bytes}"
+        );
     }
     assert_eq!(parse_in_chunks(b"", 1), Ok(Vec::new()));
 }
@@ -279,20 +409,34 @@ fn an_invalid_line_is_reported_with_its_number() {
     ] {
         for end in ["", "\n", "\n0 r 10\n"] {
             for chunk_bytes in [1, 7, 100] {
-                let error = parse_in_chunks(format!("1 w 10\n\n{line}{end}").as_bytes(), chunk_bytes)
-                    .expect_err("it is no access");
+                let error =
+                    parse_in_chunks(format!("1 w 10\n\n{line}{end}").as_bytes(), chunk_bytes)
+                        .expect_err("it is no access");
                 assert_eq!(error.number, 3, "{line}");
                 assert!(error.what.contains(expected), "{line}: {}", error.what);
             }
         }
     }
-    assert_eq!(parse_in_chunks(b"cpu,address,op\n0,1000,1\n", 9).expect_err("the columns are swapped").number, 2);
+    assert_eq!(
+        parse_in_chunks(b"cpu,address,op\n0,1000,1\n", 9)
+            .expect_err("the columns are swapped")
+            .number,
+        2
+    );
     let long = "0".repeat(5_000);
     for chunk_bytes in [1, 700, 10_000] {
         let error = parse_in_chunks(long.as_bytes(), chunk_bytes).expect_err("it is too long");
-        assert!(error.number == 1 && error.what.contains("at most"), "{error:?}");
+        assert!(
+            error.number == 1 && error.what.contains("at most"),
+            "{error:?}"
+        );
     }
-    assert!(parse_in_chunks(b"0 r 1\xff\n", 9).expect_err("bytes").what.contains("UTF-8"));
+    assert!(
+        parse_in_chunks(b"0 r 1\xff\n", 9)
+            .expect_err("bytes")
+            .what
+            .contains("UTF-8")
+    );
 }
 
 #[test]
@@ -300,8 +444,12 @@ fn teaching_simulator_formats_give_the_same_accesses() {
     let read_as = |reader: TraceReader, text: &str| {
         let (mut reader, mut found) = (reader, Vec::new());
         let mut on_access = |a: Access| found.push((a.processor, a.write, a.address));
-        let consumed = reader.read(text.as_bytes(), &mut on_access).unwrap_or_else(|error| panic!("{error:?}"));
-        reader.end(&text.as_bytes()[consumed..], &mut on_access).unwrap_or_else(|error| panic!("{error:?}"));
+        let consumed = reader
+            .read(text.as_bytes(), &mut on_access)
+            .unwrap_or_else(|error| panic!("{error:?}"));
+        reader
+            .end(&text.as_bytes()[consumed..], &mut on_access)
+            .unwrap_or_else(|error| panic!("{error:?}"));
         found
     };
     let same = vec![(0, false, 0x1000), (1, true, 0x1008), (0, false, 0x40)];
@@ -312,15 +460,33 @@ fn teaching_simulator_formats_give_the_same_accesses() {
     ] {
         assert_eq!(read_as(TraceReader::new(2), text), same, "{text}");
     }
-    assert_eq!(read_as(TraceReader::new(2).decimal(true), "0 r 4096\nP1 w 4104\n0 r 0x40\n"), same);
+    assert_eq!(
+        read_as(
+            TraceReader::new(2).decimal(true),
+            "0 r 4096\nP1 w 4104\n0 r 0x40\n"
+        ),
+        same
+    );
     let one = vec![(1, false, 0x1000), (1, true, 0x1008), (1, false, 0x40)];
-    for text in ["r 1000\nw 1008\n2 40\n", "0 1000 4\n1 0x1008 4 # a size\n2 40"] {
-        assert_eq!(read_as(TraceReader::new(2).for_processor(1), text), one, "{text}");
+    for text in [
+        "r 1000\nw 1008\n2 40\n",
+        "0 1000 4\n1 0x1008 4 # a size\n2 40",
+    ] {
+        assert_eq!(
+            read_as(TraceReader::new(2).for_processor(1), text),
+            one,
+            "{text}"
+        );
     }
     // With a single processor, lines may omit its number.
-    assert_eq!(read_as(TraceReader::new(1), "0 1000\n0 w 8\n"), [(0, false, 0x1000), (0, true, 8)]);
+    assert_eq!(
+        read_as(TraceReader::new(1), "0 1000\n0 w 8\n"),
+        [(0, false, 0x1000), (0, true, 8)]
+    );
 
-    let error = |mut reader: TraceReader, text: &str| reader.end(text.as_bytes(), |_| ()).expect_err(text).what;
+    let error = |mut reader: TraceReader, text: &str| {
+        reader.end(text.as_bytes(), |_| ()).expect_err(text).what
+    };
     assert!(error(TraceReader::new(2), "P2 r 10").contains("from 0 to 1, found \"P2\""));
     assert!(error(TraceReader::new(2), "Px r 10").contains("from 0 to 1"));
     assert!(error(TraceReader::new(2), "0 7 10").contains("expected r or w"));
@@ -328,11 +494,31 @@ fn teaching_simulator_formats_give_the_same_accesses() {
     assert!(error(TraceReader::new(2).for_processor(0), "0 r 10 4").contains("address"));
     assert!(error(TraceReader::new(2).for_processor(0), "r").contains("1 word"));
     assert!(error(TraceReader::new(2).decimal(true), "0 r 1f").contains("decimal address"));
-    assert!(error(TraceReader::new(2).decimal(true), "0 r 18446744073709551616").contains("decimal address"));
-    for trace in ["0 1000", "# none\n\nr 1000 4\nr 2000", "; one\nP3 r 1000\n", "2 0 a fetch\n0 1000 a read"] {
+    assert!(
+        error(
+            TraceReader::new(2).decimal(true),
+            "0 r 18446744073709551616"
+        )
+        .contains("decimal address")
+    );
+    for trace in [
+        "0 1000",
+        "# none\n\nr 1000 4\nr 2000",
+        "; one\nP3 r 1000\n",
+        "2 0 a fetch\n0 1000 a read",
+    ] {
         assert!(TraceReader::new(4).recognises(trace), "{trace}");
     }
-    for other in ["", "# 0 1000", "x", "0 r", "{}", "1 A {\"A\":1} x", "1 1 starts\n2 2 stops", "1 A send m1"] {
+    for other in [
+        "",
+        "# 0 1000",
+        "x",
+        "0 r",
+        "{}",
+        "1 A {\"A\":1} x",
+        "1 1 starts\n2 2 stops",
+        "1 A send m1",
+    ] {
         assert!(!TraceReader::new(4).recognises(other), "{other}");
     }
 }
@@ -359,17 +545,29 @@ fn dinero_lackey_and_csv_files_give_the_same_accesses() {
 fn label_3_loads_a_line_without_counting_and_label_4_flushes_the_cache() {
     let accesses = |text: &str| {
         let mut all = AccessList::default();
-        TraceReader::new(1).read(text.as_bytes(), |access| assert!(all.push(access))).expect("a trace");
+        TraceReader::new(1)
+            .read(text.as_bytes(), |access| assert!(all.push(access)))
+            .expect("a trace");
         all
     };
     let all = accesses("3 40\n0 40\n1 80\n4 0\n0 80\n");
     assert_eq!(accesses(&all.text()), all);
-    let mut analysis = TraceAnalysis::new(1, CacheGeometry::new(256, 2, 64).expect("a cache"), CoherenceProtocol::Mesi)
-        .expect("small");
+    let mut analysis = TraceAnalysis::new(
+        1,
+        CacheGeometry::new(256, 2, 64).expect("a cache"),
+        CoherenceProtocol::Mesi,
+    )
+    .expect("small");
     analysis.run(&all, 5);
     let counters = &analysis.counters()[0];
-    assert_eq!((counters.reads, counters.read_misses, counters.write_backs), (2, 1, 1));
-    assert_eq!([1, 4].map(|n| analysis.outcome(n).cause()), [None, Some(MissCause::Replaced)]);
+    assert_eq!(
+        (counters.reads, counters.read_misses, counters.write_backs),
+        (2, 1, 1)
+    );
+    assert_eq!(
+        [1, 4].map(|n| analysis.outcome(n).cause()),
+        [None, Some(MissCause::Replaced)]
+    );
     analysis.seek(&all, 5);
     assert_eq!(analysis.counters_at_cursor(), analysis.counters());
 }
@@ -379,6 +577,13 @@ fn label_2_gets_a_note_and_processor_2_does_not() {
     for (trace, expected) in [("0 0x7a00\n2 0x1c\n2 0x5\n", 1), ("2 0 0x7a00\n2 w 2\n", 0)] {
         let mut file = TraceFile::new(TraceReader::new(4));
         assert!(file.push(trace.as_bytes(), true, |_| ()).is_ok());
-        assert_eq!(file.notes().iter().filter(|note| note.contains("fetch")).count(), expected, "{trace}");
+        assert_eq!(
+            file.notes()
+                .iter()
+                .filter(|note| note.contains("fetch"))
+                .count(),
+            expected,
+            "{trace}"
+        );
     }
 }

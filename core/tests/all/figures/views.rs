@@ -10,25 +10,50 @@ use lightcone_figures::{Drawing, ViewSource};
 const PANE: Point = (400.0, 190.0);
 
 fn play(lab: &str, scenario: &str) -> Run {
-    let builtin = lightcone_labs::find(lab).unwrap().spec().scenario(scenario).unwrap();
+    let builtin = lightcone_labs::find(lab)
+        .unwrap()
+        .spec()
+        .scenario(scenario)
+        .unwrap();
     lightcone_engine::run(lightcone_labs::parse(&builtin.json()).unwrap())
 }
 
 fn draw(run: &Run, title: &str, room: Point) -> Drawing {
-    ViewSource::of(run, &DiagramIndex::of(run)).view(title).draw(room)
+    ViewSource::of(run, &DiagramIndex::of(run))
+        .view(title)
+        .draw(room)
 }
 
 /// The horizontal texts with their boxes.
 fn texts(items: &[SceneItem]) -> Vec<(&str, Rect)> {
     let boxes = items.iter().filter_map(|item| {
-        let Shape::Text { at, size, bold, anchor, text, along: None, .. } = &item.shape else { return None };
+        let Shape::Text {
+            at,
+            size,
+            bold,
+            anchor,
+            text,
+            along: None,
+            ..
+        } = &item.shape
+        else {
+            return None;
+        };
         let w = text_width(text, *size, *bold);
         let x = match anchor {
             TextAnchor::Start => at.0,
             TextAnchor::Middle => at.0 - w / 2.0,
             TextAnchor::End => at.0 - w,
         };
-        Some((text.as_str(), Rect { x, y: at.1 - 0.7 * size, w, h: 0.7 * size }))
+        Some((
+            text.as_str(),
+            Rect {
+                x,
+                y: at.1 - 0.7 * size,
+                w,
+                h: 0.7 * size,
+            },
+        ))
     });
     boxes.collect()
 }
@@ -40,24 +65,45 @@ fn words(items: &[SceneItem]) -> Vec<&str> {
 fn assert_legible(drawing: &Drawing, name: &str) {
     let texts = texts(&drawing.items);
     assert!(!texts.is_empty(), "{name} is blank");
-    let bounds = Rect { x: 0.0, y: 0.0, w: drawing.width, h: drawing.height }.padded(1.0, 1.0);
+    let bounds = Rect {
+        x: 0.0,
+        y: 0.0,
+        w: drawing.width,
+        h: drawing.height,
+    }
+    .padded(1.0, 1.0);
     for (index, (text, rect)) in texts.iter().enumerate() {
         let corners = [(rect.x, rect.y), (rect.x + rect.w, rect.y + rect.h)];
-        assert!(corners.iter().all(|corner| bounds.contains(*corner)), "{name}: {text} is cut off");
-        assert_eq!(texts[..index].iter().find(|(_, other)| other.overlaps(rect)), None, "{name}: {text}");
+        assert!(
+            corners.iter().all(|corner| bounds.contains(*corner)),
+            "{name}: {text} is cut off"
+        );
+        assert_eq!(
+            texts[..index]
+                .iter()
+                .find(|(_, other)| other.overlaps(rect)),
+            None,
+            "{name}: {text}"
+        );
     }
 }
 
 fn figure(run: &Run, title: &str, moment: Moment) -> Vec<SceneItem> {
     let mut figure = ViewFigure::default();
     (figure.view, figure.moment) = (title.into(), moment);
-    figure.lay_out(ViewSource::of(run, &DiagramIndex::of(run))).unwrap().items
+    figure
+        .lay_out(ViewSource::of(run, &DiagramIndex::of(run)))
+        .unwrap()
+        .items
 }
 
 #[test]
 fn no_text_of_any_view_is_covered_or_cut_off() {
     for lab in lightcone_labs::native_lab_ids() {
-        let mut run = play(lab, lightcone_labs::find(lab).unwrap().spec().scenarios[0].id);
+        let mut run = play(
+            lab,
+            lightcone_labs::find(lab).unwrap().spec().scenarios[0].id,
+        );
         let (index, end) = (DiagramIndex::of(&run), run.position());
         for position in [0, end / 2, end] {
             run.seek(position);
@@ -65,7 +111,10 @@ fn no_text_of_any_view_is_covered_or_cut_off() {
             for name in source.view_names() {
                 let view = source.view(&name.title);
                 for room in [(300.0, 160.0), (760.0, 400.0)] {
-                    assert_legible(&view.draw(room), &format!("{lab} {} at {position} in {room:?}", name.id));
+                    assert_legible(
+                        &view.draw(room),
+                        &format!("{lab} {} at {position} in {room:?}", name.id),
+                    );
                 }
             }
         }
@@ -77,11 +126,19 @@ fn the_ring_and_the_wait_for_graph_fit_a_small_pane() {
     for (lab, scenario, title, expected) in [
         ("queue", "join", "Ring", "logs: b1 → b4"),
         ("queue", "one-point", "Ring", "tasks: b4 → b6"),
-        ("raft-lock", "deadlock-three", "Who waits for whom", "client_A"),
+        (
+            "raft-lock",
+            "deadlock-three",
+            "Who waits for whom",
+            "client_A",
+        ),
     ] {
         let drawing = draw(&play(lab, scenario), title, PANE);
         assert_legible(&drawing, scenario);
-        assert!(drawing.width <= PANE.0 && drawing.height <= PANE.1, "{scenario}");
+        assert!(
+            drawing.width <= PANE.0 && drawing.height <= PANE.1,
+            "{scenario}"
+        );
         assert!(words(&drawing.items).contains(&expected), "{scenario}");
     }
 }
@@ -89,8 +146,20 @@ fn the_ring_and_the_wait_for_graph_fit_a_small_pane() {
 #[test]
 fn figure_8_has_the_papers_leaders_and_a_colour_for_each_term() {
     let items = figure(&play("raft-lock", "figure-8"), "Logs", Moment::EveryStep);
-    let leaders = Vec::from_iter(words(&items).into_iter().filter(|text| text.starts_with("Leader")));
-    assert_eq!(leaders, ["Leader, term 1", "Leader, term 2", "Leader, term 3", "Leader, term 4"]);
+    let leaders = Vec::from_iter(
+        words(&items)
+            .into_iter()
+            .filter(|text| text.starts_with("Leader")),
+    );
+    assert_eq!(
+        leaders,
+        [
+            "Leader, term 1",
+            "Leader, term 2",
+            "Leader, term 3",
+            "Leader, term 4"
+        ]
+    );
     let ink = |term: &str| {
         let is_entry = |item: &&SceneItem| matches!(&item.shape, Shape::Text { text, size: 14.0, .. } if text == term);
         items.iter().find(is_entry).unwrap().ink
@@ -100,15 +169,33 @@ fn figure_8_has_the_papers_leaders_and_a_colour_for_each_term() {
 
 #[test]
 fn a_step_on_a_request_shows_what_the_request_leads_to() {
-    let items = figure(&play("raft-lock", "deadlock-three"), "Who waits for whom", Moment::Step(1));
-    let edges = Vec::from_iter(words(&items).into_iter().filter(|text| ["a", "b", "c"].contains(text)));
+    let items = figure(
+        &play("raft-lock", "deadlock-three"),
+        "Who waits for whom",
+        Moment::Step(1),
+    );
+    let edges = Vec::from_iter(
+        words(&items)
+            .into_iter()
+            .filter(|text| ["a", "b", "c"].contains(text)),
+    );
     assert_eq!(edges, ["b"]);
 }
 
 #[test]
 fn a_chart_has_scales_units_and_a_legend() {
-    let drawing = draw(&play("mesi", "all-states"), "Chart: Hits so far", (600.0, 300.0));
-    for text in ["reads: 40 %", "writes: 67 %", "20", "200", "Simulated time (ms)"] {
+    let drawing = draw(
+        &play("mesi", "all-states"),
+        "Chart: Hits so far",
+        (600.0, 300.0),
+    );
+    for text in [
+        "reads: 40 %",
+        "writes: 67 %",
+        "20",
+        "200",
+        "Simulated time (ms)",
+    ] {
         assert!(words(&drawing.items).contains(&text), "{text}");
     }
 }
@@ -117,16 +204,28 @@ fn a_chart_has_scales_units_and_a_legend() {
 fn slides_keep_their_lanes_in_place_and_reveal_nothing_early() {
     let run = play("raft-lock", "figure-8");
     let index = DiagramIndex::of(&run);
-    for detail in [Some(DetailLevel::Overview), Some(DetailLevel::Summary), None] {
+    for detail in [
+        Some(DetailLevel::Overview),
+        Some(DetailLevel::Summary),
+        None,
+    ] {
         let slides = lay_out_slides(ViewSource::of(&run, &index), "Logs", detail).unwrap();
         assert_eq!(slides.len(), 4);
         let lanes = |page: usize| {
-            Vec::from_iter(texts(&slides[page].scene.items).into_iter().filter(|(text, _)| ["S1", "S5"].contains(text)))
+            Vec::from_iter(
+                texts(&slides[page].scene.items)
+                    .into_iter()
+                    .filter(|(text, _)| ["S1", "S5"].contains(text)),
+            )
         };
         assert!(lanes(0).len() >= 4);
         for (page, slide) in slides.iter().enumerate() {
             assert_eq!(lanes(page), lanes(0), "{detail:?}");
-            assert_eq!(words(&slide.scene.items).contains(&"Leader, term 4"), page == 3, "{detail:?}");
+            assert_eq!(
+                words(&slide.scene.items).contains(&"Leader, term 4"),
+                page == 3,
+                "{detail:?}"
+            );
         }
     }
 }

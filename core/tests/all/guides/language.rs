@@ -13,11 +13,17 @@ fn textbook_run() -> Run {
 }
 
 fn answer(query: &str) -> Answer {
-    Query::parse(query).expect(query).answer(&textbook_run(), &[]).expect(query)
+    Query::parse(query)
+        .expect(query)
+        .answer(&textbook_run(), &[])
+        .expect(query)
 }
 
 fn find_event(reference: &str) -> RecordId {
-    EventRef::parse(reference).expect(reference).require(&textbook_run()).expect(reference)
+    EventRef::parse(reference)
+        .expect(reference)
+        .require(&textbook_run())
+        .expect(reference)
 }
 
 #[test]
@@ -27,15 +33,33 @@ fn queries_match_answers_worked_out_by_hand() {
     assert_eq!(answer("clock receive P2 #1").text(), "(2,1,0)");
     assert_eq!(answer("stamp receive P2 #1").text(), "(2,1,0)");
     assert_eq!(answer("lamport receive P2 #1"), Answer::Number(3));
-    assert!(answer("relation local P1 #1, receive P2 #1").text().starts_with("a → b"));
-    assert!(answer("relation receive P2 #1, local P1 #1").text().starts_with("b → a"));
-    assert!(answer("relation local P1 #1, local P3 #1").text().starts_with("a ∥ b"));
+    assert!(
+        answer("relation local P1 #1, receive P2 #1")
+            .text()
+            .starts_with("a → b")
+    );
+    assert!(
+        answer("relation receive P2 #1, local P1 #1")
+            .text()
+            .starts_with("b → a")
+    );
+    assert!(
+        answer("relation local P1 #1, local P3 #1")
+            .text()
+            .starts_with("a ∥ b")
+    );
     assert_eq!(answer("count local P1"), Answer::Number(2));
     assert_eq!(answer("exists crash").text(), "no");
     assert_eq!(answer("node send \"m2\"").text(), "P2");
     assert_eq!(answer("value message of send P1 \"m1\"").text(), "m1");
-    assert_eq!(answer("field P2 clock after receive P2 #1").text(), "(2,1,0)");
-    assert_eq!(answer("order send P1").text(), "m1 to P2, then m4 to P2, P3");
+    assert_eq!(
+        answer("field P2 clock after receive P2 #1").text(),
+        "(2,1,0)"
+    );
+    assert_eq!(
+        answer("order send P1").text(),
+        "m1 to P2, then m4 to P2, P3"
+    );
     assert_eq!(answer("label send P1 last").text(), "m4 to P2, P3");
 }
 
@@ -45,7 +69,13 @@ fn an_answer_is_right_however_it_is_spaced_and_wrong_otherwise() {
     let clock = answer("clock receive P2 #1");
     assert!(clock.is_correct(&given(&["2", " 1", "0 "])));
     assert!(clock.is_correct(&clock.correct_input()));
-    for wrong in [&["2", "1"][..], &["2", "1", "1"], &["", "", ""], &["2", "1", "0", "0"], &["-2", "1", "0"]] {
+    for wrong in [
+        &["2", "1"][..],
+        &["2", "1", "1"],
+        &["", "", ""],
+        &["2", "1", "0", "0"],
+        &["-2", "1", "0"],
+    ] {
         assert!(!clock.is_correct(&given(wrong)), "{wrong:?}");
     }
     let order = answer("order send P1");
@@ -60,12 +90,32 @@ fn events_are_found_by_reference() {
     let label = |reference: &str| run.label(find_event(reference));
     assert_eq!(label("send P1 last"), "m4 to P2, P3");
     assert_eq!(label("receive P1 from P3"), "m3");
-    assert_eq!(find_event("local P1 #2"), EventRef::parse("local P1 last").expect("words").find(&run).expect("one"));
-    assert_eq!(SeekTarget::parse("12.5 ms").expect("a place").find(&run), Ok((12_500, None)));
-    let after = SeekTarget::parse("receive P2 #1").expect("a place").find(&run).expect("an event");
-    let before = SeekTarget::parse("before receive P2 #1").expect("a place").find(&run).expect("an event");
+    assert_eq!(
+        find_event("local P1 #2"),
+        EventRef::parse("local P1 last")
+            .expect("words")
+            .find(&run)
+            .expect("one")
+    );
+    assert_eq!(
+        SeekTarget::parse("12.5 ms").expect("a place").find(&run),
+        Ok((12_500, None))
+    );
+    let after = SeekTarget::parse("receive P2 #1")
+        .expect("a place")
+        .find(&run)
+        .expect("an event");
+    let before = SeekTarget::parse("before receive P2 #1")
+        .expect("a place")
+        .find(&run)
+        .expect("an event");
     assert_eq!(after.1, before.1.map(|p| p + 1));
-    assert!(EventRef::parse("receive P2 #99").expect("words").require(&run).is_err());
+    assert!(
+        EventRef::parse("receive P2 #99")
+            .expect("words")
+            .require(&run)
+            .is_err()
+    );
 }
 
 #[test]
@@ -86,15 +136,29 @@ fn invalid_commands_and_queries_give_an_error() {
         "play to \"open",
         "seek x ms",
     ] {
-        assert!(StepCommand::parse(line).is_err_and(|e| !e.is_empty()), "{line}");
+        assert!(
+            StepCommand::parse(line).is_err_and(|e| !e.is_empty()),
+            "{line}"
+        );
     }
-    for line in ["", "clock", "clock now", "relation send P1", "value of send", "field P1 after send", "guess send"] {
+    for line in [
+        "",
+        "clock",
+        "clock now",
+        "relation send P1",
+        "value of send",
+        "field P1 after send",
+        "guess send",
+    ] {
         assert!(Query::parse(line).is_err_and(|e| !e.is_empty()), "{line}");
     }
 }
 
 #[test]
 fn the_logical_axis_has_two_names() {
-    assert_eq!(StepCommand::parse("axis logical"), StepCommand::parse("axis order"));
+    assert_eq!(
+        StepCommand::parse("axis logical"),
+        StepCommand::parse("axis order")
+    );
     assert!(StepCommand::parse("axis logical").is_ok());
 }

@@ -36,14 +36,25 @@ fn mutated(rng: &mut TestRng, text: &str) -> String {
                 bytes.splice(to..to, piece);
             }
             5 => {
-                let word =
-                    rng.choose(&["nil", ":ok", ":info", "18446744073709551616", "[1 2]", "null", "-1", "#_", "\\u{0}"]);
+                let word = rng.choose(&[
+                    "nil",
+                    ":ok",
+                    ":info",
+                    "18446744073709551616",
+                    "[1 2]",
+                    "null",
+                    "-1",
+                    "#_",
+                    "\\u{0}",
+                ]);
                 bytes.splice(at..at, word.bytes());
             }
             _ => {
                 let mut lines: Vec<&[u8]> = bytes.split(|b| *b == b'\n').collect();
-                let (a, b) =
-                    (rng.range(0, lines.len() as u64 - 1) as usize, rng.range(0, lines.len() as u64 - 1) as usize);
+                let (a, b) = (
+                    rng.range(0, lines.len() as u64 - 1) as usize,
+                    rng.range(0, lines.len() as u64 - 1) as usize,
+                );
                 lines.swap(a, b);
                 bytes = lines.join(&b'\n');
             }
@@ -72,20 +83,34 @@ fn a_malformed_history_gives_a_one_line_error_with_a_line_number() {
                         &history,
                         model,
                         consistency,
-                        SearchLimits { states: 1_000, ..SearchLimits::default() },
+                        SearchLimits {
+                            states: 1_000,
+                            ..SearchLimits::default()
+                        },
                     );
                     if let Err(e) = result {
-                        assert!(consistency == Consistency::Causal && e.line > 0, "{e}\n{text}");
+                        assert!(
+                            consistency == Consistency::Causal && e.line > 0,
+                            "{e}\n{text}"
+                        );
                     }
                 }
             }
             Err(e) => {
                 refused += 1;
                 let message = e.to_string();
-                assert!(!message.is_empty() && !message.contains('\n'), "{message:?}\n{text}");
-                assert!(e.line <= text.matches('\n').count() + 1, "{message}\n{text}");
                 assert!(
-                    e.line > 0 || message.contains("empty") || message.contains("none of the operations"),
+                    !message.is_empty() && !message.contains('\n'),
+                    "{message:?}\n{text}"
+                );
+                assert!(
+                    e.line <= text.matches('\n').count() + 1,
+                    "{message}\n{text}"
+                );
+                assert!(
+                    e.line > 0
+                        || message.contains("empty")
+                        || message.contains("none of the operations"),
                     "{message}\n{text}"
                 );
             }
@@ -100,20 +125,60 @@ fn parse_errors_give_the_right_line_and_message() {
     for (text, model, line, words) in [
         ("", Model::Register, 0, "empty"),
         ("\n\nhello", Model::Register, 3, "this is not a history"),
-        ("{:process 0, :type :invoke, :f :read}\n{:process 0, :type :invoke, :f :read}", Model::Register, 2, "line 1"),
-        ("{:process 0, :type :ok, :f :read}", Model::Register, 1, "process 0 returns without a matching call"),
-        ("\n{:process 0, :type :maybe, :f :read}", Model::Register, 2, "found :maybe"),
-        ("{:process 0, :type :invoke, :f :cas, :value [1 2]}", Model::Register, 1, "no operation :cas"),
-        ("{:process 0, :type :invoke,\n :f :cas, :value 1}", Model::CasRegister, 1, "expected [expected new], found 1"),
-        ("[{:process 0, :type :invoke, :f :read}\n", Model::Register, 2, "missing its closing ]"),
-        ("{:process 0,\n:type :invoke, :f :read", Model::Register, 2, "ends in the middle"),
+        (
+            "{:process 0, :type :invoke, :f :read}\n{:process 0, :type :invoke, :f :read}",
+            Model::Register,
+            2,
+            "line 1",
+        ),
+        (
+            "{:process 0, :type :ok, :f :read}",
+            Model::Register,
+            1,
+            "process 0 returns without a matching call",
+        ),
+        (
+            "\n{:process 0, :type :maybe, :f :read}",
+            Model::Register,
+            2,
+            "found :maybe",
+        ),
+        (
+            "{:process 0, :type :invoke, :f :cas, :value [1 2]}",
+            Model::Register,
+            1,
+            "no operation :cas",
+        ),
+        (
+            "{:process 0, :type :invoke,\n :f :cas, :value 1}",
+            Model::CasRegister,
+            1,
+            "expected [expected new], found 1",
+        ),
+        (
+            "[{:process 0, :type :invoke, :f :read}\n",
+            Model::Register,
+            2,
+            "missing its closing ]",
+        ),
+        (
+            "{:process 0,\n:type :invoke, :f :read",
+            Model::Register,
+            2,
+            "ends in the middle",
+        ),
         (
             "INFO  jepsen.util - 0 :invoke :read nil\nINFO  jepsen.util - 0 :ok :write 1",
             Model::Register,
             2,
             "called :read",
         ),
-        ("{\"type\":\"return\",\"operation\":1}", Model::Lock, 1, "this operation returns without a matching call"),
+        (
+            "{\"type\":\"return\",\"operation\":1}",
+            Model::Lock,
+            1,
+            "this operation returns without a matching call",
+        ),
         (
             "{\"type\":\"invoke\",\"operation\":1,\"process\":\"a\",\"data\":{\"op\":\"dance\"}}",
             Model::Lock,
@@ -124,7 +189,15 @@ fn parse_errors_give_the_right_line_and_message() {
         let e = parse_history(text, model).expect_err(text);
         assert!(e.line == line && e.what.contains(words), "{text}: {e}");
     }
-    let deep =
-        format!("{{:process 0, :type :invoke, :f :write, :value {}1{}}}", "[".repeat(100_000), "]".repeat(100_000));
-    assert!(parse_history(&deep, Model::Register).expect_err("too deep").what.contains("nested"));
+    let deep = format!(
+        "{{:process 0, :type :invoke, :f :write, :value {}1{}}}",
+        "[".repeat(100_000),
+        "]".repeat(100_000)
+    );
+    assert!(
+        parse_history(&deep, Model::Register)
+            .expect_err("too deep")
+            .what
+            .contains("nested")
+    );
 }

@@ -1,12 +1,12 @@
 //! An independent model of the protocols, driven by tables taken from the literature.
 //!
-//! It shares no code with the library: it has its own tables, data structures and counters. Both the library's caches
-//! and those on the simulated bus are compared with it, access by access.
+//! It shares no code with the library: it has its own tables, data structures and counters. Both
+//! the library's caches and those on the simulated bus are compared with it, access by access.
 //!
 //! - MSI, MESI: Culler & Singh 1999, §5.3.1 and §5.3.2 (Figures 5.13 and 5.15).
-//! - MOESI: Sweazey & Smith 1986; the transitions of O as in Mainak Chaudhuri's course (NPTEL 106104025, lecture 18:
-//!   "M to O: on a BusRd/Flush (but no memory writeback)", "O to I: on CacheEvict/BusWB or {BusRdX, BusUpgr}",
-//!   "O to M: on PrWr/BusUpgr", "at most one cache").
+//! - MOESI: Sweazey & Smith 1986; the transitions of O as in Mainak Chaudhuri's course (NPTEL
+//!   106104025, lecture 18: "M to O: on a BusRd/Flush (but no memory writeback)", "O to I: on
+//!   CacheEvict/BusWB or {BusRdX, BusUpgr}", "O to M: on PrWr/BusUpgr", "at most one cache").
 //! - MESIF: Goodman & Hum 2009: the most recent reader has F, and only F, E and M supply the line.
 //! - Write-through, V and I: Culler & Singh 1999, §5.3.1 (Figure 5.4), without and with allocation.
 
@@ -23,9 +23,10 @@ const ACCESSES: u64 = 100_000;
 /// Accesses per run on the simulated bus.
 const ACCESSES_PER_RUN: u64 = 4_000;
 
-/// Rows are states; columns are PrRd, PrWr, BusRd, BusRdX, BusUpgr, BusWr and evict. A cell holds the next state and a
-/// bus transaction or an action: `give` the line to the other cache, `flush` it to memory too, `lend` it if caches
-/// supply clean lines, or `write` it back. `E/S` means E for the only holder, otherwise S.
+/// Rows are states; columns are PrRd, PrWr, BusRd, BusRdX, BusUpgr, BusWr and evict. A cell holds
+/// the next state and a bus transaction or an action: `give` the line to the other cache, `flush`
+/// it to memory too, `lend` it if caches supply clean lines, or `write` it back. `E/S` means E for
+/// the only holder, otherwise S.
 const MSI: &str = "
     M: M, M, S flush, I flush, -, -, I write
     S: S, M BusUpgr, S lend, I lend, I, -, I
@@ -54,7 +55,9 @@ const WRITE_THROUGH_ALLOCATE: &str = "
     V: V, V BusWr, V lend, -, -, I, I
     I: V BusRd, V BusRd+BusWr, I, -, -, I, -";
 
-const COLUMNS: [&str; 7] = ["PrRd", "PrWr", "BusRd", "BusRdX", "BusUpgr", "BusWr", "evict"];
+const COLUMNS: [&str; 7] = [
+    "PrRd", "PrWr", "BusRd", "BusRdX", "BusUpgr", "BusWr", "evict",
+];
 
 type Words = BTreeMap<u64, u64>;
 
@@ -99,10 +102,16 @@ impl ReferenceModel {
             let (state, rest) = row.split_once(": ").expect("a state and its cells");
             for (column, cell) in COLUMNS.into_iter().zip(rest.split(", ")) {
                 let (to, action) = cell.split_once(' ').unwrap_or((cell, ""));
-                cells.insert((state.to_string(), column), (to.to_string(), action.to_string()));
+                cells.insert(
+                    (state.to_string(), column),
+                    (to.to_string(), action.to_string()),
+                );
             }
         }
-        let (caches, counters) = (vec![vec![Vec::new(); sets as usize]; cpus], vec![BTreeMap::new(); cpus]);
+        let (caches, counters) = (
+            vec![vec![Vec::new(); sets as usize]; cpus],
+            vec![BTreeMap::new(); cpus],
+        );
         let lend = config.supplier == Supplier::Cache;
         ReferenceModel {
             table: cells,
@@ -117,7 +126,10 @@ impl ReferenceModel {
     }
 
     fn transition(&self, state: &str, column: &'static str) -> (String, String) {
-        let cell = self.table.get(&(state.to_string(), column)).unwrap_or_else(|| panic!("{state} has no {column}"));
+        let cell = self
+            .table
+            .get(&(state.to_string(), column))
+            .unwrap_or_else(|| panic!("{state} has no {column}"));
         assert_ne!(cell.0, "-", "{state} cannot meet {column}");
         cell.clone()
     }
@@ -128,24 +140,37 @@ impl ReferenceModel {
 
     fn cached_line_mut(&mut self, cpu: usize, line: u64) -> Option<&mut CacheLine> {
         let set = (line % self.sets) as usize;
-        self.caches[cpu][set].iter_mut().find(|entry| entry.line == line)
+        self.caches[cpu][set]
+            .iter_mut()
+            .find(|entry| entry.line == line)
     }
 
     fn state(&mut self, cpu: usize, line: u64) -> String {
-        self.cached_line_mut(cpu, line).map_or_else(|| "I".into(), |entry| entry.state.clone())
+        self.cached_line_mut(cpu, line)
+            .map_or_else(|| "I".into(), |entry| entry.state.clone())
     }
 
     fn memory_of(&self, line: u64) -> Words {
         let first = line * self.line_bytes;
-        self.memory.range(first..first + self.line_bytes).map(|(a, v)| (*a, *v)).collect()
+        self.memory
+            .range(first..first + self.line_bytes)
+            .map(|(a, v)| (*a, *v))
+            .collect()
     }
 
     /// Snoops the other caches. Returns whether any has the line, the supplier and the data.
-    fn snoop(&mut self, cpu: usize, column: &'static str, line: u64) -> (bool, Option<usize>, Words) {
+    fn snoop(
+        &mut self,
+        cpu: usize,
+        column: &'static str,
+        line: u64,
+    ) -> (bool, Option<usize>, Words) {
         let (mut is_shared, mut required_supplier, mut optional_supplier) = (false, None, None);
         let mut words = self.memory_of(line);
         for other in (0..self.caches.len()).filter(|&other| other != cpu) {
-            let Some(entry) = self.cached_line_mut(other, line).cloned() else { continue };
+            let Some(entry) = self.cached_line_mut(other, line).cloned() else {
+                continue;
+            };
             is_shared = true;
             let (to, action) = self.transition(&entry.state, column);
             if action == "flush" {
@@ -168,11 +193,17 @@ impl ReferenceModel {
                 let set = (line % self.sets) as usize;
                 self.caches[other][set].retain(|entry| entry.line != line);
             } else {
-                self.cached_line_mut(other, line).expect("the other cache holds the line").state = to;
+                self.cached_line_mut(other, line)
+                    .expect("the other cache holds the line")
+                    .state = to;
             }
             // A clean copy equals the owner's or, without an owner, memory's.
             if required_supplier.is_none() {
-                words = if action == "lend" && self.supplies_clean_lines { entry.words } else { words };
+                words = if action == "lend" && self.supplies_clean_lines {
+                    entry.words
+                } else {
+                    words
+                };
             }
         }
         (is_shared, required_supplier.or(optional_supplier), words)
@@ -211,16 +242,24 @@ impl ReferenceModel {
         }
         let mut alone = true;
         for transaction in transactions.split('+').filter(|asked| !asked.is_empty()) {
-            let seen = COLUMNS.into_iter().find(|column| *column == transaction).expect("all others see it");
+            let seen = COLUMNS
+                .into_iter()
+                .find(|column| *column == transaction)
+                .expect("all others see it");
             bus.push(seen);
             let (is_shared, supplier, words) = self.snoop(cpu, seen, line);
             match seen {
                 "BusRd" | "BusRdX" => {
                     alone = !is_shared;
                     self.increment_counter(cpu, if supplier.is_some() { "c2c" } else { "mem" });
-                    from = supplier.map_or_else(|| "memory".into(), |other| format!("C{}", other + 1));
+                    from =
+                        supplier.map_or_else(|| "memory".into(), |other| format!("C{}", other + 1));
                     let set = (line % self.sets) as usize;
-                    self.caches[cpu][set].push(CacheLine { line, state: to.clone(), words });
+                    self.caches[cpu][set].push(CacheLine {
+                        line,
+                        state: to.clone(),
+                        words,
+                    });
                 }
                 _ => {}
             }
@@ -228,7 +267,8 @@ impl ReferenceModel {
                 "BusRdX" => self.increment_counter(cpu, "rdx"),
                 "BusUpgr" => self.increment_counter(cpu, "upgr"),
                 "BusWr" => {
-                    self.memory.insert(address, write.expect("only a write updates memory"));
+                    self.memory
+                        .insert(address, write.expect("only a write updates memory"));
                     self.increment_counter(cpu, "wt");
                     self.increment_counter(cpu, "mem");
                 }
@@ -241,13 +281,33 @@ impl ReferenceModel {
             None => to,
         };
         let value = self.finish_access(cpu, line, to, write, address);
-        AccessResult { bus: if bus.is_empty() { "none".into() } else { bus.join(" ") }, from, value }
+        AccessResult {
+            bus: if bus.is_empty() {
+                "none".into()
+            } else {
+                bus.join(" ")
+            },
+            from,
+            value,
+        }
     }
 
     /// Performs the read or write and marks the line as most recently used.
-    fn finish_access(&mut self, cpu: usize, line: u64, to: String, write: Option<u64>, address: u64) -> Option<u64> {
+    fn finish_access(
+        &mut self,
+        cpu: usize,
+        line: u64,
+        to: String,
+        write: Option<u64>,
+        address: u64,
+    ) -> Option<u64> {
         let set = (line % self.sets) as usize;
-        let Some(place) = self.caches[cpu][set].iter().position(|entry| entry.line == line) else { return write };
+        let Some(place) = self.caches[cpu][set]
+            .iter()
+            .position(|entry| entry.line == line)
+        else {
+            return write;
+        };
         let mut entry = self.caches[cpu][set].remove(place);
         entry.state = to;
         if let Some(value) = write {
@@ -276,20 +336,33 @@ fn all_protocols() -> Vec<(CoherenceProtocol, Supplier, &'static str)> {
     all
 }
 
-/// A random access: CPU, value if it writes, and address. Few lines are used, to cause conflicts and evictions.
-fn random_access(rng: &mut TestRng, cpus: u64, lines: u64, number: u64) -> (usize, Option<u64>, u64) {
+/// A random access: CPU, value if it writes, and address. Few lines are used, to cause conflicts
+/// and evictions.
+fn random_access(
+    rng: &mut TestRng,
+    cpus: u64,
+    lines: u64,
+    number: u64,
+) -> (usize, Option<u64>, u64) {
     let address = rng.range(0, lines * 4 - 1) * 8;
-    (rng.range(0, cpus - 1) as usize, rng.percent(35).then_some(number), address)
+    (
+        rng.range(0, cpus - 1) as usize,
+        rng.percent(35).then_some(number),
+        address,
+    )
 }
 
-const COUNTER_NAMES: [&str; 13] =
-    ["reads", "rm", "writes", "wm", "wb", "c2c", "mem", "interv", "inv", "flush", "rdx", "upgr", "wt"];
+const COUNTER_NAMES: [&str; 13] = [
+    "reads", "rm", "writes", "wm", "wb", "c2c", "mem", "interv", "inv", "flush", "rdx", "upgr",
+    "wt",
+];
 
 #[test]
 fn tables_and_library_agree_on_states_and_counters() {
     for (family, supplier, table) in all_protocols() {
         let config = CoherenceConfig { family, supplier };
-        let geometry = CacheGeometry::new(256, 2, 32).expect("the cache geometry is within the limits");
+        let geometry =
+            CacheGeometry::new(256, 2, 32).expect("the cache geometry is within the limits");
         let mut system = SnoopingBus::new(4, geometry, config);
         let mut model = ReferenceModel::new(table, config, 4, (32, 4, 2));
         let mut rng = TestRng::new(77);
@@ -299,19 +372,37 @@ fn tables_and_library_agree_on_states_and_counters() {
             let outcome = system.access(cpu, write.is_some(), address);
             let result = model.access(cpu, write, address);
             let from = outcome.from.map(|other| format!("C{}", other + 1));
-            assert_eq!(from.is_some(), result.from.starts_with('C'), "{config:?} at {number}: {result:?}");
-            assert!(from.is_none_or(|from| from == result.from), "{config:?} at {number}: {result:?}");
+            assert_eq!(
+                from.is_some(),
+                result.from.starts_with('C'),
+                "{config:?} at {number}: {result:?}"
+            );
+            assert!(
+                from.is_none_or(|from| from == result.from),
+                "{config:?} at {number}: {result:?}"
+            );
             for cpu in 0..4 {
-                let (ours, theirs) = (system.state(cpu, address).letter(), model.state(cpu, address / 32));
+                let (ours, theirs) = (
+                    system.state(cpu, address).letter(),
+                    model.state(cpu, address / 32),
+                );
                 assert_eq!(ours, theirs, "{config:?}: C{} at {number}", cpu + 1);
             }
         }
         for (counters, expected) in system.counters().iter().zip(&model.counters) {
             for (name, value) in counters.named_values_for(family) {
-                assert_eq!(value, expected.get(name).copied().unwrap_or(0), "{config:?}: {name}");
+                assert_eq!(
+                    value,
+                    expected.get(name).copied().unwrap_or(0),
+                    "{config:?}: {name}"
+                );
             }
         }
-        let seen: u64 = model.counters.iter().flat_map(|c| COUNTER_NAMES.iter().filter_map(|name| c.get(name))).sum();
+        let seen: u64 = model
+            .counters
+            .iter()
+            .flat_map(|c| COUNTER_NAMES.iter().filter_map(|name| c.get(name)))
+            .sum();
         assert!(seen > 3 * accesses / 2, "{config:?}: enough has happened");
     }
 }
@@ -347,7 +438,11 @@ fn sequential_scenario_json(
 }
 
 fn format_words(words: &Words) -> String {
-    words.iter().map(|(address, value)| format!("{address:#x}: {value}")).collect::<Vec<_>>().join(", ")
+    words
+        .iter()
+        .map(|(address, value)| format!("{address:#x}: {value}"))
+        .collect::<Vec<_>>()
+        .join(", ")
 }
 
 /// Plays random accesses on the simulated bus and in the model, and compares the results of each.
@@ -355,37 +450,77 @@ fn compare_bus_with_model(config: CoherenceConfig, table: &str, seed: u64) -> u6
     let mut rng = TestRng::new(seed ^ 0x7461_626c);
     let cpus = rng.range(2, 4);
     let lines = rng.range(6, 24);
-    let accesses: Vec<_> = (0..ACCESSES_PER_RUN).map(|number| random_access(&mut rng, cpus, lines, number)).collect();
-    let run = run(parse_scenario(&sequential_scenario_json(config, cpus, seed, &accesses)));
+    let accesses: Vec<_> = (0..ACCESSES_PER_RUN)
+        .map(|number| random_access(&mut rng, cpus, lines, number))
+        .collect();
+    let run = run(parse_scenario(&sequential_scenario_json(
+        config, cpus, seed, &accesses,
+    )));
     assert_eq!(run.violations(), [], "{config:?}, seed {seed}");
     let mut model = ReferenceModel::new(table, config, cpus as usize, (32, 4, 2));
     let result_table = run.summary_table().expect("the caches have a table");
-    assert_eq!(result_table.rows.len(), accesses.len(), "{config:?}, seed {seed}");
-    let column = |name: &str| result_table.columns.iter().position(|c| c == name).expect("a column");
-    let (bus, from, value, memory) = (column("bus"), column("data from"), column("value"), column("memory"));
-    for (number, ((cpu, write, address), row)) in accesses.iter().zip(&result_table.rows).enumerate() {
+    assert_eq!(
+        result_table.rows.len(),
+        accesses.len(),
+        "{config:?}, seed {seed}"
+    );
+    let column = |name: &str| {
+        result_table
+            .columns
+            .iter()
+            .position(|c| c == name)
+            .expect("a column")
+    };
+    let (bus, from, value, memory) = (
+        column("bus"),
+        column("data from"),
+        column("value"),
+        column("memory"),
+    );
+    for (number, ((cpu, write, address), row)) in
+        accesses.iter().zip(&result_table.rows).enumerate()
+    {
         let result = model.access(*cpu, *write, *address);
         let context = format!("{config:?}, seed {seed}, access {number}: {row:?}");
-        assert_eq!((&row[bus], &row[from]), (&result.bus, &result.from), "{context}");
-        assert_eq!(row[value], result.value.map_or_else(|| "–".into(), |v| v.to_string()), "{context}");
+        assert_eq!(
+            (&row[bus], &row[from]),
+            (&result.bus, &result.from),
+            "{context}"
+        );
+        assert_eq!(
+            row[value],
+            result.value.map_or_else(|| "–".into(), |v| v.to_string()),
+            "{context}"
+        );
         let line = address / 32;
-        assert_eq!(row[memory], format_words(&model.memory_of(line)), "{context}");
+        assert_eq!(
+            row[memory],
+            format_words(&model.memory_of(line)),
+            "{context}"
+        );
         for cpu in 0..cpus as usize {
             assert_eq!(row[2 + cpu], model.state(cpu, line), "{context}");
         }
     }
     let panels = run.panels();
     let counters = panels.iter().find_map(|panel| match panel {
-        lightcone_core::trace::frame::Panel::Table { title, columns, rows, .. } if title == "Counters" => {
-            Some((columns.clone(), rows.clone()))
-        }
+        lightcone_core::trace::frame::Panel::Table {
+            title,
+            columns,
+            rows,
+            ..
+        } if title == "Counters" => Some((columns.clone(), rows.clone())),
         _ => None,
     });
     let (columns, rows) = counters.expect("a table of counters");
     for ((_, cells), expected) in rows.iter().zip(&model.counters) {
         for (name, cell) in columns.iter().zip(cells) {
             let value = expected.get(name.as_str()).copied().unwrap_or(0);
-            assert_eq!(cell.text, value.to_string(), "{config:?}, seed {seed}: {name}");
+            assert_eq!(
+                cell.text,
+                value.to_string(),
+                "{config:?}, seed {seed}: {name}"
+            );
         }
     }
     accesses.len() as u64
@@ -395,12 +530,22 @@ fn compare_bus_with_model(config: CoherenceConfig, table: &str, seed: u64) -> u6
 fn tables_and_the_simulated_bus_agree_on_states_counters_and_data() {
     for (family, supplier, table) in all_protocols() {
         // MOESI and MESIF have no other reference, so they get the full number of runs.
-        let full = matches!((family, supplier), (CoherenceProtocol::Moesi | CoherenceProtocol::Mesif, Supplier::Cache));
+        let full = matches!(
+            (family, supplier),
+            (
+                CoherenceProtocol::Moesi | CoherenceProtocol::Mesif,
+                Supplier::Cache
+            )
+        );
         let runs = if full { ACCESSES / ACCESSES_PER_RUN } else { 2 };
         let accesses: u64 = (0..scaled_cases(runs))
             .map(|seed| compare_bus_with_model(CoherenceConfig { family, supplier }, table, seed))
             .sum();
-        println!("{}, clean lines from {}: {accesses} accesses agree", family.name(), supplier.name());
+        println!(
+            "{}, clean lines from {}: {accesses} accesses agree",
+            family.name(),
+            supplier.name()
+        );
     }
 }
 
@@ -411,18 +556,31 @@ fn assert_walkthrough(names: (&str, &str, &str), accesses: &str, expected: &[&st
         .split(' ')
         .enumerate()
         .map(|(i, a)| {
-            (a[1..].parse::<usize>().expect("the text is a number") - 1, a.starts_with('W').then_some(i as u64), 0)
+            (
+                a[1..].parse::<usize>().expect("the text is a number") - 1,
+                a.starts_with('W').then_some(i as u64),
+                0,
+            )
         })
         .collect();
-    let run = run(parse_scenario(&sequential_scenario_json(config, 3, 1, &accesses)));
+    let run = run(parse_scenario(&sequential_scenario_json(
+        config, 3, 1, &accesses,
+    )));
     assert_eq!(run.violations(), []);
-    let rows: Vec<String> = run.summary_table().expect("a table").rows.iter().map(|row| row[2..7].join(" ")).collect();
+    let rows: Vec<String> = run
+        .summary_table()
+        .expect("a table")
+        .rows
+        .iter()
+        .map(|row| row[2..7].join(" "))
+        .collect();
     assert_eq!(rows, expected, "{names:?}");
 }
 
 #[test]
 fn textbook_walkthroughs_are_reproduced() {
-    // Solihin, "Fundamentals of Parallel Multicore Architecture", §7.2: one sequence, protocol by protocol.
+    // Solihin, "Fundamentals of Parallel Multicore Architecture", §7.2: one sequence, protocol by
+    // protocol.
     let sequence = "R1 W1 R3 W3 R1 R3 R2";
     assert_walkthrough(
         ("moesi", "back", "cache"),
@@ -481,16 +639,29 @@ fn textbook_walkthroughs_are_reproduced() {
     assert_walkthrough(
         ("mesi", "through", "memory"),
         u,
-        &["V I I BusRd memory", "V I V BusRd memory", "I I V BusWr none", "V I V BusRd memory", "V V V BusRd memory"],
+        &[
+            "V I I BusRd memory",
+            "V I V BusRd memory",
+            "I I V BusWr none",
+            "V I V BusRd memory",
+            "V V V BusRd memory",
+        ],
     );
     assert_walkthrough(
         ("msi", "back", "memory"),
         u,
-        &["S I I BusRd memory", "S I S BusRd memory", "I I M BusUpgr none", "S I S BusRd C3", "S S S BusRd memory"],
+        &[
+            "S I I BusRd memory",
+            "S I S BusRd memory",
+            "I I M BusUpgr none",
+            "S I S BusRd C3",
+            "S S S BusRd memory",
+        ],
     );
 }
 
-/// The state in Hennessy & Patterson, "Computer Architecture", 4th edition, Figure 4.37, without P2 to P14.
+/// The state in Hennessy & Patterson, "Computer Architecture", 4th edition, Figure 4.37, without P2
+/// to P14.
 const TEXTBOOK_SETUP: &str = "\"caches\":3,\"protocol\":\"msi\",\"size\":32,\"ways\":1,\"line\":8,\"memory\":{\"0x100\":\"0000\",\
     \"0x108\":\"0008\",\"0x110\":\"0010\",\"0x118\":\"0018\",\"0x120\":\"0020\",\"0x128\":\"0028\",\"0x130\":\"0030\"},\
     \"contents\":{\"C1\":{\"0x108\":\"S\",\"0x110\":{\"state\":\"M\",\"value\":\"0030\"}},\
@@ -498,7 +669,8 @@ const TEXTBOOK_SETUP: &str = "\"caches\":3,\"protocol\":\"msi\",\"size\":32,\"wa
 
 #[test]
 fn an_exercise_starts_from_preloaded_caches() {
-    // Exercise 4.1. Each part starts from the figure and expects the line's states, the value and memory's value.
+    // Exercise 4.1. Each part starts from the figure and expects the line's states, the value and
+    // memory's value.
     for (cache, op, key, value, expected) in [
         ("C1", "read", "0x120", "", "S I S 0020 0x120: 0020"),
         ("C1", "write", "0x120", "0080", "M I I 0080 0x120: 0020"),
@@ -508,7 +680,11 @@ fn an_exercise_starts_from_preloaded_caches() {
         ("C1", "write", "0x130", "0078", "M I I 0078 0x130: 0030"),
         ("C3", "write", "0x130", "0078", "I I M 0078 0x130: 0030"),
     ] {
-        let value = if value.is_empty() { String::new() } else { format!(",\"value\":\"{value}\"") };
+        let value = if value.is_empty() {
+            String::new()
+        } else {
+            format!(",\"value\":\"{value}\"")
+        };
         let run = run(parse_scenario(&format!(
             "{{\"format\":\"lightcone/1\",\"lab\":\"mesi\",\"setup\":{{{TEXTBOOK_SETUP}}},\"acts\":[{{\"at_ms\":1,\"act\":{{\"request\":\
              {{\"node\":\"{cache}\",\"op\":\"{op}\",\"args\":{{\"key\":\"{key}\"{value}}}}}}}}}],\"until_ms\":300}}"
@@ -516,7 +692,11 @@ fn an_exercise_starts_from_preloaded_caches() {
         assert_eq!(run.violations(), []);
         let result_table = run.summary_table().expect("a table");
         let row = result_table.rows.last().expect("a row");
-        assert_eq!(format!("{} {} {}", row[2..5].join(" "), row[8], row[9]), expected, "{cache} {op} {key}");
+        assert_eq!(
+            format!("{} {} {}", row[2..5].join(" "), row[8], row[9]),
+            expected,
+            "{cache} {op} {key}"
+        );
         // C1's write to 0x130 evicts the modified line 0x110, which is written back first.
         let back = row[5].starts_with("WriteBack");
         assert_eq!(back, (cache, key) == ("C1", "0x130"), "{row:?}");
@@ -525,14 +705,22 @@ fn an_exercise_starts_from_preloaded_caches() {
 
 #[test]
 fn a_list_of_contents_says_which_line_was_used_last() {
-    for (order, gone) in [(["x", "y"], "x evicted from S"), (["y", "x"], "y evicted from S")] {
-        let list = order.map(|key| format!("{{\"key\":\"{key}\",\"state\":\"S\"}}")).join(",");
+    for (order, gone) in [
+        (["x", "y"], "x evicted from S"),
+        (["y", "x"], "y evicted from S"),
+    ] {
+        let list = order
+            .map(|key| format!("{{\"key\":\"{key}\",\"state\":\"S\"}}"))
+            .join(",");
         let run = run(parse_scenario(&format!(
             "{{\"format\":\"lightcone/1\",\"lab\":\"mesi\",\"setup\":{{\"lines\":2,\"contents\":{{\"C1\":[{list}]}}}},\"acts\":[\
              {{\"at_ms\":1,\"act\":{{\"request\":{{\"node\":\"C1\",\"op\":\"read\",\"args\":{{\"key\":\"z\"}}}}}}}}],\"until_ms\":200}}"
         )));
         let result_table = run.summary_table().expect("a table");
-        assert_eq!(result_table.rows.last().map(|row| row[7].as_str()), Some(gone));
+        assert_eq!(
+            result_table.rows.last().map(|row| row[7].as_str()),
+            Some(gone)
+        );
     }
 }
 
@@ -540,7 +728,8 @@ fn a_list_of_contents_says_which_line_was_used_last() {
 #[ignore = "reads the data beside the project; cargo xtask test runs it where they are"]
 fn published_two_processor_walkthroughs_are_reproduced() {
     let expected: serde_json::Value =
-        serde_json::from_str(&read_shared_data("cases/EXPECTED.json")).expect("the text is valid JSON");
+        serde_json::from_str(&read_shared_data("cases/EXPECTED.json"))
+            .expect("the text is valid JSON");
     let texts = |value: &serde_json::Value| -> Vec<String> {
         value
             .as_array()
@@ -549,7 +738,12 @@ fn published_two_processor_walkthroughs_are_reproduced() {
             .map(|v| v.as_str().expect("the field is a string").to_string())
             .collect()
     };
-    let rows = |text: &str| run(parse_scenario(text)).summary_table().expect("a table").rows;
+    let rows = |text: &str| {
+        run(parse_scenario(text))
+            .summary_table()
+            .expect("a table")
+            .rows
+    };
     let walk = &expected["mesi-two-processors.json"];
     let states: Vec<Vec<String>> = walk["states of the line (P0, P1) after each access"]
         .as_array()
@@ -565,17 +759,35 @@ fn published_two_processor_walkthroughs_are_reproduced() {
     }
     let readers = &expected["mesi-two-readers.json"];
     let text = read_shared_data("cases/mesi-two-readers.json");
-    let states: Vec<Vec<String>> =
-        readers["states"].as_array().expect("the field is an array").iter().map(texts).collect();
+    let states: Vec<Vec<String>> = readers["states"]
+        .as_array()
+        .expect("the field is an array")
+        .iter()
+        .map(texts)
+        .collect();
     let by = &readers["second read is supplied by"];
-    for (supplier, variant, from) in [("cache", "Illinois", "C1"), ("memory", "clean lines from memory", "memory")] {
-        let text = text.replace("\"setup\": {", &format!("\"setup\": {{ \"supplier\": \"{supplier}\","));
+    for (supplier, variant, from) in [
+        ("cache", "Illinois", "C1"),
+        ("memory", "clean lines from memory", "memory"),
+    ] {
+        let text = text.replace(
+            "\"setup\": {",
+            &format!("\"setup\": {{ \"supplier\": \"{supplier}\","),
+        );
         let ours = rows(&text);
-        assert_eq!(ours.iter().map(|row| row[2..4].to_vec()).collect::<Vec<_>>(), states);
+        assert_eq!(
+            ours.iter()
+                .map(|row| row[2..4].to_vec())
+                .collect::<Vec<_>>(),
+            states
+        );
         assert_eq!(ours[1][5], from, "{variant}: {}", by[variant]);
     }
     assert_eq!(
-        (by["Illinois"].as_str(), by["clean lines from memory"].as_str()),
+        (
+            by["Illinois"].as_str(),
+            by["clean lines from memory"].as_str()
+        ),
         (Some("the other cache"), Some("memory"))
     );
 }

@@ -26,25 +26,64 @@ fn try_scenario(setup: &str, actions: &[&str]) -> Result<Scenario, String> {
 #[expect(clippy::too_many_lines, reason = "a table of cases")]
 fn invalid_input_is_rejected_with_its_path() {
     let address = "\"size\":256,\"ways\":2,\"line\":64";
-    let read_request =
-        |key: &str| format!("{{\"request\":{{\"node\":\"C1\",\"op\":\"read\",\"args\":{{\"key\":\"{key}\"}}}}}}");
+    let read_request = |key: &str| {
+        format!(
+            "{{\"request\":{{\"node\":\"C1\",\"op\":\"read\",\"args\":{{\"key\":\"{key}\"}}}}}}"
+        )
+    };
     let long = "k".repeat(101);
     for (setup, action, expected) in [
-        ("\"caches\":1", "", "$.setup.caches: expected a whole number from 2 to 8"),
+        (
+            "\"caches\":1",
+            "",
+            "$.setup.caches: expected a whole number from 2 to 8",
+        ),
         ("\"caches\":9", "", "$.setup.caches"),
-        ("\"protocol\":\"dragon\"", "", "$.setup.protocol: expected one of mesi, msi, moesi, mesif"),
-        ("\"supplier\":\"bus\"", "", "$.setup.supplier: expected one of cache, memory"),
-        ("\"write\":\"around\"", "", "$.setup.write: expected one of back, through, through-allocate"),
-        ("\"write\":\"through\",\"protocol\":\"moesi\"", "", "$.setup.write: write-through uses only"),
+        (
+            "\"protocol\":\"dragon\"",
+            "",
+            "$.setup.protocol: expected one of mesi, msi, moesi, mesif",
+        ),
+        (
+            "\"supplier\":\"bus\"",
+            "",
+            "$.setup.supplier: expected one of cache, memory",
+        ),
+        (
+            "\"write\":\"around\"",
+            "",
+            "$.setup.write: expected one of back, through, through-allocate",
+        ),
+        (
+            "\"write\":\"through\",\"protocol\":\"moesi\"",
+            "",
+            "$.setup.write: write-through uses only",
+        ),
         (
             "\"protocol\":\"mesif\",\"supplier\":\"memory\"",
             "",
             "$.setup.supplier: the supplier must be \"cache\" in MESIF",
         ),
-        ("\"contents\":[]", "", "$.setup.contents: expected an object"),
-        ("\"contents\":{\"C4\":{}}", "", "$.setup.contents.C4: unknown key"),
-        ("\"contents\":{\"C1\":{\"x\":\"O\"}}", "", "$.setup.contents.C1.x: MESI has the states M, E, S, I, not \"O\""),
-        ("\"contents\":{\"C1\":{\"x\":{\"value\":1}}}", "", "$.setup.contents.C1.x: the key \"state\" is missing"),
+        (
+            "\"contents\":[]",
+            "",
+            "$.setup.contents: expected an object",
+        ),
+        (
+            "\"contents\":{\"C4\":{}}",
+            "",
+            "$.setup.contents.C4: unknown key",
+        ),
+        (
+            "\"contents\":{\"C1\":{\"x\":\"O\"}}",
+            "",
+            "$.setup.contents.C1.x: MESI has the states M, E, S, I, not \"O\"",
+        ),
+        (
+            "\"contents\":{\"C1\":{\"x\":{\"value\":1}}}",
+            "",
+            "$.setup.contents.C1.x: the key \"state\" is missing",
+        ),
         (
             "\"contents\":{\"C1\":{\"x\":\"M\"},\"C3\":{\"x\":\"S\"}}",
             "",
@@ -80,34 +119,94 @@ fn invalid_input_is_rejected_with_its_path() {
             "",
             "line 0x1000 cannot be in both M and S",
         ),
-        ("\"contents\":{\"C1\":{\"x\":{\"state\":\"I\",\"value\":5}}}", "", "an invalid line cannot have a value"),
-        ("\"contents\":{\"C1\":7}", "", "$.setup.contents.C1: expected a list"),
-        ("\"contents\":{\"C1\":[{\"key\":\"x\"}]}", "", "C1[0]: the key \"state\" is missing"),
-        ("\"contents\":{\"C1\":[{\"key\":\"x\",\"state\":\"Q\"}]}", "", "C1[0]: MESI has the states"),
-        ("\"contents\":{\"C1\":{\"\":\"S\"}}", "", "the key must not be empty"),
+        (
+            "\"contents\":{\"C1\":{\"x\":{\"state\":\"I\",\"value\":5}}}",
+            "",
+            "an invalid line cannot have a value",
+        ),
+        (
+            "\"contents\":{\"C1\":7}",
+            "",
+            "$.setup.contents.C1: expected a list",
+        ),
+        (
+            "\"contents\":{\"C1\":[{\"key\":\"x\"}]}",
+            "",
+            "C1[0]: the key \"state\" is missing",
+        ),
+        (
+            "\"contents\":{\"C1\":[{\"key\":\"x\",\"state\":\"Q\"}]}",
+            "",
+            "C1[0]: MESI has the states",
+        ),
+        (
+            "\"contents\":{\"C1\":{\"\":\"S\"}}",
+            "",
+            "the key must not be empty",
+        ),
         (
             "\"size\":100",
             "",
             "$.setup.size: the number of sets must be a power of two, but size / (ways × line) is 100 /",
         ),
-        ("\"size\":1048576,\"ways\":2", "", "$.setup.size: a cache in this lab can have at most 4096 lines"),
+        (
+            "\"size\":1048576,\"ways\":2",
+            "",
+            "$.setup.size: a cache in this lab can have at most 4096 lines",
+        ),
         ("\"memory\":[1]", "", "$.setup.memory: expected an object"),
-        ("\"size\":256,\"memory\":{\"xyz\":1}", "", "$.setup.memory: expected a hexadecimal address such as 0x1040"),
-        ("\"size\":256,\"show\":\"user\"", "", "$.setup.show: expected a hexadecimal address"),
+        (
+            "\"size\":256,\"memory\":{\"xyz\":1}",
+            "",
+            "$.setup.memory: expected a hexadecimal address such as 0x1040",
+        ),
+        (
+            "\"size\":256,\"show\":\"user\"",
+            "",
+            "$.setup.show: expected a hexadecimal address",
+        ),
         ("\"broken\":[\"no-snoop\"]", "", "$.setup.broken[0]"),
         ("", &read_request(""), "key: the key must not be empty"),
-        ("", &read_request(&long), "$.acts[0].act.request.args.key: this text is 101 bytes long; the limit is 100"),
-        (address, &read_request("user_1"), "key: expected a hexadecimal address such as 0x1040, found \"user_1\""),
-        (address, &read_request("0x"), "key: expected a hexadecimal address"),
-        (address, &read_request("10000000000000000"), "key: expected a hexadecimal address"),
-        ("", "{\"request\":{\"node\":\"bus\",\"op\":\"read\",\"args\":{\"key\":\"x\"}}}", "bus is a bus"),
+        (
+            "",
+            &read_request(&long),
+            "$.acts[0].act.request.args.key: this text is 101 bytes long; the limit is 100",
+        ),
+        (
+            address,
+            &read_request("user_1"),
+            "key: expected a hexadecimal address such as 0x1040, found \"user_1\"",
+        ),
+        (
+            address,
+            &read_request("0x"),
+            "key: expected a hexadecimal address",
+        ),
+        (
+            address,
+            &read_request("10000000000000000"),
+            "key: expected a hexadecimal address",
+        ),
+        (
+            "",
+            "{\"request\":{\"node\":\"bus\",\"op\":\"read\",\"args\":{\"key\":\"x\"}}}",
+            "bus is a bus",
+        ),
         (
             "",
             "{\"request\":{\"node\":\"C1\",\"op\":\"write\",\"args\":{\"key\":\"x\"}}}",
             "the key \"value\" is missing",
         ),
-        ("", "{\"request\":{\"node\":\"C1\",\"op\":\"access\"}}", "the key \"pick\" is missing"),
-        ("", "{\"http\":\"GET C2 /read/\"}", "this lab has no GET /read/"),
+        (
+            "",
+            "{\"request\":{\"node\":\"C1\",\"op\":\"access\"}}",
+            "the key \"pick\" is missing",
+        ),
+        (
+            "",
+            "{\"http\":\"GET C2 /read/\"}",
+            "this lab has no GET /read/",
+        ),
         ("", "{\"http\":\"GET bus /status\"}", "bus is a bus"),
         ("", "{\"http\":\"POST C1 /write/x {}\"}", "value"),
     ] {
@@ -119,7 +218,8 @@ fn invalid_input_is_rejected_with_its_path() {
 
 fn replies(run: &Run) -> Vec<Value> {
     let all = (0..run.trace().len()).filter(|id| run.trace().record(*id).kind == RecordKind::Reply);
-    all.map(|id| serde_json::from_str(&run.data(id)).expect("the text is valid JSON")).collect()
+    all.map(|id| serde_json::from_str(&run.data(id)).expect("the text is valid JSON"))
+        .collect()
 }
 
 #[test]
@@ -140,20 +240,35 @@ fn http_requests_equal_their_operations() {
         r#"{"request":{"node":"C1","op":"metrics"}}"#,
         r#"{"request":{"node":"C1","op":"status"}}"#,
     ];
-    let (http, direct) =
-        (run(try_scenario("", &http).expect("forms")), run(try_scenario("", &direct).expect("requests")));
+    let (http, direct) = (
+        run(try_scenario("", &http).expect("forms")),
+        run(try_scenario("", &direct).expect("requests")),
+    );
     assert_eq!(http.hash(), direct.hash());
     let replies = replies(&http);
     assert_eq!(replies.len(), 6);
-    assert_eq!((&replies[0]["op"], &replies[0]["hit"]), (&json!("write"), &json!(false)));
-    assert_eq!((&replies[1]["value"], &replies[1]["from"]), (&json!({"name": "Ada"}), &json!("C1")));
+    assert_eq!(
+        (&replies[0]["op"], &replies[0]["hit"]),
+        (&json!("write"), &json!(false))
+    );
+    assert_eq!(
+        (&replies[1]["value"], &replies[1]["from"]),
+        (&json!({"name": "Ada"}), &json!("C1"))
+    );
     assert_eq!(replies[2]["value"], Value::Null, "nobody has written there");
     let lines = &replies[3]["told"]["lines"];
-    assert_eq!(lines[0], json!({"line": "user_123", "state": "S", "value": {"name": "Ada"}}));
+    assert_eq!(
+        lines[0],
+        json!({"line": "user_123", "state": "S", "value": {"name": "Ada"}})
+    );
     assert_eq!(replies[3]["told"], replies[5]["told"]);
     let numbers = &replies[4]["told"];
     assert_eq!(
-        (&numbers["writes"], &numbers["interv"], &numbers["transitions"]["m_to_s"]),
+        (
+            &numbers["writes"],
+            &numbers["interv"],
+            &numbers["transitions"]["m_to_s"]
+        ),
         (&json!(1), &json!(1), &json!(1))
     );
 }
@@ -168,8 +283,13 @@ fn a_mix_of_ten_thousand_accesses_follows_from_the_seed() {
              \"shared_percent\":{shared}}}}}}}}}],\"until_ms\":60000}}"
         ))
     };
-    let count =
-        |run: &Run, name: &str| run.metrics().into_iter().find(|(n, _)| *n == name).expect("the lab has this metric").1;
+    let count = |run: &Run, name: &str| {
+        run.metrics()
+            .into_iter()
+            .find(|(n, _)| *n == name)
+            .expect("the lab has this metric")
+            .1
+    };
     let (one, two) = (run(mix(5, 30, 50)), run(mix(5, 30, 50)));
     assert_eq!(one.hash(), two.hash());
     assert_eq!(one.violations(), []);
@@ -179,9 +299,22 @@ fn a_mix_of_ten_thousand_accesses_follows_from_the_seed() {
     assert_ne!(run(mix(6, 30, 50)).hash(), one.hash());
     // Private data causes no coherence traffic, and reads cause no write-backs.
     let alone = run(mix(5, 30, 0));
-    assert_eq!((count(&alone, "invalidations"), count(&alone, "cache_to_cache")), (0, 0));
+    assert_eq!(
+        (
+            count(&alone, "invalidations"),
+            count(&alone, "cache_to_cache")
+        ),
+        (0, 0)
+    );
     let readers = run(mix(5, 0, 100));
-    assert_eq!((count(&readers, "writes"), count(&readers, "write_backs"), count(&readers, "bus_rdx")), (0, 0, 0));
+    assert_eq!(
+        (
+            count(&readers, "writes"),
+            count(&readers, "write_backs"),
+            count(&readers, "bus_rdx")
+        ),
+        (0, 0, 0)
+    );
     println!(
         "{} records; hits {} %, bus busy {} %",
         one.trace().len(),

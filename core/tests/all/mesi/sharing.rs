@@ -1,5 +1,6 @@
-//! An independent classifier of false sharing that reads only the trace and compares times instead of versions. It
-//! tracks each cache's slots, when their lines were invalidated, and when and by which cache each word was written.
+//! An independent classifier of false sharing that reads only the trace and compares times instead
+//! of versions. It tracks each cache's slots, when their lines were invalidated, and when and by
+//! which cache each word was written.
 
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -32,11 +33,13 @@ pub(super) struct MissClassifier {
     /// For each line, the latest writes in bus order, and those that have reached memory.
     latest_writes: BTreeMap<String, Writes>,
     memory: BTreeMap<String, Writes>,
-    /// The cache flushing each line in the open transaction, the flushed writes, and whether it has since crashed.
+    /// The cache flushing each line in the open transaction, the flushed writes, and whether it has
+    /// since crashed.
     flushing: BTreeMap<String, (String, Writes, bool)>,
     /// The cache that crashed during its write-back of each line, and the writes in it.
     crashed_write_backs: BTreeMap<String, (String, Writes)>,
-    /// Invalidation record and writes of the line that each cache has just fetched, kept until the reply.
+    /// Invalidation record and writes of the line that each cache has just fetched, kept until the
+    /// reply.
     pending_fetches: BTreeMap<String, Option<(u64, Writes)>>,
     pub(super) misses: MissCounts,
 }
@@ -47,7 +50,10 @@ impl MissClassifier {
         let size = number("size", 0);
         let (sets, ways) = match size {
             0 => (1, number("lines", 4)),
-            size => (size / (number("ways", 2) * number("line", 64)), number("ways", 2)),
+            size => (
+                size / (number("ways", 2) * number("line", 64)),
+                number("ways", 2),
+            ),
         };
         MissClassifier {
             sets,
@@ -64,14 +70,19 @@ impl MissClassifier {
     }
 
     fn set_index(&self, line: &str) -> usize {
-        let Some(bytes) = self.line_bytes else { return 0 };
+        let Some(bytes) = self.line_bytes else {
+            return 0;
+        };
         let address = u64::from_str_radix(line.trim_start_matches("0x"), 16).expect("an address");
         (address / bytes % self.sets) as usize
     }
 
     /// Processes the next line of the trace.
     pub(super) fn apply_line(&mut self, line: &Value) {
-        let (data, id) = (&line["data"], line["id"].as_u64().expect("the field is a number"));
+        let (data, id) = (
+            &line["data"],
+            line["id"].as_u64().expect("the field is a number"),
+        );
         let node = line["node"].as_str().unwrap_or_default();
         match line["kind"].as_str().expect("a record has a kind") {
             "state" if data.get("bus").is_some() => self.apply_bus_transaction(data),
@@ -79,7 +90,10 @@ impl MissClassifier {
             "crash" => {
                 self.caches.remove(node);
                 self.pending_fetches.remove(node);
-                self.flushing.values_mut().filter(|(who, ..)| who == node).for_each(|(.., down)| *down = true);
+                self.flushing
+                    .values_mut()
+                    .filter(|(who, ..)| who == node)
+                    .for_each(|(.., down)| *down = true);
             }
             "reply" if data.get("key").is_some() => self.apply_reply(id, node, data),
             _ => {}
@@ -93,32 +107,54 @@ impl MissClassifier {
         if why == "crash" {
             if from == "M" {
                 let memory = self.memory.get(name).cloned().unwrap_or_default();
-                let writes = self.latest_writes.insert(name.into(), memory).unwrap_or_default();
+                let writes = self
+                    .latest_writes
+                    .insert(name.into(), memory)
+                    .unwrap_or_default();
                 if data["doubt"] == true {
-                    self.crashed_write_backs.insert(name.into(), (node.into(), writes));
+                    self.crashed_write_backs
+                        .insert(name.into(), (node.into(), writes));
                 }
             }
             return;
         }
         if data["flush"] == true {
             let writes = self.latest_writes.get(name).cloned().unwrap_or_default();
-            self.flushing.insert(name.into(), (node.into(), writes, false));
+            self.flushing
+                .insert(name.into(), (node.into(), writes, false));
         }
         let (set, ways) = (self.set_index(name), self.ways);
         let all = self.sets as usize * ways;
-        let slots = self.caches.entry(node.into()).or_insert_with(|| vec![CacheSlot::default(); all]);
+        let slots = self
+            .caches
+            .entry(node.into())
+            .or_insert_with(|| vec![CacheSlot::default(); all]);
         let slots = &mut slots[set * ways..(set + 1) * ways];
         if from == "I" {
-            // Reuse the line's old slot, or else the first free one. Any eviction has already happened.
+            // Reuse the line's old slot, or else the first free one. Any eviction has already
+            // happened.
             let own = slots.iter().position(|slot| slot.line == name);
-            let free = || slots.iter().position(|slot| !slot.valid).expect("there is a free place");
+            let free = || {
+                slots
+                    .iter()
+                    .position(|slot| !slot.valid)
+                    .expect("there is a free place")
+            };
             let slot = own.unwrap_or_else(free);
             let invalidated_at = own.and_then(|own| slots[own].invalidated_at);
             let writes = self.latest_writes.get(name).cloned().unwrap_or_default();
-            self.pending_fetches.insert(node.into(), invalidated_at.map(|at| (at, writes)));
-            slots[slot] = CacheSlot { line: name.into(), valid: true, invalidated_at: None };
+            self.pending_fetches
+                .insert(node.into(), invalidated_at.map(|at| (at, writes)));
+            slots[slot] = CacheSlot {
+                line: name.into(),
+                valid: true,
+                invalidated_at: None,
+            };
         } else if to == "I" {
-            let slot = slots.iter_mut().find(|slot| slot.line == name).expect("it has a place");
+            let slot = slots
+                .iter_mut()
+                .find(|slot| slot.line == name)
+                .expect("it has a place");
             slot.valid = false;
             slot.invalidated_at = matches!(why, "BusRdX" | "BusUpgr").then_some(id);
         }
@@ -128,17 +164,29 @@ impl MissClassifier {
         let name = data["line"].as_str().expect("a line");
         let flushing = self.flushing.remove(name);
         if data["bus"] == "WriteBack" {
-            if let Some((_, writes)) = self.crashed_write_backs.remove(name).filter(|(by, _)| data["by"] == **by) {
+            if let Some((_, writes)) = self
+                .crashed_write_backs
+                .remove(name)
+                .filter(|(by, _)| data["by"] == **by)
+            {
                 self.latest_writes.insert(name.into(), writes);
             }
-            self.memory.insert(name.into(), self.latest_writes.get(name).cloned().unwrap_or_default());
+            self.memory.insert(
+                name.into(),
+                self.latest_writes.get(name).cloned().unwrap_or_default(),
+            );
         }
-        let Some((_, writes, down)) = flushing else { return };
+        let Some((_, writes, down)) = flushing else {
+            return;
+        };
         if data["flushed"].is_string() {
             self.memory.insert(name.into(), writes);
         }
         if down {
-            self.latest_writes.insert(name.into(), self.memory.get(name).cloned().unwrap_or_default());
+            self.latest_writes.insert(
+                name.into(),
+                self.memory.get(name).cloned().unwrap_or_default(),
+            );
         }
     }
 
@@ -155,9 +203,16 @@ impl MissClassifier {
             self.misses.by_true_sharing += u64::from(is_true_sharing);
             self.misses.by_false_sharing += u64::from(is_false_sharing);
         }
-        assert_eq!(data["false_sharing"] == true, is_false_sharing, "record {id}: {data}");
+        assert_eq!(
+            data["false_sharing"] == true,
+            is_false_sharing,
+            "record {id}: {data}"
+        );
         if data["access"] == "write" {
-            self.latest_writes.entry(name.into()).or_default().insert(key.into(), (id, node.into()));
+            self.latest_writes
+                .entry(name.into())
+                .or_default()
+                .insert(key.into(), (id, node.into()));
         }
     }
 }

@@ -13,9 +13,15 @@ fn item(e: &Event) -> Option<(&str, u64)> {
 }
 
 /// Adds the delivery charts, and returns the number of messages that are still held back.
-fn deliveries(trace: &[Event], is_held: impl Fn(&Event) -> bool, is_on_disk: bool, expected: &mut Expected) -> u64 {
+fn deliveries(
+    trace: &[Event],
+    is_held: impl Fn(&Event) -> bool,
+    is_on_disk: bool,
+    expected: &mut Expected,
+) -> u64 {
     let (mut latencies, mut waits, mut lengths) = (Points::new(), Points::new(), BTreeMap::new());
-    let (mut origins_us, mut arrivals_us, mut delivered) = (BTreeMap::new(), BTreeMap::new(), BTreeSet::new());
+    let (mut origins_us, mut arrivals_us, mut delivered) =
+        (BTreeMap::new(), BTreeMap::new(), BTreeSet::new());
     let mut queues: BTreeMap<&str, BTreeSet<_>> = BTreeMap::new();
     for e in trace {
         let queue = queues.entry(&e.node).or_default();
@@ -32,25 +38,49 @@ fn deliveries(trace: &[Event], is_held: impl Fn(&Event) -> bool, is_on_disk: boo
                 delivered.insert((&e.node, id));
                 queue.remove(&id);
                 latencies.extend((latency_us > 0).then_some((e.at_us, latency_us)));
-                waits.extend(arrivals_us.get(&(&e.node, id)).map(|us| (e.at_us, e.at_us - us)));
+                waits.extend(
+                    arrivals_us
+                        .get(&(&e.node, id))
+                        .map(|us| (e.at_us, e.at_us - us)),
+                );
             } else if e.kind == "send" || e.kind == "receive" && is_held(e) {
                 queue.insert(id);
             }
         }
-        lengths.insert(e.at_us, queues.values().map(|queue| queue.len() as u64).max().unwrap_or(0));
+        lengths.insert(
+            e.at_us,
+            queues
+                .values()
+                .map(|queue| queue.len() as u64)
+                .max()
+                .unwrap_or(0),
+        );
     }
-    expected.rate("Deliveries", "delivered", trace.iter().filter(|e| e.kind == "deliver").map(|e| e.at_us));
+    expected.rate(
+        "Deliveries",
+        "delivered",
+        trace
+            .iter()
+            .filter(|e| e.kind == "deliver")
+            .map(|e| e.at_us),
+    );
     expected.spread("From sending to delivery", &latencies);
     expected.spread("Held back", &waits);
-    expected.line("Waiting at one process", "most", &Vec::from_iter(lengths), |before, within| {
-        within.iter().chain(before.last()).copied().max()
-    });
+    expected.line(
+        "Waiting at one process",
+        "most",
+        &Vec::from_iter(lengths),
+        |before, within| within.iter().chain(before.last()).copied().max(),
+    );
     queues.values().map(|queue| queue.len() as u64).sum()
 }
 
 pub(super) fn vector_clocks(trace: &[Event], expected: &mut Expected) {
     // A switch may leave an event uncounted.
-    expected.count("events_counted", ones(trace, |e| e["before"][&e.node] != e["after"][&e.node]));
+    expected.count(
+        "events_counted",
+        ones(trace, |e| e["before"][&e.node] != e["after"][&e.node]),
+    );
 }
 
 pub(super) fn total_order(trace: &[Event], expected: &mut Expected) {
@@ -63,7 +93,10 @@ pub(super) fn total_order(trace: &[Event], expected: &mut Expected) {
     let n = sum(&ones(trace, |e| e.kind == "boot"));
     expected.count(
         "messages_with_sequencer",
-        trace.iter().filter(|e| e.is("send", "seq") || e.is("send", "order")).flat_map(Event::sent),
+        trace
+            .iter()
+            .filter(|e| e.is("send", "seq") || e.is("send", "order"))
+            .flat_map(Event::sent),
     );
     expected.metric("messages_with_lamport", count("send", "seq") * n * (n - 1));
     if count("send", "order") == 0 {
@@ -71,7 +104,11 @@ pub(super) fn total_order(trace: &[Event], expected: &mut Expected) {
     }
     // Over raw links, a duplicate may or may not be queued again.
     let mut received = BTreeSet::new();
-    if !trace.iter().filter(|e| e.is("receive", "seq")).all(|e| received.insert((&e.node, item(e)))) {
+    if !trace
+        .iter()
+        .filter(|e| e.is("receive", "seq"))
+        .all(|e| received.insert((&e.node, item(e))))
+    {
         expected.undetermined(&["held"]);
     }
 }
@@ -80,12 +117,19 @@ pub(super) fn causal_multicast(trace: &[Event], expected: &mut Expected) {
     deliveries(trace, |e| e["duplicate"] != true, true, expected);
     let is_delivery = |e: &Event| e.kind == "deliver" || e.is("state", "private");
     expected.count("deliveries", ones(trace, is_delivery));
-    expected.count("messages_held", ones(trace, |e| e.kind == "receive" && text(&e.line["label"]).ends_with(" held")));
+    expected.count(
+        "messages_held",
+        ones(trace, |e| {
+            e.kind == "receive" && text(&e.line["label"]).ends_with(" held")
+        }),
+    );
     let name = |e: &Event| format!("{} {} {} {}", e.node, e["origin"], e["seq"], e["private"]);
     let delivered: BTreeSet<String> = trace.iter().filter(|e| is_delivery(e)).map(name).collect();
     expected.count(
         "held_now",
-        ones(trace, |e| e.kind == "receive" && e["duplicate"] != true && !delivered.contains(&name(e))),
+        ones(trace, |e| {
+            e.kind == "receive" && e["duplicate"] != true && !delivered.contains(&name(e))
+        }),
     );
 }
 
@@ -95,28 +139,60 @@ pub(super) fn causal_store(trace: &[Event], expected: &mut Expected) {
     let applied: Vec<&Event> = trace.iter().filter(|e| e.kind == "deliver").collect();
     expected.count("writes_applied", &applied);
     expected.count("writes", applied.iter().filter(|e| e["origin"] == e.node));
-    let requests = trace.iter().filter(|e| e.is("send", "ask")).map(|e| (&e.node, int(&e["n"])));
+    let requests = trace
+        .iter()
+        .filter(|e| e.is("send", "ask"))
+        .map(|e| (&e.node, int(&e["n"])));
     expected.count("questions", requests.collect::<BTreeSet<_>>());
-    let latest: BTreeMap<_, &Event> = applied.iter().map(|e| ((&e.node, text(&e["key"])), *e)).collect();
+    let latest: BTreeMap<_, &Event> = applied
+        .iter()
+        .map(|e| ((&e.node, text(&e["key"])), *e))
+        .collect();
     let most = |matches: &dyn Fn(&Event) -> bool| {
-        let at_node = |node: &String| latest.values().filter(|e| e.node == *node && matches(e)).count() as u64;
-        latest.keys().map(|(node, _)| at_node(node)).max().unwrap_or(0)
+        let at_node = |node: &String| {
+            latest
+                .values()
+                .filter(|e| e.node == *node && matches(e))
+                .count() as u64
+        };
+        latest
+            .keys()
+            .map(|(node, _)| at_node(node))
+            .max()
+            .unwrap_or(0)
     };
-    expected.metric("keys_in_conflict", most(&|e| !items(&e["concurrent"]).is_empty()));
+    expected.metric(
+        "keys_in_conflict",
+        most(&|e| !items(&e["concurrent"]).is_empty()),
+    );
     expected.metric(
         "keys",
-        most(&|e| applied.iter().any(|write| item(write) == item_id(&e["stored"]) && write["deleted"] != true)),
+        most(&|e| {
+            applied
+                .iter()
+                .any(|write| item(write) == item_id(&e["stored"]) && write["deleted"] != true)
+        }),
     );
-    expected.count("questions_waiting", ones(trace, |e| e["copy_of_question"] == false && is_waiting(trace, e)));
+    expected.count(
+        "questions_waiting",
+        ones(trace, |e| {
+            e["copy_of_question"] == false && is_waiting(trace, e)
+        }),
+    );
 }
 
-/// A request waits until it is answered, its node crashes, or the node learns of a later one from the same client.
+/// A request waits until it is answered, its node crashes, or the node learns of a later one from
+/// the same client.
 fn is_waiting(trace: &[Event], request: &Event) -> bool {
     let client = &request.line["peer"];
     !trace.iter().filter(|e| e.node == request.node).any(|e| {
-        let is_answer = || e.sent().any(|message| message["to"] == *client && message["data"]["n"] == request["n"]);
-        let is_from_client =
-            e.is("receive", "ask") && e.line["peer"] == *client || e.kind == "deliver" && e["client"] == *client;
-        e.id > request.id && (e.kind == "crash" || is_answer()) || is_from_client && int(&e["n"]) > int(&request["n"])
+        let is_answer = || {
+            e.sent()
+                .any(|message| message["to"] == *client && message["data"]["n"] == request["n"])
+        };
+        let is_from_client = e.is("receive", "ask") && e.line["peer"] == *client
+            || e.kind == "deliver" && e["client"] == *client;
+        e.id > request.id && (e.kind == "crash" || is_answer())
+            || is_from_client && int(&e["n"]) > int(&request["n"])
     })
 }

@@ -1,39 +1,67 @@
-//! Golden tests: each runs a scenario for one behaviour and compares the messages exchanged, omitting heartbeats.
+//! Golden tests: each runs a scenario for one behaviour and compares the messages exchanged,
+//! omitting heartbeats.
 //!
-//! The expected output is in `golden/`. `UPDATE_EXPECT=1 cargo test` regenerates it; review any changes against the
-//! protocol described in `lib.rs`.
+//! The expected output is in `golden/`. `UPDATE_EXPECT=1 cargo test` regenerates it; review any
+//! changes against the protocol described in `lib.rs`.
 
 use lightcone_engine::{Run, run};
 use lightcone_test_support::{TraceLine, json_items, json_string, valid_scenario};
 
 fn transcript(run: &Run) -> String {
     lightcone_test_support::transcript(run, |line| {
-        let TraceLine { node, peer, label, data, .. } = line;
-        let names = |key: &str| json_items(&data[key]).map(json_string).collect::<Vec<_>>().join(",");
+        let TraceLine {
+            node,
+            peer,
+            label,
+            data,
+            ..
+        } = line;
+        let names = |key: &str| {
+            json_items(&data[key])
+                .map(json_string)
+                .collect::<Vec<_>>()
+                .join(",")
+        };
         Some(match line.kind.as_str() {
             "timeout" if data["timer"] == "heartbeat" => return None,
             "send" => {
                 let mut rest = line.clone();
-                rest.messages.retain(|m| !json_string(&m["label"]).starts_with("heartbeat"));
+                rest.messages
+                    .retain(|m| !json_string(&m["label"]).starts_with("heartbeat"));
                 return rest.default_text().filter(|_| !rest.messages.is_empty());
             }
             "receive" if label.starts_with("heartbeat") => return None,
             "drop" if label.starts_with("heartbeat") => return None,
-            "receive" if data["fate"].is_string() => format!("{node}←{peer} {label}: {}", json_string(&data["fate"])),
+            "receive" if data["fate"].is_string() => {
+                format!("{node}←{peer} {label}: {}", json_string(&data["fate"]))
+            }
             "receive" if data["late"] == true => format!("{node}←{peer} {label}: late"),
             "receive" if data["safe"].as_array().is_some_and(|safe| !safe.is_empty()) => {
                 format!("{node}←{peer} {label}, safe {}", names("safe"))
             }
             "state" if data["to"].is_string() => {
-                format!("· {node} {label} ({}): {}", data["receive_count"], json_string(&data["because"]))
+                format!(
+                    "· {node} {label} ({}): {}",
+                    data["receive_count"],
+                    json_string(&data["because"])
+                )
             }
             "state" if data["serves"].is_boolean() && data["queue"].is_string() => {
-                format!("· {node} {label}: {} ready, {} in flight", data["ready"], data["in_flight"])
+                format!(
+                    "· {node} {label}: {} ready, {} in flight",
+                    data["ready"], data["in_flight"]
+                )
             }
             "reply" if data["receive_count"].is_number() => {
-                format!("{node} = {label}, receipt {}, no. {}", json_string(&data["receipt"]), data["receive_count"])
+                format!(
+                    "{node} = {label}, receipt {}, no. {}",
+                    json_string(&data["receipt"]),
+                    data["receive_count"]
+                )
             }
-            "reply" if data["reason"].is_string() => format!("{node} = {label}: {}", json_string(&data["reason"])),
+            "reply" if data["reason"].is_string() => {
+                format!("{node} = {label}: {}", json_string(&data["reason"]))
+            }
             _ => return line.default_text(),
         })
     })
@@ -45,10 +73,16 @@ fn run_golden(name: &str, setup: &str, actions: &[(&str, String)], until_ms: u32
         Some(id) => format!("\"after_event\":{id}"),
         None => format!("\"at_ms\":{when}"),
     };
-    let actions: Vec<String> =
-        actions.iter().map(|(at, action)| format!("{{{},\"act\":{action}}}", when(at))).collect();
-    let defaults = [("process_ms", 20), ("visibility_ms", 100)].iter().filter(|(name, _)| !setup.contains(name));
-    let defaults: String = defaults.map(|(name, value)| format!(",\"{name}\":{value}")).collect();
+    let actions: Vec<String> = actions
+        .iter()
+        .map(|(at, action)| format!("{{{},\"act\":{action}}}", when(at)))
+        .collect();
+    let defaults = [("process_ms", 20), ("visibility_ms", 100)]
+        .iter()
+        .filter(|(name, _)| !setup.contains(name));
+    let defaults: String = defaults
+        .map(|(name, value)| format!(",\"{name}\":{value}"))
+        .collect();
     let text = format!(
         "{{\"format\":\"lightcone/1\",\"lab\":\"queue\",\"network\":{{\"delay_ms\":5}},\
          \"setup\":{{\"disk_ms\":3{defaults}{setup}}},\"acts\":[{}],\"until_ms\":{until_ms}}}",
@@ -56,7 +90,11 @@ fn run_golden(name: &str, setup: &str, actions: &[(&str, String)], until_ms: u32
     );
     let scenario = valid_scenario(lightcone_core::labs::parse, &text);
     let actual = transcript(&run(scenario));
-    lightcone_test_support::assert_golden(&lightcone_test_support::lab_folder("queue"), name, &actual);
+    lightcone_test_support::assert_golden(
+        &lightcone_test_support::lab_folder("queue"),
+        name,
+        &actual,
+    );
     actual
 }
 
@@ -65,15 +103,27 @@ fn request_action(node: &str, op: &str, args: &str) -> String {
 }
 
 fn produce(message: &str, via: &str) -> String {
-    request_action("p1", "produce", &format!("\"queue\":\"orders\",\"message\":{message},\"via\":\"{via}\""))
+    request_action(
+        "p1",
+        "produce",
+        &format!("\"queue\":\"orders\",\"message\":{message},\"via\":\"{via}\""),
+    )
 }
 
 fn consume(consumer: &str, via: &str) -> String {
-    request_action(consumer, "consume", &format!("\"queue\":\"orders\",\"via\":\"{via}\""))
+    request_action(
+        consumer,
+        "consume",
+        &format!("\"queue\":\"orders\",\"via\":\"{via}\""),
+    )
 }
 
 fn ack(consumer: &str, receipt: &str) -> String {
-    request_action(consumer, "ack", &format!("\"message_id\":\"p1-1\",\"receipt\":{receipt}"))
+    request_action(
+        consumer,
+        "ack",
+        &format!("\"message_id\":\"p1-1\",\"receipt\":{receipt}"),
+    )
 }
 
 fn node_action(action: &str, node: &str) -> String {
@@ -96,12 +146,22 @@ fn any_broker_accepts_a_message_and_it_is_confirmed_once_on_two_disks() {
 
 #[test]
 fn with_acks_leader_the_owners_disk_is_enough() {
-    run_golden("acks-leader", ",\"acks\":\"leader\"", &[("1", produce("\"tea\"", "b2"))], 60);
+    run_golden(
+        "acks-leader",
+        ",\"acks\":\"leader\"",
+        &[("1", produce("\"tea\"", "b2"))],
+        60,
+    );
 }
 
 #[test]
 fn a_message_that_was_acknowledged_becomes_a_tombstone_on_all_replicas() {
-    run_golden("consume", "", &[("1", produce("\"tea\"", "b2")), ("50", consume("w1", "b2"))], 150);
+    run_golden(
+        "consume",
+        "",
+        &[("1", produce("\"tea\"", "b2")), ("50", consume("w1", "b2"))],
+        150,
+    );
 }
 
 #[test]
@@ -131,8 +191,17 @@ fn a_late_acknowledgement_does_not_end_the_next_delivery() {
 
 #[test]
 fn a_fifo_queue_refuses_the_newest_receipt_after_the_timeout() {
-    let actions = [("1", produce("\"tea\"", "b2")), ("50", consume("w1", "b2")), ("200", ack("w1", "null"))];
-    run_golden("receipt-refused-after-timeout", ",\"late_ack\":\"refuse\",\"auto_ack\":false", &actions, 230);
+    let actions = [
+        ("1", produce("\"tea\"", "b2")),
+        ("50", consume("w1", "b2")),
+        ("200", ack("w1", "null")),
+    ];
+    run_golden(
+        "receipt-refused-after-timeout",
+        ",\"late_ack\":\"refuse\",\"auto_ack\":false",
+        &actions,
+        230,
+    );
 }
 
 #[test]
@@ -204,7 +273,8 @@ fn a_torn_write_is_lost_and_its_producer_retries() {
 
 #[test]
 fn the_successor_of_a_crashed_owner_takes_over_with_its_copies() {
-    // w1's delivery is in flight when b2 dies: b3 knows its receipt, so the acknowledgement counts there.
+    // w1's delivery is in flight when b2 dies: b3 knows its receipt, so the acknowledgement counts
+    // there.
     let actions = [
         ("1", produce("\"tea\"", "b2")),
         ("40", produce("\"milk\"", "b2")),
@@ -212,7 +282,12 @@ fn the_successor_of_a_crashed_owner_takes_over_with_its_copies() {
         ("103", node_action("crash", "b2")),
         ("520", consume("w2", "b3")),
     ];
-    run_golden("take-over", ",\"process_ms\":400,\"visibility_ms\":900", &actions, 700);
+    run_golden(
+        "take-over",
+        ",\"process_ms\":400,\"visibility_ms\":900",
+        &actions,
+        700,
+    );
 }
 
 #[test]
@@ -230,7 +305,10 @@ fn a_restarted_owner_catches_up_before_serving() {
 #[test]
 fn a_joining_broker_gets_its_copies_before_others_delete_theirs() {
     // With four brokers, b4 replaces b3 as the second replica of "orders".
-    let actions = [("1", produce("\"tea\"", "b2")), ("50", request_action("b4", "join", ""))];
+    let actions = [
+        ("1", produce("\"tea\"", "b2")),
+        ("50", request_action("b4", "join", "")),
+    ];
     run_golden("join", ",\"brokers\":4,\"members\":3", &actions, 440);
 }
 
@@ -257,7 +335,10 @@ fn leaving_is_refused_if_too_few_brokers_would_remain() {
 
 #[test]
 fn concurrent_leaves_are_both_refused_if_too_few_brokers_would_remain() {
-    let actions = [("10", request_action("b1", "leave", "")), ("10", request_action("b2", "leave", ""))];
+    let actions = [
+        ("10", request_action("b1", "leave", "")),
+        ("10", request_action("b2", "leave", "")),
+    ];
     run_golden("leave-both", "", &actions, 300);
 }
 
@@ -265,7 +346,10 @@ fn concurrent_leaves_are_both_refused_if_too_few_brokers_would_remain() {
 fn a_side_with_too_few_brokers_delivers_and_leaves_producers_unanswered() {
     let actions = [
         ("1", produce("\"tea\"", "b2")),
-        ("50", "{\"partition\":{\"groups\":[[\"b2\",\"p1\",\"w1\"]]}}".into()),
+        (
+            "50",
+            "{\"partition\":{\"groups\":[[\"b2\",\"p1\",\"w1\"]]}}".into(),
+        ),
         ("500", produce("\"milk\"", "b2")),
         ("510", consume("w1", "b2")),
         ("700", "{\"heal\":{}}".into()),
@@ -277,7 +361,10 @@ fn a_side_with_too_few_brokers_delivers_and_leaves_producers_unanswered() {
 fn both_sides_of_a_partition_deliver_and_healing_loses_nothing() {
     let actions = [
         ("1", produce("\"tea\"", "b2")),
-        ("50", "{\"partition\":{\"groups\":[[\"b2\",\"w1\"]]}}".into()),
+        (
+            "50",
+            "{\"partition\":{\"groups\":[[\"b2\",\"w1\"]]}}".into(),
+        ),
         ("500", consume("w1", "b2")),
         ("500", consume("w2", "b3")),
         ("700", "{\"heal\":{}}".into()),
@@ -287,7 +374,11 @@ fn both_sides_of_a_partition_deliver_and_healing_loses_nothing() {
 
 #[test]
 fn with_shared_storage_a_new_owner_fetches_the_queue() {
-    let actions = [("1", produce("\"tea\"", "b2")), ("60", node_action("crash", "b2")), ("520", consume("w1", "b1"))];
+    let actions = [
+        ("1", produce("\"tea\"", "b2")),
+        ("60", node_action("crash", "b2")),
+        ("520", consume("w1", "b1")),
+    ];
     run_golden("shared", ",\"storage\":\"shared\"", &actions, 620);
 }
 
@@ -314,8 +405,8 @@ fn a_request_is_forwarded_and_the_owner_replies_directly() {
 
 #[test]
 fn invalid_input_is_refused_with_its_path() {
-    let empty =
-        lightcone_core::labs::parse(r#"{"format":"lightcone/1","lab":"queue"}"#).expect("the scenario is valid");
+    let empty = lightcone_core::labs::parse(r#"{"format":"lightcone/1","lab":"queue"}"#)
+        .expect("the scenario is valid");
     let invalid_requests = [
         ("p1", "produce", r#""queue":7"#, "queue"),
         ("p1", "produce", r#""via":"w1""#, "via"),
@@ -324,14 +415,27 @@ fn invalid_input_is_refused_with_its_path() {
         ("w1", "ack", r#""message_id":"p9-1""#, "message_id"),
         ("w1", "ack", r#""message_id":"b1-1""#, "message_id"),
         ("w1", "ack", r#""message_id":"p1-0""#, "message_id"),
-        ("w1", "ack", r#""message_id":"p1-99999999999""#, "message_id"),
+        (
+            "w1",
+            "ack",
+            r#""message_id":"p1-99999999999""#,
+            "message_id",
+        ),
         ("w1", "ack", r#""message_id":"p1-1","receipt":7"#, "receipt"),
-        ("w1", "ack", r#""message_id":"p1-1","receipt":"p1-1""#, "receipt"),
+        (
+            "w1",
+            "ack",
+            r#""message_id":"p1-1","receipt":"p1-1""#,
+            "receipt",
+        ),
         ("p1", "consume", "", "p1"),
         ("b1", "status", r#""queue":"x""#, "queue"),
     ];
     for (node, op, args, path) in invalid_requests {
-        let error = empty.read_action(&request_action(node, op, args)).expect_err(args).to_string();
+        let error = empty
+            .read_action(&request_action(node, op, args))
+            .expect_err(args)
+            .to_string();
         assert!(error.contains(path), "{op} {args}: {error}");
     }
     let setups = [
@@ -342,10 +446,21 @@ fn invalid_input_is_refused_with_its_path() {
         (r#""broken":["no-such"]"#, "broken"),
     ];
     for (setup, path) in setups {
-        let text = format!("{{\"format\":\"lightcone/1\",\"lab\":\"queue\",\"setup\":{{{setup}}}}}");
-        let error = lightcone_core::labs::parse(&text).expect_err(setup).to_string();
-        assert!(error.contains(&format!("$.setup.{path}")), "{setup}: {error}");
+        let text =
+            format!("{{\"format\":\"lightcone/1\",\"lab\":\"queue\",\"setup\":{{{setup}}}}}");
+        let error = lightcone_core::labs::parse(&text)
+            .expect_err(setup)
+            .to_string();
+        assert!(
+            error.contains(&format!("$.setup.{path}")),
+            "{setup}: {error}"
+        );
     }
     // A single broker is a valid setup.
-    assert!(lightcone_core::labs::parse(r#"{"format":"lightcone/1","lab":"queue","setup":{"brokers":1}}"#).is_ok());
+    assert!(
+        lightcone_core::labs::parse(
+            r#"{"format":"lightcone/1","lab":"queue","setup":{"brokers":1}}"#
+        )
+        .is_ok()
+    );
 }

@@ -12,9 +12,15 @@ fn hints_of(scenario_id: &str) -> (Vec<Hint>, Vec<TrackHint>) {
     let (mut hints, mut tracks) = (Vec::new(), Vec::new());
     for id in 0..run.trace().len() {
         let changes = run.trace().bands.iter_from(0);
-        let last = changes.filter(|change| change.record <= id && change.node == run.trace().record(id).node).last();
+        let last = changes
+            .filter(|change| change.record <= id && change.node == run.trace().record(id).node)
+            .last();
         let changes_band = last.is_some_and(|change| change.record == id);
-        let record = HintedRecord { id, band: last.and_then(|change| change.band), changes_band };
+        let record = HintedRecord {
+            id,
+            band: last.and_then(|change| change.band),
+            changes_band,
+        };
         run.collect_hints(&mut source, record, &mut hints);
         run.collect_track_hints(&mut source, record, &mut tracks);
     }
@@ -23,12 +29,18 @@ fn hints_of(scenario_id: &str) -> (Vec<Hint>, Vec<TrackHint>) {
 
 fn bands(scenario_id: &str, broker: NodeId, queue: &str) -> String {
     let wording = |hint| match hint {
-        TrackHint::Band(owner, subject, band) if owner == TrackOwner::Process(broker) && *subject == *queue => {
+        TrackHint::Band(owner, subject, band)
+            if owner == TrackOwner::Process(broker) && *subject == *queue =>
+        {
             Some(band.map_or("-".into(), |band| band.wordings[0].clone()))
         }
         _ => None,
     };
-    let mut bands: Vec<String> = hints_of(scenario_id).1.into_iter().filter_map(wording).collect();
+    let mut bands: Vec<String> = hints_of(scenario_id)
+        .1
+        .into_iter()
+        .filter_map(wording)
+        .collect();
     bands.dedup();
     bands.join(" | ")
 }
@@ -36,9 +48,18 @@ fn bands(scenario_id: &str, broker: NodeId, queue: &str) -> String {
 #[test]
 fn only_the_lasting_owner_of_a_single_queue_has_that_role() {
     let role_of_b2 = |id| {
-        hints_of(id).0.into_iter().rev().find_map(|hint| if let Hint::Role(1, role) = hint { Some(role) } else { None })
+        hints_of(id).0.into_iter().rev().find_map(|hint| {
+            if let Hint::Role(1, role) = hint {
+                Some(role)
+            } else {
+                None
+            }
+        })
     };
-    assert_eq!(["intro", "comeback", "join"].map(role_of_b2), ["owner", "broker", "broker"].map(Some));
+    assert_eq!(
+        ["intro", "comeback", "join"].map(role_of_b2),
+        ["owner", "broker", "broker"].map(Some)
+    );
 }
 
 #[test]
@@ -52,6 +73,11 @@ fn a_track_follows_one_queue() {
 
 #[test]
 fn many_queues_share_one_band() {
-    let withdraws_tracks = |id| hints_of(id).1.iter().any(|hint| matches!(hint, TrackHint::Withdraw));
+    let withdraws_tracks = |id| {
+        hints_of(id)
+            .1
+            .iter()
+            .any(|hint| matches!(hint, TrackHint::Withdraw))
+    };
     assert_eq!(["intro", "join"].map(withdraws_tracks), [false, true]);
 }

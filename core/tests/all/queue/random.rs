@@ -22,16 +22,22 @@ pub(super) fn busy_scenario(seed: u64) -> Scenario {
         1 + seed % 2,
         seed.is_multiple_of(3)
     );
-    let base = lightcone_core::labs::parse(&format!(r#"{{"format":"lightcone/1","lab":"queue","setup":{{{setup}}}}}"#));
+    let base = lightcone_core::labs::parse(&format!(
+        r#"{{"format":"lightcone/1","lab":"queue","setup":{{{setup}}}}}"#
+    ));
     let mut scenario = scenario_variant(&base.expect("the scenario is valid"), seed);
     scenario.until_us *= 3;
     for action in &mut scenario.acts {
-        let Action::Workload(workload) = &mut action.act else { continue };
+        let Action::Workload(workload) = &mut action.act else {
+            continue;
+        };
         workload.count *= 3;
         for param in workload.operation.args {
             match param.name {
                 "queue" => workload.args.set("queue", Value::Text("orders".into())),
-                "delay_ms" => workload.args.set("delay_ms", Value::Int(workload.every_us % 3 * 60_000)),
+                "delay_ms" => workload
+                    .args
+                    .set("delay_ms", Value::Int(workload.every_us % 3 * 60_000)),
                 _ => {}
             }
         }
@@ -45,9 +51,13 @@ fn random_runs_with_faults_satisfy_all_rules() {
     for seed in 0..scaled_cases(100).max(10) {
         let run = run_and_settle(busy_scenario(seed));
         assert_eq!(run.violations(), [], "{}", busy_scenario(seed).to_json());
-        for id in (0..run.trace().len()).filter(|id| run.trace().record(*id).kind == RecordKind::Reply) {
+        for id in
+            (0..run.trace().len()).filter(|id| run.trace().record(*id).kind == RecordKind::Reply)
+        {
             let label = run.label(id);
-            counts.iter_mut().for_each(|(expected, count)| *count += u32::from(*expected == label));
+            counts
+                .iter_mut()
+                .for_each(|(expected, count)| *count += u32::from(*expected == label));
         }
     }
     println!("{counts:?}");
@@ -74,6 +84,12 @@ fn the_search_finds_each_switch_within_two_hundred_runs() {
             false
         })
     };
-    let missed: Vec<_> = LAB.spec().switches.iter().map(|switch| switch.name).filter(|name| !is_found(name)).collect();
+    let missed: Vec<_> = LAB
+        .spec()
+        .switches
+        .iter()
+        .map(|switch| switch.name)
+        .filter(|name| !is_found(name))
+        .collect();
     assert_eq!(missed, [""; 0]);
 }

@@ -17,29 +17,58 @@ use std::collections::BTreeSet;
 #[test]
 fn stories_of_faults_and_ring_changes() {
     let story = |id| story_text(&run(scenario(id)));
-    let stories =
-        ["consumer-crash", "owner-crash-before", "partition", "comeback", "poison", "join", "minority"].map(story);
-    lightcone_test_support::assert_golden(&lightcone_test_support::lab_folder("queue"), "stories", &stories.join("\n"));
+    let stories = [
+        "consumer-crash",
+        "owner-crash-before",
+        "partition",
+        "comeback",
+        "poison",
+        "join",
+        "minority",
+    ]
+    .map(story);
+    lightcone_test_support::assert_golden(
+        &lightcone_test_support::lab_folder("queue"),
+        "stories",
+        &stories.join("\n"),
+    );
 }
 
 /// Produces "tea", whose owner is b2, and then crashes some brokers.
 fn run_with_crashes(brokers: &[&str], loss: f32, until_ms: u32) -> Run {
-    let crashes = brokers.iter().map(|node| json!({"at_ms": 300, "act": {"crash": {"node": node}}}));
-    let request =
-        |at_ms, node, op, args| json!({"at_ms": at_ms, "act": {"request": {"node": node, "op": op, "args": args}}});
-    let mut actions = vec![request(100, "p1", "produce", json!({"queue": "orders", "message": "tea"}))];
+    let crashes = brokers
+        .iter()
+        .map(|node| json!({"at_ms": 300, "act": {"crash": {"node": node}}}));
+    let request = |at_ms, node, op, args| json!({"at_ms": at_ms, "act": {"request": {"node": node, "op": op, "args": args}}});
+    let mut actions = vec![request(
+        100,
+        "p1",
+        "produce",
+        json!({"queue": "orders", "message": "tea"}),
+    )];
     actions.extend(crashes);
-    actions.push(request(310, "p1", "produce", json!({"queue": "orders", "message": "rice"})));
+    actions.push(request(
+        310,
+        "p1",
+        "produce",
+        json!({"queue": "orders", "message": "rice"}),
+    ));
     actions.push(request(320, "w1", "drain", json!({"queue": "orders"})));
     let scenario = json!({
         "format": "lightcone/1", "lab": "queue", "network": {"loss": loss}, "acts": actions, "until_ms": until_ms
     });
-    run(valid_scenario(lightcone_core::labs::parse, &scenario.to_string()))
+    run(valid_scenario(
+        lightcone_core::labs::parse,
+        &scenario.to_string(),
+    ))
 }
 
 #[test]
 fn stories_of_lost_replicas_and_lost_transmissions() {
-    let runs = [run_with_crashes(&["b2", "b3"], 0.0, 1200), run_with_crashes(&[], 0.25, 2000)];
+    let runs = [
+        run_with_crashes(&["b2", "b3"], 0.0, 1200),
+        run_with_crashes(&[], 0.25, 2000),
+    ];
     let stories = runs.each_ref().map(story_text);
     lightcone_test_support::assert_golden(
         &lightcone_test_support::lab_folder("queue"),
@@ -51,7 +80,9 @@ fn stories_of_lost_replicas_and_lost_transmissions() {
 #[test]
 fn the_ring_view_calls_a_crashed_owner_down_until_the_takeover() {
     let holders = |panels: Vec<Panel>| {
-        let Panel::Ring { members, keys, .. } = &panels[0] else { panic!("the ring comes first") };
+        let Panel::Ring { members, keys, .. } = &panels[0] else {
+            panic!("the ring comes first")
+        };
         keys[0]
             .walk
             .iter()
@@ -68,13 +99,21 @@ fn the_ring_view_calls_a_crashed_owner_down_until_the_takeover() {
 fn check_facts(run: &Run) {
     let story = checked_story(run);
     let mut acknowledged = BTreeSet::new();
-    for id in (0..story.log.record_count()).filter(|&id| run.trace().record(id).kind == RecordKind::State) {
+    for id in
+        (0..story.log.record_count()).filter(|&id| run.trace().record(id).kind == RecordKind::State)
+    {
         let line: Value = serde_json::from_str(&run.json_line(id)).expect("a trace line is JSON");
-        let (data, node) = (&line["data"], line["node"].as_str().expect("a state belongs to a process"));
+        let (data, node) = (
+            &line["data"],
+            line["node"].as_str().expect("a state belongs to a process"),
+        );
         let expected = match data["because"].as_str() {
             Some("expired") => format!("expires at {node}"),
             Some("delivered too often") if data["to"] == "dead" => format!("{node} moves"),
-            Some("delivered") => data["consumer"].as_str().expect("a delivery has a consumer").into(),
+            Some("delivered") => data["consumer"]
+                .as_str()
+                .expect("a delivery has a consumer")
+                .into(),
             Some("acknowledged") => {
                 acknowledged.insert(data["message_id"].to_string());
                 " ack".into()
@@ -82,12 +121,29 @@ fn check_facts(run: &Run) {
             _ if run.label(id).starts_with("serves") => node.into(),
             _ => continue,
         };
-        let step = &story.steps[story.step_of(id).unwrap_or_else(|| panic!("{line} has no step"))];
-        assert!(step.is_folded || step.text.contains(&expected), "{line}: {}", step.text);
+        let step = &story.steps[story
+            .step_of(id)
+            .unwrap_or_else(|| panic!("{line} has no step"))];
+        assert!(
+            step.is_folded || step.text.contains(&expected),
+            "{line}: {}",
+            step.text
+        );
     }
-    assert_eq!(story.outcome.contains(" acknowledged"), !acknowledged.is_empty(), "{}", story.outcome);
+    assert_eq!(
+        story.outcome.contains(" acknowledged"),
+        !acknowledged.is_empty(),
+        "{}",
+        story.outcome
+    );
     if acknowledged.len() >= 10 {
-        assert!(story.outcome.starts_with(&format!("{} messages are", acknowledged.len())), "{}", story.outcome);
+        assert!(
+            story
+                .outcome
+                .starts_with(&format!("{} messages are", acknowledged.len())),
+            "{}",
+            story.outcome
+        );
     }
 }
 

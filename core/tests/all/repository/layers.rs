@@ -15,7 +15,8 @@ fn nothing_outside_the_labs_knows_a_lab() {
         }
         for (number, line) in code(&text) {
             // In histories, "queue" is the data type, and in PlantUML a kind of participant.
-            let has_other_queue = name.starts_with("core/import/histories/") || name.ends_with("notation/arrows.rs");
+            let has_other_queue =
+                name.starts_with("core/import/histories/") || name.ends_with("notation/arrows.rs");
             for id in ids.iter().filter(|id| **id != "queue" || !has_other_queue) {
                 if line.contains(&format!("\"{id}\"")) {
                     found.push(format!("{name}:{number} mentions {id}"));
@@ -28,13 +29,20 @@ fn nothing_outside_the_labs_knows_a_lab() {
 
 #[test]
 fn lower_layers_of_the_page_do_not_use_higher_ones() {
-    assert_eq!(uses(&sources(&["web/src/platform"]), &["crate::ui"]), [""; 0]);
+    assert_eq!(
+        uses(&sources(&["web/src/platform"]), &["crate::ui"]),
+        [""; 0]
+    );
     assert!(!uses(&sources(&["web/src/ui"]), &["crate::ui"]).is_empty());
 }
 
 /// The lines of code that contain one of the texts.
 fn uses(files: &[(String, String)], texts: &[&str]) -> Vec<String> {
-    let lines = files.iter().flat_map(|(name, text)| code(text).map(move |(number, line)| (name, number, line)));
+    let lines = files
+        .iter()
+        .flat_map(|(name, text)| code(text).map(move |(number, line)| (name, number, line)));
     let found = lines.filter(|(.., line)| texts.iter().any(|text| line.contains(text)));
-    found.map(|(name, number, line)| format!("{name}:{number}: {line}")).collect()
+    found
+        .map(|(name, number, line)| format!("{name}:{number}: {line}"))
+        .collect()
 }

@@ -3,8 +3,14 @@
 use std::path::{Path, PathBuf};
 
 /// The source folders of all workspace members.
-pub(crate) const ALL: [&str; 6] =
-    ["core", "cli/src", "web/src", "web/model/src", "xtask/src", "examples/token-ring/src"];
+pub(crate) const ALL: [&str; 6] = [
+    "core",
+    "cli/src",
+    "web/src",
+    "web/model/src",
+    "xtask/src",
+    "examples/token-ring/src",
+];
 
 /// The project's folder.
 pub(crate) fn root() -> PathBuf {
@@ -13,14 +19,22 @@ pub(crate) fn root() -> PathBuf {
 
 fn collect(folder: &Path, files: &mut Vec<(String, String)>) {
     // A folder that has moved must not silently escape the checks.
-    let entries = std::fs::read_dir(folder).unwrap_or_else(|e| panic!("cannot read {}: {e}", folder.display()));
+    let entries = std::fs::read_dir(folder)
+        .unwrap_or_else(|e| panic!("cannot read {}: {e}", folder.display()));
     for entry in entries {
         let path = entry.expect("a source folder is readable").path();
         if path.is_dir() {
             collect(&path, files);
         } else if path.extension().is_some_and(|e| e == "rs") {
-            let name = path.strip_prefix(root()).unwrap_or(&path).to_string_lossy().replace('\\', "/");
-            files.push((name, std::fs::read_to_string(&path).expect("a source file is text")));
+            let name = path
+                .strip_prefix(root())
+                .unwrap_or(&path)
+                .to_string_lossy()
+                .replace('\\', "/");
+            files.push((
+                name,
+                std::fs::read_to_string(&path).expect("a source file is text"),
+            ));
         }
     }
 }
@@ -39,9 +53,15 @@ pub(crate) fn sources(folders: &[&str]) -> Vec<(String, String)> {
 
 /// The numbered lines before the test module, with comments removed.
 pub(crate) fn code(text: &str) -> impl Iterator<Item = (usize, &str)> {
-    let tests = text.lines().position(|l| l.trim_start() == "mod tests {").unwrap_or(usize::MAX);
-    text.lines().enumerate().take_while(move |(i, _)| *i < tests).map(|(i, line)| {
-        let line = line.split("//").next().unwrap_or(line);
-        (i + 1, line)
-    })
+    let tests = text
+        .lines()
+        .position(|l| l.trim_start() == "mod tests {")
+        .unwrap_or(usize::MAX);
+    text.lines()
+        .enumerate()
+        .take_while(move |(i, _)| *i < tests)
+        .map(|(i, line)| {
+            let line = line.split("//").next().unwrap_or(line);
+            (i + 1, line)
+        })
 }

@@ -10,7 +10,11 @@ fn inserted(text: &str, command: &str, insertion: Insertion) -> (String, Vec<Str
 #[test]
 fn a_command_in_the_past_drops_only_what_cannot_happen() {
     let at_15 = Insertion::Between(ActionTime::At(15_000));
-    let (text, dropped) = inserted("# a\nP1 local, P2 local\n> Gone.\nP2 send P1 & P3 local\n", "crash P2", at_15);
+    let (text, dropped) = inserted(
+        "# a\nP1 local, P2 local\n> Gone.\nP2 send P1 & P3 local\n",
+        "crash P2",
+        at_15,
+    );
     assert_eq!(text, "# a\nP1 local\nat 15: crash P2\nP3 local\n");
     assert_eq!(dropped, ["P2 local", "P2 send P1"]);
     let (text, dropped) = inserted("A: a send m\nB: b recv m, c", "B lose m", at_15);
@@ -39,17 +43,28 @@ fn another_setting_keeps_the_order_and_the_text() {
 fn an_action_on_the_run_is_added_to_its_script() {
     let mut run = run("# mine\nP1 local");
     run.apply_action(Action::Crash(1), 70_000);
-    assert_eq!(edit::script_of(run.scenario()).unwrap().text(), "# mine\nP1 local\nat 70: crash P2\nuntil 70\n");
+    assert_eq!(
+        edit::script_of(run.scenario()).unwrap().text(),
+        "# mine\nP1 local\nat 70: crash P2\nuntil 70\n"
+    );
 }
 
 #[test]
 fn renaming_changes_names_but_not_payloads() {
-    let renamed = |text: &str| edit::rename_process(&compiled(text), 1, "Bo b").unwrap().text().to_string();
+    let renamed = |text: &str| {
+        edit::rename_process(&compiled(text), 1, "Bo b")
+            .unwrap()
+            .text()
+            .to_string()
+    };
     assert_eq!(
         renamed("P1 send P2 P2, partition P1|P2"),
         "names P2=\"Bo b\"\nP1 send \"Bo b\" P2, partition P1| \"Bo b\""
     );
-    assert_eq!(renamed("A: send m to B\nB: b"), "A: send m to \"Bo b\"\n\"Bo b\": b");
+    assert_eq!(
+        renamed("A: send m to B\nB: b"),
+        "A: send m to \"Bo b\"\n\"Bo b\": b"
+    );
     for (text, name, expected) in [
         ("A: send m\nB: recv m", "x", "A: send m\nB: x recv m"),
         ("A: send m\nB: y recv m", "", "A: send m\nB: recv m"),
@@ -58,7 +73,12 @@ fn renaming_changes_names_but_not_payloads() {
     ] {
         let run = run(text);
         let receive = records(&run, RecordKind::Receive).next().unwrap();
-        assert_eq!(edit::rename_event(&compiled(text), &run, receive, name).unwrap().text(), expected);
+        assert_eq!(
+            edit::rename_event(&compiled(text), &run, receive, name)
+                .unwrap()
+                .text(),
+            expected
+        );
     }
 }
 
@@ -73,6 +93,9 @@ fn an_edit_gives_the_same_run_as_compiling_from_scratch() {
         ("C2 R y", "at 3: C3 R x"),
     ] {
         let edited = text.replace(old, new);
-        assert_eq!(compiled(text).compile_edit(&edited).unwrap().scenario, compiled(&edited).scenario);
+        assert_eq!(
+            compiled(text).compile_edit(&edited).unwrap().scenario,
+            compiled(&edited).scenario
+        );
     }
 }

@@ -2,9 +2,16 @@ use super::*;
 
 #[test]
 fn rows_give_each_named_event_its_clocks() {
-    let run = run("P0: a, b send m, c recv n\nP1: d recv m, e send n, f send late to P0\nP2: g recv n, h recv m");
-    let named =
-        (0..run.trace().len()).filter_map(|id| Some(format!("{}{:?}", run.event_name(id)?, run.observer_clock(id)?)));
+    let run = run(
+        "P0: a, b send m, c recv n\nP1: d recv m, e send n, f send late to P0\nP2: g recv n, h recv m",
+    );
+    let named = (0..run.trace().len()).filter_map(|id| {
+        Some(format!(
+            "{}{:?}",
+            run.event_name(id)?,
+            run.observer_clock(id)?
+        ))
+    });
     let mut clocks: Vec<String> = named.collect();
     clocks.sort();
     assert_eq!(
@@ -24,12 +31,18 @@ fn an_overtaking_multicast_is_delivered_after_the_earlier_one() {
             .flat_map(|id| run.application_message(id))
             .collect::<Vec<_>>()
     };
-    assert_eq!([RecordKind::Receive, RecordKind::Deliver].map(at_p2), [[(0, 2), (0, 1)], [(0, 1), (0, 2)]]);
+    assert_eq!(
+        [RecordKind::Receive, RecordKind::Deliver].map(at_p2),
+        [[(0, 2), (0, 1)], [(0, 1), (0, 2)]]
+    );
 }
 
 #[test]
 fn impossible_rows_name_their_events() {
-    assert_error("A: x recv m", "line 1, column 11: A's receive of m (x) has no send");
+    assert_error(
+        "A: x recv m",
+        "line 1, column 11: A's receive of m (x) has no send",
+    );
     let cycle = "line 2, column 4: these events form a cycle: A's receive of n is before A's send of m and B's receive of m is before B's send of n";
     assert_error("C: recv m\nA: recv n, send m\nB: recv m, send n", cycle);
 }
@@ -37,7 +50,10 @@ fn impossible_rows_name_their_events() {
 #[test]
 fn compact_rows_say_which_reading_was_used() {
     let by_message = compiled("p0 : a s7 NULL\np1 : r7 b");
-    assert_eq!((by_message.text(), by_message.notes.len()), ("p0 : a, s7 send m7\np1 : r7 recv m7, b", 0));
+    assert_eq!(
+        (by_message.text(), by_message.notes.len()),
+        ("p0 : a, s7 send m7\np1 : r7 recv m7, b", 0)
+    );
     assert_eq!(last_clocks(&run("p0: a s1\np1: r0")), [[2, 0], [2, 1]]);
     assert!(compiled("p0: a s1\np1: r0").notes[0].contains("read as processes"));
     assert!(compiled("p1: s2 r3\np2: s3 r1\np3: s1 r2").notes[0].contains("read as messages"));
@@ -46,13 +62,20 @@ fn compact_rows_say_which_reading_was_used() {
 #[test]
 fn sequence_diagrams_become_scripts() {
     let script = "set processes=2\nnames \"Web shop\" Bank\n\n\"Web shop\" send Bank \"hold\", Bank receive\nBank send \"Web shop\" no, \"Web shop\" lose\n";
-    let mermaid =
-        compiled("sequenceDiagram\n participant S as Web shop\n S->>+Bank: hold\n Note over S: a -> b\n Bank--xS: no");
+    let mermaid = compiled(
+        "sequenceDiagram\n participant S as Web shop\n S->>+Bank: hold\n Note over S: a -> b\n Bank--xS: no",
+    );
     let plantuml = compiled(
         "@startuml\nactor \"Web shop\" as S #red\nBank <- S : hold\nnote left\nx -> y\nend note\nBank -[#red]->x S: no\n@enduml",
     );
     assert_eq!([mermaid.text(), plantuml.text()], [script; 2]);
-    assert_eq!(mermaid.notes, ["ignored activations (line 3) and notes (line 4)"]);
+    assert_eq!(
+        mermaid.notes,
+        ["ignored activations (line 3) and notes (line 4)"]
+    );
     assert_eq!(last_clocks(&run("A -> B: hi\nB -> A")), [[2, 2], [1, 2]]);
-    assert_error("sequenceDiagram\n  alt yes\n  A->>B: x\n  end", "line 2, column 3: alt describes more than one run");
+    assert_error(
+        "sequenceDiagram\n  alt yes\n  A->>B: x\n  end",
+        "line 2, column 3: alt describes more than one run",
+    );
 }

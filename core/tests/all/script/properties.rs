@@ -35,7 +35,10 @@ fn assert_round_trip(scenario: &Scenario) {
 }
 
 fn examples() -> Vec<&'static str> {
-    LABS.iter().flat_map(|lab| lab.script_profile().examples).copied().collect()
+    LABS.iter()
+        .flat_map(|lab| lab.script_profile().examples)
+        .copied()
+        .collect()
 }
 
 fn config(full_count: u64) -> ProptestConfig {
@@ -51,10 +54,15 @@ fn any_run_prints_as_a_script_with_the_same_hash() {
     for lab in LABS {
         sampled_cases(lab.spec().scenarios)
             .iter()
-            .for_each(|builtin| assert_round_trip(&lightcone_labs::parse(&builtin.json()).unwrap()));
-        (0..scaled_cases(40)).for_each(|seed| assert_round_trip(&random_scenario(*lab, &Setup::default(), seed)));
+            .for_each(|builtin| {
+                assert_round_trip(&lightcone_labs::parse(&builtin.json()).unwrap())
+            });
+        (0..scaled_cases(40))
+            .for_each(|seed| assert_round_trip(&random_scenario(*lab, &Setup::default(), seed)));
     }
-    examples().iter().for_each(|text| assert_round_trip(&compiled(text).scenario));
+    examples()
+        .iter()
+        .for_each(|text| assert_round_trip(&compiled(text).scenario));
 }
 
 proptest! {

@@ -20,18 +20,49 @@ pub(crate) enum ToyRequest {
     Ping(NodeId, String),
 }
 
-const TO_PARAM: Param = Param { name: "to", takes: ParamType::Node(&[]), default: None, says: "" };
-const TEXT_PARAM: Param =
-    Param { name: "says", takes: ParamType::Text { max_bytes: 20 }, default: Some("\"ping\""), says: "" };
-const DELAY_PARAM: Param =
-    Param { name: "in_ms", takes: ParamType::Millis { min_us: 1, max_us: 1 << 40 }, default: Some("10"), says: "" };
+const TO_PARAM: Param = Param {
+    name: "to",
+    takes: ParamType::Node(&[]),
+    default: None,
+    says: "",
+};
+const TEXT_PARAM: Param = Param {
+    name: "says",
+    takes: ParamType::Text { max_bytes: 20 },
+    default: Some("\"ping\""),
+    says: "",
+};
+const DELAY_PARAM: Param = Param {
+    name: "in_ms",
+    takes: ParamType::Millis {
+        min_us: 1,
+        max_us: 1 << 40,
+    },
+    default: Some("10"),
+    says: "",
+};
 static PING_PARAMS: [Param; 2] = [TO_PARAM, TEXT_PARAM];
 static ARM_PARAMS: [Param; 1] = [DELAY_PARAM];
 
 static OPERATIONS: [Operation; 3] = [
-    Operation { name: "burst", at: &[], args: &[], says: "" },
-    Operation { name: "arm", at: &[], args: &ARM_PARAMS, says: "" },
-    Operation { name: "ping", at: &[], args: &PING_PARAMS, says: "" },
+    Operation {
+        name: "burst",
+        at: &[],
+        args: &[],
+        says: "",
+    },
+    Operation {
+        name: "arm",
+        at: &[],
+        args: &ARM_PARAMS,
+        says: "",
+    },
+    Operation {
+        name: "ping",
+        at: &[],
+        args: &PING_PARAMS,
+        says: "",
+    },
 ];
 
 static SPEC: LabSpec = LabSpec {
@@ -63,10 +94,20 @@ impl Protocol for Toy {
     }
 
     fn processes((): &()) -> Vec<ProcessInfo> {
-        (1..=3).map(|i| ProcessInfo { name: format!("P{i}"), role: "process" }).collect()
+        (1..=3)
+            .map(|i| ProcessInfo {
+                name: format!("P{i}"),
+                role: "process",
+            })
+            .collect()
     }
 
-    fn request(_: &Context<Self>, _: NodeId, operation: &str, args: Values<'_>) -> Result<ToyRequest, InvalidValue> {
+    fn request(
+        _: &Context<Self>,
+        _: NodeId,
+        operation: &str,
+        args: Values<'_>,
+    ) -> Result<ToyRequest, InvalidValue> {
         Ok(match operation {
             "burst" => ToyRequest::Burst,
             "arm" => ToyRequest::Arm(args.int("in_ms")),
@@ -88,7 +129,14 @@ impl Protocol for Toy {
         *durable
     }
 
-    fn step(ctx: &Context<Self>, me: NodeId, _: &mut u32, _: &u32, input: Input<'_, Self>, out: &mut Out<Self>) {
+    fn step(
+        ctx: &Context<Self>,
+        me: NodeId,
+        _: &mut u32,
+        _: &u32,
+        input: Input<'_, Self>,
+        out: &mut Out<Self>,
+    ) {
         let others = || (0..ctx.processes() as NodeId).filter(|n| *n != me);
         match input {
             Input::Message { message, .. } if message == "disarm" => out.disarm(()),
@@ -98,7 +146,12 @@ impl Protocol for Toy {
             Input::Request { id, request } => match request {
                 ToyRequest::Burst => {
                     out.state("first".into());
-                    out.send(others().next().expect("the toy protocol has three processes"), "one".into());
+                    out.send(
+                        others()
+                            .next()
+                            .expect("the toy protocol has three processes"),
+                        "one".into(),
+                    );
                     out.persist("kept".into(), 100);
                     others().for_each(|to| out.send(to, "two".into()));
                     out.local("last".into(), None);
@@ -120,11 +173,19 @@ impl Presentation for Toy {
         message.clone()
     }
 
-    fn describe_note(_: &Context<Self>, _: RecordKind, note: &String, _: &mut JsonObject) -> Option<String> {
+    fn describe_note(
+        _: &Context<Self>,
+        _: RecordKind,
+        note: &String,
+        _: &mut JsonObject,
+    ) -> Option<String> {
         Some(note.clone())
     }
 
     fn fields(_: &Context<Self>, _: NodeId, process: &ProcessView<'_, Self>) -> Vec<Field> {
-        vec![Field { name: "disk".into(), value: process.durable.to_string() }]
+        vec![Field {
+            name: "disk".into(),
+            value: process.durable.to_string(),
+        }]
     }
 }

@@ -10,7 +10,9 @@ use lightcone_test_support::{TraceLine, scaled_cases, transcript};
 lightcone_test_support::define_assert_story!("total-order", lightcone_core::labs::parse);
 
 fn multicast(node: &str, payload: &str) -> String {
-    format!(r#"{{"request":{{"node":"{node}","op":"multicast","args":{{"payload":"{payload}"}}}}}}"#)
+    format!(
+        r#"{{"request":{{"node":"{node}","op":"multicast","args":{{"payload":"{payload}"}}}}}}"#
+    )
 }
 
 #[test]
@@ -33,7 +35,11 @@ fn the_outcome_says_what_waits_for_the_sequencer() {
     assert_story(
         "sequencer",
         r#"{"algorithm":"sequencer"}"#,
-        &[(1, &multicast("P2", "A")), (50, r#"{"pause":{"node":"P1"}}"#), (60, &multicast("P3", "B"))],
+        &[
+            (1, &multicast("P2", "A")),
+            (50, r#"{"pause":{"node":"P1"}}"#),
+            (60, &multicast("P3", "B")),
+        ],
     );
 }
 
@@ -49,7 +55,10 @@ fn a_buffered_message_is_not_lost_with_its_retransmission() {
         "{}",
         &[
             (1, &multicast("P2", "A")),
-            (15, r#"{"message":{"from":"P1","to":"P3","n":1,"drop":true}}"#),
+            (
+                15,
+                r#"{"message":{"from":"P1","to":"P3","n":1,"drop":true}}"#,
+            ),
             (30, &multicast("P1", "B")),
             (70, r#"{"partition":{"groups":[["P1"]]}}"#),
             (200, r#"{"heal":{}}"#),
@@ -64,7 +73,10 @@ fn a_resumption_tells_the_acknowledgements_that_waited() {
         "{}",
         &[
             (1, &multicast("P1", "A")),
-            (3, r#"{"message":{"from":"P1","to":"P3","n":1,"duplicate":true}}"#),
+            (
+                3,
+                r#"{"message":{"from":"P1","to":"P3","n":1,"duplicate":true}}"#,
+            ),
             (15, r#"{"pause":{"node":"P1"}}"#),
             (50, r#"{"resume":{"node":"P1"}}"#),
         ],
@@ -78,21 +90,37 @@ fn a_long_backlog_is_counted() {
         "{}",
         &[
             (1, r#"{"crash":{"node":"P3"}}"#),
-            (2, r#"{"workload":{"op":"multicast","nodes":["P1"],"count":12,"every_ms":5}}"#),
+            (
+                2,
+                r#"{"workload":{"op":"multicast","nodes":["P1"],"count":12,"every_ms":5}}"#,
+            ),
         ],
     );
 }
 
 /// Compares a step's text with its records. Returns the claim that is wrong or missing.
 fn check_step(run: &Run, text: &str, lines: &[TraceLine]) -> Result<(), String> {
-    for sentence in text.split(". ").filter(|sentence| !sentence.contains("which")) {
-        let Some((subject, _)) = sentence.split_once(" deliver it").or(sentence.split_once(" delivers it")) else {
+    for sentence in text
+        .split(". ")
+        .filter(|sentence| !sentence.contains("which"))
+    {
+        let Some((subject, _)) = sentence
+            .split_once(" deliver it")
+            .or(sentence.split_once(" delivers it"))
+        else {
             continue;
         };
-        for name in run.names().iter().filter(|name| subject == "All" || subject.contains(*name)) {
-            let mut deliveries = lines.iter().filter(|line| line.node == *name && line.kind == "deliver");
+        for name in run
+            .names()
+            .iter()
+            .filter(|name| subject == "All" || subject.contains(*name))
+        {
+            let mut deliveries = lines
+                .iter()
+                .filter(|line| line.node == *name && line.kind == "deliver");
             if !deliveries.any(|line| {
-                !sentence.ends_with("no") || text.contains(&format!("{sentence}. {}", line.data["position"]))
+                !sentence.ends_with("no")
+                    || text.contains(&format!("{sentence}. {}", line.data["position"]))
             }) {
                 return Err(format!("{name}: {sentence}"));
             }
@@ -107,19 +135,40 @@ fn random_stories_agree_with_their_traces() {
     let switches = lightcone_labs::total_order::TotalOrder::spec().switches;
     for seed in 0..scaled_cases(150) {
         let switch = (seed % 2 == 1).then(|| switches[seed as usize / 2 % switches.len()].name);
-        let setup = Setup { broken: switch.into_iter().collect(), ..Setup::default() };
-        let run = run(random_scenario(&lightcone_labs::total_order::LAB, &setup, seed));
+        let setup = Setup {
+            broken: switch.into_iter().collect(),
+            ..Setup::default()
+        };
+        let run = run(random_scenario(
+            &lightcone_labs::total_order::LAB,
+            &setup,
+            seed,
+        ));
         let story = checked_story(&run);
         let mut lines = vec![Vec::new(); story.steps.len()];
         transcript(&run, |line| {
             match story.step_of(line.id as u32) {
                 Some(step) => lines[step].push(line.clone()),
-                None => assert!(line.kind != "deliver", "seed {seed}: record {} has no step", line.id),
+                None => assert!(
+                    line.kind != "deliver",
+                    "seed {seed}: record {} has no step",
+                    line.id
+                ),
             }
             None
         });
-        for (step, lines) in story.steps.iter().zip(&lines).filter(|(step, _)| !step.is_folded) {
-            assert_eq!(check_step(&run, &step.text, lines), Ok(()), "seed {seed}: {}", step.text);
+        for (step, lines) in story
+            .steps
+            .iter()
+            .zip(&lines)
+            .filter(|(step, _)| !step.is_folded)
+        {
+            assert_eq!(
+                check_step(&run, &step.text, lines),
+                Ok(()),
+                "seed {seed}: {}",
+                step.text
+            );
         }
     }
 }

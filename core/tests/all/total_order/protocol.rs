@@ -1,6 +1,8 @@
-//! Golden tests: each runs a scenario for one behaviour and compares the dialogue with a file in `golden/`.
+//! Golden tests: each runs a scenario for one behaviour and compares the dialogue with a file in
+//! `golden/`.
 //!
-//! `UPDATE_EXPECT=1 cargo test` rewrites the files. Check any changes against the steps in the crate documentation.
+//! `UPDATE_EXPECT=1 cargo test` rewrites the files. Check any changes against the steps in the
+//! crate documentation.
 
 mod sequencer;
 
@@ -16,19 +18,46 @@ use serde_json::Value;
 
 fn transcript(run: &Run) -> String {
     lightcone_test_support::transcript(run, |line| {
-        let TraceLine { node, peer, label, data, .. } = line;
+        let TraceLine {
+            node,
+            peer,
+            label,
+            data,
+            ..
+        } = line;
         let clock = format!("{}→{}", data["before"], data["after"]);
         Some(match line.kind.as_str() {
-            "send" => format!("{node}→{} {} at {} ({clock})", line.recipients(), line.sent_labels(), data["timestamp"]),
+            "send" => format!(
+                "{node}→{} {} at {} ({clock})",
+                line.recipients(),
+                line.sent_labels(),
+                data["timestamp"]
+            ),
             "receive" => {
-                let copy = data.get("copy").map(|c| format!(", copy {c}")).unwrap_or_default();
-                let waits_for: Vec<String> = json_items(&data["waits_for"]).map(json_string).collect();
-                let waits = |head: &Value| format!(" | {} waits for {}", json_string(head), waits_for.join(", "));
+                let copy = data
+                    .get("copy")
+                    .map(|c| format!(", copy {c}"))
+                    .unwrap_or_default();
+                let waits_for: Vec<String> =
+                    json_items(&data["waits_for"]).map(json_string).collect();
+                let waits = |head: &Value| {
+                    format!(
+                        " | {} waits for {}",
+                        json_string(head),
+                        waits_for.join(", ")
+                    )
+                };
                 let head = data.get("head").map(waits).unwrap_or_default();
-                format!("{node}←{peer} {label}{copy} at {} ({clock}){head}", data["timestamp"])
+                format!(
+                    "{node}←{peer} {label}{copy} at {} ({clock}){head}",
+                    data["timestamp"]
+                )
             }
             "local" => format!("{node} {label} ({clock})"),
-            "deliver" => format!("{node} {label}, its {}., balance {}", data["position"], data["balance"]),
+            "deliver" => format!(
+                "{node} {label}, its {}., balance {}",
+                data["position"], data["balance"]
+            ),
             _ => return line.default_text(),
         })
     })
@@ -49,7 +78,11 @@ fn scenario(setup: &str, actions: &[String]) -> Scenario {
 fn assert_transcript(name: &str, setup: &str, actions: &[String]) -> Run {
     let run = run(scenario(setup, actions));
     let actual = transcript(&run);
-    lightcone_test_support::assert_golden(&lightcone_test_support::lab_folder("total-order"), name, &actual);
+    lightcone_test_support::assert_golden(
+        &lightcone_test_support::lab_folder("total-order"),
+        name,
+        &actual,
+    );
     run
 }
 
@@ -63,7 +96,9 @@ fn after_event(id: u64, action: &str) -> String {
 
 /// A request to multicast a payload given as JSON.
 fn multicast(from: &str, payload: &str) -> String {
-    format!("{{\"request\":{{\"node\":\"{from}\",\"op\":\"multicast\",\"args\":{{\"payload\":{payload}}}}}}}")
+    format!(
+        "{{\"request\":{{\"node\":\"{from}\",\"op\":\"multicast\",\"args\":{{\"payload\":{payload}}}}}}}"
+    )
 }
 
 fn local(node: &str) -> String {
@@ -83,7 +118,9 @@ const DEFAULT_SETUP: &str = r#""setup":{"processes":3},"network":{"delay_ms":10}
 
 /// Like `DEFAULT_SETUP`, with one switch turned on.
 fn setup_with_switch(switch: &str) -> String {
-    format!("\"setup\":{{\"processes\":3,\"broken\":[\"{switch}\"]}},\"network\":{{\"delay_ms\":10}}")
+    format!(
+        "\"setup\":{{\"processes\":3,\"broken\":[\"{switch}\"]}},\"network\":{{\"delay_ms\":10}}"
+    )
 }
 
 const ADD: &str = r#"{"add":10000}"#;
@@ -91,7 +128,11 @@ const PERCENT: &str = r#"{"mul_percent":1}"#;
 
 #[test]
 fn a_message_is_delivered_when_everybody_has_acknowledged_it() {
-    let run = assert_transcript("delivery-after-all-acks", DEFAULT_SETUP, &[at(1, &multicast("P1", "\"hello\""))]);
+    let run = assert_transcript(
+        "delivery-after-all-acks",
+        DEFAULT_SETUP,
+        &[at(1, &multicast("P1", "\"hello\""))],
+    );
     assert_eq!(run.violations(), []);
 }
 
@@ -100,7 +141,10 @@ fn lamport_1978_equal_timestamps_are_ordered_by_process() {
     assert_transcript(
         "equal-timestamps",
         DEFAULT_SETUP,
-        &[at(1, &multicast("P3", "\"right\"")), at(2, &multicast("P1", "\"left\""))],
+        &[
+            at(1, &multicast("P3", "\"right\"")),
+            at(2, &multicast("P1", "\"left\"")),
+        ],
     );
 }
 
@@ -115,7 +159,14 @@ fn the_smaller_timestamp_is_delivered_first_regardless_of_send_time() {
 
 #[test]
 fn tanenbaum_the_replicas_of_an_account_stay_equal() {
-    assert_transcript("account", DEFAULT_SETUP, &[at(1, &multicast("P1", ADD)), at(1, &multicast("P2", PERCENT))]);
+    assert_transcript(
+        "account",
+        DEFAULT_SETUP,
+        &[
+            at(1, &multicast("P1", ADD)),
+            at(1, &multicast("P2", PERCENT)),
+        ],
+    );
 }
 
 fn overtaking_actions() -> [String; 4] {
@@ -134,7 +185,11 @@ fn a_reliable_link_holds_back_an_acknowledgement_that_overtakes_a_message() {
 
 #[test]
 fn broken_raw_links_deliver_before_the_overtaken_message() {
-    assert_transcript("broken-raw-links", &setup_with_switch("raw-links"), &overtaking_actions());
+    assert_transcript(
+        "broken-raw-links",
+        &setup_with_switch("raw-links"),
+        &overtaking_actions(),
+    );
 }
 
 #[test]
@@ -164,12 +219,16 @@ fn an_acknowledgement_interrupted_by_a_crash_is_sent_on_restart() {
         let record = run.trace().record(id);
         record.kind == RecordKind::Send && record.node == 1
     });
-    assert_eq!(run.trace().record(ack.expect("P2 acknowledges")).at_us, 100_000);
+    assert_eq!(
+        run.trace().record(ack.expect("P2 acknowledges")).at_us,
+        100_000
+    );
 }
 
 #[test]
 fn a_crash_between_two_deliveries_leaves_the_second_for_the_restart() {
-    // Both messages become deliverable at P2 with one acknowledgement; see the golden file for the record.
+    // Both messages become deliverable at P2 with one acknowledgement; see the golden file for the
+    // record.
     let actions = [
         at(1, &multicast("P1", ADD)),
         at(1, &multicast("P2", PERCENT)),
@@ -178,12 +237,24 @@ fn a_crash_between_two_deliveries_leaves_the_second_for_the_restart() {
     let uninterrupted = run(scenario(DEFAULT_SETUP, &actions));
     let first = (0..uninterrupted.trace().len())
         .find(|&id| {
-            uninterrupted.trace().record(id).kind == RecordKind::Deliver && uninterrupted.trace().record(id).node == 1
+            uninterrupted.trace().record(id).kind == RecordKind::Deliver
+                && uninterrupted.trace().record(id).node == 1
         })
         .expect("P2 delivers");
-    assert_eq!(uninterrupted.trace().record(first + 1).kind, RecordKind::Deliver, "two deliveries in one step");
-    let crash = [after_event(u64::from(first), &node_action("crash", "P2")), at(300, &node_action("restart", "P2"))];
-    let run = assert_transcript("crash-deliver", DEFAULT_SETUP, &[actions.as_slice(), crash.as_slice()].concat());
+    assert_eq!(
+        uninterrupted.trace().record(first + 1).kind,
+        RecordKind::Deliver,
+        "two deliveries in one step"
+    );
+    let crash = [
+        after_event(u64::from(first), &node_action("crash", "P2")),
+        at(300, &node_action("restart", "P2")),
+    ];
+    let run = assert_transcript(
+        "crash-deliver",
+        DEFAULT_SETUP,
+        &[actions.as_slice(), crash.as_slice()].concat(),
+    );
     assert_eq!(run.violations(), []);
 }
 
@@ -221,7 +292,11 @@ fn a_paused_process_blocks_delivery_until_it_resumes() {
     assert_transcript(
         "pause",
         DEFAULT_SETUP,
-        &[at(1, &node_action("pause", "P3")), at(2, &multicast("P1", "\"a\"")), at(40, &node_action("resume", "P3"))],
+        &[
+            at(1, &node_action("pause", "P3")),
+            at(2, &multicast("P1", "\"a\"")),
+            at(40, &node_action("resume", "P3")),
+        ],
     );
 }
 
@@ -230,7 +305,10 @@ fn alone_a_multicast_is_a_local_event_and_delivered_at_once() {
     assert_transcript(
         "alone",
         r#""setup":{"processes":1}"#,
-        &[at(1, &multicast("P1", ADD)), at(2, &multicast("P1", PERCENT))],
+        &[
+            at(1, &multicast("P1", ADD)),
+            at(2, &multicast("P1", PERCENT)),
+        ],
     );
 }
 
@@ -263,8 +341,15 @@ fn broken_no_tiebreak_puts_the_own_message_first() {
 
 #[test]
 fn broken_deliver_on_receive_lets_the_account_diverge() {
-    let actions = [at(1, &multicast("P1", ADD)), at(1, &multicast("P2", PERCENT))];
-    let run = assert_transcript("broken-deliver-on-receive", &setup_with_switch("deliver-on-receive"), &actions);
+    let actions = [
+        at(1, &multicast("P1", ADD)),
+        at(1, &multicast("P2", PERCENT)),
+    ];
+    let run = assert_transcript(
+        "broken-deliver-on-receive",
+        &setup_with_switch("deliver-on-receive"),
+        &actions,
+    );
     assert!(run.violations().iter().any(|v| v.rule == "same-balance"));
 }
 
@@ -272,7 +357,11 @@ fn broken_deliver_on_receive_lets_the_account_diverge() {
 fn broken_raw_links_skip_an_overtaken_message_of_the_same_sender() {
     let mut actions = overtaking_actions().to_vec();
     actions[3] = at(20, &multicast("P1", "\"two\""));
-    let run = assert_transcript("broken-sender-order", &setup_with_switch("raw-links"), &actions);
+    let run = assert_transcript(
+        "broken-sender-order",
+        &setup_with_switch("raw-links"),
+        &actions,
+    );
     assert!(run.violations().iter().any(|v| v.rule == "sender-order"));
 }
 
@@ -281,17 +370,26 @@ fn only_broken_built_in_scenarios_violate_rules() {
     for builtin in TotalOrder::spec().scenarios {
         let scenario = parse(&builtin.json());
         let (broken, until_us) = (!scenario.setup.broken.is_empty(), scenario.until_us);
-        assert!(builtin.stop_us <= until_us, "{}: the stop is in the run", builtin.id);
+        assert!(
+            builtin.stop_us <= until_us,
+            "{}: the stop is in the run",
+            builtin.id
+        );
         assert_eq!(builtin.id.starts_with("broken-"), broken, "{}", builtin.id);
         let mut run = run(scenario);
-        let refused = (0..run.trace().len()).filter(|&id| run.trace().record(id).kind == RecordKind::Refused);
+        let refused =
+            (0..run.trace().len()).filter(|&id| run.trace().record(id).kind == RecordKind::Refused);
         assert_eq!(refused.count(), 0, "{}", builtin.id);
         if broken {
             run.settle();
             assert!(!run.violations().is_empty(), "{}", builtin.id);
             continue;
         }
-        assert!(run.metrics().contains(&("held", 0)), "{}: everything is delivered in the end", builtin.id);
+        assert!(
+            run.metrics().contains(&("held", 0)),
+            "{}: everything is delivered in the end",
+            builtin.id
+        );
         assert!(run.settle());
         assert_eq!(run.violations(), [], "{}", builtin.id);
     }
@@ -301,7 +399,11 @@ fn only_broken_built_in_scenarios_violate_rules() {
 fn every_switch_has_a_scenario_in_which_its_rule_fires_and_every_rule_fires_somewhere() {
     let spec = TotalOrder::spec();
     let mut fired = std::collections::BTreeSet::new();
-    for builtin in spec.scenarios.iter().filter(|b| b.id.starts_with("broken-")) {
+    for builtin in spec
+        .scenarios
+        .iter()
+        .filter(|b| b.id.starts_with("broken-"))
+    {
         let scenario = parse(&builtin.json());
         let violations = run_and_settle(scenario.clone()).violations();
         fired.extend(violations.iter().map(|v| v.rule));
@@ -310,12 +412,24 @@ fn every_switch_has_a_scenario_in_which_its_rule_fires_and_every_rule_fires_some
             assert_eq!(violations[0].rule, switch.rule, "{}", switch.name);
         }
     }
-    let overtaken = spec.scenario("broken-sender-order").expect("the lab has this scenario");
+    let overtaken = spec
+        .scenario("broken-sender-order")
+        .expect("the lab has this scenario");
     let run = run(parse(&overtaken.json()));
     let rules: Vec<&str> = run.violations().iter().map(|v| v.rule).collect();
     assert_eq!(rules, ["sender-order", "total-order", "same-balance"]);
-    let balance_of = |p: &ProcessFrame| p.fields.iter().find(|f| f.name == "balance").map(|f| f.value.clone());
-    let balances: Vec<String> = run.frame().processes.iter().filter_map(balance_of).collect();
+    let balance_of = |p: &ProcessFrame| {
+        p.fields
+            .iter()
+            .find(|f| f.name == "balance")
+            .map(|f| f.value.clone())
+    };
+    let balances: Vec<String> = run
+        .frame()
+        .processes
+        .iter()
+        .filter_map(balance_of)
+        .collect();
     assert_eq!(balances, ["1111.00", "1111.00", "1110.00"]);
     assert_eq!(fired, spec.rules.iter().map(|r| r.name).collect());
 }

@@ -1,6 +1,8 @@
-//! Golden tests: each runs a scenario for one behaviour and compares the dialogue with a file in `golden/`.
+//! Golden tests: each runs a scenario for one behaviour and compares the dialogue with a file in
+//! `golden/`.
 //!
-//! `UPDATE_EXPECT=1 cargo test` rewrites the files. Check any changes against the rules in the crate documentation.
+//! `UPDATE_EXPECT=1 cargo test` rewrites the files. Check any changes against the rules in the
+//! crate documentation.
 
 use lightcone_base::random::{Purpose, in_range, random_u64};
 use lightcone_engine::{Run, run};
@@ -10,12 +12,29 @@ use lightcone_test_support::{TraceLine, format_vector, valid_scenario};
 
 fn transcript(run: &Run) -> String {
     lightcone_test_support::transcript(run, |line| {
-        let TraceLine { node, peer, label, data, .. } = line;
-        let (before, after) = (|| format_vector(run, &data["before"]), || format_vector(run, &data["after"]));
+        let TraceLine {
+            node,
+            peer,
+            label,
+            data,
+            ..
+        } = line;
+        let (before, after) = (
+            || format_vector(run, &data["before"]),
+            || format_vector(run, &data["after"]),
+        );
         Some(match line.kind.as_str() {
-            "send" => format!("{node}→{} {} {}", line.recipients(), line.sent_labels(), after()),
+            "send" => format!(
+                "{node}→{} {} {}",
+                line.recipients(),
+                line.sent_labels(),
+                after()
+            ),
             "receive" => {
-                let copy = data.get("copy").map(|c| format!(", copy {c}")).unwrap_or_default();
+                let copy = data
+                    .get("copy")
+                    .map(|c| format!(", copy {c}"))
+                    .unwrap_or_default();
                 format!("{node}←{peer} {label}{copy} {}→{}", before(), after())
             }
             "local" => format!("{node} local {}", after()),
@@ -26,7 +45,10 @@ fn transcript(run: &Run) -> String {
 
 /// Runs `(time, act)` pairs and compares the dialogue with `golden/NAME.txt`.
 fn assert_transcript(name: &str, setup: &str, actions: &[(&str, &str)]) {
-    let actions: Vec<String> = actions.iter().map(|(when, action)| format!("{{{when},\"act\":{action}}}")).collect();
+    let actions: Vec<String> = actions
+        .iter()
+        .map(|(when, action)| format!("{{{when},\"act\":{action}}}"))
+        .collect();
     let text = format!(
         "{{\"format\":\"lightcone/1\",\"lab\":\"vector-clocks\",{setup},\"acts\":[{}],\"until_ms\":1000}}",
         actions.join(",")
@@ -36,7 +58,11 @@ fn assert_transcript(name: &str, setup: &str, actions: &[(&str, &str)]) {
 }
 
 fn assert_golden(name: &str, actual: &str) {
-    lightcone_test_support::assert_golden(&lightcone_test_support::lab_folder("vector-clocks"), name, actual);
+    lightcone_test_support::assert_golden(
+        &lightcone_test_support::lab_folder("vector-clocks"),
+        name,
+        actual,
+    );
 }
 
 /// The JSON field for an act's time.
@@ -51,7 +77,9 @@ fn send(from: &str, to: &str, message: &str) -> String {
 }
 
 fn multicast(from: &str, message: &str) -> String {
-    format!("{{\"request\":{{\"node\":\"{from}\",\"op\":\"multicast\",\"args\":{{\"message\":\"{message}\"}}}}}}")
+    format!(
+        "{{\"request\":{{\"node\":\"{from}\",\"op\":\"multicast\",\"args\":{{\"message\":\"{message}\"}}}}}}"
+    )
 }
 
 fn local(node: &str) -> String {
@@ -72,7 +100,10 @@ macro_rules! acts {
 }
 
 fn play(name: &str, setup: &str, actions: &[(String, String)]) {
-    let actions: Vec<(&str, &str)> = actions.iter().map(|(w, a)| (w.as_str(), a.as_str())).collect();
+    let actions: Vec<(&str, &str)> = actions
+        .iter()
+        .map(|(w, a)| (w.as_str(), a.as_str()))
+        .collect();
     assert_transcript(name, setup, &actions);
 }
 
@@ -149,9 +180,16 @@ fn a_clock_survives_a_crash() {
 #[test]
 fn a_crash_before_the_send_of_a_step_leaves_no_event() {
     // Records 0 to 2 are the boots, 3 the request.
-    let actions = [(at("1"), send("P1", "P2", "never")), ("\"after_event\":3".into(), node_action("crash", "P1"))];
+    let actions = [
+        (at("1"), send("P1", "P2", "never")),
+        ("\"after_event\":3".into(), node_action("crash", "P1")),
+    ];
     let more = acts!["5" node_action("restart", "P1"), "6" local("P1")];
-    play("crash-in-step", DEFAULT_SETUP, &actions.into_iter().chain(more).collect::<Vec<_>>());
+    play(
+        "crash-in-step",
+        DEFAULT_SETUP,
+        &actions.into_iter().chain(more).collect::<Vec<_>>(),
+    );
 }
 
 #[test]
@@ -186,12 +224,20 @@ fn a_resumed_process_handles_its_inputs_in_order() {
 
 #[test]
 fn a_multicast_is_one_event() {
-    play("multicast", DEFAULT_SETUP, &acts!["1" multicast("P2", "to all"), "20" local("P2")]);
+    play(
+        "multicast",
+        DEFAULT_SETUP,
+        &acts!["1" multicast("P2", "to all"), "20" local("P2")],
+    );
 }
 
 #[test]
 fn a_multicast_without_receivers_is_still_an_event() {
-    play("alone", r#""setup":{"processes":1}"#, &acts!["1" multicast("P1", "to nobody")]);
+    play(
+        "alone",
+        r#""setup":{"processes":1}"#,
+        &acts!["1" multicast("P1", "to nobody")],
+    );
 }
 
 #[test]
@@ -203,28 +249,48 @@ fn a_duplicate_is_a_separate_event() {
 #[test]
 fn broken_no_merge_is_caught_at_the_first_receive() {
     let setup = r#""setup":{"processes":3,"broken":["no-merge"]},"network":{"delay_ms":10}"#;
-    play("broken-no-merge", setup, &acts!["1" send("P1", "P2", "m1"), "20" send("P2", "P3", "m2")]);
+    play(
+        "broken-no-merge",
+        setup,
+        &acts!["1" send("P1", "P2", "m1"), "20" send("P2", "P3", "m2")],
+    );
 }
 
 #[test]
 fn broken_no_tick_on_receive_is_caught_at_the_first_receive() {
-    let setup = r#""setup":{"processes":3,"broken":["no-tick-on-receive"]},"network":{"delay_ms":10}"#;
-    play("broken-no-tick", setup, &acts!["1" send("P1", "P2", "m1"), "20" send("P2", "P3", "m2")]);
+    let setup =
+        r#""setup":{"processes":3,"broken":["no-tick-on-receive"]},"network":{"delay_ms":10}"#;
+    play(
+        "broken-no-tick",
+        setup,
+        &acts!["1" send("P1", "P2", "m1"), "20" send("P2", "P3", "m2")],
+    );
 }
 
 fn count_records(run: &Run, kind: &str) -> usize {
-    (0..run.trace().len()).filter(|&id| run.trace().record(id).kind.name() == kind).count()
+    (0..run.trace().len())
+        .filter(|&id| run.trace().record(id).kind.name() == kind)
+        .count()
 }
 
 #[test]
 fn built_in_scenarios_deliver_messages_and_keep_the_rules() {
     let spec = VectorClocks::spec();
     for builtin in spec.scenarios {
-        let scenario = lightcone_core::labs::parse(&builtin.json()).unwrap_or_else(|e| panic!("{}: {e}", builtin.id));
+        let scenario = lightcone_core::labs::parse(&builtin.json())
+            .unwrap_or_else(|e| panic!("{}: {e}", builtin.id));
         let broken = scenario.setup.broken.clone();
-        assert!(builtin.stop_us <= scenario.until_us, "{}: the stop is in the run", builtin.id);
+        assert!(
+            builtin.stop_us <= scenario.until_us,
+            "{}: the stop is in the run",
+            builtin.id
+        );
         let run = run(scenario);
-        assert!(count_records(&run, "receive") > 0, "{}: something arrives", builtin.id);
+        assert!(
+            count_records(&run, "receive") > 0,
+            "{}: something arrives",
+            builtin.id
+        );
         if broken.is_empty() {
             assert_eq!(run.violations(), [], "{}", builtin.id);
             // The "crash" scenario deliberately sends a request to a crashed process.
@@ -238,21 +304,38 @@ fn built_in_scenarios_deliver_messages_and_keep_the_rules() {
 fn every_switch_names_a_scenario_in_which_its_rule_fires() {
     let spec = VectorClocks::spec();
     for switch in spec.switches {
-        assert!(spec.rule(switch.rule).is_some_and(|r| r.sort == switch.sort), "{}", switch.name);
-        let builtin = spec.scenario(switch.scenario).expect("the lab has this scenario");
+        assert!(
+            spec.rule(switch.rule)
+                .is_some_and(|r| r.sort == switch.sort),
+            "{}",
+            switch.name
+        );
+        let builtin = spec
+            .scenario(switch.scenario)
+            .expect("the lab has this scenario");
         let scenario = lightcone_core::labs::parse(&builtin.json()).expect("the scenario is valid");
         assert_eq!(scenario.setup.broken, [switch.name]);
         let run = run(scenario);
         let violations = run.violations();
-        assert_eq!(violations.len(), 1, "{}: the first violation of a rule is told once", switch.name);
+        assert_eq!(
+            violations.len(),
+            1,
+            "{}: the first violation of a rule is told once",
+            switch.name
+        );
         assert_eq!(violations[0].rule, switch.rule);
-        assert!(violations[0].explain.contains("component"), "{}", violations[0].explain);
+        assert!(
+            violations[0].explain.contains("component"),
+            "{}",
+            violations[0].explain
+        );
     }
 }
 
 /// A random run of three to five processes: sends and multicasts at random times.
 fn random_run(seed: u64, broken: &[&'static str]) -> Run {
-    let random_in = |index: u32, min, max| in_range(random_u64(seed, Purpose::Explore, index, 0, 0), min, max);
+    let random_in =
+        |index: u32, min, max| in_range(random_u64(seed, Purpose::Explore, index, 0, 0), min, max);
     let text = format!(
         "{{\"format\":\"lightcone/1\",\"lab\":\"vector-clocks\",\"seed\":{seed},\"setup\":{{\"processes\":{}}},\
          \"network\":{{\"loss\":0.1,\"duplicate\":0.1}},\"until_ms\":200,\"acts\":[\
@@ -282,7 +365,10 @@ fn random_runs_catch_every_switch_without_false_alarms() {
             violations.iter().any(|v| v.rule == switch.rule)
         });
         let caught = caught.count();
-        println!("{} is caught by {} in {caught} of {RUNS} random runs", switch.name, switch.rule);
+        println!(
+            "{} is caught by {} in {caught} of {RUNS} random runs",
+            switch.name, switch.rule
+        );
         assert!(caught > 90, "{}: {caught} of {RUNS}", switch.name);
     }
 }
@@ -292,9 +378,13 @@ fn random_runs_catch_every_switch_without_false_alarms() {
 #[should_panic(expected = "with_input was called twice")]
 fn a_second_note_for_one_input_is_refused() {
     use lightcone_protocol::{Out, Protocol, context};
-    let ctx = context::<lightcone_labs::vector_clocks::VectorClocks>(&lightcone_spec::Setup::default())
-        .expect("the defaults fit");
+    let ctx =
+        context::<lightcone_labs::vector_clocks::VectorClocks>(&lightcone_spec::Setup::default())
+            .expect("the defaults fit");
     let mut out = Out::<lightcone_labs::vector_clocks::VectorClocks>::default();
-    out.annotate_input(None, Some(lightcone_labs::vector_clocks::VectorClocks::format(&ctx, 0)));
+    out.annotate_input(
+        None,
+        Some(lightcone_labs::vector_clocks::VectorClocks::format(&ctx, 0)),
+    );
     out.annotate_input(None, None);
 }

@@ -17,7 +17,10 @@ struct CellContent {
 
 impl From<String> for CellContent {
     fn from(text: String) -> CellContent {
-        CellContent { text, detail: String::new() }
+        CellContent {
+            text,
+            detail: String::new(),
+        }
     }
 }
 
@@ -35,11 +38,20 @@ impl TableComparison {
     pub fn new(title: &str, sides: [&[Panel]; 2]) -> TableComparison {
         let mut tables = TableComparison::default();
         for (side, panels) in sides.into_iter().enumerate() {
-            let rows = panels.iter().find(|panel| panel.title() == title).map(panel_rows).unwrap_or_default();
+            let rows = panels
+                .iter()
+                .find(|panel| panel.title() == title)
+                .map(panel_rows)
+                .unwrap_or_default();
             for (n, (heading, cells)) in rows.iter().enumerate() {
-                let repeats = rows[..n].iter().filter(|(other, _)| other == heading).count();
+                let repeats = rows[..n]
+                    .iter()
+                    .filter(|(other, _)| other == heading)
+                    .count();
                 let row = find_or_push(&mut tables.rows, (heading.clone(), repeats));
-                for (column, content) in cells.iter().filter(|(_, content)| !content.text.is_empty()) {
+                for (column, content) in
+                    cells.iter().filter(|(_, content)| !content.text.is_empty())
+                {
                     let column = find_or_push(&mut tables.columns, column.clone());
                     tables.cells.entry((row, column)).or_default()[side].clone_from(content);
                 }
@@ -50,7 +62,9 @@ impl TableComparison {
 
     /// A cell's text in each run.
     pub fn cell_texts(&self, row: usize, column: usize) -> [&str; 2] {
-        self.cells.get(&(row, column)).map_or(["", ""], |[ours, theirs]| [&ours.text, &theirs.text])
+        self.cells
+            .get(&(row, column))
+            .map_or(["", ""], |[ours, theirs]| [&ours.text, &theirs.text])
     }
 
     /// The details of a cell in each run, if the cell differs in its text or its details.
@@ -66,75 +80,139 @@ impl TableComparison {
 
 /// Appends the item if it is new.
 fn find_or_push<T: PartialEq>(list: &mut Vec<T>, item: T) -> usize {
-    list.iter().position(|existing| *existing == item).unwrap_or_else(|| {
-        list.push(item);
-        list.len() - 1
-    })
+    list.iter()
+        .position(|existing| *existing == item)
+        .unwrap_or_else(|| {
+            list.push(item);
+            list.len() - 1
+        })
 }
 
 /// Each row's heading, and its cells as column and content.
 fn panel_rows(panel: &Panel) -> Vec<(String, Vec<(String, CellContent)>)> {
     let with_columns = |columns: &[String], cells: &[Cell]| {
-        columns.iter().cloned().zip(cells.iter().map(|c| c.text.clone().into())).collect()
+        columns
+            .iter()
+            .cloned()
+            .zip(cells.iter().map(|c| c.text.clone().into()))
+            .collect()
     };
     match panel {
-        Panel::Table { columns, rows, .. } => {
-            rows.iter().map(|(heading, cells)| (heading.clone(), with_columns(columns, cells))).collect()
+        Panel::Table { columns, rows, .. } => rows
+            .iter()
+            .map(|(heading, cells)| (heading.clone(), with_columns(columns, cells)))
+            .collect(),
+        Panel::Things { columns, rows, .. } => rows
+            .iter()
+            .map(|row| (row.name.clone(), with_columns(columns, &row.cells)))
+            .collect(),
+        Panel::Chips { columns, rows, .. } => {
+            Vec::from_iter(rows.iter().enumerate().map(|(number, row)| {
+                let text = |chips: &Vec<Chip>| {
+                    chips
+                        .iter()
+                        .map(|chip| chip.text.as_str())
+                        .collect::<Vec<_>>()
+                        .join(" ")
+                };
+                let heading = row.cells.first().map(text).unwrap_or_default();
+                // Rows are matched by their headings, which may repeat here.
+                let earlier = rows[..number]
+                    .iter()
+                    .filter(|other| other.cells.first().map(text).as_ref() == Some(&heading));
+                let heading = match earlier.count() {
+                    0 => heading,
+                    count => format!("{heading} ({})", count + 1),
+                };
+                (
+                    heading,
+                    columns
+                        .iter()
+                        .cloned()
+                        .zip(row.cells.iter().map(|cell| text(cell).into()))
+                        .skip(1)
+                        .collect(),
+                )
+            }))
         }
-        Panel::Things { columns, rows, .. } => {
-            rows.iter().map(|row| (row.name.clone(), with_columns(columns, &row.cells))).collect()
-        }
-        Panel::Chips { columns, rows, .. } => Vec::from_iter(rows.iter().enumerate().map(|(number, row)| {
-            let text = |chips: &Vec<Chip>| chips.iter().map(|chip| chip.text.as_str()).collect::<Vec<_>>().join(" ");
-            let heading = row.cells.first().map(text).unwrap_or_default();
-            // Rows are matched by their headings, which may repeat here.
-            let earlier =
-                rows[..number].iter().filter(|other| other.cells.first().map(text).as_ref() == Some(&heading));
-            let heading = match earlier.count() {
-                0 => heading,
-                count => format!("{heading} ({})", count + 1),
-            };
-            (heading, columns.iter().cloned().zip(row.cells.iter().map(|cell| text(cell).into())).skip(1).collect())
-        })),
         Panel::Lists { lists, .. } => {
             let numbered = |items: &[Cell]| {
-                (1..).zip(items).map(|(n, item)| (format!("{n}."), item.text.clone().into())).collect()
+                (1..)
+                    .zip(items)
+                    .map(|(n, item)| (format!("{n}."), item.text.clone().into()))
+                    .collect()
             };
-            lists.iter().map(|(heading, items)| (heading.clone(), numbered(items))).collect()
+            lists
+                .iter()
+                .map(|(heading, items)| (heading.clone(), numbered(items)))
+                .collect()
         }
         Panel::Matrix { columns, rows, .. } => Vec::from_iter(rows.iter().map(|row| {
             let texts = row.cells.iter().flat_map(|cell| {
                 // A number, such as a term, needs the entry's state beside it.
                 let is_number = cell.text.starts_with(|c: char| c.is_ascii_digit());
                 let state = cell.word.split(':').next().filter(|_| is_number);
-                let text = state.map_or_else(|| cell.text.clone(), |state| format!("{} {state}", cell.text));
-                std::iter::repeat_n(CellContent { text, detail: cell.word.clone() }, cell.span.max(1).into())
+                let text = state.map_or_else(
+                    || cell.text.clone(),
+                    |state| format!("{} {state}", cell.text),
+                );
+                std::iter::repeat_n(
+                    CellContent {
+                        text,
+                        detail: cell.word.clone(),
+                    },
+                    cell.span.max(1).into(),
+                )
             });
-            let cells =
-                [("state".into(), row.says.clone().into())].into_iter().chain(columns.iter().cloned().zip(texts));
+            let cells = [("state".into(), row.says.clone().into())]
+                .into_iter()
+                .chain(columns.iter().cloned().zip(texts));
             (row.head.clone(), cells.collect())
         })),
         Panel::Graph { nodes, edges, .. } => Vec::from_iter((0..).zip(nodes).map(|(n, node)| {
             let arrows = edges.iter().filter(|edge| edge.from == n);
-            let cells =
-                arrows.map(|edge| (format!("→ {}", nodes[usize::from(edge.to)].label), edge.label.clone().into()));
+            let cells = arrows.map(|edge| {
+                (
+                    format!("→ {}", nodes[usize::from(edge.to)].label),
+                    edge.label.clone().into(),
+                )
+            });
             (node.label.clone(), cells.collect())
         })),
         Panel::Ring { members, keys, .. } => Vec::from_iter(keys.iter().map(|key| {
-            let holders = key.walk.iter().filter_map(|(member, _)| members.get(usize::from(*member)));
+            let holders = key
+                .walk
+                .iter()
+                .filter_map(|(member, _)| members.get(usize::from(*member)));
             let role = |n: usize| if n == 0 { "owner" } else { "replica" }.to_string();
-            (key.label.clone(), holders.enumerate().map(|(n, member)| (member.name.clone(), role(n).into())).collect())
+            (
+                key.label.clone(),
+                holders
+                    .enumerate()
+                    .map(|(n, member)| (member.name.clone(), role(n).into()))
+                    .collect(),
+            )
         })),
         Panel::Caches { caches, memory, .. } => {
             let caches = caches.iter().map(|cache| {
-                let lines = cache.sets.iter().flat_map(|set| &set.places).filter(|place| !place.line.is_empty());
+                let lines = cache
+                    .sets
+                    .iter()
+                    .flat_map(|set| &set.places)
+                    .filter(|place| !place.line.is_empty());
                 (
                     cache.name.clone(),
-                    lines.map(|p| (p.line.clone(), format!("{} · {}", p.state, p.value).into())).collect(),
+                    lines
+                        .map(|p| (p.line.clone(), format!("{} · {}", p.state, p.value).into()))
+                        .collect(),
                 )
             });
-            let memory = memory.iter().map(|line| (line.line.clone(), line.value.clone().into()));
-            caches.chain([("memory".into(), memory.collect())]).collect()
+            let memory = memory
+                .iter()
+                .map(|line| (line.line.clone(), line.value.clone().into()));
+            caches
+                .chain([("memory".into(), memory.collect())])
+                .collect()
         }
     }
 }
@@ -152,11 +230,21 @@ mod tests {
     fn an_owner_differs_from_a_sharer_and_later_actions_reach_both_runs() {
         let empty = Scenario::empty(labs::find("mesi").expect("a lab"));
         let mut s = Session::new(BUILT_IN, empty.with_sequence("C1 W A").expect("a sequence"));
-        s.compare_with_new_branch(CompareTarget::Setting("protocol", "\"moesi\"".into())).expect("a setting");
+        s.compare_with_new_branch(CompareTarget::Setting("protocol", "\"moesi\"".into()))
+            .expect("a setting");
         let tables = |s: &Session| {
-            TableComparison::new("Caches", [s.panels(), &s.comparison().expect("a comparison").run.views()])
+            TableComparison::new(
+                "Caches",
+                [
+                    s.panels(),
+                    &s.comparison().expect("a comparison").run.views(),
+                ],
+            )
         };
-        assert_eq!(s.compared_names(), Some(["Protocol: MESI".into(), "Protocol: MOESI".into()]));
+        assert_eq!(
+            s.compared_names(),
+            Some(["Protocol: MESI".into(), "Protocol: MOESI".into()])
+        );
         assert!(!tables(&s).has_differences());
         s.apply_action(empty.read_line("C2 read A").expect("a request"));
         s.seek_time(100_000.0);
@@ -176,8 +264,9 @@ mod tests {
         });
         assert!(!TableComparison::new("Logs", [&ours, &ours]).has_differences());
         let tables = TableComparison::new("Logs", [&ours, &theirs]);
-        let marked: Vec<usize> =
-            (0..tables.columns.len()).filter(|c| tables.differing_details(0, *c).is_some()).collect();
+        let marked: Vec<usize> = (0..tables.columns.len())
+            .filter(|c| tables.differing_details(0, *c).is_some())
+            .collect();
         assert!(tables.has_differences() && marked.len() == 1, "{marked:?}");
         assert_eq!(tables.cell_texts(0, marked[0]), ["1 applied"; 2]);
     }

@@ -13,7 +13,8 @@ const TINT_OPACITY: f32 = 0.08;
 /// Half the side of the square around a differing event.
 const BOX_HALF_SIDE_PX: f32 = 8.5;
 
-/// Tints the background from the first difference on, and boxes the events that only this branch has.
+/// Tints the background from the first difference on, and boxes the events that only this branch
+/// has.
 pub(crate) fn mark_difference(
     scene: &mut Scene,
     run: &Run,
@@ -26,7 +27,11 @@ pub(crate) fn mark_difference(
     let units = match view.axis {
         Axis::Time => first.at_us as f64,
         axis if first.record < run.trace().len() => {
-            let half = if axis == Axis::Logical { LOGICAL_STEP / 2.0 } else { 0.0 };
+            let half = if axis == Axis::Logical {
+                LOGICAL_STEP / 2.0
+            } else {
+                0.0
+            };
             index.units(axis, run.trace(), first.record) - half
         }
         axis => index.end(axis, first.at_us as f64),
@@ -34,27 +39,54 @@ pub(crate) fn mark_difference(
     let fraction = (units - view.from) / (view.to - view.from);
     // Spans all lanes in either orientation.
     let (start, length) = scene.plot_span();
-    let (near, far) = (scene.along((plot.x, plot.y)).1, scene.along((plot.x + plot.w, plot.y + plot.h)).1);
+    let (near, far) = (
+        scene.along((plot.x, plot.y)).1,
+        scene.along((plot.x + plot.w, plot.y + plot.h)).1,
+    );
     let across = |x: f32| (scene.along((x, near)), scene.along((x, far)));
     let x = start + (fraction * f64::from(length)) as f32;
     let end = start + length;
-    let item =
-        |shape: Shape, alpha: f32| SceneItem { shape, ink: ColourRole::Future, alpha, clipped: true, part: None };
+    let item = |shape: Shape, alpha: f32| SceneItem {
+        shape,
+        ink: ColourRole::Future,
+        alpha,
+        clipped: true,
+        part: None,
+    };
     let (first, last) = (across(x.clamp(start, end)), across(end));
     if x < end {
         let ((left, top), (right, bottom)) = (first.0, last.1);
-        let background = Rect { x: left, y: top, w: right - left, h: bottom - top };
-        scene.items.insert(0, item(Shape::Fill(background), TINT_OPACITY));
+        let background = Rect {
+            x: left,
+            y: top,
+            w: right - left,
+            h: bottom - top,
+        };
+        scene
+            .items
+            .insert(0, item(Shape::Fill(background), TINT_OPACITY));
     }
     if x >= start && x < end {
-        let line = Shape::Line { from: first.0, to: first.1, width: 1.6, dash: Some((5.0, 4.0)) };
+        let line = Shape::Line {
+            from: first.0,
+            to: first.1,
+            width: 1.6,
+            dash: Some((5.0, 4.0)),
+        };
         scene.items.insert(1, item(line, 1.0));
     }
-    let unique_events = scene.events.iter().filter(|e| !e.folded && unique_records.contains(&e.id));
-    let outline =
-        |((l, t), (r, b)): Corners| Shape::Path { points: vec![(l, t), (r, t), (r, b), (l, b), (l, t)], width: 1.5 };
+    let unique_events = scene
+        .events
+        .iter()
+        .filter(|e| !e.folded && unique_records.contains(&e.id));
+    let outline = |((l, t), (r, b)): Corners| Shape::Path {
+        points: vec![(l, t), (r, t), (r, b), (l, b), (l, t)],
+        width: 1.5,
+    };
     let boxes = merged_boxes(unique_events.map(|e| e.at));
-    scene.items.extend(boxes.into_iter().map(|corners| item(outline(corners), 0.9)));
+    scene
+        .items
+        .extend(boxes.into_iter().map(|corners| item(outline(corners), 0.9)));
 }
 
 /// The top left and the bottom right.
@@ -64,11 +96,19 @@ type Corners = (Point, Point);
 fn merged_boxes(points: impl Iterator<Item = Point>) -> Vec<Corners> {
     let mut boxes: Vec<Corners> = Vec::new();
     for (x, y) in points {
-        let (mut min, mut max) =
-            ((x - BOX_HALF_SIDE_PX, y - BOX_HALF_SIDE_PX), (x + BOX_HALF_SIDE_PX, y + BOX_HALF_SIDE_PX));
-        while let Some(i) = boxes.iter().position(|(a, b)| a.0 < max.0 && min.0 < b.0 && a.1 < max.1 && min.1 < b.1) {
+        let (mut min, mut max) = (
+            (x - BOX_HALF_SIDE_PX, y - BOX_HALF_SIDE_PX),
+            (x + BOX_HALF_SIDE_PX, y + BOX_HALF_SIDE_PX),
+        );
+        while let Some(i) = boxes
+            .iter()
+            .position(|(a, b)| a.0 < max.0 && min.0 < b.0 && a.1 < max.1 && min.1 < b.1)
+        {
             let (a, b) = boxes.swap_remove(i);
-            (min, max) = ((min.0.min(a.0), min.1.min(a.1)), (max.0.max(b.0), max.1.max(b.1)));
+            (min, max) = (
+                (min.0.min(a.0), min.1.min(a.1)),
+                (max.0.max(b.0), max.1.max(b.1)),
+            );
         }
         boxes.push((min, max));
     }
@@ -78,5 +118,8 @@ fn merged_boxes(points: impl Iterator<Item = Point>) -> Vec<Corners> {
 #[test]
 fn overlapping_boxes_merge_and_distant_ones_do_not() {
     let points = [(10.0, 10.0), (40.0, 10.0), (10.0, 50.0), (25.0, 12.0)];
-    assert_eq!(merged_boxes(points.into_iter()), [((1.5, 41.5), (18.5, 58.5)), ((1.5, 1.5), (48.5, 20.5))]);
+    assert_eq!(
+        merged_boxes(points.into_iter()),
+        [((1.5, 41.5), (18.5, 58.5)), ((1.5, 1.5), (48.5, 20.5))]
+    );
 }

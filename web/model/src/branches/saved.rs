@@ -14,7 +14,10 @@ const CORRECT_PROTOCOL: &str = "sound";
 const ID_MAX: u64 = u32::MAX as u64 - 2;
 
 /// Parses a stored object, and fails unless its `format` is `expected_format`.
-pub fn parse_saved_object<'a>(text: &'a str, expected_format: &str) -> Result<ObjectReader<'a>, InputError> {
+pub fn parse_saved_object<'a>(
+    text: &'a str,
+    expected_format: &str,
+) -> Result<ObjectReader<'a>, InputError> {
     let mut o = JsonValue::parse(text)?.object()?;
     let format = o.need("format")?;
     if format.string()? != expected_format {
@@ -45,7 +48,9 @@ impl SavedSession {
             if let Some(parent) = b.parent {
                 o.int("parent", parent);
             }
-            o.int("at_us", b.forked_at_us).int("record", b.shared_records).int("known", b.simulated_records);
+            o.int("at_us", b.forked_at_us)
+                .int("record", b.shared_records)
+                .int("known", b.simulated_records);
             o.text("scenario", &b.scenario.to_json_line()).end()
         };
         let mut view_settings = JsonObject::new();
@@ -54,15 +59,19 @@ impl SavedSession {
         }
         let mut o = JsonObject::new();
         o.text("format", FORMAT).text("hash", &self.hash);
-        o.int("at_us", self.at_us).int("position", self.position).int("current", self.tree.current);
+        o.int("at_us", self.at_us)
+            .int("position", self.position)
+            .int("current", self.tree.current);
         if let Some(builtin) = self.tree.builtin_id {
             o.text("builtin", builtin);
         }
         if let Some((branch, variant)) = &self.compared {
             o.raw("compared", &write_compared(*branch, variant.as_ref()));
         }
-        o.text("origin", &self.tree.original_scenario.to_json_line()).raw("look", &view_settings.end());
-        o.raw("branches", &list(self.tree.branches.iter().map(branch))).end()
+        o.text("origin", &self.tree.original_scenario.to_json_line())
+            .raw("look", &view_settings.end());
+        o.raw("branches", &list(self.tree.branches.iter().map(branch)))
+            .end()
     }
 
     /// Whether a stored text belongs to a URL. Unlike parsing it, this never loads a program.
@@ -76,7 +85,11 @@ impl SavedSession {
     pub(crate) fn hash_and_title(text: &str) -> Result<(String, Option<String>), InputError> {
         let mut o = parse_saved_object(text, FORMAT)?;
         let origin = o.need("origin")?.string()?;
-        let title = JsonValue::parse(&origin)?.object()?.take("title").map(|title| title.string()).transpose()?;
+        let title = JsonValue::parse(&origin)?
+            .object()?
+            .take("title")
+            .map(|title| title.string())
+            .transpose()?;
         Ok((o.need("hash")?.string()?, title))
     }
 
@@ -98,16 +111,35 @@ impl SavedSession {
         let branches_json = o.need("branches")?;
         let branches = read_branches(labs, &branches_json)?;
         let has_branch = |id| branches.iter().any(|b| b.id == id);
-        if !has_branch(current) || branches.iter().any(|b| b.scenario.lab.spec().id != origin.lab.spec().id) {
+        if !has_branch(current)
+            || branches
+                .iter()
+                .any(|b| b.scenario.lab.spec().id != origin.lab.spec().id)
+        {
             return branches_json.error("these branches do not come from the same run");
         }
         let spec = origin.lab.spec();
         let builtin = builtin.and_then(|id| spec.scenario(&id)).map(|b| b.id);
         let next = branches.iter().map(|b| b.id).max().unwrap_or(0) + 1;
-        let compared = o.take("compared").map(|doc| read_compared(&doc, spec)).transpose()?;
-        let tree =
-            BranchTree { branches, current, next_id: next, builtin_id: builtin, original_scenario: Rc::new(origin) };
-        Ok(SavedSession { hash, tree, at_us, position, view_settings, compared })
+        let compared = o
+            .take("compared")
+            .map(|doc| read_compared(&doc, spec))
+            .transpose()?;
+        let tree = BranchTree {
+            branches,
+            current,
+            next_id: next,
+            builtin_id: builtin,
+            original_scenario: Rc::new(origin),
+        };
+        Ok(SavedSession {
+            hash,
+            tree,
+            at_us,
+            position,
+            view_settings,
+            compared,
+        })
     }
 }
 
@@ -123,18 +155,26 @@ fn write_compared(branch: BranchId, variant: Option<&CompareTarget>) -> String {
     .end()
 }
 
-fn read_compared(doc: &JsonValue<'_>, spec: &LabSpec) -> Result<(BranchId, Option<CompareTarget>), InputError> {
+fn read_compared(
+    doc: &JsonValue<'_>,
+    spec: &LabSpec,
+) -> Result<(BranchId, Option<CompareTarget>), InputError> {
     let mut o = doc.object()?;
     let branch = o.need("branch")?.int(0, ID_MAX)? as BranchId;
-    let [name, value] = ["variant", "value"].map(|key| o.take(key).and_then(|text| text.string().ok()));
+    let [name, value] =
+        ["variant", "value"].map(|key| o.take(key).and_then(|text| text.string().ok()));
     let variant = name.and_then(|name| match value {
-        Some(json) => {
-            spec.setup.iter().find(|param| param.name == name).map(|param| CompareTarget::Setting(param.name, json))
-        }
+        Some(json) => spec
+            .setup
+            .iter()
+            .find(|param| param.name == name)
+            .map(|param| CompareTarget::Setting(param.name, json)),
         None if name == CORRECT_PROTOCOL => Some(CompareTarget::CorrectProtocol),
-        None => {
-            spec.switches.iter().find(|switch| switch.name == name).map(|switch| CompareTarget::Switch(switch.name))
-        }
+        None => spec
+            .switches
+            .iter()
+            .find(|switch| switch.name == name)
+            .map(|switch| CompareTarget::Switch(switch.name)),
     });
     Ok((branch, variant))
 }
@@ -145,7 +185,11 @@ fn read_branches(labs: Labs, value: &JsonValue<'_>) -> Result<Vec<Branch>, Input
     for item in value.list()? {
         let mut o = item.object()?;
         let id = o.need("id")?.int(0, ID_MAX)? as u32;
-        let parent = o.take("parent").map(|p| p.int(0, ID_MAX)).transpose()?.map(|p| p as u32);
+        let parent = o
+            .take("parent")
+            .map(|p| p.int(0, ID_MAX))
+            .transpose()?
+            .map(|p| p as u32);
         let has_branch = |id| branches.iter().any(|b| b.id == id);
         if has_branch(id) || parent.is_some_and(|p| !has_branch(p)) {
             return item.error("each branch must appear once, after its parent");
@@ -176,8 +220,14 @@ mod tests {
         tree.enter(0);
         tree.fork("other", 30_000, 9);
         let view_settings = vec![("l".to_string(), "vector".to_string())];
-        let saved =
-            SavedSession { hash: "s=x&t=1".into(), tree, at_us: 31_000, position: 9, view_settings, compared: None };
+        let saved = SavedSession {
+            hash: "s=x&t=1".into(),
+            tree,
+            at_us: 31_000,
+            position: 9,
+            view_settings,
+            compared: None,
+        };
         let switch = CompareTarget::Switch(default_scenario(BUILT_IN).lab.spec().switches[0].name);
         for variant in [
             None,
@@ -185,14 +235,24 @@ mod tests {
             Some(switch),
             Some(CompareTarget::Setting("processes", "4".into())),
         ] {
-            let saved = SavedSession { compared: Some((1, variant)), ..saved.clone() };
+            let saved = SavedSession {
+                compared: Some((1, variant)),
+                ..saved.clone()
+            };
             assert_eq!(SavedSession::parse(BUILT_IN, &saved.to_json()), Ok(saved));
         }
         let text = saved.to_json();
         assert_eq!(SavedSession::parse(BUILT_IN, &text), Ok(saved));
-        for (from, to) in [("tree/1", "tree/2"), ("\"current\":2", "\"current\":7"), ("\"parent\":0", "\"parent\":9")] {
+        for (from, to) in [
+            ("tree/1", "tree/2"),
+            ("\"current\":2", "\"current\":7"),
+            ("\"parent\":0", "\"parent\":9"),
+        ] {
             assert!(text.contains(from));
-            assert!(SavedSession::parse(BUILT_IN, &text.replace(from, to)).is_err(), "{from} → {to}");
+            assert!(
+                SavedSession::parse(BUILT_IN, &text.replace(from, to)).is_err(),
+                "{from} → {to}"
+            );
         }
         for cut in (0..text.len()).filter(|&i| text.is_char_boundary(i)) {
             assert!(SavedSession::parse(BUILT_IN, &text[..cut]).is_err());

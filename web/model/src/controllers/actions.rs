@@ -19,7 +19,10 @@ pub fn perform(page: &mut Page, action: impl FnOnce(&mut Session)) {
     let previous_branch = page.store.read().tree().current().id;
     page.store.change(action);
     page.dialogs.context_menu = None;
-    let problem = page.store.change(Session::take_script_problem).map(|problem| to_sentence(&problem));
+    let problem = page
+        .store
+        .change(Session::take_script_problem)
+        .map(|problem| to_sentence(&problem));
     let refusal = problem.or_else(|| page.store.read().refusal());
     match refusal {
         Some(refusal) => page.notices.error(refusal),
@@ -40,12 +43,16 @@ pub(crate) fn perform_json(page: &mut Page, json: &str) {
     }
 }
 
-/// Changes all links from now on. If that would affect no message, replays the run with the change instead.
+/// Changes all links from now on. If that would affect no message, replays the run with the change
+/// instead.
 pub(crate) fn set_network(page: &mut Page, change: LinkChange, name: &str) {
     let previous_branch = page.store.read().tree().current().id;
-    let replays = page.store.read().has_nothing_left_to_send() && page.store.read().run().trace().message_count() > 0;
+    let replays = page.store.read().has_nothing_left_to_send()
+        && page.store.read().run().trace().message_count() > 0;
     if !replays {
-        return perform(page, |s| s.apply_actions(vec![Action::Network(change)], name));
+        return perform(page, |s| {
+            s.apply_actions(vec![Action::Network(change)], name)
+        });
     }
     page.store.change(|s| s.replay_with_network(change, name));
     page.throttle.restart_clock();
@@ -70,7 +77,10 @@ pub(crate) fn request_from_arrow(
         let s = page.store.read();
         let reason = disabled_reason(s.process_status(usize::from(from)), "request");
         reason.map(|reason| {
-            format!("{} cannot take a request at that time. {reason}", s.run().display_names()[usize::from(from)])
+            format!(
+                "{} cannot take a request at that time. {reason}",
+                s.run().display_names()[usize::from(from)]
+            )
         })
     };
     if let Some(refusal) = refusal {
@@ -86,7 +96,11 @@ pub(crate) fn request_from_arrow(
             let text = {
                 let s = page.store.read();
                 let name = |node: NodeId| &s.run().display_names()[usize::from(node)];
-                let nothing = format!("No request makes {} send a message to {} right now", name(from), name(to));
+                let nothing = format!(
+                    "No request makes {} send a message to {} right now",
+                    name(from),
+                    name(to)
+                );
                 let first_receiver = requests::options_for_node(&s, from)
                     .first()
                     .and_then(|offer| requests::first_recipient(&s, from, &offer.action));
@@ -97,8 +111,15 @@ pub(crate) fn request_from_arrow(
             };
             page.notices.info(text);
         }
-        1 => perform(page, |s| requests::send_along_arrow(s, offers.remove(0).action, arrow)),
-        _ => return Some(MenuRequest { target: MenuTarget::RequestOptions(arrow), position_px: menu_position }),
+        1 => perform(page, |s| {
+            requests::send_along_arrow(s, offers.remove(0).action, arrow)
+        }),
+        _ => {
+            return Some(MenuRequest {
+                target: MenuTarget::RequestOptions(arrow),
+                position_px: menu_position,
+            });
+        }
     }
     None
 }
@@ -106,9 +127,13 @@ pub(crate) fn request_from_arrow(
 /// Triggers the lab's situation with index `index`.
 pub(crate) fn trigger_situation(page: &mut Page, index: usize) {
     let situations = page.store.read().run().situations();
-    let Some(situation) = situations.into_iter().nth(index) else { return };
+    let Some(situation) = situations.into_iter().nth(index) else {
+        return;
+    };
     match situation.how {
-        SituationSetup::Acts(actions) => perform(page, |s| s.apply_actions(actions, situation.name)),
+        SituationSetup::Acts(actions) => {
+            perform(page, |s| s.apply_actions(actions, situation.name))
+        }
         SituationSetup::Command { settings, .. } if !settings.is_empty() => {
             let next = page.store.read().replayed_with_settings(&settings);
             match next {
@@ -116,21 +141,27 @@ pub(crate) fn trigger_situation(page: &mut Page, index: usize) {
                     page.replace_session(next, format!("prepare “{}”", situation.name));
                     trigger_situation(page, index);
                 }
-                Err(error) => page.notices.error(format!("{}: {}.", situation.name, error.what)),
+                Err(error) => page
+                    .notices
+                    .error(format!("{}: {}.", situation.name, error.what)),
             }
         }
         SituationSetup::Command { line, .. } => {
             let action = page.store.read().run().scenario().read_line(&line);
             match action {
                 Ok(action) => perform(page, |s| s.apply_actions(vec![action], situation.name)),
-                Err(error) => page.notices.error(format!("{}: {}.", situation.name, error.what)),
+                Err(error) => page
+                    .notices
+                    .error(format!("{}: {}.", situation.name, error.what)),
             }
         }
         SituationSetup::Opens(id) => {
             let spec = page.store.read().lab().spec();
             page.open_builtin(spec, id);
         }
-        SituationSetup::Cannot(reason) => page.notices.error(format!("{}: {reason}.", situation.name)),
+        SituationSetup::Cannot(reason) => {
+            page.notices.error(format!("{}: {reason}.", situation.name))
+        }
     }
 }
 

@@ -44,14 +44,20 @@ fn apply(page: &mut Page, command: BranchCommand) -> Result<(), InputError> {
         BranchCommand::Delete(id) => store.change(|s| s.delete_branch(id)),
         BranchCommand::Compare(other) => store.change(|s| s.compare_with(other)),
         BranchCommand::ToggleCompareWithOriginal => toggle_comparison_with_original(page),
-        BranchCommand::CompareWithNew(target) => store.change(|s| s.compare_with_new_branch(target))?,
+        BranchCommand::CompareWithNew(target) => {
+            store.change(|s| s.compare_with_new_branch(target))?
+        }
         BranchCommand::GoToFirstDifference => store.change(Session::go_to_first_difference),
         BranchCommand::ComparedClock(clock) => store.change(|s| s.set_compared_clock(clock)),
     }
     Ok(())
 }
 
-fn move_in_undo_history(page: &mut Page, undo_or_redo: fn(&mut Session) -> Option<String>, verb: &str) {
+fn move_in_undo_history(
+    page: &mut Page,
+    undo_or_redo: fn(&mut Session) -> Option<String>,
+    verb: &str,
+) {
     if let Some(undo_label) = page.store.change(undo_or_redo) {
         page.uncover_diagram();
         page.notices.info(format!("{verb}: {undo_label}."));
@@ -66,7 +72,10 @@ fn toggle_comparison_with_original(page: &mut Page) {
     } else if original.is_some() {
         page.store.change(|s| s.compare_with(original));
     } else {
-        page.notices.info("There is only one branch. To create another, go back in time and perform an action.".into());
+        page.notices.info(
+            "There is only one branch. To create another, go back in time and perform an action."
+                .into(),
+        );
     }
 }
 
@@ -75,7 +84,10 @@ pub(crate) fn announce_new_branch(page: &mut Page, previous_branch: u32, effect:
     let text = {
         let s = page.store.read();
         let branch = s.tree().current();
-        let old = branch.parent.and_then(|p| s.tree().find(p)).filter(|_| branch.id != previous_branch);
+        let old = branch
+            .parent
+            .and_then(|p| s.tree().find(p))
+            .filter(|_| branch.id != previous_branch);
         let effect = effect.unwrap_or_else(|| format!("Created branch “{}”.", branch.name));
         old.map(|old| format!("{effect} The original run is kept as “{}”.", old.name))
     };
@@ -91,7 +103,10 @@ pub(crate) fn announce_new_branch(page: &mut Page, previous_branch: u32, effect:
 /// Adds a button to the notice that compares with the original run.
 pub(crate) fn offer_comparison_with_original(page: &mut Page) {
     if page.store.read().parent_or_newest_child().is_some() {
-        page.notices.add_button(("Show both", Command::Branch(BranchCommand::ToggleCompareWithOriginal)));
+        page.notices.add_button((
+            "Show both",
+            Command::Branch(BranchCommand::ToggleCompareWithOriginal),
+        ));
     }
 }
 
@@ -111,20 +126,38 @@ pub fn command_for_key(page: &Page, press: &KeyPress) -> Option<BranchCommand> {
 }
 
 /// Marks the differences in the upper diagram and paints the lower one.
-pub(crate) fn paint_compared_run(page: &Page, session: &Session, scene: &mut Scene, view: &DiagramView) {
-    let Some(compare) = session.comparison() else { return };
+pub(crate) fn paint_compared_run(
+    page: &Page,
+    session: &Session,
+    scene: &mut Scene,
+    view: &DiagramView,
+) {
+    let Some(compare) = session.comparison() else {
+        return;
+    };
     mark_comparison(compare, 0, session.run(), session.index(), scene, view);
-    let Some((w, h)) = page.canvases.visible_size(CanvasId::Compared) else { return };
+    let Some((w, h)) = page.canvases.visible_size(CanvasId::Compared) else {
+        return;
+    };
     let (width, height) = (w as f32, h as f32);
     let highlighted = compare.run.cited_records();
-    let mut lower_view =
-        DiagramView { width, height, focus: compare.hover, chosen: [None, None], lit: highlighted, ..view.clone() };
+    let mut lower_view = DiagramView {
+        width,
+        height,
+        focus: compare.hover,
+        chosen: [None, None],
+        lit: highlighted,
+        ..view.clone()
+    };
     // These are ids in the current run.
     (lower_view.evidence, lower_view.ringed, lower_view.hits) = Default::default();
     let now_us = compare.now_us(session.view_us());
     if view.axis == Axis::Story || compare.unlinked_time_us.is_some() {
         // The runs' axes or times differ, so align their cursors.
-        let now = compare.index.cursor_units(view.axis, compare.run.trace(), compare.frame.event, now_us);
+        let now =
+            compare
+                .index
+                .cursor_units(view.axis, compare.run.trace(), compare.frame.event, now_us);
         // Do not scroll past the end of the run.
         let end = compare.index.end(view.axis, compare.until_us as f64);
         let offset = (now - session.cursor_units()).min((end - view.to).max(0.0));
@@ -132,7 +165,14 @@ pub(crate) fn paint_compared_run(page: &Page, session: &Session, scene: &mut Sce
         lower_view.now_us = lower_view.now_us.map(|_| now_us as u64);
     }
     let mut scene = lay_out(&compare.run, &compare.index, &lower_view, &compare.frame);
-    mark_comparison(compare, 1, &compare.run, &compare.index, &mut scene, &lower_view);
+    mark_comparison(
+        compare,
+        1,
+        &compare.run,
+        &compare.index,
+        &mut scene,
+        &lower_view,
+    );
     page.canvases.paint(CanvasId::Compared, scene, page.theme);
 }
 
@@ -146,6 +186,13 @@ fn mark_comparison(
     view: &DiagramView,
 ) {
     if let Some(first) = compare.first_difference {
-        mark_difference(scene, run, index, view, first, &compare.unique_records[side]);
+        mark_difference(
+            scene,
+            run,
+            index,
+            view,
+            first,
+            &compare.unique_records[side],
+        );
     }
 }

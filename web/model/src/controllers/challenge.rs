@@ -1,6 +1,8 @@
 //! Executes challenge commands and stores the user's progress.
 
-use crate::challenge::{ChallengeCommand, ChallengeEffect, ChallengeState, ChallengeStore, ReferenceSolution};
+use crate::challenge::{
+    ChallengeCommand, ChallengeEffect, ChallengeState, ChallengeStore, ReferenceSolution,
+};
 use crate::controllers::explore;
 use crate::jobs::{Job, WorkerMessage};
 use crate::page::{NO_WORKERS_MESSAGE, Page, WorkerRole};
@@ -24,9 +26,13 @@ pub struct Challenges {
 impl Challenges {
     /// Loads the progress of earlier visits.
     pub(crate) fn new(labs: Labs, storage: &dyn Storage) -> Challenges {
-        let saved =
-            storage.read(StorageArea::Local, SOLVED_STORAGE_KEY).map(|text| ChallengeState::from_text(labs, &text));
-        Challenges { state: Store::new(saved.unwrap_or_default(), |_| {}), shrinker: None }
+        let saved = storage
+            .read(StorageArea::Local, SOLVED_STORAGE_KEY)
+            .map(|text| ChallengeState::from_text(labs, &text));
+        Challenges {
+            state: Store::new(saved.unwrap_or_default(), |_| {}),
+            shrinker: None,
+        }
     }
 
     pub fn model(&self) -> Model<ChallengeState> {
@@ -40,7 +46,11 @@ pub(crate) fn handle(page: &mut Page, command: ChallengeCommand) {
         let session = page.store.read();
         page.challenge.state.change(|c| c.handle(command, &session))
     };
-    page.platform.storage().write(StorageArea::Local, SOLVED_STORAGE_KEY, &page.challenge.state.read().to_text());
+    page.platform.storage().write(
+        StorageArea::Local,
+        SOLVED_STORAGE_KEY,
+        &page.challenge.state.read().to_text(),
+    );
     let awaits_shrinker = page
         .challenge
         .state
@@ -58,7 +68,9 @@ pub(crate) fn handle(page: &mut Page, command: ChallengeCommand) {
             page.open_tool(Some(Tool::Explore));
         }
         ChallengeEffect::StartJob(job) => start_shrinker(page, &job),
-        ChallengeEffect::OpenFailingRun(failing_run) => explore::open_failing_run(page, &failing_run),
+        ChallengeEffect::OpenFailingRun(failing_run) => {
+            explore::open_failing_run(page, &failing_run)
+        }
         ChallengeEffect::ShowError(message) => page.notices.error(message.into()),
     }
 }
@@ -74,19 +86,30 @@ pub(crate) fn on_worker_message(page: &mut Page, report: WorkerMessage) {
     if report.is_final() {
         page.challenge.shrinker = None;
     }
-    page.challenge.state.change(|c| c.handle_worker_message(page.labs(), report));
+    page.challenge
+        .state
+        .change(|c| c.handle_worker_message(page.labs(), report));
 }
 
 /// Pauses and tells the user if the challenge was just solved. Returns whether it was.
 pub(crate) fn check_solved(page: &mut Page) -> bool {
-    if !page.challenge.state.read().is_solved_by_run(&page.store.read()) {
+    if !page
+        .challenge
+        .state
+        .read()
+        .is_solved_by_run(&page.store.read())
+    {
         return false;
     }
     let message = {
         let session = page.store.read();
         page.challenge.state.change(|c| c.record_solution(&session))
     };
-    page.platform.storage().write(StorageArea::Local, SOLVED_STORAGE_KEY, &page.challenge.state.read().to_text());
+    page.platform.storage().write(
+        StorageArea::Local,
+        SOLVED_STORAGE_KEY,
+        &page.challenge.state.read().to_text(),
+    );
     page.store.change(Session::pause);
     if let Some(message) = message {
         page.notices.info(message);

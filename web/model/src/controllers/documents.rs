@@ -27,8 +27,12 @@ pub struct DocumentDialogs {
 impl DocumentDialogs {
     /// The command that closes the open dialog.
     pub(crate) fn close_command(&self) -> Option<Command> {
-        let sheets = self.sheets_open.then_some(ExerciseCommand::ClassSheets { open: false });
-        let exercise = sheets.or(self.exercise_id.map(|_| ExerciseCommand::Close)).map(Command::Exercise);
+        let sheets = self
+            .sheets_open
+            .then_some(ExerciseCommand::ClassSheets { open: false });
+        let exercise = sheets
+            .or(self.exercise_id.map(|_| ExerciseCommand::Close))
+            .map(Command::Exercise);
         exercise.or(self.report_open.then_some(Command::Report { open: false }))
     }
 }
@@ -46,8 +50,13 @@ pub(crate) fn handle(page: &mut Page, command: ExerciseCommand) {
             page.store.change(Session::pause);
             (page.documents.sheets_open, page.documents.exercise_id) = (open, None);
         }
-        ExerciseCommand::Save { exercise: exercise_id, with_answers } => {
-            let Ok(exercise) = build(exercise_id, &page.store.read()) else { return };
+        ExerciseCommand::Save {
+            exercise: exercise_id,
+            with_answers,
+        } => {
+            let Ok(exercise) = build(exercise_id, &page.store.read()) else {
+                return;
+            };
             let answers = if with_answers { "-answers" } else { "" };
             let name = format!(
                 "{}-{}{answers}.pdf",
@@ -55,15 +64,25 @@ pub(crate) fn handle(page: &mut Page, command: ExerciseCommand) {
                 exercise_id.to_link_value().replace('.', "-")
             );
             let title = page.store.read().title();
-            export::save_pdf(page, exercise.sheet(with_answers), Theme::Print, title, name);
+            export::save_pdf(
+                page,
+                exercise.sheet(with_answers),
+                Theme::Print,
+                title,
+                name,
+            );
         }
         ExerciseCommand::Print(exercise_id) => {
-            let Ok(exercise) = build(exercise_id, &page.store.read()) else { return };
+            let Ok(exercise) = build(exercise_id, &page.store.read()) else {
+                return;
+            };
             let sheet = svg::write_plain(&exercise.sheet(false), Theme::Print, exercise.title());
             *page.documents.html_to_print.borrow_mut() = Some(format!("<figure>{sheet}</figure>"));
             page.platform.print();
         }
-        ExerciseCommand::CopyLink(exercise_id) => page.copy_text("link", &exercise_link(page, exercise_id)),
+        ExerciseCommand::CopyLink(exercise_id) => {
+            page.copy_text("link", &exercise_link(page, exercise_id))
+        }
     }
 }
 
@@ -74,8 +93,9 @@ pub(crate) fn show_report_dialog(page: &mut Page, open: bool) {
 }
 
 pub(crate) fn open_linked_exercise(page: &mut Page) {
-    page.documents.exercise_id =
-        Link::parse(page.labs(), &page.platform.url_fragment()).value("x").and_then(|text| ExerciseId::parse(&text));
+    page.documents.exercise_id = Link::parse(page.labs(), &page.platform.url_fragment())
+        .value("x")
+        .and_then(|text| ExerciseId::parse(&text));
     page.documents.opened_from_link = page.documents.exercise_id.is_some();
 }
 
@@ -87,5 +107,8 @@ fn exercise_link(page: &Page, exercise_id: ExerciseId) -> String {
         return format!("{base}#lab={lab}&x={}", exercise_id.to_link_value());
     }
     let params = [("t", "0".to_string()), ("x", exercise_id.to_link_value())];
-    format!("{base}#{}", share_link::write_fragment(lab, &scenario.to_json_line(), &params))
+    format!(
+        "{base}#{}",
+        share_link::write_fragment(lab, &scenario.to_json_line(), &params)
+    )
 }

@@ -23,7 +23,10 @@ pub struct Exploration {
 
 impl Exploration {
     pub(crate) fn new() -> Exploration {
-        Exploration { state: Store::new(Explorer::default(), |_| {}), worker: None }
+        Exploration {
+            state: Store::new(Explorer::default(), |_| {}),
+            worker: None,
+        }
     }
 
     pub fn model(&self) -> Model<Explorer> {
@@ -37,7 +40,10 @@ pub(crate) fn handle(page: &mut Page, command: ExploreCommand) {
         let session = page.store.read();
         page.explore.state.change(|e| e.handle(command, &session))
     };
-    if matches!(effect, ExploreEffect::Open(_) | ExploreEffect::HighlightStep(..) | ExploreEffect::Compare(_)) {
+    if matches!(
+        effect,
+        ExploreEffect::Open(_) | ExploreEffect::HighlightStep(..) | ExploreEffect::Compare(_)
+    ) {
         page.scroll_to_diagram();
     }
     match effect {
@@ -52,12 +58,17 @@ pub(crate) fn handle(page: &mut Page, command: ExploreCommand) {
         ExploreEffect::Open(failing_run) => open_failing_run(page, &failing_run),
         ExploreEffect::HighlightStep(failing_run, step) => {
             go_to_failing_run(page, &failing_run);
-            page.store.change(|s| s.highlight_violation_step(failing_run.steps[step].clone()));
+            page.store
+                .change(|s| s.highlight_violation_step(failing_run.steps[step].clone()));
         }
         ExploreEffect::Compare(failing_run) => {
             go_to_failing_run(page, &failing_run);
-            page.store.change(|s| s.play_past_violation(failing_run.at_us));
-            branches::handle(page, BranchCommand::CompareWithNew(CompareTarget::CorrectProtocol));
+            page.store
+                .change(|s| s.play_past_violation(failing_run.at_us));
+            branches::handle(
+                page,
+                BranchCommand::CompareWithNew(CompareTarget::CorrectProtocol),
+            );
         }
         ExploreEffect::ShowError(reason) => page.notices.error(reason),
     }
@@ -76,7 +87,10 @@ pub(crate) fn on_worker_message(page: &mut Page, report: WorkerMessage) {
     if report.is_final() {
         page.explore.worker = None;
     }
-    let message = page.explore.state.change(|e| e.handle_worker_message(report, page.platform.now_ms()));
+    let message = page
+        .explore
+        .state
+        .change(|e| e.handle_worker_message(report, page.platform.now_ms()));
     if let Some(message) = message {
         page.notices.info(message);
     }
@@ -86,12 +100,22 @@ pub(crate) fn on_worker_message(page: &mut Page, report: WorkerMessage) {
 fn go_to_failing_run(page: &mut Page, failing_run: &FailingRunSummary) {
     // Playing and settling change a scenario's end.
     let normalize = |mut scenario: Scenario| {
-        scenario.acts.retain(|planned| planned.act != Action::Settle);
-        Scenario { until_us: 0, ..scenario }
+        scenario
+            .acts
+            .retain(|planned| planned.act != Action::Settle);
+        Scenario {
+            until_us: 0,
+            ..scenario
+        }
     };
     let current = normalize(page.store.read().scenario());
-    if page.labs().parse(&failing_run.scenario).is_ok_and(|found| normalize(found) == current) {
-        page.store.change(|s| s.present_violation(failing_run.record));
+    if page
+        .labs()
+        .parse(&failing_run.scenario)
+        .is_ok_and(|found| normalize(found) == current)
+    {
+        page.store
+            .change(|s| s.present_violation(failing_run.record));
     } else {
         open_failing_run(page, failing_run);
     }
@@ -114,7 +138,10 @@ pub(crate) fn open_failing_run(page: &mut Page, failing_run: &FailingRunSummary)
             }
             page.open_in_new_history_entry(session, "open a failing run".into());
             page.open_tool(Some(Tool::Explore));
-            page.notices.error(format!("The search found this run. {}", failing_run.description()));
+            page.notices.error(format!(
+                "The search found this run. {}",
+                failing_run.description()
+            ));
         }
         Err(e) => page.notices.error(e.to_string()),
     }

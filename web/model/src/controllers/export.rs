@@ -10,8 +10,8 @@ pub use print::printable_figure_html;
 use crate::command::Command;
 use crate::embed::embed_html;
 use crate::export::{
-    EmbedKind, ExportCommand, ExportOptions, ExportPicture, ExportRange, QuickExport, caption_link, is_summarised,
-    lay_out_picture, records_text, select_records,
+    EmbedKind, ExportCommand, ExportOptions, ExportPicture, ExportRange, QuickExport, caption_link,
+    is_summarised, lay_out_picture, records_text, select_records,
 };
 use crate::imported::{ImportedFile, ImportedKind};
 use crate::jobs::{Job, WorkerMessage};
@@ -51,13 +51,28 @@ pub struct ExportState {
 impl ExportState {
     /// The command that closes the dialog, if it is open.
     pub(crate) fn close_command(&self) -> Option<Command> {
-        self.dialog_options.map(|_| Command::ExportDialog(ExportCommand::Close))
+        self.dialog_options
+            .map(|_| Command::ExportDialog(ExportCommand::Close))
     }
 
     pub fn progress(&self) -> Option<Progress> {
-        let RunningExport { description, done, total, .. } = *self.running.as_ref()?;
-        let text = if total > 0 { format!("{done} of {total}") } else { String::new() };
-        Some(Progress { description, done, total, text })
+        let RunningExport {
+            description,
+            done,
+            total,
+            ..
+        } = *self.running.as_ref()?;
+        let text = if total > 0 {
+            format!("{done} of {total}")
+        } else {
+            String::new()
+        };
+        Some(Progress {
+            description,
+            done,
+            total,
+            text,
+        })
     }
 
     /// Terminates the worker of the export in progress.
@@ -71,20 +86,27 @@ pub(crate) fn handle(page: &mut Page, command: ExportCommand) {
     page.export.dialog_options = None;
     match command {
         ExportCommand::Open => return open_dialog(page, page.imported_file()),
-        ExportCommand::OpenForHistory => return open_dialog(page, Some(page.file_of_kind(ImportedKind::History))),
+        ExportCommand::OpenForHistory => {
+            return open_dialog(page, Some(page.file_of_kind(ImportedKind::History)));
+        }
         ExportCommand::Close => return,
-        ExportCommand::File(options, destination) => return figures::export_file(page, &options, destination),
+        ExportCommand::File(options, destination) => {
+            return figures::export_file(page, &options, destination);
+        }
         ExportCommand::Save(options) => save_export(page, &options),
         ExportCommand::CopyPicture(options) => copy_picture(page, &options),
         ExportCommand::CopyText(options) => copy_export_text(page, &options),
         ExportCommand::View(options, choice, destination) => {
             return figures::export_view(page, &options, &choice, destination);
         }
-        ExportCommand::Slides(format, theme, view) => return figures::save_slides(page, format, theme, &view),
+        ExportCommand::Slides(format, theme, view) => {
+            return figures::save_slides(page, format, theme, &view);
+        }
         ExportCommand::CopyEmbedCode(snippet) => copy_embed_code(page, snippet),
     }
-    let (ExportCommand::Save(options) | ExportCommand::CopyPicture(options) | ExportCommand::CopyText(options)) =
-        command
+    let (ExportCommand::Save(options)
+    | ExportCommand::CopyPicture(options)
+    | ExportCommand::CopyText(options)) = command
     else {
         return;
     };
@@ -94,12 +116,20 @@ pub(crate) fn handle(page: &mut Page, command: ExportCommand) {
 fn open_dialog(page: &mut Page, file: Option<ImportedFile>) {
     page.store.change(Session::pause);
     let s = page.store.read();
-    let mut options = page.export.last_options.unwrap_or_else(ExportOptions::figure);
-    options.range_us = [0.0, 1.0].map(|edge| s.time_at_fraction(edge).clamp(0.0, s.end_us()) as u64).into();
+    let mut options = page
+        .export
+        .last_options
+        .unwrap_or_else(ExportOptions::figure);
+    options.range_us = [0.0, 1.0]
+        .map(|edge| s.time_at_fraction(edge).clamp(0.0, s.end_us()) as u64)
+        .into();
     if options.range == ExportRange::TrimmedHighlights {
         options.range = ExportRange::Highlights;
     }
-    page.export.dialog_options = Some(file.as_ref().map_or(options, |file| file.export_options(options)));
+    page.export.dialog_options = Some(
+        file.as_ref()
+            .map_or(options, |file| file.export_options(options)),
+    );
     page.export.file_kind = file.map(|file| file.kind);
 }
 
@@ -117,11 +147,20 @@ pub(crate) fn quick_export(page: &mut Page, format: QuickExport) {
         QuickExport::Metrics => {
             let end_us = s.end_us() as u64;
             let text = time_series::csv(&time_series::charts(s.run(), end_us), end_us);
-            page.platform.download_text(&text, &format!("{name}.csv"), "text/csv");
+            page.platform
+                .download_text(&text, &format!("{name}.csv"), "text/csv");
         }
         QuickExport::Table => {
-            let text = s.run().summary_table().map(|sheet| sheet.csv()).unwrap_or_default();
-            page.platform.download_text(&text, &format!("{name}-{}.csv", s.lab().spec().sheet), "text/csv");
+            let text = s
+                .run()
+                .summary_table()
+                .map(|sheet| sheet.csv())
+                .unwrap_or_default();
+            page.platform.download_text(
+                &text,
+                &format!("{name}-{}.csv", s.lab().spec().sheet),
+                "text/csv",
+            );
         }
     }
 }
@@ -134,10 +173,24 @@ fn save_export(page: &mut Page, options: &ExportOptions) {
     }
     let figure = build_picture(page, options);
     match options.format {
-        ExportFormat::Png => save_png(page, &figure.scene, options.theme, options.png_scale(&figure.scene), name),
-        ExportFormat::Pdf => save_pdf(page, figure.scene, options.theme, page.store.read().title(), name),
+        ExportFormat::Png => save_png(
+            page,
+            &figure.scene,
+            options.theme,
+            options.png_scale(&figure.scene),
+            name,
+        ),
+        ExportFormat::Pdf => save_pdf(
+            page,
+            figure.scene,
+            options.theme,
+            page.store.read().title(),
+            name,
+        ),
         _ => {
-            let text = figure.to_text(&page.store.read(), options).unwrap_or_default();
+            let text = figure
+                .to_text(&page.store.read(), options)
+                .unwrap_or_default();
             save_source(page, &figure.scene, options.format, &text, &name);
         }
     }
@@ -147,18 +200,32 @@ fn save_records(page: &mut Page, options: &ExportOptions, name: String) {
     let format = options.format;
     let (selection, scenario, record_count) = {
         let s = page.store.read();
-        (select_records(&s, options), s.scenario(), s.run().trace().len())
+        (
+            select_records(&s, options),
+            s.scenario(),
+            s.run().trace().len(),
+        )
     };
-    if selection.max_len() > MAIN_THREAD_RECORDS_MAX && !is_summarised(&page.store.read(), options) {
+    if selection.max_len() > MAIN_THREAD_RECORDS_MAX && !is_summarised(&page.store.read(), options)
+    {
         start_worker(
             page,
-            &Job::ExportRecords { scenario, record_count: record_count.max(selection.end), format, selection },
+            &Job::ExportRecords {
+                scenario,
+                record_count: record_count.max(selection.end),
+                format,
+                selection,
+            },
             name,
             format.mime(),
         );
         return;
     }
-    page.platform.download_text(&records_text(&page.store.read(), options), &name, format.mime());
+    page.platform.download_text(
+        &records_text(&page.store.read(), options),
+        &name,
+        format.mime(),
+    );
 }
 
 /// Starts an export, cancelling any previous one.
@@ -180,11 +247,14 @@ fn start_worker(page: &mut Page, job: &Job, file_name: String, media_type: &'sta
 
 /// Handles a message from the export worker.
 pub(crate) fn on_worker_message(page: &mut Page, report: WorkerMessage) {
-    let Some(export) = &mut page.export.running else { return };
+    let Some(export) = &mut page.export.running else {
+        return;
+    };
     match report {
         WorkerMessage::Progress(done, total) => (export.done, export.total) = (done, total),
         WorkerMessage::Text(text) => {
-            page.platform.download_text(&text, &export.file_name, export.media_type);
+            page.platform
+                .download_text(&text, &export.file_name, export.media_type);
             page.export.running = None;
         }
         WorkerMessage::Error(message) => {
@@ -198,13 +268,22 @@ pub(crate) fn on_worker_message(page: &mut Page, report: WorkerMessage) {
 
 fn build_picture(page: &Page, options: &ExportOptions) -> ExportPicture {
     let s = page.store.read();
-    lay_out_picture(&s, options, page.canvases.diagram_size(), caption_link(&s, &page.platform.base_url()).as_deref())
+    lay_out_picture(
+        &s,
+        options,
+        page.canvases.diagram_size(),
+        caption_link(&s, &page.platform.base_url()).as_deref(),
+    )
 }
 
 fn export_file_name(page: &Page, options: &ExportOptions) -> String {
     let s = page.store.read();
     let name = file_stem(&s);
-    let size = options.size.filter(|_| options.is_picture()).map(|p| format!("-{}", p.name())).unwrap_or_default();
+    let size = options
+        .size
+        .filter(|_| options.is_picture())
+        .map(|p| format!("-{}", p.name()))
+        .unwrap_or_default();
     format!("{name}{size}.{}", options.format.extension())
 }
 
@@ -215,7 +294,8 @@ fn copy_picture(page: &Page, options: &ExportOptions) {
 
 fn copy_embed_code(page: &mut Page, snippet: EmbedKind) {
     if page.write_url_and_save() != RunStorage::InLink {
-        page.notices.info("This run is too long to embed as a link. Save it as a file instead.".into());
+        page.notices
+            .info("This run is too long to embed as a link. Save it as a file instead.".into());
         page.notices.add_button(SAVE_FILE_BUTTON);
         return;
     }
@@ -228,11 +308,15 @@ fn copy_export_text(page: &Page, options: &ExportOptions) {
         return page.copy_text("text", &records_text(&page.store.read(), options));
     }
     let figure = build_picture(page, options);
-    let text = figure.to_text(&page.store.read(), options).unwrap_or_default();
+    let text = figure
+        .to_text(&page.store.read(), options)
+        .unwrap_or_default();
     copy_source(page, &figure.scene, options.format, &text);
 }
 
 /// The scenario's id. All labs call their introduction the same, so that gets the lab's id.
 fn file_stem(s: &Session) -> &'static str {
-    s.builtin().filter(|builtin| !builtin.is_introduction()).map_or(s.lab().spec().id, |builtin| builtin.id)
+    s.builtin()
+        .filter(|builtin| !builtin.is_introduction())
+        .map_or(s.lab().spec().id, |builtin| builtin.id)
 }

@@ -8,7 +8,9 @@ pub(crate) use programming::{on_program_command, on_tests_finished};
 use crate::Store;
 use crate::command::Command;
 use crate::controllers::presentation;
-use crate::guide::{GuideCommand, GuidePlayer, GuideResults, GuideSource, PlaybackTarget, SharedGuidePlayer, TOUR};
+use crate::guide::{
+    GuideCommand, GuidePlayer, GuideResults, GuideSource, PlaybackTarget, SharedGuidePlayer, TOUR,
+};
 use crate::page::{Message, Page, PageMode};
 use crate::platform::Region;
 use crate::screen::{ScreenState, Section, Tool};
@@ -19,7 +21,9 @@ use lightcone_protocol::Lab;
 use lightcone_scenario::Labs;
 use lightcone_spec::LabSpec;
 use lightcone_split::split_point;
-use open::{copy_answer_link, copy_guide_link, load_guide, open_guide_text, save_answer, store_results};
+use open::{
+    copy_answer_link, copy_guide_link, load_guide, open_guide_text, save_answer, store_results,
+};
 use programming::{close_other_test_results, open_task_program};
 use std::rc::Rc;
 
@@ -35,7 +39,11 @@ pub(crate) fn guide_from_hash(labs: Labs, hash: &str) -> Option<(GuideSource, us
 
 /// The lab to open while a guide is loading.
 pub(crate) fn initial_lab(labs: Labs, source: GuideSource) -> &'static LabSpec {
-    let lab = if let GuideSource::Builtin(name) = source { labs.find(name) } else { None };
+    let lab = if let GuideSource::Builtin(name) = source {
+        labs.find(name)
+    } else {
+        None
+    };
     lab.unwrap_or(labs.native[0]).spec()
 }
 
@@ -69,14 +77,25 @@ impl GuideState {
 
     /// Jumps to the goal. Returns whether there was one.
     pub(crate) fn skip_animation(&mut self, store: &Store) -> bool {
-        self.animation_goal.take().inspect(|goal| store.change(|s| goal.jump(s))).is_some()
+        self.animation_goal
+            .take()
+            .inspect(|goal| store.change(|s| goal.jump(s)))
+            .is_some()
     }
 }
 
 /// Stops playback at the goal and checks the user's progress. Called after every frame.
 pub(crate) fn check_progress(page: &mut Page) {
-    let Page { guide, store, platform, .. } = page;
-    if guide.animation_goal.is_some_and(|goal| store.read().view_us() >= goal.at_us as f64) {
+    let Page {
+        guide,
+        store,
+        platform,
+        ..
+    } = page;
+    if guide
+        .animation_goal
+        .is_some_and(|goal| store.read().view_us() >= goal.at_us as f64)
+    {
         guide.skip_animation(store);
     } else if !store.read().is_playing() {
         guide.animation_goal = None;
@@ -84,7 +103,11 @@ pub(crate) fn check_progress(page: &mut Page) {
     if let Some(player) = &guide.player {
         let mut player = player.0.borrow_mut();
         player.check_progress(&store.read());
-        if let Some(stored) = guide.saved_results.as_mut().filter(|stored| **stored != player.results) {
+        if let Some(stored) = guide
+            .saved_results
+            .as_mut()
+            .filter(|stored| **stored != player.results)
+        {
             stored.clone_from(&player.results);
             store_results(platform.storage(), &player);
         }
@@ -105,19 +128,25 @@ pub(crate) fn handle(page: &mut Page, command: GuideCommand) {
             return change_player(page, |player| player.results.set_student_name(name));
         }
         GuideCommand::Finish => return change_player(page, GuidePlayer::finish),
-        GuideCommand::Loaded { source, text, step, restored } => open_guide_text(page, source, &text, step, restored),
+        GuideCommand::Loaded {
+            source,
+            text,
+            step,
+            restored,
+        } => open_guide_text(page, source, &text, step, restored),
         GuideCommand::LoadFailed(error) => {
             page.guide.is_loading = false;
-            return page.notices.error(format!("The guide could not be loaded: {error}."));
+            return page
+                .notices
+                .error(format!("The guide could not be loaded: {error}."));
         }
         GuideCommand::Retry(step) => {
             change_player(page, |player| player.reset_step(step));
             enter_step(page, step)
         }
         GuideCommand::GoToStep(step) => enter_step(page, step),
-        GuideCommand::RestoreStep => {
-            with_player(page, |player, _| player.current_step).map_or(Ok(()), |at| enter_step(page, at))
-        }
+        GuideCommand::RestoreStep => with_player(page, |player, _| player.current_step)
+            .map_or(Ok(()), |at| enter_step(page, at)),
         GuideCommand::Leave => {
             leave(page);
             Ok(())
@@ -156,7 +185,8 @@ pub(crate) fn handle(page: &mut Page, command: GuideCommand) {
     };
     page.throttle.restart_clock();
     if let Err(error) = result {
-        page.notices.error(format!("The guide cannot continue: {error}."));
+        page.notices
+            .error(format!("The guide cannot continue: {error}."));
     }
 }
 
@@ -164,7 +194,8 @@ pub(crate) fn open_linked_guide(page: &mut Page) {
     if guide_from_hash(page.labs(), &page.platform.url_fragment()).is_some() {
         page.guide.is_loading = true;
         // As a command, it waits for the code of guides while the lab is already shown.
-        page.platform.send(Message::Command(Command::Guide(GuideCommand::LoadLinked)));
+        page.platform
+            .send(Message::Command(Command::Guide(GuideCommand::LoadLinked)));
     }
 }
 
@@ -181,7 +212,10 @@ fn step_views(page: &Page) -> Rc<[String]> {
     with_player(page, |player, _| Rc::clone(&player.lab_panels)).unwrap_or_default()
 }
 
-pub(crate) fn with_player<T>(page: &Page, f: impl FnOnce(&mut GuidePlayer, &Session) -> T) -> Option<T> {
+pub(crate) fn with_player<T>(
+    page: &Page,
+    f: impl FnOnce(&mut GuidePlayer, &Session) -> T,
+) -> Option<T> {
     let player = page.guide.player.as_ref()?;
     Some(f(&mut player.0.borrow_mut(), &page.store.read()))
 }
@@ -208,9 +242,14 @@ fn open_for_guide(page: &mut Page, scenario: lightcone_scenario::Scenario) {
 
 /// Opens the step's lab unless it is open already.
 fn ensure_lab_open(page: &mut Page, lab: Option<&'static dyn Lab>) -> Result<(), String> {
-    let other = lab.map(|lab| lab.spec()).filter(|spec| page.store.read().lab().spec().id != spec.id);
+    let other = lab
+        .map(|lab| lab.spec())
+        .filter(|spec| page.store.read().lab().spec().id != spec.id);
     if let Some(first) = other.and_then(|spec| spec.scenarios.first()) {
-        let scenario = page.labs().parse(&first.json()).map_err(|e| e.to_string())?;
+        let scenario = page
+            .labs()
+            .parse(&first.json())
+            .map_err(|e| e.to_string())?;
         open_for_guide(page, scenario);
     }
     Ok(())
@@ -223,8 +262,9 @@ pub(crate) fn enter_step(page: &mut Page, step: usize) -> Result<(), String> {
     let lab = with_player(page, |player, _| player.lab_at_step(step)).flatten();
     close_other_test_results(page, lab);
     ensure_lab_open(page, lab)?;
-    let goal =
-        with_player_and_session_mut(page, |player, s| player.go_to_step(s, step, presentation::may_animate(page)));
+    let goal = with_player_and_session_mut(page, |player, s| {
+        player.go_to_step(s, step, presentation::may_animate(page))
+    });
     page.guide.animation_goal = goal.transpose()?.flatten();
     show_step_panels(page);
     open_task_program(page);
@@ -235,15 +275,23 @@ fn show_step_panels(page: &mut Page) {
     let parts = with_player(page, |player, _| player.highlighted_parts.clone()).unwrap_or_default();
     page.screen = ScreenState::for_guide(step_views(page).to_vec());
     // A phone ends up showing the first one.
-    parts.iter().rev().for_each(|part| show_page_part(page, part));
+    parts
+        .iter()
+        .rev()
+        .for_each(|part| show_page_part(page, part));
     scroll_to_pointed_section(page, parts.first().copied());
 }
 
-/// The sections below a guide scroll on their own, and the previous step may have left them anywhere.
+/// The sections below a guide scroll on their own, and the previous step may have left them
+/// anywhere.
 fn scroll_to_pointed_section(page: &mut Page, part: Option<&str>) {
     if page.mode == PageMode::Normal && !page.is_phone() {
         page.platform.scroll_to_top(Region::FirstSection);
-        page.platform.scroll_to_top(if part == Some("switches") { Region::Switches } else { Region::PointedSection });
+        page.platform.scroll_to_top(if part == Some("switches") {
+            Region::Switches
+        } else {
+            Region::PointedSection
+        });
     }
 }
 
@@ -255,7 +303,9 @@ pub(crate) fn leave(page: &mut Page) {
 }
 
 pub(crate) fn show_solution(page: &mut Page) -> Result<(), String> {
-    let goal = with_player_and_session_mut(page, |player, s| player.show_solution(s, user_allows_animation(page)));
+    let goal = with_player_and_session_mut(page, |player, s| {
+        player.show_solution(s, user_allows_animation(page))
+    });
     page.guide.animation_goal = goal.transpose()?.flatten();
     // An audience cannot scroll to it.
     page.platform.scroll_into_view(Region::GuideAnswer);
@@ -273,7 +323,9 @@ fn select_mentioned_event(page: &mut Page, event_ref: &str) -> Result<(), String
 
 fn highlight_page_part(page: &mut Page, part: &str) {
     let known = PANELS.into_iter().find(|p| *p == part);
-    with_player(page, |player, _| player.highlighted_parts = known.into_iter().collect());
+    with_player(page, |player, _| {
+        player.highlighted_parts = known.into_iter().collect()
+    });
     page.screen.forget_views();
     page.screen.guide_views = step_views(page).to_vec();
     show_page_part(page, part);
@@ -285,7 +337,9 @@ pub fn highlighted_parts(page: &Page) -> Option<String> {
     let parts = |player: &mut GuidePlayer, s: &Session| {
         (!player.is_other_scenario_open(s)).then(|| player.highlighted_parts.join(" "))
     };
-    with_player(page, parts).flatten().filter(|parts| !parts.is_empty())
+    with_player(page, parts)
+        .flatten()
+        .filter(|parts| !parts.is_empty())
 }
 
 /// Opens a part of the page that a guide names.

@@ -2,7 +2,9 @@
 
 use crate::Store;
 use crate::controllers::{imported, log_viewer};
-use crate::history_check::{HistoryCheckModel, HistoryCheckState, HistoryCheckStore, HistoryCommand};
+use crate::history_check::{
+    HistoryCheckModel, HistoryCheckState, HistoryCheckStore, HistoryCommand,
+};
 use crate::jobs::WorkerMessage;
 use crate::log_viewer::LogCommand;
 use crate::page::{Page, RestoredFile, WorkerRole};
@@ -26,13 +28,18 @@ pub struct HistoryCheck {
 
 pub(super) fn close(page: &mut Page) {
     page.history_check.worker = None;
-    page.history_check.state.change(|checker| *checker = HistoryCheckState::default());
+    page.history_check
+        .state
+        .change(|checker| *checker = HistoryCheckState::default());
     page.save_opened_file(HISTORY_STORAGE_KEY, None);
 }
 
 impl HistoryCheck {
     pub(crate) fn new() -> HistoryCheck {
-        HistoryCheck { state: Store::new(HistoryCheckState::default(), |_| {}), worker: None }
+        HistoryCheck {
+            state: Store::new(HistoryCheckState::default(), |_| {}),
+            worker: None,
+        }
     }
 
     pub fn model(&self) -> HistoryCheckModel {
@@ -56,11 +63,15 @@ pub(crate) fn handle(page: &mut Page, command: HistoryCommand) {
                 let s = page.store.read();
                 ClientHistory::of(s.run(), s.run().trace().len())
             };
-            page.history_check.state.change(|checker| checker.load_run_operations(operations));
+            page.history_check
+                .state
+                .change(|checker| checker.load_run_operations(operations));
         }
         HistoryCommand::Open(name, text) => {
             log_viewer::close(page);
-            page.history_check.state.change(|checker| checker.open(name, text));
+            page.history_check
+                .state
+                .change(|checker| checker.open(name, text));
             imported::show(page);
         }
         HistoryCommand::OpenTest { node_logs, history } => {
@@ -70,35 +81,56 @@ pub(crate) fn handle(page: &mut Page, command: HistoryCommand) {
             } else {
                 log_viewer::close(page);
             }
-            page.history_check.state.change(|checker| checker.open_test(history, has_diagram));
+            page.history_check
+                .state
+                .change(|checker| checker.open_test(history, has_diagram));
             imported::show(page);
         }
         HistoryCommand::ShowDiagram { shown } => {
             log_viewer::set_shown(page, shown);
             return imported::show(page);
         }
-        HistoryCommand::SetModel(model) => page.history_check.state.change(|checker| checker.set_model(model)),
-        HistoryCommand::ShowConsistency(consistency) => {
-            page.history_check.state.change(|checker| checker.show_consistency(consistency))
-        }
-        HistoryCommand::ShowPart(part) => page.history_check.state.change(|checker| checker.show_part(part)),
+        HistoryCommand::SetModel(model) => page
+            .history_check
+            .state
+            .change(|checker| checker.set_model(model)),
+        HistoryCommand::ShowConsistency(consistency) => page
+            .history_check
+            .state
+            .change(|checker| checker.show_consistency(consistency)),
+        HistoryCommand::ShowPart(part) => page
+            .history_check
+            .state
+            .change(|checker| checker.show_part(part)),
         HistoryCommand::Select(operation) => {
             select_operation(page, operation);
             return page.follow_selection_on_phone();
         }
         HistoryCommand::GoToOperation(operation) => {
-            page.history_check.state.change(|checker| checker.scroll_target = Some(operation));
+            page.history_check
+                .state
+                .change(|checker| checker.scroll_target = Some(operation));
             return select_operation(page, Some(operation));
         }
-        HistoryCommand::Pan(right, down) => return page.history_check.state.change(|checker| checker.pan(right, down)),
+        HistoryCommand::Pan(right, down) => {
+            return page
+                .history_check
+                .state
+                .change(|checker| checker.pan(right, down));
+        }
         HistoryCommand::Stop => {
             page.history_check.worker = None;
-            page.history_check.state.change(|checker| checker.fail("The check was stopped.".into()));
+            page.history_check
+                .state
+                .change(|checker| checker.fail("The check was stopped.".into()));
             return;
         }
     }
     if changes_history {
-        page.save_opened_file(HISTORY_STORAGE_KEY, page.history_check.state.read().to_saved_file());
+        page.save_opened_file(
+            HISTORY_STORAGE_KEY,
+            page.history_check.state.read().to_saved_file(),
+        );
     }
     run_check(page);
 }
@@ -106,13 +138,21 @@ pub(crate) fn handle(page: &mut Page, command: HistoryCommand) {
 /// Reopens the history that was stored before a reload.
 #[split_point("tools")]
 pub(crate) fn restore(page: &mut Page, saved: Option<String>) {
-    if let Some(RestoredFile { name, settings, text }) = page.parse_saved_file(saved) {
+    if let Some(RestoredFile {
+        name,
+        settings,
+        text,
+    }) = page.parse_saved_file(saved)
+    {
         let has_log = page.log_viewer.is_open();
         page.history_check.state.change(|checker| {
             checker.restore(name, &settings, text);
             checker.has_diagram &= has_log;
         });
-        page.save_opened_file(HISTORY_STORAGE_KEY, page.history_check.state.read().to_saved_file());
+        page.save_opened_file(
+            HISTORY_STORAGE_KEY,
+            page.history_check.state.read().to_saved_file(),
+        );
         run_check(page);
     }
 }
@@ -124,13 +164,16 @@ fn run_check(page: &mut Page) {
         page.history_check.worker = None;
     }
     let deadline_ms = page.platform.now_ms() + MAIN_THREAD_BUDGET_MS;
-    let job =
-        page.history_check.state.change(|checker| checker.check_or_delegate(|| page.platform.now_ms() >= deadline_ms));
+    let job = page
+        .history_check
+        .state
+        .change(|checker| checker.check_or_delegate(|| page.platform.now_ms() >= deadline_ms));
     if let Some(job) = job {
         page.history_check.worker = WorkerRole::HistoryCheck.spawn(page, &job);
         if page.history_check.worker.is_none() {
             page.history_check.state.change(|checker| {
-                checker.fail("Checking a history needs web workers, which this browser lacks.".into())
+                checker
+                    .fail("Checking a history needs web workers, which this browser lacks.".into())
             });
         }
     }
@@ -138,7 +181,10 @@ fn run_check(page: &mut Page) {
 
 /// Selects an operation, and its event if the history is the open run's.
 fn select_operation(page: &mut Page, operation: Option<usize>) {
-    let records = page.history_check.state.change(|checker| checker.select(operation));
+    let records = page
+        .history_check
+        .state
+        .change(|checker| checker.select(operation));
     if let Some((call, reply)) = records {
         page.store.change(|s| {
             s.seek_event(reply.unwrap_or(call));
@@ -164,7 +210,10 @@ pub(crate) fn on_worker_message(page: &mut Page, report: WorkerMessage) {
 #[split_point("tools")]
 pub(super) fn lay_out(page: &Page, canvas: CanvasId) -> Option<Scene> {
     let state = &page.history_check.state;
-    let size = page.canvases.visible_size(canvas).map(|(w, h)| (w as f32, h as f32))?;
+    let size = page
+        .canvases
+        .visible_size(canvas)
+        .map(|(w, h)| (w as f32, h as f32))?;
     if state.read().size != size || state.read().scroll_target.is_some() {
         state.change(|checker| checker.fit(size));
     }

@@ -21,7 +21,10 @@ impl Page {
     /// What the lab screen shows in the place of the run.
     pub fn imported_kind(&self) -> Option<ImportedKind> {
         let has_history = self.history_check.state.read().file_name.is_some();
-        self.log_viewer.is_open().then_some(ImportedKind::Log).or(has_history.then_some(ImportedKind::History))
+        self.log_viewer
+            .is_open()
+            .then_some(ImportedKind::Log)
+            .or(has_history.then_some(ImportedKind::History))
     }
 
     pub fn imported_file(&self) -> Option<ImportedFile> {
@@ -30,20 +33,28 @@ impl Page {
 
     /// While no file is open, the history is that of the run.
     pub fn file_of_kind(&self, kind: ImportedKind) -> ImportedFile {
-        ImportedFile { kind, log: self.log_viewer.model(), history: self.history_check.model() }
+        ImportedFile {
+            kind,
+            log: self.log_viewer.model(),
+            history: self.history_check.model(),
+        }
     }
 
     /// The index of each visible pane, and its view.
     pub fn shown_file_views(&self, file: &ImportedFile) -> Vec<(usize, FileView)> {
         let is_single = self.is_phone() || !file.has_diagram();
         let views = self.imported.views(file).into_iter().enumerate();
-        views.filter(|(pane, _)| !is_single || *pane == self.imported.last_pane).collect()
+        views
+            .filter(|(pane, _)| !is_single || *pane == self.imported.last_pane)
+            .collect()
     }
 }
 
 #[split_point("tools")]
 pub(crate) fn handle(page: &mut Page, command: ImportedCommand) {
-    let Some(file) = page.imported_file() else { return };
+    let Some(file) = page.imported_file() else {
+        return;
+    };
     let mut views = page.imported.views(&file);
     match command {
         ImportedCommand::Close => close(page),
@@ -57,13 +68,19 @@ pub(crate) fn handle(page: &mut Page, command: ImportedCommand) {
             page.reopen(PanelSlot::Below);
         }
         ImportedCommand::ShowView(view) => {
-            let pane = views.iter().position(|other| *other == view).unwrap_or(usize::from(view != FileView::Reading));
+            let pane = views
+                .iter()
+                .position(|other| *other == view)
+                .unwrap_or(usize::from(view != FileView::Reading));
             handle(page, ImportedCommand::SetPane(pane, view));
         }
         ImportedCommand::GoToLine(line) => {
             if file.is_log() {
                 let event = file.log.get().event_at_line(line);
-                log_viewer::handle(page, event.map_or(LogCommand::Select(None), LogCommand::GoToEvent));
+                log_viewer::handle(
+                    page,
+                    event.map_or(LogCommand::Select(None), LogCommand::GoToEvent),
+                );
             }
             page.imported.visited_line = Some((line, file.selected_position()));
             handle(page, ImportedCommand::ShowView(FileView::File));
@@ -88,8 +105,8 @@ pub(crate) fn close(page: &mut Page) {
 
 /// Reopens the files after a reload.
 pub(crate) fn restore(page: &mut Page) {
-    let [history, log] =
-        [HISTORY_STORAGE_KEY, LOG_STORAGE_KEY].map(|key| page.platform.storage().take(StorageArea::Session, key));
+    let [history, log] = [HISTORY_STORAGE_KEY, LOG_STORAGE_KEY]
+        .map(|key| page.platform.storage().take(StorageArea::Session, key));
     if !page.platform.is_reload_or_history_navigation() || page.mode.is_embedded() {
         return;
     }
@@ -108,7 +125,8 @@ pub(crate) fn paint(page: &Page, kind: ImportedKind) -> bool {
         ImportedKind::History => history_check::lay_out(page, CanvasId::Diagram),
     };
     if let Some(compared) = log_viewer::lay_out(page, CanvasId::Compared) {
-        page.canvases.paint(CanvasId::Compared, compared, page.theme);
+        page.canvases
+            .paint(CanvasId::Compared, compared, page.theme);
     }
     page.canvases.scene.set_scale(None);
     page.canvases.invalidate_diagram();
@@ -138,7 +156,9 @@ pub(crate) fn command_for_key(file: &ImportedFile, key: &str) -> Option<Command>
         "+" | "=" => Command::Log(LogCommand::ZOOM_IN),
         "-" => Command::Log(LogCommand::ZOOM_OUT),
         "0" => Command::Log(LogCommand::Fit),
-        "n" | "p" => Command::Log(LogCommand::Step { forward: key == "n" }),
+        "n" | "p" => Command::Log(LogCommand::Step {
+            forward: key == "n",
+        }),
         "c" => Command::Log(LogCommand::ToggleCut),
         "/" => Command::Screen(ScreenCommand::Search { open: true }),
         _ => return None,

@@ -11,9 +11,14 @@ pub(crate) fn handle(page: &mut Page, command: LoadTestCommand) {
     match command {
         // Only a render is needed.
         LoadTestCommand::OpenForm => {}
-        LoadTestCommand::Start { actions, at_full_speed } => {
+        LoadTestCommand::Start {
+            actions,
+            at_full_speed,
+        } => {
             let previous_branch = page.store.read().tree().current().id;
-            let started = page.store.change(|s| s.start_load_test(&actions, at_full_speed));
+            let started = page
+                .store
+                .change(|s| s.start_load_test(&actions, at_full_speed));
             match started {
                 Ok(()) => branches::announce_new_branch(page, previous_branch, None),
                 Err(e) => page.notices.error(e.to_string()),

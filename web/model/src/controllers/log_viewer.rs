@@ -22,7 +22,10 @@ pub struct LogViewer {
 
 impl LogViewer {
     pub(crate) fn new() -> LogViewer {
-        LogViewer { state: Store::new(LogViewerState::default(), |_| {}), regex_worker: None }
+        LogViewer {
+            state: Store::new(LogViewerState::default(), |_| {}),
+            regex_worker: None,
+        }
     }
 
     pub fn model(&self) -> Model<LogViewerState> {
@@ -53,9 +56,15 @@ pub(crate) fn handle(page: &mut Page, command: LogCommand) {
         | LogCommand::SetDelimiterRegex(_) => page.log_viewer.regex_worker = None,
         _ => {}
     }
-    let (opens, selects) = (matches!(command, LogCommand::Open(_)), matches!(command, LogCommand::Select(_)));
+    let (opens, selects) = (
+        matches!(command, LogCommand::Open(_)),
+        matches!(command, LogCommand::Select(_)),
+    );
     let should_save = command.changes_saved_state();
-    let match_job = page.log_viewer.state.change(|viewer| viewer.handle(command));
+    let match_job = page
+        .log_viewer
+        .state
+        .change(|viewer| viewer.handle(command));
     if should_save {
         save_log_for_reload(page);
     }
@@ -68,11 +77,18 @@ pub(crate) fn handle(page: &mut Page, command: LogCommand) {
     let platform = Rc::clone(&page.platform);
     let job = match_job.clone();
     let on_done = move |reply| {
-        platform.send(Message::Command(Command::Log(LogCommand::MatchResult(Box::new(job.clone()), reply))));
+        platform.send(Message::Command(Command::Log(LogCommand::MatchResult(
+            Box::new(job.clone()),
+            reply,
+        ))));
     };
-    page.log_viewer.regex_worker = page.platform.start_regex_worker(&match_job, Rc::new(on_done));
+    page.log_viewer.regex_worker = page
+        .platform
+        .start_regex_worker(&match_job, Rc::new(on_done));
     if page.log_viewer.regex_worker.is_none() {
-        page.notices.error("Matching a regular expression needs web workers, which this browser lacks.".into());
+        page.notices.error(
+            "Matching a regular expression needs web workers, which this browser lacks.".into(),
+        );
     }
 }
 
@@ -84,12 +100,16 @@ pub(crate) fn close(page: &mut Page) {
 
 /// Hides the log without closing it, or shows it again.
 pub(crate) fn set_shown(page: &Page, shown: bool) {
-    page.log_viewer.state.change(|viewer| viewer.is_open = shown);
+    page.log_viewer
+        .state
+        .change(|viewer| viewer.is_open = shown);
 }
 
 /// Stores the log for a reload, or removes it if none is open.
 fn save_log_for_reload(page: &Page) {
-    page.save_with_fallback(LOG_STORAGE_KEY, |include_text| page.log_viewer.state.read().to_saved_json(include_text));
+    page.save_with_fallback(LOG_STORAGE_KEY, |include_text| {
+        page.log_viewer.state.read().to_saved_json(include_text)
+    });
 }
 
 /// Restores the log after a reload.
@@ -106,20 +126,35 @@ pub(super) fn restore(page: &mut Page, saved: Option<String>) {
 pub(super) fn lay_out(page: &Page, canvas: CanvasId) -> Option<Scene> {
     let (state, below) = (&page.log_viewer.state, canvas == CanvasId::Compared);
     let previous_size = state.read().execution_and_view(below)?.1.size;
-    let size = page.canvases.visible_size(canvas).map(|(w, h)| (w as f32, h as f32))?;
+    let size = page
+        .canvases
+        .visible_size(canvas)
+        .map(|(w, h)| (w as f32, h as f32))?;
     if previous_size != size {
         state.change(|viewer| viewer.resize(below, size));
     }
-    state.read().execution_and_view(below).map(|(execution, view)| view.scene(execution))
+    state
+        .read()
+        .execution_and_view(below)
+        .map(|(execution, view)| view.scene(execution))
 }
 
 /// Converts the log to a scenario and opens it.
 fn replay_log(page: &mut Page) {
-    let Some(to_scenario) = page.labs().native.iter().find_map(|lab| lab.capabilities().log) else { return };
+    let Some(to_scenario) = page
+        .labs()
+        .native
+        .iter()
+        .find_map(|lab| lab.capabilities().log)
+    else {
+        return;
+    };
     let result = page.log_viewer.state.read().execution().map(to_scenario);
     match result {
         Some(Ok(scenario)) => page.open_scenario_json(&scenario),
-        Some(Err(error)) => page.notices.error(format!("This log cannot be replayed: {error}.")),
+        Some(Err(error)) => page
+            .notices
+            .error(format!("This log cannot be replayed: {error}.")),
         None => {}
     }
 }

@@ -4,7 +4,8 @@ use crate::Store;
 use crate::command::Command;
 use crate::controllers::imported;
 use crate::memory_trace::{
-    CHUNK_BYTES, FileChunk, FileId, MemoryTraceCommand, MemoryTraceModel, MemoryTraceState, MemoryTraceStore, NextRead,
+    CHUNK_BYTES, FileChunk, FileId, MemoryTraceCommand, MemoryTraceModel, MemoryTraceState,
+    MemoryTraceStore, NextRead,
 };
 use crate::page::{Message, Page, RestoredFile};
 use crate::platform::Guard;
@@ -25,7 +26,10 @@ pub struct MemoryTraceViewer {
 
 impl MemoryTraceViewer {
     pub(crate) fn new() -> MemoryTraceViewer {
-        MemoryTraceViewer { state: Store::new(MemoryTraceState::default(), |_| {}), slice_timer: None }
+        MemoryTraceViewer {
+            state: Store::new(MemoryTraceState::default(), |_| {}),
+            slice_timer: None,
+        }
     }
 
     pub fn model(&self) -> MemoryTraceModel {
@@ -41,20 +45,32 @@ pub(crate) fn handle(page: &mut Page, command: MemoryTraceCommand) {
             show_panel(page);
             let read_id = if files.len() == 1 {
                 let (name, size) = page.platform.file_name_and_size(first);
-                page.memory_trace.state.change(|viewer| viewer.open(name, size))
+                page.memory_trace
+                    .state
+                    .change(|viewer| viewer.open(name, size))
             } else {
                 let describe = |file: FileId| {
                     let (name, size) = page.platform.file_name_and_size(file);
                     (file, name, size)
                 };
                 let files = files.into_iter().map(describe).collect();
-                page.memory_trace.state.change(|viewer| viewer.open_per_processor(files))
+                page.memory_trace
+                    .state
+                    .change(|viewer| viewer.open_per_processor(files))
             };
             page.save_opened_file(MEMORY_TRACE_STORAGE_KEY, None);
             read_chunk(page, first, read_id, 0.0);
         }
-        MemoryTraceCommand::Chunk(FileChunk { file, read_id, offset, bytes }) => {
-            let next_read = page.memory_trace.state.change(|viewer| viewer.consume_chunk(read_id, bytes.as_deref()));
+        MemoryTraceCommand::Chunk(FileChunk {
+            file,
+            read_id,
+            offset,
+            bytes,
+        }) => {
+            let next_read = page
+                .memory_trace
+                .state
+                .change(|viewer| viewer.consume_chunk(read_id, bytes.as_deref()));
             if next_read == NextRead::SameFile {
                 let bytes_read = bytes.map_or(0, |bytes| bytes.len());
                 read_chunk(page, file, read_id, offset + bytes_read as f64);
@@ -70,13 +86,20 @@ pub(crate) fn handle(page: &mut Page, command: MemoryTraceCommand) {
         MemoryTraceCommand::CopyCounters => return copy_counters(page),
         MemoryTraceCommand::Save => {
             let text = page.memory_trace.state.read().accesses.text();
-            return page.platform.download_text(&text, "memory-trace.txt", "text/plain");
+            return page
+                .platform
+                .download_text(&text, "memory-trace.txt", "text/plain");
         }
         MemoryTraceCommand::SaveTable => {
             let text = page.memory_trace.state.read().table_csv();
-            return page.platform.download_text(&text, "memory-trace.csv", "text/csv");
+            return page
+                .platform
+                .download_text(&text, "memory-trace.csv", "text/csv");
         }
-        other => page.memory_trace.state.change(|viewer| viewer.handle(&other)),
+        other => page
+            .memory_trace
+            .state
+            .change(|viewer| viewer.handle(&other)),
     }
     continue_analysis(page);
 }
@@ -84,8 +107,15 @@ pub(crate) fn handle(page: &mut Page, command: MemoryTraceCommand) {
 /// Reopens the trace that was stored before a reload.
 #[split_point("tools")]
 pub(crate) fn restore(page: &mut Page, saved: Option<String>) {
-    if let Some(RestoredFile { name, settings, text }) = page.parse_saved_file(saved) {
-        page.memory_trace.state.change(|viewer| viewer.restore(name, &settings, &text));
+    if let Some(RestoredFile {
+        name,
+        settings,
+        text,
+    }) = page.parse_saved_file(saved)
+    {
+        page.memory_trace
+            .state
+            .change(|viewer| viewer.restore(name, &settings, &text));
         continue_analysis(page);
     }
 }
@@ -97,15 +127,22 @@ fn continue_analysis(page: &mut Page) {
         page.save_opened_file(MEMORY_TRACE_STORAGE_KEY, saved);
     }
     let deadline_ms = page.platform.now_ms() + SLICE_MS;
-    if page.memory_trace.state.change(|viewer| viewer.simulate_slice(|| page.platform.now_ms() >= deadline_ms)) {
+    if page
+        .memory_trace
+        .state
+        .change(|viewer| viewer.simulate_slice(|| page.platform.now_ms() >= deadline_ms))
+    {
         let next_slice = Command::MemoryTrace(MemoryTraceCommand::RunSlice);
-        page.memory_trace.slice_timer = Some(page.platform.set_timeout(0, Message::Command(next_slice)));
+        page.memory_trace.slice_timer =
+            Some(page.platform.set_timeout(0, Message::Command(next_slice)));
     }
 }
 
 /// Opens the beginning of the trace as a scenario.
 fn open_as_scenario(page: &mut Page) {
-    let Some(to_scenario) = page.store.read().lab().capabilities().memory_trace else { return };
+    let Some(to_scenario) = page.store.read().lab().capabilities().memory_trace else {
+        return;
+    };
     let scenario = {
         let viewer = page.memory_trace.state.read();
         to_scenario(&viewer.accesses, viewer.cache_config)
@@ -115,7 +152,9 @@ fn open_as_scenario(page: &mut Page) {
             page.open_scenario_json(&text);
             page.open_tool(None);
         }
-        Err(error) => page.notices.error(format!("This trace cannot be simulated: {error}.")),
+        Err(error) => page
+            .notices
+            .error(format!("This trace cannot be simulated: {error}.")),
     }
 }
 
@@ -126,9 +165,13 @@ fn copy_counters(page: &Page) {
         } else {
             "The browser blocked access to the clipboard."
         };
-        Message::Notice { text: text.into(), is_error: !succeeded }
+        Message::Notice {
+            text: text.into(),
+            is_error: !succeeded,
+        }
     });
-    page.platform.copy_to_clipboard(&page.memory_trace.state.read().counters_json(), on_done);
+    page.platform
+        .copy_to_clipboard(&page.memory_trace.state.read().counters_json(), on_done);
 }
 
 /// Shows the panel, switching to a lab that has it if necessary.
@@ -147,8 +190,14 @@ fn show_panel(page: &mut Page) {
 /// Reads the next chunk of a file.
 fn read_chunk(page: &Page, file: FileId, read_id: u32, offset: f64) {
     let on_done = page.callback(move |bytes| {
-        let chunk = FileChunk { file, read_id, offset, bytes };
+        let chunk = FileChunk {
+            file,
+            read_id,
+            offset,
+            bytes,
+        };
         Message::Command(Command::MemoryTrace(MemoryTraceCommand::Chunk(chunk)))
     });
-    page.platform.read_chunk(file, offset, offset + CHUNK_BYTES, on_done);
+    page.platform
+        .read_chunk(file, offset, offset + CHUNK_BYTES, on_done);
 }

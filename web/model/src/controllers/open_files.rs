@@ -23,58 +23,87 @@ use lightcone_script::is_script;
 use lightcone_split::split_point;
 use std::rc::Rc;
 
-/// Opens a pasted guide, log, history, script or scenario. Other text was probably meant for another page, so it causes no error.
+/// Opens a pasted guide, log, history, script or scenario. Other text was probably meant for
+/// another page, so it causes no error.
 #[split_point("tools")]
 pub(crate) fn message_for_paste(labs: Labs, text: String) -> Option<Message> {
     let is_known = text.trim_start().starts_with(['{', '<'])
-        || [looks_like_guide, is_scenario, is_history, is_log].iter().any(|detect| detect(&text))
+        || [looks_like_guide, is_scenario, is_history, is_log]
+            .iter()
+            .any(|detect| detect(&text))
         || is_script(labs, &text);
-    is_known.then(|| open_command_for_text(labs, "pasted.log".into(), text).map_or_else(refusal, Message::Command))
+    is_known.then(|| {
+        open_command_for_text(labs, "pasted.log".into(), text)
+            .map_or_else(refusal, Message::Command)
+    })
 }
 
-/// The command that opens a text as a program, a guide, an answer, a history, a log, a script or a scenario.
+/// The command that opens a text as a program, a guide, an answer, a history, a log, a script or a
+/// scenario.
 ///
 /// # Errors
 /// If it is none of these, says what it seems to be.
 fn open_command_for_text(labs: Labs, name: String, text: String) -> Result<Command, String> {
     // A Markdown file may also be a scenario in a fenced block.
-    let is_guide =
-        looks_like_guide(&text) || (has_extension(&name, "md") && (text.starts_with("---") || !text.contains(FORMAT)));
+    let is_guide = looks_like_guide(&text)
+        || (has_extension(&name, "md") && (text.starts_with("---") || !text.contains(FORMAT)));
     if has_extension(&name, PYTHON.extension) {
         return Ok(Command::Program(ProgramCommand::OpenFiles(vec![text])));
     }
-    if !looks_like_guide(&text) && !Submission::is_answer_file(&text) && is_script_file(labs, &name, &text) {
+    if !looks_like_guide(&text)
+        && !Submission::is_answer_file(&text)
+        && is_script_file(labs, &name, &text)
+    {
         return Ok(Command::OpenScript(text));
     }
     if is_guide || Submission::is_answer_file(&text) {
-        return Ok(Command::Guide(GuideCommand::Loaded { source: None, text, step: 0, restored: false }));
+        return Ok(Command::Guide(GuideCommand::Loaded {
+            source: None,
+            text,
+            step: 0,
+            restored: false,
+        }));
     }
     Ok(match FileKind::detect(&text) {
         Some(FileKind::History) => Command::History(HistoryCommand::Open(name, text)),
         Some(FileKind::Scenario | FileKind::Svg) => Command::OpenText(text),
         Some(kind) if kind != FileKind::Spans => return Err(to_sentence(&kind.explain())),
-        _ if may_be_log(&text) || is_log(&text) => Command::Log(log_viewer::LogCommand::Open(vec![(name, text)])),
+        _ if may_be_log(&text) || is_log(&text) => {
+            Command::Log(log_viewer::LogCommand::Open(vec![(name, text)]))
+        }
         _ => Command::OpenText(text),
     })
 }
 
 fn has_extension(name: &str, wanted: &str) -> bool {
-    name.rsplit_once('.').is_some_and(|(_, extension)| extension.eq_ignore_ascii_case(wanted))
+    name.rsplit_once('.')
+        .is_some_and(|(_, extension)| extension.eq_ignore_ascii_case(wanted))
 }
 
 fn refusal(sentence: String) -> Message {
-    Message::Notice { text: format!("The file cannot be opened. {sentence}"), is_error: true }
+    Message::Notice {
+        text: format!("The file cannot be opened. {sentence}"),
+        is_error: true,
+    }
 }
 
 /// Opens one file as whatever it contains, or several as a program with its tests or as one log.
 fn open_text_files(platform: &Rc<dyn Platform>, files: Vec<FileId>) {
     let labs = platform.labs();
-    read_and_open(platform, files, move |texts, _| match <[_; 1]>::try_from(texts) {
-        Ok([(name, text)]) => open_command_for_text(labs, name, text),
-        Err(texts) if texts.iter().all(|(name, _)| has_extension(name, PYTHON.extension)) => {
-            Ok(Command::Program(ProgramCommand::OpenFiles(texts.into_iter().map(|(_, text)| text).collect())))
+    read_and_open(platform, files, move |texts, _| {
+        match <[_; 1]>::try_from(texts) {
+            Ok([(name, text)]) => open_command_for_text(labs, name, text),
+            Err(texts)
+                if texts
+                    .iter()
+                    .all(|(name, _)| has_extension(name, PYTHON.extension)) =>
+            {
+                Ok(Command::Program(ProgramCommand::OpenFiles(
+                    texts.into_iter().map(|(_, text)| text).collect(),
+                )))
+            }
+            Err(texts) => Ok(Command::Log(log_viewer::LogCommand::Open(texts))),
         }
-        Err(texts) => Ok(Command::Log(log_viewer::LogCommand::Open(texts))),
     });
 }
 
@@ -82,7 +111,8 @@ fn open_text_files(platform: &Rc<dyn Platform>, files: Vec<FileId>) {
 fn read_and_open(
     platform: &Rc<dyn Platform>,
     files: Vec<FileId>,
-    to_command: impl FnOnce(Vec<(String, String)>, &mut Vec<String>) -> Result<Command, String> + 'static,
+    to_command: impl FnOnce(Vec<(String, String)>, &mut Vec<String>) -> Result<Command, String>
+    + 'static,
 ) {
     let to_message = move |files: DecodedFiles| {
         let files = match files {
@@ -95,7 +125,8 @@ fn read_and_open(
             texts.push((name, decoded.text));
         }
         let command = to_command(texts, &mut warnings);
-        let with_warnings = |command| Message::Command(Command::WithWarnings(Box::new(command), warnings));
+        let with_warnings =
+            |command| Message::Command(Command::WithWarnings(Box::new(command), warnings));
         command.map_or_else(refusal, with_warnings)
     };
     platform.read_texts(files, callback(platform, to_message));
@@ -110,15 +141,18 @@ pub fn open(page: &mut Page, files: Vec<FileId>) {
         return;
     }
     let on_done = move |head: Option<Vec<u8>>| {
-        if head
-            .is_some_and(|head| looks_like_trace(&head) && !is_script(platform.labs(), &String::from_utf8_lossy(&head)))
-        {
-            platform.send(Message::Command(Command::MemoryTrace(memory_trace::MemoryTraceCommand::Open(files))));
+        if head.is_some_and(|head| {
+            looks_like_trace(&head) && !is_script(platform.labs(), &String::from_utf8_lossy(&head))
+        }) {
+            platform.send(Message::Command(Command::MemoryTrace(
+                memory_trace::MemoryTraceCommand::Open(files),
+            )));
         } else {
             open_text_files(&platform, files);
         }
     };
-    page.platform.read_chunk(first, 0.0, SNIFF_BYTES, Box::new(on_done));
+    page.platform
+        .read_chunk(first, 0.0, SNIFF_BYTES, Box::new(on_done));
 }
 
 #[cfg(test)]
@@ -134,9 +168,17 @@ mod tests {
             r#"{"data":[{"spans":[{"traceID":"1","spanID":"2","operationName":"a"}]}]}"#,
             r#"{"resourceSpans":[{"scopeSpans":[{"spans":[{"traceId":"1","spanId":"2"}]}]}]}"#,
         ] {
-            assert!(matches!(open(text), Ok(Command::Log(_))) && !looks_like_trace(text.as_bytes()), "{text}");
+            assert!(
+                matches!(open(text), Ok(Command::Log(_))) && !looks_like_trace(text.as_bytes()),
+                "{text}"
+            );
         }
-        assert!(matches!(open("0 :invoke :read nil\n0 :ok :read 1\n"), Ok(Command::History(_))));
-        assert!(open(r#"{"traceEvents":[]}"#).is_err_and(|sentence| sentence.contains("Chrome trace")));
+        assert!(matches!(
+            open("0 :invoke :read nil\n0 :ok :read 1\n"),
+            Ok(Command::History(_))
+        ));
+        assert!(
+            open(r#"{"traceEvents":[]}"#).is_err_and(|sentence| sentence.contains("Chrome trace"))
+        );
     }
 }

@@ -38,7 +38,8 @@ pub(crate) fn start(page: &mut Page) {
 
 /// Whether a guide's step may play instead of jumping to its end.
 pub(crate) fn may_animate(page: &Page) -> bool {
-    user_allows_animation(page) && (page.mode != PageMode::Presentation || page.presentation.has_begun)
+    user_allows_animation(page)
+        && (page.mode != PageMode::Presentation || page.presentation.has_begun)
 }
 
 /// The presented run, simulated once for each scenario.
@@ -48,7 +49,8 @@ pub fn current_plan(page: &Page) -> Rc<PresentationPlan> {
     Rc::clone(plan.get_or_insert_with(|| Rc::new(PresentationPlan::from_session(&s))))
 }
 
-/// A guide has its own steps, so the scenario's are not numbered. A presentation numbers only those so far.
+/// A guide has its own steps, so the scenario's are not numbered. A presentation numbers only those
+/// so far.
 pub(crate) fn adapt_view(page: &Page, mut view: DiagramView) -> DiagramView {
     view.fade_idle = page.mode == PageMode::Presentation;
     if page.guide.player.is_some() || page.on_start_screen {
@@ -59,7 +61,8 @@ pub(crate) fn adapt_view(page: &Page, mut view: DiagramView) -> DiagramView {
         if view.folded {
             view.left_out.clone_from(&plan.idle_lanes);
         }
-        (view.excerpt.events, view.excerpt.numbered) = (plan.steps.events[..steps_shown].to_vec(), true);
+        (view.excerpt.events, view.excerpt.numbered) =
+            (plan.steps.events[..steps_shown].to_vec(), true);
     }
     view
 }
@@ -99,7 +102,8 @@ pub(crate) fn go_to_slide(page: &mut Page, slide: SlideTarget) -> Result<(), Str
     page.presentation.has_begun = true;
     page.notices.dismiss();
 
-    // The audience sees the end of an animation and all of the text before anything new, such as an answer.
+    // The audience sees the end of an animation and all of the text before anything new, such as an
+    // answer.
     if slide == SlideTarget::Next && (was_animating || page.platform.show_next_text_page()) {
         return Ok(());
     }
@@ -112,10 +116,21 @@ pub(crate) fn go_to_slide(page: &mut Page, slide: SlideTarget) -> Result<(), Str
 
 fn go_to_guide_slide(page: &mut Page, slide: SlideTarget) -> Result<(), String> {
     let state = guide::with_player(page, |p, _| {
-        (p.current_step, p.guide.steps.len() - 1, p.has_unrevealed_solution(), p.is_solved())
+        (
+            p.current_step,
+            p.guide.steps.len() - 1,
+            p.has_unrevealed_solution(),
+            p.is_solved(),
+        )
     });
-    let Some((current, last, awaits_answer, is_solved)) = state else { return Ok(()) };
-    let forget_from = |step: usize| guide::with_player(page, |p, _| p.progress[step..].fill(StepProgress::default()));
+    let Some((current, last, awaits_answer, is_solved)) = state else {
+        return Ok(());
+    };
+    let forget_from = |step: usize| {
+        guide::with_player(page, |p, _| {
+            p.progress[step..].fill(StepProgress::default())
+        })
+    };
     match slide {
         SlideTarget::Next if awaits_answer => guide::show_solution(page),
         SlideTarget::Next if current < last => guide::enter_step(page, current + 1),
@@ -137,8 +152,14 @@ fn go_to_guide_slide(page: &mut Page, slide: SlideTarget) -> Result<(), String> 
 fn return_to_step(page: &mut Page, step: usize) -> Result<(), String> {
     guide::enter_step(page, step)?;
     page.guide.skip_animation(&page.store);
-    guide::with_player_and_session_mut(page, |p, s| if p.is_solved() { p.show_solution(s, false) } else { Ok(None) })
-        .transpose()?;
+    guide::with_player_and_session_mut(page, |p, s| {
+        if p.is_solved() {
+            p.show_solution(s, false)
+        } else {
+            Ok(None)
+        }
+    })
+    .transpose()?;
     Ok(())
 }
 
@@ -152,10 +173,13 @@ fn go_to_run_slide(page: &mut Page, slide: SlideTarget) {
             SlideTarget::Next => {
                 let Some(id) = plan.next_stop(s) else { return };
                 s.ignore_stops();
-                page.guide.animation_goal = PlaybackTarget::after_event(&plan.run, id).play_or_jump(s, animates);
+                page.guide.animation_goal =
+                    PlaybackTarget::after_event(&plan.run, id).play_or_jump(s, animates);
             }
             SlideTarget::Previous | SlideTarget::First => {
-                let previous = plan.previous_stop(s).filter(|_| slide == SlideTarget::Previous);
+                let previous = plan
+                    .previous_stop(s)
+                    .filter(|_| slide == SlideTarget::Previous);
                 // After a rehearsal, the diagram would otherwise give away the outcome.
                 s.restart_unsimulated();
                 match previous {

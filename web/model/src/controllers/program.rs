@@ -28,7 +28,13 @@ const REJECTED_EDIT_STORAGE_KEY: &str = "lightcone.editor";
 const CODE_CHOICE_STORAGE_KEY: &str = "lightcone.code";
 
 fn load_drafts(page: &Page) -> ProgramDrafts {
-    ProgramDrafts::parse(&page.platform.storage().read(StorageArea::Local, DRAFTS_STORAGE_KEY).unwrap_or_default())
+    ProgramDrafts::parse(
+        &page
+            .platform
+            .storage()
+            .read(StorageArea::Local, DRAFTS_STORAGE_KEY)
+            .unwrap_or_default(),
+    )
 }
 
 /// A text in the editor that does not load.
@@ -58,20 +64,27 @@ pub struct ProgramState {
 impl ProgramState {
     /// The command that closes the gallery, if it is open.
     pub(crate) fn close_command(&self) -> Option<Command> {
-        self.gallery.as_ref().map(|_| Command::Program(ProgramCommand::Gallery { open: false }))
+        self.gallery
+            .as_ref()
+            .map(|_| Command::Program(ProgramCommand::Gallery { open: false }))
     }
 }
 
 #[split_point("tools")]
 pub(crate) fn handle(page: &mut Page, command: ProgramCommand) {
     match command {
-        ProgramCommand::Gallery { open } => page.program.gallery = open.then(|| Rc::new(load_drafts(page).0)),
+        ProgramCommand::Gallery { open } => {
+            page.program.gallery = open.then(|| Rc::new(load_drafts(page).0))
+        }
 
         ProgramCommand::Open(text) => open_program(page, text),
         ProgramCommand::OpenFiles(texts) => tests_file::open_files(page, texts),
         ProgramCommand::OpenLatest => {
             let latest = load_drafts(page).0.into_iter().next();
-            open_program(page, latest.unwrap_or_else(|| examples::ALL[0].source.into()));
+            open_program(
+                page,
+                latest.unwrap_or_else(|| examples::ALL[0].source.into()),
+            );
         }
         ProgramCommand::OpenGuide => open_program(page, guide::initial_program()),
         ProgramCommand::ToggleCode => toggle_code(page),
@@ -82,7 +95,9 @@ pub(crate) fn handle(page: &mut Page, command: ProgramCommand) {
             page.notices.dismiss();
             resume_program(page);
         }
-        ProgramCommand::Test | ProgramCommand::GoToLine(_) if let Some(rejected) = current_rejected_edit(page) => {
+        ProgramCommand::Test | ProgramCommand::GoToLine(_)
+            if let Some(rejected) = current_rejected_edit(page) =>
+        {
             let message = match rejected.stop {
                 Some(stop) if !stop.is_final() => "The program has not been loaded yet.".into(),
                 _ => format!("Fix the error on line {} first.", rejected.error.line),
@@ -97,14 +112,21 @@ pub(crate) fn handle(page: &mut Page, command: ProgramCommand) {
             if !page.store.change(|s| s.go_to_line(line)) {
                 let limit = with_thousands(Run::DEBUGGER_RECORDS_MAX.into());
                 let is_long = page.store.read().run().trace().len() > Run::DEBUGGER_RECORDS_MAX;
-                let scope = if is_long { format!("the next or the first {limit} events") } else { "this run".into() };
-                page.notices.info(format!("No handler runs line {line} in {scope}."));
+                let scope = if is_long {
+                    format!("the next or the first {limit} events")
+                } else {
+                    "this run".into()
+                };
+                page.notices
+                    .info(format!("No handler runs line {line} in {scope}."));
             }
         }
         ProgramCommand::SelectLine(_) if current_rejected_edit(page).is_some() => {}
         ProgramCommand::SelectLine(line) => page.store.change(|s| s.select_source_line(line)),
         ProgramCommand::SetProcesses(json) => {
-            let Some(program) = page.store.read().program() else { return };
+            let Some(program) = page.store.read().program() else {
+                return;
+            };
             match (PYTHON.load_with_tests)(program.source, Some(&json), program.tests) {
                 Ok(lab) => rebuild_with_program(page, lab),
                 Err(error) => page.notices.error(error.message),
@@ -113,7 +135,8 @@ pub(crate) fn handle(page: &mut Page, command: ProgramCommand) {
     }
 }
 
-/// Closes the gallery. A rejected edit and test results are forgotten unless the run to open has the same program.
+/// Closes the gallery. A rejected edit and test results are forgotten unless the run to open has
+/// the same program.
 pub(crate) fn before_opening(page: &mut Page, lab: &'static dyn Lab) {
     page.program.gallery = None;
     if lab != page.store.read().lab() {
@@ -129,7 +152,9 @@ fn close_tests(page: &mut Page) {
 fn resume_program(page: &mut Page) {
     if page.url.awaits_program {
         page.reopen_url();
-    } else if let Some(rejected) = current_rejected_edit(page).filter(|rejected| rejected.stop.is_some()) {
+    } else if let Some(rejected) =
+        current_rejected_edit(page).filter(|rejected| rejected.stop.is_some())
+    {
         apply_program_source(page, rejected.text.clone());
     }
     page.store.change(Session::resume_interrupted);
@@ -138,20 +163,33 @@ fn resume_program(page: &mut Page) {
 
 /// Says why the run has stopped, if there is no editor to say it.
 fn announce_interruption(page: &mut Page) {
-    let interruption = page.store.read().run().interruption().filter(|_| !shows_editor(page)).cloned();
-    let Some(Interruption { kind, message, .. }) = interruption else { return };
+    let interruption = page
+        .store
+        .read()
+        .run()
+        .interruption()
+        .filter(|_| !shows_editor(page))
+        .cloned();
+    let Some(Interruption { kind, message, .. }) = interruption else {
+        return;
+    };
     if kind >= InterruptionKind::NotStarted {
         page.notices.error(message + ".");
     }
     if kind == InterruptionKind::NotStarted {
-        page.notices.add_button(("Run program", Command::Program(ProgramCommand::RunUnfinished)));
+        page.notices.add_button((
+            "Run program",
+            Command::Program(ProgramCommand::RunUnfinished),
+        ));
     }
 }
 
-/// If a link could not be opened because its program was stopped while loading, keeps the link and shows the code.
-/// Returns whether the editor says what has happened.
+/// If a link could not be opened because its program was stopped while loading, keeps the link and
+/// shows the code. Returns whether the editor says what has happened.
 pub(crate) fn show_interrupted_link_program(page: &mut Page) -> bool {
-    let Some(stopped) = page.platform.take_stopped_load() else { return false };
+    let Some(stopped) = page.platform.take_stopped_load() else {
+        return false;
+    };
     apply_program_source(page, stopped.source);
     set_code_choice(page, Some(true));
     page.screen.sheet = Sheet::Code;
@@ -167,22 +205,36 @@ fn open_program(page: &mut Page, text: String) {
             set_code_choice(page, None);
             if guide::step_of(&text).is_some() {
                 // A step is judged at the end of its run.
-                page.store.change(|s| s.handle(SessionCommand::SeekEdge { end: true }));
+                page.store
+                    .change(|s| s.handle(SessionCommand::SeekEdge { end: true }));
             }
             apply_program_source(page, text);
-            page.screen.sheet = if is_code_open(page) { Sheet::Code } else { Sheet::Pane };
+            page.screen.sheet = if is_code_open(page) {
+                Sheet::Code
+            } else {
+                Sheet::Pane
+            };
         }
-        Err(error) => page.notices.error(format!("The program cannot be opened: {}.", error.message)),
+        Err(error) => page
+            .notices
+            .error(format!("The program cannot be opened: {}.", error.message)),
     }
 }
 
 fn edit_program(page: &mut Page, text: String) {
-    let Some(program) = page.store.read().program() else { return };
+    let Some(program) = page.store.read().program() else {
+        return;
+    };
     page.url.awaits_program = false;
     if !page.mode.is_embedded() && examples::ALL.iter().all(|example| example.source != text) {
         let mut drafts = load_drafts(page);
-        drafts.record_edit(current_rejected_edit(page).map_or(program.source, |rejected| &rejected.text), &text);
-        page.platform.storage().write(StorageArea::Local, DRAFTS_STORAGE_KEY, &drafts.to_json());
+        drafts.record_edit(
+            current_rejected_edit(page).map_or(program.source, |rejected| &rejected.text),
+            &text,
+        );
+        page.platform
+            .storage()
+            .write(StorageArea::Local, DRAFTS_STORAGE_KEY, &drafts.to_json());
     }
     apply_program_source(page, text);
     // An edit may restore an algorithm's original text.
@@ -192,7 +244,9 @@ fn edit_program(page: &mut Page, text: String) {
 /// Runs the text in place of the current program, or keeps it in the editor with its error.
 #[split_point("tools")]
 pub(crate) fn apply_program_source(page: &mut Page, text: String) {
-    let Some(program) = page.store.read().program() else { return };
+    let Some(program) = page.store.read().program() else {
+        return;
+    };
     page.platform.take_stopped_load();
     let mut loaded = (PYTHON.load_with_tests)(&text, program.processes, program.tests);
     let mut stopped = page.platform.take_stopped_load();
@@ -208,7 +262,15 @@ pub(crate) fn apply_program_source(page: &mut Page, text: String) {
         }
         Err(error) => {
             let stop = stopped.map(|stopped| stopped.reason);
-            set_rejected_edit(page, Some(RejectedEdit { running_source: program.source, text, error, stop }));
+            set_rejected_edit(
+                page,
+                Some(RejectedEdit {
+                    running_source: program.source,
+                    text,
+                    error,
+                    stop,
+                }),
+            );
         }
     }
 }
@@ -226,7 +288,10 @@ fn set_rejected_edit(page: &mut Page, rejected: Option<RejectedEdit>) {
 
 pub fn current_rejected_edit(page: &Page) -> Option<&Rc<RejectedEdit>> {
     let running = page.store.read().program()?.source;
-    page.program.rejected_edit.as_ref().filter(|rejected| rejected.running_source == running)
+    page.program
+        .rejected_edit
+        .as_ref()
+        .filter(|rejected| rejected.running_source == running)
 }
 
 fn rebuild_with_program(page: &mut Page, lab: &'static dyn Lab) {
@@ -237,9 +302,13 @@ fn rebuild_with_program(page: &mut Page, lab: &'static dyn Lab) {
     }
 }
 
-/// After a reload, restores the editor and a text that did not load. On a phone, shows that a link contains a program.
+/// After a reload, restores the editor and a text that did not load. On a phone, shows that a link
+/// contains a program.
 pub(crate) fn restore_editor(page: &mut Page) {
-    if page.mode == PageMode::Normal && page.store.read().program().is_some() && !page.url.awaits_program {
+    if page.mode == PageMode::Normal
+        && page.store.read().program().is_some()
+        && !page.url.awaits_program
+    {
         if page.platform.is_reload_or_history_navigation() {
             let [text, choice] = [REJECTED_EDIT_STORAGE_KEY, CODE_CHOICE_STORAGE_KEY]
                 .map(|key| page.platform.storage().read(StorageArea::Session, key));
@@ -269,19 +338,27 @@ pub(crate) fn set_code_choice(page: &mut Page, choice: Option<bool>) {
     page.program.code_choice = choice;
     if !page.mode.is_embedded() {
         let text = choice.map(|open| open.to_string());
-        page.platform.storage().replace(StorageArea::Session, CODE_CHOICE_STORAGE_KEY, text.as_deref());
+        page.platform.storage().replace(
+            StorageArea::Session,
+            CODE_CHOICE_STORAGE_KEY,
+            text.as_deref(),
+        );
     }
 }
 
 fn is_code_open(page: &Page) -> bool {
     // A guide may refer to the code.
     let is_needed = page.guide.player.is_some() || current_rejected_edit(page).is_some();
-    page.program.code_choice.unwrap_or_else(|| is_needed || !page.store.read().is_gallery_algorithm())
+    page.program
+        .code_choice
+        .unwrap_or_else(|| is_needed || !page.store.read().is_gallery_algorithm())
 }
 
 pub fn shows_editor(page: &Page) -> bool {
     let mode_has_editor = match &page.mode {
-        PageMode::Normal if page.is_phone() => page.screen.sheet == Sheet::Code || is_code_open(page),
+        PageMode::Normal if page.is_phone() => {
+            page.screen.sheet == Sheet::Code || is_code_open(page)
+        }
         // The script takes its place.
         PageMode::Normal => !super::script::is_shown(page) && is_code_open(page),
         PageMode::Presentation => false,

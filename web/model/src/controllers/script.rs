@@ -1,4 +1,5 @@
-//! Handles the Script panel. A text that is not the run's script is kept beside the run, as a draft.
+//! Handles the Script panel. A text that is not the run's script is kept beside the run, as a
+//! draft.
 
 use crate::controllers::{actions, program};
 use crate::log_viewer::to_sentence;
@@ -33,7 +34,8 @@ pub struct ScriptPanel {
     /// A phone has a sheet for it instead.
     is_open: bool,
     draft: Option<Draft>,
-    /// The last run with a program that typing has replaced. Its `lab` line may only be gone for a moment.
+    /// The last run with a program that typing has replaced. Its `lab` line may only be gone for a
+    /// moment.
     detached: Option<Scenario>,
     history: Rc<[String]>,
     focus_requests: u32,
@@ -41,7 +43,9 @@ pub struct ScriptPanel {
 
 impl ScriptPanel {
     pub(crate) fn new(storage: &dyn Storage) -> ScriptPanel {
-        let history = storage.read(StorageArea::Local, HISTORY_STORAGE_KEY).unwrap_or_default();
+        let history = storage
+            .read(StorageArea::Local, HISTORY_STORAGE_KEY)
+            .unwrap_or_default();
         ScriptPanel {
             is_open: false,
             draft: None,
@@ -54,7 +58,11 @@ impl ScriptPanel {
 
 pub fn is_shown(page: &Page) -> bool {
     page.mode == PageMode::Normal
-        && if page.is_phone() { page.screen.sheet == Sheet::Script } else { page.script.is_open }
+        && if page.is_phone() {
+            page.screen.sheet == Sheet::Script
+        } else {
+            page.script.is_open
+        }
 }
 
 pub(crate) fn show(page: &mut Page, open: bool) {
@@ -65,7 +73,10 @@ pub(crate) fn show(page: &mut Page, open: bool) {
 }
 
 fn current_draft(page: &Page) -> Option<&Draft> {
-    page.script.draft.as_ref().filter(|draft| draft.replaced == page.store.read().script_text())
+    page.script
+        .draft
+        .as_ref()
+        .filter(|draft| draft.replaced == page.store.read().script_text())
 }
 
 /// `None` if the panel is closed.
@@ -76,8 +87,10 @@ pub fn view(page: &Page) -> Option<ScriptView> {
 #[split_point("script")]
 fn shown_view(page: &Page) -> ScriptView {
     let (s, draft) = (page.store.read(), current_draft(page));
-    let (error, command) =
-        (draft.and_then(|draft| draft.error.clone()), s.current_command().filter(|_| draft.is_none()));
+    let (error, command) = (
+        draft.and_then(|draft| draft.error.clone()),
+        s.current_command().filter(|_| draft.is_none()),
+    );
     let mut notes: Vec<String> = s
         .script()
         .iter()
@@ -88,7 +101,9 @@ fn shown_view(page: &Page) -> ScriptView {
     notes.extend(command.as_ref().and_then(|command| s.result_of(command)));
     ScriptView {
         text: draft.map_or_else(|| s.script_text(), |draft| draft.text.clone()),
-        translation: draft.filter(|_| error.is_none()).map(|draft| draft.replaced.clone()),
+        translation: draft
+            .filter(|_| error.is_none())
+            .map(|draft| draft.replaced.clone()),
         error,
         notes,
         current_line: command.map(|command| command.line),
@@ -111,7 +126,8 @@ pub(crate) fn handle(page: &mut Page, command: ScriptCommand) {
         }
         ScriptCommand::Edit(text) => edit(page, text),
         ScriptCommand::Start(text) => {
-            let compiled = script::compile(page.labs(), &text, Some(page.store.read().run().scenario()));
+            let compiled =
+                script::compile(page.labs(), &text, Some(page.store.read().run().scenario()));
             match compiled {
                 Ok(compiled) => page.open_new_run(compiled.scenario),
                 Err(error) => show_faulty_text(page, text, error),
@@ -127,7 +143,8 @@ pub(crate) fn handle(page: &mut Page, command: ScriptCommand) {
             // The panel would take the place of a program's code.
             page.script.is_open |= holds && page.store.read().program().is_none();
         }
-        ScriptCommand::Rename(target, name) => match page.store.change(|s| s.rename(target, &name)) {
+        ScriptCommand::Rename(target, name) => match page.store.change(|s| s.rename(target, &name))
+        {
             Ok(()) => page.dialogs.context_menu = None,
             Err(error) => page.notices.error(to_sentence(&error.message)),
         },
@@ -135,9 +152,18 @@ pub(crate) fn handle(page: &mut Page, command: ScriptCommand) {
 }
 
 fn set_draft(page: &mut Page, draft: Option<(String, Option<ScriptError>)>) {
-    let unsaved = draft.as_ref().filter(|(_, error)| error.is_some()).map(|(text, _)| text.as_str());
-    page.platform.storage().replace(StorageArea::Session, DRAFT_STORAGE_KEY, unsaved);
-    page.script.draft = draft.map(|(text, error)| Draft { text, error, replaced: page.store.read().script_text() });
+    let unsaved = draft
+        .as_ref()
+        .filter(|(_, error)| error.is_some())
+        .map(|(text, _)| text.as_str());
+    page.platform
+        .storage()
+        .replace(StorageArea::Session, DRAFT_STORAGE_KEY, unsaved);
+    page.script.draft = draft.map(|(text, error)| Draft {
+        text,
+        error,
+        replaced: page.store.read().script_text(),
+    });
 }
 
 /// Puts a text into the panel, where its error can be corrected.
@@ -153,7 +179,8 @@ pub(crate) fn show_faulty_text(page: &mut Page, text: String, error: ScriptError
 #[split_point("tools")]
 fn edit(page: &mut Page, text: String) {
     let returns_to = |detached: &&Scenario| {
-        page.store.read().program().is_none() && script::lab_id(&text) == Some(detached.lab.spec().id)
+        page.store.read().program().is_none()
+            && script::lab_id(&text) == Some(detached.lab.spec().id)
     };
     let compiled = match page.script.detached.as_ref().filter(returns_to) {
         Some(detached) => script::compile(page.labs(), &text, Some(detached)),
@@ -172,7 +199,10 @@ fn edit(page: &mut Page, text: String) {
             page.script.detached = Some(page.store.read().scenario());
         }
         program::before_opening(page, lab);
-        page.replace_session(Session::new(page.labs(), compiled.scenario.clone()), "change the lab".into());
+        page.replace_session(
+            Session::new(page.labs(), compiled.scenario.clone()),
+            "change the lab".into(),
+        );
     }
     page.store.change(|s| s.set_typed_script(compiled));
     set_draft(page, is_translated.then_some((text, None)));
@@ -180,10 +210,14 @@ fn edit(page: &mut Page, text: String) {
 
 /// A click would edit the run's script, and so push aside what the user is typing.
 pub(crate) fn refuses_change(page: &mut Page) -> bool {
-    let Some(line) = current_draft(page).and_then(|draft| Some(draft.error.as_ref()?.line)) else { return false };
+    let Some(line) = current_draft(page).and_then(|draft| Some(draft.error.as_ref()?.line)) else {
+        return false;
+    };
     show(page, true);
     page.dialogs.context_menu = None;
-    page.notices.error(format!("Line {line} of the script has an error. Correct it first, or discard that edit."));
+    page.notices.error(format!(
+        "Line {line} of the script has an error. Correct it first, or discard that edit."
+    ));
     true
 }
 
@@ -192,12 +226,16 @@ pub(crate) fn restore(page: &mut Page) {
     if page.mode != PageMode::Normal || page.on_start_screen {
         return;
     }
-    let draft = page.platform.storage().take(StorageArea::Session, DRAFT_STORAGE_KEY);
+    let draft = page
+        .platform
+        .storage()
+        .take(StorageArea::Session, DRAFT_STORAGE_KEY);
     if let Some(text) = draft.filter(|_| page.platform.is_reload_or_history_navigation()) {
         edit(page, text);
     }
     // Someone who has only held messages in a program expects its code.
-    let is_about_code = page.store.read().program().is_some() && page.store.read().builtin_id().is_some();
+    let is_about_code =
+        page.store.read().program().is_some() && page.store.read().builtin_id().is_some();
     if (page.store.read().has_script() && !is_about_code) || page.script.draft.is_some() {
         show(page, true);
     }
@@ -209,14 +247,23 @@ pub(crate) fn after_change(page: &mut Page) {
         page.store.change(Session::update_script);
     }
     if page.script.draft.is_some() && current_draft(page).is_none() {
-        page.platform.storage().remove(StorageArea::Session, DRAFT_STORAGE_KEY);
+        page.platform
+            .storage()
+            .remove(StorageArea::Session, DRAFT_STORAGE_KEY);
     }
     if !page.store.read().has_dropped_actions() {
         return;
     }
     let dropped = page.store.change(Session::take_dropped_actions);
-    let named = dropped.iter().take(DROPPED_NAMED_MAX).map(|command| format!("“{}”", shorten(command, 40)));
-    let rest = (dropped.len() > DROPPED_NAMED_MAX).then(|| format!("{} more", dropped.len() - DROPPED_NAMED_MAX));
+    let named = dropped
+        .iter()
+        .take(DROPPED_NAMED_MAX)
+        .map(|command| format!("“{}”", shorten(command, 40)));
+    let rest = (dropped.len() > DROPPED_NAMED_MAX)
+        .then(|| format!("{} more", dropped.len() - DROPPED_NAMED_MAX));
     let count = pluralize(dropped.len() as u64, "action", "actions");
-    page.notices.add_warnings(vec![format!("This change drops {count}: {}.", join_with_and(named.chain(rest)))]);
+    page.notices.add_warnings(vec![format!(
+        "This change drops {count}: {}.",
+        join_with_and(named.chain(rest))
+    )]);
 }

@@ -18,13 +18,15 @@ pub struct ParentNotifier {
 }
 
 impl ParentNotifier {
-    /// JSON messages for the changes since the last call: the run, the cursor, the latest event and new violations.
+    /// JSON messages for the changes since the last call: the run, the cursor, the latest event and
+    /// new violations.
     pub(crate) fn take_messages(&mut self, s: &Session) -> Vec<String> {
         let mut messages = Vec::new();
         let run = Some(s.scenario_cache_key());
         if self.scenario_key != run {
             // An action also changes the scenario.
-            let is_new_run = self.scenario_key.map(|key| key.run_generation) != run.map(|key| key.run_generation);
+            let is_new_run = self.scenario_key.map(|key| key.run_generation)
+                != run.map(|key| key.run_generation);
             if is_new_run {
                 *self = ParentNotifier::default();
                 messages.push(ready_message(s));
@@ -42,14 +44,28 @@ impl ParentNotifier {
         }
         let unsent = self.violations_sent_until..position;
         let has_news = s.run().violations().iter().any(|v| unsent.contains(&v.id));
-        let violations = if has_news { s.run().with_ids().violations() } else { Vec::new() };
+        let violations = if has_news {
+            s.run().with_ids().violations()
+        } else {
+            Vec::new()
+        };
         for violation in violations.iter().filter(|v| unsent.contains(&v.id)) {
             let mut o = new_message("violation");
-            o.text("rule", violation.rule).text("explain", &violation.explain).int("event", violation.id);
-            o.raw("events", &list(violation.events.iter().map(ToString::to_string)));
+            o.text("rule", violation.rule)
+                .text("explain", &violation.explain)
+                .int("event", violation.id);
+            o.raw(
+                "events",
+                &list(violation.events.iter().map(ToString::to_string)),
+            );
             messages.push(o.end());
         }
-        (self.at_us, self.playing, self.position, self.violations_sent_until) = (at_us, playing, position, position);
+        (
+            self.at_us,
+            self.playing,
+            self.position,
+            self.violations_sent_until,
+        ) = (at_us, playing, position, position);
         messages
     }
 }
@@ -70,14 +86,18 @@ fn ready_message(s: &Session) -> String {
 
 fn time_message(s: &Session, at_us: u64) -> String {
     let mut o = new_message("time");
-    o.raw("at_ms", &millis_text(at_us)).raw("end_ms", &millis_text(s.end_us() as u64)).bool("playing", s.is_playing());
+    o.raw("at_ms", &millis_text(at_us))
+        .raw("end_ms", &millis_text(s.end_us() as u64))
+        .bool("playing", s.is_playing());
     o.end()
 }
 
 fn event_message(s: &Session, id: RecordId) -> String {
     let record = s.run().trace().record(id);
     let mut o = new_message("event");
-    o.int("event", id).text("kind", record.kind.name()).raw("at_ms", &millis_text(record.at_us));
+    o.int("event", id)
+        .text("kind", record.kind.name())
+        .raw("at_ms", &millis_text(record.at_us));
     if record.node == NO_NODE {
         o.raw("node", "null");
     } else {
@@ -102,7 +122,9 @@ mod tests {
         let kind = |text: &String| {
             let doc = JsonValue::parse(text).expect("messages to the parent are JSON");
             let mut o = doc.object().expect("an object");
-            o.need("lightcone").and_then(|kind| kind.string()).expect("a kind")
+            o.need("lightcone")
+                .and_then(|kind| kind.string())
+                .expect("a kind")
         };
         messages.iter().map(kind).collect()
     }
@@ -112,23 +134,40 @@ mod tests {
         let mut s = default_session();
         s.pause();
         let mut notifier = ParentNotifier::default();
-        assert_eq!(message_kinds(&notifier.take_messages(&s))[..2], ["ready", "time"]);
+        assert_eq!(
+            message_kinds(&notifier.take_messages(&s))[..2],
+            ["ready", "time"]
+        );
         assert!(notifier.take_messages(&s).is_empty(), "nothing has changed");
         s.seek_time(60_000.0);
-        assert_eq!(message_kinds(&notifier.take_messages(&s)), ["time", "event"]);
-        s.apply_action_json(r#"{"crash":{"node":"P2"}}"#).expect("the action is valid");
-        assert!(!message_kinds(&notifier.take_messages(&s)).contains(&"ready".to_string()), "the same run goes on");
+        assert_eq!(
+            message_kinds(&notifier.take_messages(&s)),
+            ["time", "event"]
+        );
+        s.apply_action_json(r#"{"crash":{"node":"P2"}}"#)
+            .expect("the action is valid");
+        assert!(
+            !message_kinds(&notifier.take_messages(&s)).contains(&"ready".to_string()),
+            "the same run goes on"
+        );
     }
 
     #[test]
     fn a_violation_is_sent_each_time_the_cursor_passes_it() {
         let mut scenario = Scenario::empty(LABS[0]);
         scenario.setup.broken.push(LABS[0].spec().switches[0].name);
-        let found = (0..500).filter_map(|number| try_variant(&scenario, number)).find(|found| !found.liveness);
+        let found = (0..500)
+            .filter_map(|number| try_variant(&scenario, number))
+            .find(|found| !found.liveness);
         let mut s = Session::new(BUILT_IN, found.expect("a broken lab is caught").scenario);
         s.pause();
         let mut notifier = ParentNotifier::default();
-        let count = |messages: Vec<String>| message_kinds(&messages).iter().filter(|kind| *kind == "violation").count();
+        let count = |messages: Vec<String>| {
+            message_kinds(&messages)
+                .iter()
+                .filter(|kind| *kind == "violation")
+                .count()
+        };
         assert_eq!(count(notifier.take_messages(&s)), 0);
         let end_us = s.end_us();
         s.seek_time(end_us);

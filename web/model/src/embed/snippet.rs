@@ -10,24 +10,33 @@ const HEIGHT_PX: u32 = 480;
 
 /// `base_url` is the page's URL without query and fragment.
 pub fn embed_html(s: &Session, base_url: &str, kind: EmbedKind) -> String {
-    let (link, at_ms, title) = (short_link(s), millis_text(s.view_us() as u64), escape(&s.title()));
+    let (link, at_ms, title) = (
+        short_link(s),
+        millis_text(s.view_us() as u64),
+        escape(&s.title()),
+    );
     match kind {
         EmbedKind::Iframe => {
-            let address = escape(&format!("{base_url}?embed={EMBEDDED_PARTS}&at-ms={at_ms}#{link}"));
+            let address = escape(&format!(
+                "{base_url}?embed={EMBEDDED_PARTS}&at-ms={at_ms}#{link}"
+            ));
             format!(
-                "<iframe src=\"{address}\" title=\"{title}\" width=\"100%\" height=\"{HEIGHT_PX}\" loading=\"lazy\"></iframe>\n"
+                "<iframe src=\"{address}\" title=\"{title}\" width=\"100%\" \
+                 height=\"{HEIGHT_PX}\" loading=\"lazy\"></iframe>\n"
             )
         }
         EmbedKind::CustomElement => {
             let folder = escape(base_url.rsplit_once('/').map_or("", |(folder, _)| folder));
             let (lab, builtin) = (s.lab().spec().id, s.builtin_id());
-            let source_attributes = match builtin.filter(|id| link == format!("lab={lab}&scenario={id}")) {
-                Some(id) => format!("lab=\"{lab}\" scenario=\"{id}\""),
-                None => format!("href=\"#{}\"", escape(&link)),
-            };
+            let source_attributes =
+                match builtin.filter(|id| link == format!("lab={lab}&scenario={id}")) {
+                    Some(id) => format!("lab=\"{lab}\" scenario=\"{id}\""),
+                    None => format!("href=\"#{}\"", escape(&link)),
+                };
             format!(
-                "<script src=\"{folder}/lightcone-run.js\"></script>\n\
-                 <lightcone-run {source_attributes} at-ms=\"{at_ms}\" panels=\"{EMBEDDED_PARTS}\" height=\"{HEIGHT_PX}\" title=\"{title}\"></lightcone-run>\n"
+                "<script src=\"{folder}/lightcone-run.js\"></script>\n<lightcone-run \
+                 {source_attributes} at-ms=\"{at_ms}\" panels=\"{EMBEDDED_PARTS}\" \
+                 height=\"{HEIGHT_PX}\" title=\"{title}\"></lightcone-run>\n"
             )
         }
     }
@@ -45,13 +54,25 @@ mod tests {
         let mut s = default_session();
         s.pause();
         s.seek_time(60_000.0);
-        let (lab, id) = (s.lab().spec().id, s.builtin_id().expect("a built-in scenario"));
+        let (lab, id) = (
+            s.lab().spec().id,
+            s.builtin_id().expect("a built-in scenario"),
+        );
         let element = embed_html(&s, BASE, EmbedKind::CustomElement);
-        assert!(element.starts_with("<script src=\"https://example.org/lightcone/lightcone-run.js\"></script>\n"));
-        assert!(element.contains(&format!("lab=\"{lab}\" scenario=\"{id}\" at-ms=\"60\"")), "{element}");
+        assert!(element.starts_with(
+            "<script src=\"https://example.org/lightcone/lightcone-run.js\"></script>\n"
+        ));
+        assert!(
+            element.contains(&format!("lab=\"{lab}\" scenario=\"{id}\" at-ms=\"60\"")),
+            "{element}"
+        );
         let frame = embed_html(&s, BASE, EmbedKind::Iframe);
-        assert!(frame.contains(&format!("at-ms=60#lab={lab}&amp;scenario={id}\"")), "{frame}");
-        s.apply_action_json(r#"{"crash":{"node":"P2"}}"#).expect("the action is valid");
+        assert!(
+            frame.contains(&format!("at-ms=60#lab={lab}&amp;scenario={id}\"")),
+            "{frame}"
+        );
+        s.apply_action_json(r#"{"crash":{"node":"P2"}}"#)
+            .expect("the action is valid");
         assert!(embed_html(&s, BASE, EmbedKind::CustomElement).contains(" href=\"#v=2&amp;lab="));
         assert!(embed_html(&s, BASE, EmbedKind::Iframe).contains("#v=2&amp;lab="));
     }

@@ -41,7 +41,11 @@ pub fn exportable_views(s: &Session) -> Vec<ViewName> {
     })
 }
 
-pub fn lay_out_view(s: &Session, options: &ExportOptions, choice: &ViewChoice) -> Result<Scene, String> {
+pub fn lay_out_view(
+    s: &Session,
+    options: &ExportOptions,
+    choice: &ViewChoice,
+) -> Result<Scene, String> {
     let mut figure = ViewFigure::default();
     figure.view.clone_from(&choice.name.title);
     figure.preset = options.size;
@@ -50,7 +54,11 @@ pub fn lay_out_view(s: &Session, options: &ExportOptions, choice: &ViewChoice) -
         figure.moment = Moment::EveryStep;
     }
     let lay_out = |source: ViewSource<'_>| figure.lay_out(source).map_err(as_sentence);
-    if choice.moment == ViewMoment::Now { lay_out(s.view_source()) } else { at_end(s, lay_out) }
+    if choice.moment == ViewMoment::Now {
+        lay_out(s.view_source())
+    } else {
+        at_end(s, lay_out)
+    }
 }
 
 /// The slides at the level of detail on screen.

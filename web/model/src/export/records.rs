@@ -23,13 +23,20 @@ impl RecordSelection {
     }
 
     pub fn ids(&self, run: &Run) -> Vec<RecordId> {
-        let filtered_index =
-            (!self.past_of.is_empty()).then(|| DiagramIndex::filtered(run, RecordFilter::past_of(run, &self.past_of)));
+        let filtered_index = (!self.past_of.is_empty())
+            .then(|| DiagramIndex::filtered(run, RecordFilter::past_of(run, &self.past_of)));
         let hidden = |id: RecordId| {
             let kind = message_kind_of_record(run, run.trace().record(id));
             kind.is_some_and(|kind| self.hidden.iter().any(|hidden| hidden == kind))
         };
-        let is_excluded = |id: RecordId| filtered_index.as_ref().is_some_and(|index| index.excludes(id)) || hidden(id);
-        (self.first..self.end.min(run.trace().len())).filter(|&id| !is_excluded(id)).collect()
+        let is_excluded = |id: RecordId| {
+            filtered_index
+                .as_ref()
+                .is_some_and(|index| index.excludes(id))
+                || hidden(id)
+        };
+        (self.first..self.end.min(run.trace().len()))
+            .filter(|&id| !is_excluded(id))
+            .collect()
     }
 }

@@ -1,4 +1,5 @@
-//! Draws an arrow between lanes to make a request. It starts anywhere on a lane, or on a ring at the cursor.
+//! Draws an arrow between lanes to make a request. It starts anywhere on a lane, or on a ring at
+//! the cursor.
 
 use super::retime::{fraction_to_px, px_to_us};
 use crate::command::{Command, DrawnArrow};
@@ -13,8 +14,8 @@ const LANE_HIT_DISTANCE_PX: f32 = 9.0;
 const CURSOR_SNAP_PX: f32 = 16.0;
 /// Maximum diameter of a ring, in pixels.
 const RING_DIAMETER_MAX_PX: f32 = 26.0;
-/// A drag is a message once it has moved this far across the lanes, or a pan once it has moved this far along them, in
-/// pixels.
+/// A drag is a message once it has moved this far across the lanes, or a pan once it has moved this
+/// far along them, in pixels.
 const MOUSE_THRESHOLDS_PX: (f32, f32) = (4.0, 64.0);
 /// The same for a finger, which swipes less straight.
 const TOUCH_THRESHOLDS_PX: (f32, f32) = (10.0, 30.0);
@@ -41,14 +42,26 @@ pub struct ArrowDrag {
 
 /// The lane on which a press is close enough to begin a line.
 pub fn start_lane_at(scene: &Scene, at: Point) -> Option<NodeId> {
-    let node = scene.nearest_lane(at).filter(|_| scene.plot.is_some_and(|plot| plot.contains(at)))?;
-    ((scene.lanes[usize::from(node)] - scene.along(at).1).abs() <= LANE_HIT_DISTANCE_PX).then_some(node)
+    let node = scene
+        .nearest_lane(at)
+        .filter(|_| scene.plot.is_some_and(|plot| plot.contains(at)))?;
+    ((scene.lanes[usize::from(node)] - scene.along(at).1).abs() <= LANE_HIT_DISTANCE_PX)
+        .then_some(node)
 }
 
 /// What a drag from a lane means; `None` while it is too short to tell.
-pub fn classify_drag(s: &Session, scene: &Scene, (start, at): (Point, Point), pointer_type: &str) -> Option<DragKind> {
+pub fn classify_drag(
+    s: &Session,
+    scene: &Scene,
+    (start, at): (Point, Point),
+    pointer_type: &str,
+) -> Option<DragKind> {
     let (a, b) = (scene.along(start), scene.along(at));
-    let limits = if pointer_type == "touch" { TOUCH_THRESHOLDS_PX } else { MOUSE_THRESHOLDS_PX };
+    let limits = if pointer_type == "touch" {
+        TOUCH_THRESHOLDS_PX
+    } else {
+        MOUSE_THRESHOLDS_PX
+    };
     let (across, along) = ((b.1 - a.1).abs() / limits.0, (b.0 - a.0).abs() / limits.1);
     if ring_at(s, scene, start).is_some() || across >= along.max(1.0) {
         Some(DragKind::Message)
@@ -61,7 +74,11 @@ pub fn begin_arrow(s: &Session, scene: &Scene, from: NodeId, start: Point, at: P
     let along = scene.along(start).0;
     let is_past = along < fraction_to_px(scene.plot_span(), s.cursor_fraction()) - CURSOR_SNAP_PX;
     let past = is_past.then(|| px_to_us(s, scene.plot_span(), along).clamp(0.0, s.view_us()));
-    let along = if past.is_some() { along } else { cursor_px(s, scene).unwrap_or(along) };
+    let along = if past.is_some() {
+        along
+    } else {
+        cursor_px(s, scene).unwrap_or(along)
+    };
     ArrowDrag {
         from,
         start_us: past,
@@ -83,15 +100,20 @@ pub fn target_lane(scene: &Scene, drag: &ArrowDrag) -> Option<NodeId> {
     scene.lane_at(drag.pointer).filter(|to| *to != drag.from)
 }
 
-/// When a slanted line's message arrives, in microseconds. A line straight across leaves that to the network.
+/// When a slanted line's message arrives, in microseconds. A line straight across leaves that to
+/// the network.
 pub fn arrival_us(s: &Session, scene: &Scene, drag: &ArrowDrag) -> Option<u64> {
     let (extent, end) = (scene.plot_span(), scene.along(drag.pointer).0);
     if s.axis() == Axis::Logical || end < drag.pressed_px + CURSOR_SNAP_PX {
         return None;
     }
-    // After the last event, an unfitted story axis would turn a few pixels into seconds: continue it evenly instead.
+    // After the last event, an unfitted story axis would turn a few pixels into seconds: continue
+    // it evenly instead.
     let known_us = s.view_us().max(s.run().trace().last_us() as f64);
-    let known_px = fraction_to_px(extent, s.fraction_of_time(known_us).max(s.cursor_fraction()));
+    let known_px = fraction_to_px(
+        extent,
+        s.fraction_of_time(known_us).max(s.cursor_fraction()),
+    );
     let us_per_px = (s.window().1 - s.window().0) / f64::from(extent.1);
     let us = if end <= known_px || s.has_fitted_axis() {
         px_to_us(s, extent, end)
@@ -102,17 +124,33 @@ pub fn arrival_us(s: &Session, scene: &Scene, drag: &ArrowDrag) -> Option<u64> {
 }
 
 /// The command for a released arrow.
-pub fn drop_command(s: &Session, scene: &Scene, drag: &ArrowDrag, client: (i32, i32)) -> Option<Command> {
-    let arrow = DrawnArrow { from: drag.from, to: target_lane(scene, drag)?, arrives_us: arrival_us(s, scene, drag) };
-    Some(Command::RequestFromArrow { arrow, at_us: drag.start_us, menu_position: client })
+pub fn drop_command(
+    s: &Session,
+    scene: &Scene,
+    drag: &ArrowDrag,
+    client: (i32, i32),
+) -> Option<Command> {
+    let arrow = DrawnArrow {
+        from: drag.from,
+        to: target_lane(scene, drag)?,
+        arrives_us: arrival_us(s, scene, drag),
+    };
+    Some(Command::RequestFromArrow {
+        arrow,
+        at_us: drag.start_us,
+        menu_position: client,
+    })
 }
 
-/// Centre and size of each lane's ring at the cursor. There are none while playing, drawing or with a cut.
+/// Centre and size of each lane's ring at the cursor. There are none while playing, drawing or with
+/// a cut.
 pub fn cursor_rings(s: &Session, scene: &Scene) -> Vec<(Point, f32)> {
     if s.is_playing() || s.is_drawing() || s.view_state().cut.is_some() || scene.lanes.len() < 2 {
         return Vec::new();
     }
-    let Some(now) = cursor_px(s, scene) else { return Vec::new() };
+    let Some(now) = cursor_px(s, scene) else {
+        return Vec::new();
+    };
     let open = |(node, _): &(usize, &f32)| !s.view_state().collapsed.contains(&(*node as NodeId));
     let diameter = |lane: f32| {
         scene
@@ -122,13 +160,22 @@ pub fn cursor_rings(s: &Session, scene: &Scene) -> Vec<(Point, f32)> {
             .filter(|gap| *gap > 0.5)
             .fold(RING_DIAMETER_MAX_PX, f32::min)
     };
-    scene.lanes.iter().enumerate().filter(open).map(|(_, lane)| (scene.along((now, *lane)), diameter(*lane))).collect()
+    scene
+        .lanes
+        .iter()
+        .enumerate()
+        .filter(open)
+        .map(|(_, lane)| (scene.along((now, *lane)), diameter(*lane)))
+        .collect()
 }
 
 /// The process whose ring is at a point.
 pub fn ring_at(s: &Session, scene: &Scene, at: Point) -> Option<NodeId> {
     let is_at = |(ring, size): &(Point, f32)| (ring.0 - at.0).hypot(ring.1 - at.1) <= size / 2.0;
-    cursor_rings(s, scene).iter().find(|ring| is_at(ring)).and_then(|(ring, _)| scene.nearest_lane(*ring))
+    cursor_rings(s, scene)
+        .iter()
+        .find(|ring| is_at(ring))
+        .and_then(|(ring, _)| scene.nearest_lane(*ring))
 }
 
 #[cfg(test)]
@@ -143,10 +190,16 @@ mod tests {
         s.pause();
         s.seek_time(60_000.0);
         let scene = lay_out(s.run(), s.index(), &s.diagram_view(800.0, 400.0), s.frame());
-        let rings: Vec<Point> = cursor_rings(&s, &scene).into_iter().map(|(at, _)| at).collect();
+        let rings: Vec<Point> = cursor_rings(&s, &scene)
+            .into_iter()
+            .map(|(at, _)| at)
+            .collect();
         assert_eq!(rings.len(), 3);
         assert_eq!(
-            rings.iter().map(|ring| ring_at(&s, &scene, *ring)).collect::<Vec<_>>(),
+            rings
+                .iter()
+                .map(|ring| ring_at(&s, &scene, *ring))
+                .collect::<Vec<_>>(),
             [Some(0), Some(1), Some(2)]
         );
         assert_eq!(ring_at(&s, &scene, (rings[0].0 - 30.0, rings[0].1)), None);
@@ -156,23 +209,50 @@ mod tests {
         assert_eq!(begin_arrow(&s, &scene, 0, behind, rings[1]).start_us, None);
         let before = (rings[0].0 - 60.0, rings[0].1);
         let drag = begin_arrow(&s, &scene, 0, before, (before.0, rings[1].1));
-        assert!(drag.start_us.is_some_and(|us| us > 0.0 && us < 60_000.0), "{drag:?}");
+        assert!(
+            drag.start_us.is_some_and(|us| us > 0.0 && us < 60_000.0),
+            "{drag:?}"
+        );
         assert!(matches!(
             drop_command(&s, &scene, &drag, (0, 0)),
             Some(Command::RequestFromArrow {
-                arrow: DrawnArrow { from: 0, to: 1, arrives_us: None },
+                arrow: DrawnArrow {
+                    from: 0,
+                    to: 1,
+                    arrives_us: None
+                },
                 at_us: Some(_),
                 ..
             })
         ));
-        assert_eq!(drop_command(&s, &scene, &ArrowDrag { pointer: before, ..drag }, (0, 0)), None);
+        assert_eq!(
+            drop_command(
+                &s,
+                &scene,
+                &ArrowDrag {
+                    pointer: before,
+                    ..drag
+                },
+                (0, 0)
+            ),
+            None
+        );
         assert_eq!(start_lane_at(&scene, before), Some(0));
         assert_eq!(start_lane_at(&scene, (before.0, before.1 + 14.0)), None);
-        let dragged = |start: Point, dx, dy| classify_drag(&s, &scene, (start, (start.0 + dx, start.1 + dy)), "mouse");
+        let dragged = |start: Point, dx, dy| {
+            classify_drag(&s, &scene, (start, (start.0 + dx, start.1 + dy)), "mouse")
+        };
         assert_eq!(
-            [dragged(before, 0.0, 20.0), dragged(before, 50.0, -5.0), dragged(rings[0], 90.0, 1.0)],
+            [
+                dragged(before, 0.0, 20.0),
+                dragged(before, 50.0, -5.0),
+                dragged(rings[0], 90.0, 1.0)
+            ],
             [Some(DragKind::Message); 3]
         );
-        assert_eq!([dragged(before, 20.0, 1.0), dragged(before, -90.0, 3.0)], [None, Some(DragKind::Pan)]);
+        assert_eq!(
+            [dragged(before, 20.0, 1.0), dragged(before, -90.0, 3.0)],
+            [None, Some(DragKind::Pan)]
+        );
     }
 }

@@ -52,20 +52,39 @@ pub fn arrival_time_at(s: &Session, extent: AxisExtent, along: f32) -> f64 {
 pub fn in_flight_arrows(s: &Session, scene: &Scene) -> Vec<InFlightArrow> {
     let flights = &s.frame().in_flight;
     let arrow = |a: &ArrowHitbox| {
-        let flight = flights.iter().find(|f| f.carries(a.message) && f.copy == a.copy)?;
-        let along = time_to_px(s, scene.plot_span(), flight.arrive_us as f64)?.max(scene.along(a.to).0);
+        let flight = flights
+            .iter()
+            .find(|f| f.carries(a.message) && f.copy == a.copy)?;
+        let along =
+            time_to_px(s, scene.plot_span(), flight.arrive_us as f64)?.max(scene.along(a.to).0);
         let destination = scene.along((along, scene.lanes[usize::from(flight.to)]));
         let (message, copy) = (a.message, a.copy);
-        Some(InFlightArrow { message, copy, from: a.from, tip: a.to, destination, arrive_us: flight.arrive_us })
+        Some(InFlightArrow {
+            message,
+            copy,
+            from: a.from,
+            tip: a.to,
+            destination,
+            arrive_us: flight.arrive_us,
+        })
     };
-    scene.arrows.iter().filter(|a| a.in_flight && !a.link).filter_map(arrow).collect()
+    scene
+        .arrows
+        .iter()
+        .filter(|a| a.in_flight && !a.link)
+        .filter_map(arrow)
+        .collect()
 }
 
 impl InFlightArrow {
     /// Whether a point is near the remaining path.
     pub fn is_near(&self, at: Point) -> bool {
-        let (dx, dy) = (self.destination.0 - self.tip.0, self.destination.1 - self.tip.1);
-        let fraction = ((at.0 - self.tip.0) * dx + (at.1 - self.tip.1) * dy) / (dx * dx + dy * dy).max(0.001);
+        let (dx, dy) = (
+            self.destination.0 - self.tip.0,
+            self.destination.1 - self.tip.1,
+        );
+        let fraction =
+            ((at.0 - self.tip.0) * dx + (at.1 - self.tip.1) * dy) / (dx * dx + dy * dy).max(0.001);
         let fraction = fraction.clamp(0.0, 1.0);
         distance(at, (self.tip.0 + dx * fraction, self.tip.1 + dy * fraction)) <= HIT_RADIUS_PX
     }
@@ -73,21 +92,45 @@ impl InFlightArrow {
 
 /// The visible messages that are no longer in flight, in send order.
 pub fn visible_past_messages(scene: &Scene) -> Vec<MenuTarget> {
-    let is_visible = |a: &&ArrowHitbox| scene.plot.is_some_and(|plot| plot.contains(a.to) || plot.contains(a.from));
-    let done = scene.arrows.iter().filter(|a| !a.link && !a.in_flight).filter(is_visible);
+    let is_visible = |a: &&ArrowHitbox| {
+        scene
+            .plot
+            .is_some_and(|plot| plot.contains(a.to) || plot.contains(a.from))
+    };
+    let done = scene
+        .arrows
+        .iter()
+        .filter(|a| !a.link && !a.in_flight)
+        .filter(is_visible);
     let mut all: Vec<(u32, u16)> = done.map(|a| (a.message, a.copy)).collect();
     all.sort_unstable();
     all.dedup();
-    all.into_iter().map(|(message, copy)| MenuTarget::Message(message, copy)).collect()
+    all.into_iter()
+        .map(|(message, copy)| MenuTarget::Message(message, copy))
+        .collect()
 }
 
 /// The position of a lane or message.
-pub fn target_position(scene: &Scene, arrows: &[InFlightArrow], target: MenuTarget) -> Option<Point> {
+pub fn target_position(
+    scene: &Scene,
+    arrows: &[InFlightArrow],
+    target: MenuTarget,
+) -> Option<Point> {
     match target {
-        MenuTarget::Node(node) => Some(scene.along((scene.plot_span().0, *scene.lanes.get(usize::from(node))?))),
+        MenuTarget::Node(node) => {
+            Some(scene.along((scene.plot_span().0, *scene.lanes.get(usize::from(node))?)))
+        }
         MenuTarget::Message(id, copy) => {
-            let arrow = arrows.iter().find(|h| (h.message, h.copy) == (id, copy)).map(|h| h.tip);
-            let line = || scene.arrows.iter().find(|a| !a.link && (a.message, a.copy) == (id, copy));
+            let arrow = arrows
+                .iter()
+                .find(|h| (h.message, h.copy) == (id, copy))
+                .map(|h| h.tip);
+            let line = || {
+                scene
+                    .arrows
+                    .iter()
+                    .find(|a| !a.link && (a.message, a.copy) == (id, copy))
+            };
             arrow.or_else(|| line().map(|a| ((a.from.0 + a.to.0) / 2.0, (a.from.1 + a.to.1) / 2.0)))
         }
         MenuTarget::Link(..) | MenuTarget::Name(_) | MenuTarget::RequestOptions(..) => None,
@@ -101,9 +144,17 @@ pub fn arrowhead_at(
     at: Point,
     touch: bool,
 ) -> Option<InFlightArrow> {
-    let reach = if touch { TOUCH_HIT_RADIUS_PX } else { HIT_RADIUS_PX };
+    let reach = if touch {
+        TOUCH_HIT_RADIUS_PX
+    } else {
+        HIT_RADIUS_PX
+    };
     let distance_to = |h: &InFlightArrow| {
-        let handle = if hovered == Some((h.message, h.copy)) { distance(h.destination, at) } else { f32::MAX };
+        let handle = if hovered == Some((h.message, h.copy)) {
+            distance(h.destination, at)
+        } else {
+            f32::MAX
+        };
         distance(h.tip, at).min(handle)
     };
     arrows
@@ -118,10 +169,22 @@ pub fn arrowhead_at(
 /// The action that sets a message's arrival time.
 pub fn retime_command(s: &Session, arrow: &InFlightArrow, arrive_us: f64) -> Command {
     let delay_us = (arrive_us - s.view_us()).max(MIN_ARRIVAL_DELAY_US).round() as u64;
-    let several = s.frame().in_flight.iter().filter(|f| f.carries(arrow.message)).count() > 1;
-    let selector =
-        if several { MessageSelector::Copy(arrow.message, arrow.copy) } else { MessageSelector::Id(arrow.message) };
-    Command::Action(Action::Message { which: selector, surgery: MessageChange::DeliverIn(delay_us) })
+    let several = s
+        .frame()
+        .in_flight
+        .iter()
+        .filter(|f| f.carries(arrow.message))
+        .count()
+        > 1;
+    let selector = if several {
+        MessageSelector::Copy(arrow.message, arrow.copy)
+    } else {
+        MessageSelector::Id(arrow.message)
+    };
+    Command::Action(Action::Message {
+        which: selector,
+        surgery: MessageChange::DeliverIn(delay_us),
+    })
 }
 
 #[cfg(test)]
@@ -139,11 +202,23 @@ mod tests {
             destination: (100.0, 100.0),
             arrive_us: 9,
         };
-        assert_eq!(arrowhead_at(&[arrow], None, (55.0, 52.0), false), Some(arrow));
+        assert_eq!(
+            arrowhead_at(&[arrow], None, (55.0, 52.0), false),
+            Some(arrow)
+        );
         assert_eq!(arrowhead_at(&[arrow], None, (99.0, 99.0), false), None);
-        assert_eq!(arrowhead_at(&[arrow], Some((3, 1)), (99.0, 99.0), false), Some(arrow));
-        assert_eq!(arrowhead_at(&[arrow], Some((3, 2)), (99.0, 99.0), false), None);
-        assert_eq!(arrowhead_at(&[arrow], Some((3, 1)), (75.0, 90.0), false), None);
+        assert_eq!(
+            arrowhead_at(&[arrow], Some((3, 1)), (99.0, 99.0), false),
+            Some(arrow)
+        );
+        assert_eq!(
+            arrowhead_at(&[arrow], Some((3, 2)), (99.0, 99.0), false),
+            None
+        );
+        assert_eq!(
+            arrowhead_at(&[arrow], Some((3, 1)), (75.0, 90.0), false),
+            None
+        );
     }
 
     #[test]
@@ -151,7 +226,10 @@ mod tests {
         let mut s = default_session();
         s.seek_time(20_000.0);
         let plot = (100.0, 500.0);
-        s.apply_view_settings(&vec![("a".into(), "time".into()), ("w".into(), "0,50000".into())]);
+        s.apply_view_settings(&vec![
+            ("a".into(), "time".into()),
+            ("w".into(), "0,50000".into()),
+        ]);
         assert!((arrival_time_at(&s, plot, 400.0) - 30_000.0).abs() < 0.1);
         assert_eq!(arrival_time_at(&s, plot, 120.0), 20_001.0);
         let arrow = InFlightArrow {
@@ -162,7 +240,13 @@ mod tests {
             destination: (0.0, 0.0),
             arrive_us: 1,
         };
-        let expected = Action::Message { which: MessageSelector::Id(0), surgery: MessageChange::DeliverIn(10_000) };
-        assert_eq!(retime_command(&s, &arrow, arrival_time_at(&s, plot, 400.0)), Command::Action(expected));
+        let expected = Action::Message {
+            which: MessageSelector::Id(0),
+            surgery: MessageChange::DeliverIn(10_000),
+        };
+        assert_eq!(
+            retime_command(&s, &arrow, arrival_time_at(&s, plot, 400.0)),
+            Command::Action(expected)
+        );
     }
 }

@@ -7,7 +7,9 @@ use crate::view_state::{self, ViewCommand};
 use lightcone_engine::Run;
 use lightcone_guides::language::{Answer, Query, SeekTarget, StepCommand, simulate_to_end};
 use lightcone_guides::submission::Solution;
-use lightcone_guides::task::{DiagramSelection, TaskCheck, TaskVerdict, actions_used, cut_after, only_adds_actions};
+use lightcone_guides::task::{
+    DiagramSelection, TaskCheck, TaskVerdict, actions_used, cut_after, only_adds_actions,
+};
 use lightcone_guides::{Guide, GuideStep, LocatedCommand, load_scenario};
 use lightcone_protocol::Lab;
 use lightcone_scenario::Scenario;
@@ -27,21 +29,35 @@ pub struct PlaybackTarget {
 }
 
 impl PlaybackTarget {
-    fn from_seek_target(seek_target: &SeekTarget, completed_run: &Run) -> Result<PlaybackTarget, String> {
+    fn from_seek_target(
+        seek_target: &SeekTarget,
+        completed_run: &Run,
+    ) -> Result<PlaybackTarget, String> {
         let (at_us, position) = seek_target.find(completed_run)?;
-        Ok(PlaybackTarget { at_us, position, select: [None, None] })
+        Ok(PlaybackTarget {
+            at_us,
+            position,
+            select: [None, None],
+        })
     }
 
     /// Just after an event.
     pub(crate) fn after_event(run: &Run, id: RecordId) -> PlaybackTarget {
-        PlaybackTarget { at_us: run.trace().record(id).at_us, position: Some(id + 1), select: [None, None] }
+        PlaybackTarget {
+            at_us: run.trace().record(id).at_us,
+            position: Some(id + 1),
+            select: [None, None],
+        }
     }
 
     /// Jumps to the goal.
     pub(crate) fn jump(self, session: &mut Session) {
         session.pause();
         session.seek_time(self.at_us as f64);
-        if let Some(position) = self.position.filter(|&position| position != session.run().position()) {
+        if let Some(position) = self
+            .position
+            .filter(|&position| position != session.run().position())
+        {
             session.seek_event(position.saturating_sub(1));
             session.approach_during_question(self.at_us);
         }
@@ -51,7 +67,11 @@ impl PlaybackTarget {
     }
 
     /// Starts playing to the goal and returns it, or jumps there and returns `None`.
-    pub(crate) fn play_or_jump(self, session: &mut Session, animate: bool) -> Option<PlaybackTarget> {
+    pub(crate) fn play_or_jump(
+        self,
+        session: &mut Session,
+        animate: bool,
+    ) -> Option<PlaybackTarget> {
         if !animate || session.view_us() >= self.at_us as f64 {
             self.jump(session);
             return None;
@@ -148,7 +168,10 @@ impl GuidePlayer {
     /// The lab of the last scenario loaded up to `step`.
     pub fn lab_at_step(&self, step: usize) -> Option<&'static dyn Lab> {
         let steps = &self.guide.steps[..=step.min(self.guide.steps.len() - 1)];
-        steps.iter().rev().find_map(|step| Some(step.start.as_ref()?.lab))
+        steps
+            .iter()
+            .rev()
+            .find_map(|step| Some(step.start.as_ref()?.lab))
     }
 
     /// Whether the user has deviated from the step, which pauses the guide.
@@ -160,7 +183,10 @@ impl GuidePlayer {
 
     /// Whether the open lab or scenario is not the step's.
     pub fn is_other_scenario_open(&self, session: &Session) -> bool {
-        if self.guide.steps[self.current_step].programming_task().is_some() {
+        if self.guide.steps[self.current_step]
+            .programming_task()
+            .is_some()
+        {
             return self.open_task_program(session).is_none();
         }
         let open_scenario = session.run().scenario();
@@ -175,11 +201,14 @@ impl GuidePlayer {
 
     /// Whether the user has opened another scenario than the step's.
     pub(crate) fn has_other_title(&self, session: &Session) -> bool {
-        self.expected_scenario.as_ref().is_some_and(|expected| expected.title != session.run().scenario().title)
+        self.expected_scenario
+            .as_ref()
+            .is_some_and(|expected| expected.title != session.run().scenario().title)
     }
 
-    /// Goes to a step by replaying the moves since the last scenario was loaded, so a step always looks the same. A
-    /// step that only plays on continues from the cursor. Fails if the guide refers to something that does not exist.
+    /// Goes to a step by replaying the moves since the last scenario was loaded, so a step always
+    /// looks the same. A step that only plays on continues from the cursor. Fails if the guide
+    /// refers to something that does not exist.
     pub fn go_to_step(
         &mut self,
         session: &mut Session,
@@ -191,12 +220,21 @@ impl GuidePlayer {
             self.finish_attempt(self.current_step);
         }
         let commands = &self.guide.steps[step].commands;
-        let continues_playback =
-            !commands.iter().any(|c| matches!(c.command, StepCommand::Seek(_) | StepCommand::Load(_)));
-        let is_next_step =
-            self.expected_scenario.is_some() && step == self.current_step + 1 && !self.has_deviated(session);
-        let last_load_step = (0..=step).rev().find(|&i| self.guide.steps[i].start.is_some()).unwrap_or(0);
-        let first = if continues_playback && is_next_step { step } else { last_load_step };
+        let continues_playback = !commands
+            .iter()
+            .any(|c| matches!(c.command, StepCommand::Seek(_) | StepCommand::Load(_)));
+        let is_next_step = self.expected_scenario.is_some()
+            && step == self.current_step + 1
+            && !self.has_deviated(session);
+        let last_load_step = (0..=step)
+            .rev()
+            .find(|&i| self.guide.steps[i].start.is_some())
+            .unwrap_or(0);
+        let first = if continues_playback && is_next_step {
+            step
+        } else {
+            last_load_step
+        };
         session.leave_guide_step();
         session.set_selection([None, None]);
         if self.expected_scenario.is_some() && step == self.current_step + 1 {
@@ -228,7 +266,9 @@ impl GuidePlayer {
             start.jump(session);
         }
         self.expected_scenario = Some(session.run().scenario().clone());
-        self.running_source = self.open_task_program(session).map(|program| program.source);
+        self.running_source = self
+            .open_task_program(session)
+            .map(|program| program.source);
         if self.open_saved_attempt(session) {
             return Ok(None);
         }
@@ -236,10 +276,20 @@ impl GuidePlayer {
     }
 
     /// Resumes at a step without changing the restored run.
-    pub(crate) fn resume_at_step(&mut self, session: &mut Session, step: usize) -> Result<(), String> {
+    pub(crate) fn resume_at_step(
+        &mut self,
+        session: &mut Session,
+        step: usize,
+    ) -> Result<(), String> {
         // A student's program may never finish, so it must not run here.
-        let start = self.guide.steps.get(step).filter(|step| step.programming_task().is_some());
-        let start = start.and_then(|step| step.start.as_ref()).unwrap_or(session.run().scenario());
+        let start = self
+            .guide
+            .steps
+            .get(step)
+            .filter(|step| step.programming_task().is_some());
+        let start = start
+            .and_then(|step| step.start.as_ref())
+            .unwrap_or(session.run().scenario());
         let mut scratch = Session::new(session.labs(), start.clone());
         self.go_to_step(&mut scratch, step, false)?;
         self.resume_program(session);
@@ -250,7 +300,12 @@ impl GuidePlayer {
             // A link may have only the time, which the answer shares with the question.
             if scratch.question().is_some() && session.view_us() == scratch.view_us() {
                 let position = Some(scratch.run().position());
-                PlaybackTarget { at_us: scratch.view_us() as u64, position, select: [None; 2] }.jump(session);
+                PlaybackTarget {
+                    at_us: scratch.view_us() as u64,
+                    position,
+                    select: [None; 2],
+                }
+                .jump(session);
             }
         }
         Ok(())
@@ -264,7 +319,10 @@ impl GuidePlayer {
         target: Option<PlaybackTarget>,
         is_current_step: bool,
     ) -> Result<Option<PlaybackTarget>, String> {
-        if matches!(command, StepCommand::Load(_) | StepCommand::Act(_) | StepCommand::Play(_)) {
+        if matches!(
+            command,
+            StepCommand::Load(_) | StepCommand::Act(_) | StepCommand::Play(_)
+        ) {
             self.step_start = None;
         }
         s.as_guide(|s| self.apply_command(s, command, target, is_current_step))
@@ -287,13 +345,18 @@ impl GuidePlayer {
                 if let Some(target) = target {
                     target.jump(s);
                 }
-                let action = s.run().scenario().read_line(line).map_err(|e| e.to_string())?;
+                let action = s
+                    .run()
+                    .scenario()
+                    .read_line(line)
+                    .map_err(|e| e.to_string())?;
                 s.apply_action(action);
                 s.pause();
                 return Ok(None);
             }
             StepCommand::Seek(seek_target) => {
-                let destination = PlaybackTarget::from_seek_target(seek_target, &simulate_to_end(s.run()))?;
+                let destination =
+                    PlaybackTarget::from_seek_target(seek_target, &simulate_to_end(s.run()))?;
                 if is_current_step {
                     destination.jump(s);
                     self.step_start = Some(destination);
@@ -305,30 +368,45 @@ impl GuidePlayer {
                 if let Some(target) = target.filter(|_| is_current_step) {
                     target.jump(s);
                 }
-                return PlaybackTarget::from_seek_target(seek_target, &simulate_to_end(s.run())).map(Some);
+                return PlaybackTarget::from_seek_target(seek_target, &simulate_to_end(s.run()))
+                    .map(Some);
             }
             StepCommand::Labels(labels) => s.set_clock_labels(*labels),
             StepCommand::Axis(axis) => s.set_axis(*axis),
             StepCommand::Hide(kind, hide) => {
-                let matching_kind = s.index().kinds().iter().copied().find(|k| *k == kind.as_str());
-                if let Some(kind) = matching_kind.filter(|k| s.hidden_kinds().contains(k) != *hide) {
+                let matching_kind = s
+                    .index()
+                    .kinds()
+                    .iter()
+                    .copied()
+                    .find(|k| *k == kind.as_str());
+                if let Some(kind) = matching_kind.filter(|k| s.hidden_kinds().contains(k) != *hide)
+                {
                     s.toggle_hidden(kind);
                 }
             }
             StepCommand::Fit => s.fit(),
-            StepCommand::Ring(_) | StepCommand::Point(_) | StepCommand::View(_) | StepCommand::Choose(..)
+            StepCommand::Ring(_)
+            | StepCommand::Point(_)
+            | StepCommand::View(_)
+            | StepCommand::Choose(..)
                 if !is_current_step => {}
             StepCommand::View(titles) => self.lab_panels = titles.as_slice().into(),
             StepCommand::Point(panels) => self.highlighted_parts.clone_from(panels),
             StepCommand::Ring(events) => {
                 let completed_run = simulate_to_end(s.run());
-                let ringed = events.iter().map(|e| e.require(&completed_run)).collect::<Result<_, _>>()?;
+                let ringed = events
+                    .iter()
+                    .map(|e| e.require(&completed_run))
+                    .collect::<Result<_, _>>()?;
                 s.set_guide_highlights(ringed);
             }
             StepCommand::Choose(a, b) => {
                 let completed_run = simulate_to_end(s.run());
-                let selected =
-                    [Some(a.require(&completed_run)?), b.as_ref().map(|b| b.require(&completed_run)).transpose()?];
+                let selected = [
+                    Some(a.require(&completed_run)?),
+                    b.as_ref().map(|b| b.require(&completed_run)).transpose()?,
+                ];
                 simulate_to_event(s, selected[0].max(selected[1]));
                 s.set_selection(selected);
             }
@@ -345,25 +423,42 @@ impl GuidePlayer {
     fn prepare_question(&mut self, s: &mut Session) -> Result<(), String> {
         (self.correct_answer, self.explanation) = (None, None);
         self.question_events.clear();
-        let Some(question) = &self.guide.steps[self.current_step].question else { return Ok(()) };
+        let Some(question) = &self.guide.steps[self.current_step].question else {
+            return Ok(());
+        };
         let completed_run = simulate_to_end(s.run());
         self.correct_answer = Some(question.query.answer(&completed_run, &question.choices)?);
-        self.question_events =
-            question.query.events().into_iter().map(|e| e.require(&completed_run)).collect::<Result<_, _>>()?;
+        self.question_events = question
+            .query
+            .events()
+            .into_iter()
+            .map(|e| e.require(&completed_run))
+            .collect::<Result<_, _>>()?;
         if let Query::Order(e) = &question.query {
             self.question_events.extend(e.all(&completed_run).last());
         }
         if !matches!(question.query, Query::Relation(..) | Query::Order(_)) {
-            self.explanation = self.question_events.first().and_then(|&id| completed_run.rule_for_event(id));
+            self.explanation = self
+                .question_events
+                .first()
+                .and_then(|&id| completed_run.rule_for_event(id));
         }
         if !self.progress[self.current_step].status.is_resolved() {
             let trace = completed_run.trace();
-            let circled = s.highlighted_events().iter().filter(|id| **id < trace.len());
-            let points_at_explanation =
-                self.highlighted_parts.contains(&"inspect") || self.lab_panels.iter().any(|view| view == RELATION_VIEW);
+            let circled = s
+                .highlighted_events()
+                .iter()
+                .filter(|id| **id < trace.len());
+            let points_at_explanation = self.highlighted_parts.contains(&"inspect")
+                || self.lab_panels.iter().any(|view| view == RELATION_VIEW);
             s.set_question(Some(OpenQuestion {
-                clocks_hidden_from: self.question_events.first().copied().filter(|_| question.query.is_clock()),
-                hides_explanations: matches!(question.query, Query::Relation(..)) || !points_at_explanation,
+                clocks_hidden_from: self
+                    .question_events
+                    .first()
+                    .copied()
+                    .filter(|_| question.query.is_clock()),
+                hides_explanations: matches!(question.query, Query::Relation(..))
+                    || !points_at_explanation,
                 circled: circled.map(|id| (*id, *trace.record(*id))).collect(),
             }));
         }
@@ -376,20 +471,50 @@ impl GuidePlayer {
         answer: Vec<String>,
         animate: bool,
     ) -> Option<PlaybackTarget> {
-        let is_right = self.correct_answer.as_ref().is_some_and(|a| a.is_correct(&answer));
+        let is_right = self
+            .correct_answer
+            .as_ref()
+            .is_some_and(|a| a.is_correct(&answer));
         let progress = &mut self.progress[self.current_step];
         progress.answer = answer;
-        progress.status = if is_right { AnswerStatus::Right } else { AnswerStatus::Wrong };
-        self.record_outcome(self.current_step, if is_right { StepOutcome::Right } else { StepOutcome::Missed });
-        if is_right { self.reveal_answer(s, animate) } else { None }
+        progress.status = if is_right {
+            AnswerStatus::Right
+        } else {
+            AnswerStatus::Wrong
+        };
+        self.record_outcome(
+            self.current_step,
+            if is_right {
+                StepOutcome::Right
+            } else {
+                StepOutcome::Missed
+            },
+        );
+        if is_right {
+            self.reveal_answer(s, animate)
+        } else {
+            None
+        }
     }
 
     /// Reveals the answer or performs the task.
-    pub(crate) fn show_solution(&mut self, s: &mut Session, animate: bool) -> Result<Option<PlaybackTarget>, String> {
+    pub(crate) fn show_solution(
+        &mut self,
+        s: &mut Session,
+        animate: bool,
+    ) -> Result<Option<PlaybackTarget>, String> {
         // Playing the run gives nothing away.
-        let only_plays =
-            |check: &TaskCheck| check.solution_commands.iter().all(|c| matches!(c.command, StepCommand::Play(_)));
-        if !self.guide.steps[self.current_step].check.as_ref().is_some_and(only_plays) {
+        let only_plays = |check: &TaskCheck| {
+            check
+                .solution_commands
+                .iter()
+                .all(|c| matches!(c.command, StepCommand::Play(_)))
+        };
+        if !self.guide.steps[self.current_step]
+            .check
+            .as_ref()
+            .is_some_and(only_plays)
+        {
             self.record_outcome(self.current_step, StepOutcome::Missed);
         }
         if let Some(answer) = &self.correct_answer {
@@ -404,9 +529,16 @@ impl GuidePlayer {
         })
     }
 
-    fn perform_task(&mut self, s: &mut Session, animate: bool) -> Result<Option<PlaybackTarget>, String> {
-        let commands =
-            self.guide.steps[self.current_step].check.as_ref().map(|c| c.solution_commands.clone()).unwrap_or_default();
+    fn perform_task(
+        &mut self,
+        s: &mut Session,
+        animate: bool,
+    ) -> Result<Option<PlaybackTarget>, String> {
+        let commands = self.guide.steps[self.current_step]
+            .check
+            .as_ref()
+            .map(|c| c.solution_commands.clone())
+            .unwrap_or_default();
         let mut target = None;
         for LocatedCommand { command, .. } in commands {
             target = self.run_command(s, &command, target, true)?;
@@ -419,28 +551,39 @@ impl GuidePlayer {
         s.set_question(None);
         simulate_to_event(s, s.highlighted_events().iter().copied().max());
         let completed_run = simulate_to_end(s.run());
-        let select = [self.question_events.first().copied(), self.question_events.get(1).copied()];
+        let select = [
+            self.question_events.first().copied(),
+            self.question_events.get(1).copied(),
+        ];
         let last = self.question_events.iter().copied().max()?;
         if last < s.run().position() {
             s.set_selection(select);
             return None;
         }
-        PlaybackTarget { select, ..PlaybackTarget::after_event(&completed_run, last) }.play_or_jump(s, animate)
+        PlaybackTarget {
+            select,
+            ..PlaybackTarget::after_event(&completed_run, last)
+        }
+        .play_or_jump(s, animate)
     }
 
     /// Checks whether the user has completed the task, and otherwise remembers their attempt.
     #[split_point("tools", GuidePlayer)]
     pub(crate) fn check_progress(&mut self, s: &Session) {
-        if self.guide.steps[self.current_step].programming_task().is_some() {
+        if self.guide.steps[self.current_step]
+            .programming_task()
+            .is_some()
+        {
             return self.check_program_progress(s);
         }
         if self.progress[self.current_step].is_task_done {
             return;
         }
         match &self.guide.steps[self.current_step].check {
-            Some(check) if self.check_task(s) == TaskVerdict::Solved => {
-                self.record_solution(self.current_step, Solution::new(check, s.run(), current_marks(s)))
-            }
+            Some(check) if self.check_task(s) == TaskVerdict::Solved => self.record_solution(
+                self.current_step,
+                Solution::new(check, s.run(), current_marks(s)),
+            ),
             _ => self.save_attempt(s),
         }
     }
@@ -456,12 +599,17 @@ impl GuidePlayer {
     /// Remembers the actions that the student has added to a task of an assignment.
     fn save_attempt(&mut self, s: &Session) {
         let scenario = s.run().scenario();
-        let is_same_task = self.expected_scenario.as_ref().is_some_and(|start| only_adds_actions(start, scenario))
+        let is_same_task = self
+            .expected_scenario
+            .as_ref()
+            .is_some_and(|start| only_adds_actions(start, scenario))
             && !self.has_other_title(s);
         let has_actions = self.actions_used(s) > 0;
         if let Some((_, attempt)) = self.solution_slots(self.current_step)
             && is_same_task
-            && attempt.as_ref().is_none_or(|attempt| attempt.scenario != *scenario)
+            && attempt
+                .as_ref()
+                .is_none_or(|attempt| attempt.scenario != *scenario)
         {
             let events = s.run().position();
             *attempt = has_actions.then(|| Solution {
@@ -474,7 +622,9 @@ impl GuidePlayer {
 
     /// Plays a step's attempt to its end, so that it counts even if the student never pressed Play.
     fn finish_attempt(&mut self, step: usize) {
-        let attempt = self.solution_slots(step).and_then(|(_, attempt)| attempt.clone());
+        let attempt = self
+            .solution_slots(step)
+            .and_then(|(_, attempt)| attempt.clone());
         let GuideStep { check, start, .. } = &self.guide.steps[step];
         if let (Some(attempt), Some(check), Some(start)) = (attempt, check, start)
             && let Some(solution) = attempt.played_to_end(check, start)
@@ -485,7 +635,10 @@ impl GuidePlayer {
 
     /// Whether the open run solves the step's task.
     pub fn check_task(&self, s: &Session) -> TaskVerdict {
-        match (&self.guide.steps[self.current_step].check, &self.expected_scenario) {
+        match (
+            &self.guide.steps[self.current_step].check,
+            &self.expected_scenario,
+        ) {
             (Some(check), Some(start)) if !self.is_other_scenario_open(s) => {
                 check.evaluate(start, s.run(), &current_marks(s))
             }
@@ -495,20 +648,39 @@ impl GuidePlayer {
 
     /// The number of actions that the user has added to the step's run.
     pub fn actions_used(&self, s: &Session) -> u64 {
-        self.expected_scenario.as_ref().map_or(0, |start| actions_used(start, s.run().scenario()))
+        self.expected_scenario
+            .as_ref()
+            .map_or(0, |start| actions_used(start, s.run().scenario()))
     }
 
     /// The places for a step's solution and attempt, if the step is a task of an assignment.
-    fn solution_slots(&mut self, step: usize) -> Option<(&mut Option<Solution>, &mut Option<Solution>)> {
-        let task = self.guide.tasks().position(|task| task.step_index == step)?;
-        self.results.submission.as_mut()?.solutions.get_mut(task).zip(self.results.attempts.get_mut(task))
+    fn solution_slots(
+        &mut self,
+        step: usize,
+    ) -> Option<(&mut Option<Solution>, &mut Option<Solution>)> {
+        let task = self
+            .guide
+            .tasks()
+            .position(|task| task.step_index == step)?;
+        self.results
+            .submission
+            .as_mut()?
+            .solutions
+            .get_mut(task)
+            .zip(self.results.attempts.get_mut(task))
     }
 
     /// Opens the step's recorded solution or attempt. Returns whether there is one.
     fn open_saved_attempt(&mut self, s: &mut Session) -> bool {
-        let Some((solution, attempt)) = self.solution_slots(self.current_step) else { return false };
+        let Some((solution, attempt)) = self.solution_slots(self.current_step) else {
+            return false;
+        };
         let is_solved = solution.is_some();
-        let Some(Solution { scenario, events, selection: marks }) = solution.as_ref().or(attempt.as_ref()).cloned()
+        let Some(Solution {
+            scenario,
+            events,
+            selection: marks,
+        }) = solution.as_ref().or(attempt.as_ref()).cloned()
         else {
             return false;
         };
@@ -516,7 +688,11 @@ impl GuidePlayer {
         next.set_clock_labels(s.clock_labels());
         next.seek_event(events.saturating_sub(1));
         next.fit();
-        next.set_selection(marks.selected.map(|id| id.filter(|id| *id < next.run().trace().len())));
+        next.set_selection(
+            marks
+                .selected
+                .map(|id| id.filter(|id| *id < next.run().trace().len())),
+        );
         draw_cut(&mut next, &marks.cut);
         s.as_guide(|s| s.replace(next, String::new()));
         self.progress[self.current_step].is_task_done = is_solved;
@@ -556,14 +732,22 @@ impl GuidePlayer {
 
     /// Whether the step's question has been answered or its task done.
     pub fn is_solved(&self) -> bool {
-        self.progress[self.current_step].status.is_resolved() || self.progress[self.current_step].is_task_done
+        self.progress[self.current_step].status.is_resolved()
+            || self.progress[self.current_step].is_task_done
     }
 
     /// Whether the step has an answer or a solution that is still to be shown.
     pub(crate) fn has_unrevealed_solution(&self) -> bool {
-        let (step, progress) = (&self.guide.steps[self.current_step], &self.progress[self.current_step]);
+        let (step, progress) = (
+            &self.guide.steps[self.current_step],
+            &self.progress[self.current_step],
+        );
         (step.question.is_some() && !progress.status.is_resolved())
-            || (step.check.as_ref().is_some_and(|check| !check.solution_commands.is_empty()) && !progress.is_task_done)
+            || (step
+                .check
+                .as_ref()
+                .is_some_and(|check| !check.solution_commands.is_empty())
+                && !progress.is_task_done)
     }
 }
 
@@ -580,21 +764,41 @@ fn simulate_to_event(s: &mut Session, event: Option<RecordId>) {
     if let Some(id) = event.filter(|&id| id >= s.run().trace().len()) {
         let completed_run = simulate_to_end(s.run());
         // A later action of the step may have shortened the run.
-        s.simulate_until(completed_run.trace().record(id.min(completed_run.trace().len() - 1)).at_us);
+        s.simulate_until(
+            completed_run
+                .trace()
+                .record(id.min(completed_run.trace().len() - 1))
+                .at_us,
+        );
     }
 }
 
 fn current_marks(s: &Session) -> DiagramSelection {
-    let handles = s.view_state().cut_line().into_iter().flat_map(|line| line.handles);
-    DiagramSelection { selected: s.selected(), cut: handles.map(|(_, bound)| bound).collect() }
+    let handles = s
+        .view_state()
+        .cut_line()
+        .into_iter()
+        .flat_map(|line| line.handles);
+    DiagramSelection {
+        selected: s.selected(),
+        cut: handles.map(|(_, bound)| bound).collect(),
+    }
 }
 
 /// Draws a cut in the form of [`DiagramSelection::cut`].
 fn draw_cut(s: &mut Session, cut: &[RecordId]) {
     let trace = s.run().trace();
-    let handle = |bound: RecordId| (s.index().units(s.axis(), trace, bound.saturating_sub(1)), bound);
+    let handle = |bound: RecordId| {
+        (
+            s.index().units(s.axis(), trace, bound.saturating_sub(1)),
+            bound,
+        )
+    };
     if cut.len() == trace.width() {
-        let handles = cut.iter().map(|bound| handle(trace.len().min(*bound))).collect();
+        let handles = cut
+            .iter()
+            .map(|bound| handle(trace.len().min(*bound)))
+            .collect();
         view_state::handle(s, ViewCommand::PlaceCut(handles));
     }
 }

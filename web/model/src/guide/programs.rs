@@ -1,6 +1,7 @@
 //! The student's programs for the programming tasks of an assignment.
 //!
-//! They are kept as text, because they may not load, or may never finish loading. Only the Test button runs their tests.
+//! They are kept as text, because they may not load, or may never finish loading. Only the Test
+//! button runs their tests.
 
 use super::{GuidePlayer, StepOutcome};
 use crate::session::Session;
@@ -29,7 +30,9 @@ impl TaskProgram {
 
     /// Whether the latest text has passed all tests.
     pub fn has_passed(&self, task: ProgrammingTask) -> bool {
-        self.source.as_ref().is_some_and(|source| self.passed_version == Some(fingerprint(task, source)))
+        self.source
+            .as_ref()
+            .is_some_and(|source| self.passed_version == Some(fingerprint(task, source)))
     }
 }
 
@@ -37,7 +40,12 @@ impl GuidePlayer {
     /// A step's programming task and its position among all tasks.
     fn programming_task_at(&self, step: usize) -> Option<(usize, ProgrammingTask)> {
         let task = self.guide.steps[step].programming_task()?;
-        Some((self.guide.tasks().position(|task| task.step_index == step)?, task))
+        Some((
+            self.guide
+                .tasks()
+                .position(|task| task.step_index == step)?,
+            task,
+        ))
     }
 
     /// The student's work on a step, if that is a programming task.
@@ -49,18 +57,26 @@ impl GuidePlayer {
     /// The open program, if it belongs to the current step's programming task.
     pub(super) fn open_task_program(&self, s: &Session) -> Option<Program> {
         let task = self.guide.steps[self.current_step].programming_task()?;
-        s.program().filter(|program| task.shares_tests_with(*program))
+        s.program()
+            .filter(|program| task.shares_tests_with(*program))
     }
 
-    /// The text that belongs in the editor, if the current step is a programming task and it is open.
+    /// The text that belongs in the editor, if the current step is a programming task and it is
+    /// open.
     pub(crate) fn program_to_edit(&self, s: &Session) -> Option<String> {
-        let (program, task) = self.open_task_program(s).and(self.task_program(self.current_step))?;
+        let (program, task) = self
+            .open_task_program(s)
+            .and(self.task_program(self.current_step))?;
         Some(program.text(task).into())
     }
 
-    /// Keeps the editor's text, whether or not it loads. Returns whether it belongs to a programming task.
+    /// Keeps the editor's text, whether or not it loads. Returns whether it belongs to a
+    /// programming task.
     pub(crate) fn record_program_edit(&mut self, s: &Session, text: &str) -> bool {
-        let Some((index, task)) = self.open_task_program(s).and(self.programming_task_at(self.current_step)) else {
+        let Some((index, task)) = self
+            .open_task_program(s)
+            .and(self.programming_task_at(self.current_step))
+        else {
             return false;
         };
         let program = &mut self.results.programs[index];
@@ -70,10 +86,13 @@ impl GuidePlayer {
         true
     }
 
-    /// Takes the restored run's program only if none is stored, since the address may have an older version.
+    /// Takes the restored run's program only if none is stored, since the address may have an older
+    /// version.
     pub(super) fn resume_program(&mut self, s: &Session) {
         self.running_source = self.open_task_program(s).map(|program| program.source);
-        let is_unedited = self.task_program(self.current_step).is_some_and(|(program, _)| program.source.is_none());
+        let is_unedited = self
+            .task_program(self.current_step)
+            .is_some_and(|(program, _)| program.source.is_none());
         if let Some(source) = self.running_source.filter(|_| is_unedited) {
             self.record_program_edit(s, source);
         }
@@ -87,18 +106,25 @@ impl GuidePlayer {
         {
             self.record_program_edit(s, source);
         }
-        self.progress[self.current_step].is_task_done =
-            self.task_program(self.current_step).is_some_and(|(program, task)| program.has_passed(task));
+        self.progress[self.current_step].is_task_done = self
+            .task_program(self.current_step)
+            .is_some_and(|(program, task)| program.has_passed(task));
     }
 
-    /// Records that a program has passed all its tests. The student may have moved to another step meanwhile.
+    /// Records that a program has passed all its tests. The student may have moved to another step
+    /// meanwhile.
     pub(crate) fn record_passed_tests(&mut self, tested: Program) {
         for step in 0..self.guide.steps.len() {
-            let Some((index, task)) = self.programming_task_at(step) else { continue };
+            let Some((index, task)) = self.programming_task_at(step) else {
+                continue;
+            };
             let program = &mut self.results.programs[index];
             if program.text(task) == tested.source && task.is_graded_as(tested) {
                 let passed_version = Some(fingerprint(task, tested.source));
-                *program = TaskProgram { source: Some(tested.source.into()), passed_version };
+                *program = TaskProgram {
+                    source: Some(tested.source.into()),
+                    passed_version,
+                };
                 self.results.outcomes[step] = StepOutcome::Right;
             }
         }
@@ -118,11 +144,20 @@ mod tests {
 
     #[test]
     fn a_tick_holds_only_for_the_text_and_the_tests_that_passed() {
-        let task = ProgrammingTask { starter: "starter", tests: "tests" };
+        let task = ProgrammingTask {
+            starter: "starter",
+            tests: "tests",
+        };
         let passed_version = Some(fingerprint(task, "solution"));
-        let program = |source: &str| TaskProgram { source: Some(source.into()), passed_version };
+        let program = |source: &str| TaskProgram {
+            source: Some(source.into()),
+            passed_version,
+        };
         assert!(program("solution").has_passed(task));
         assert!(!program("edited").has_passed(task));
-        assert!(!program("solution").has_passed(ProgrammingTask { tests: "corrected", ..task }));
+        assert!(!program("solution").has_passed(ProgrammingTask {
+            tests: "corrected",
+            ..task
+        }));
     }
 }

@@ -23,7 +23,8 @@ pub struct GuideResults {
     pub outcomes: Vec<StepOutcome>,
     /// The answer so far, if the guide is an assignment.
     pub submission: Option<Submission>,
-    /// For each task of an assignment, the student's run if it has actions but is not a solution yet.
+    /// For each task of an assignment, the student's run if it has actions but is not a solution
+    /// yet.
     pub attempts: Vec<Option<Solution>>,
     /// One per task of an assignment. Only programming tasks use theirs.
     pub programs: Vec<TaskProgram>,
@@ -33,22 +34,43 @@ impl GuideResults {
     /// Parses the stored form, ignoring what does not fit the guide.
     pub fn parse(guide: &Guide, stored: &str) -> GuideResults {
         let mut lines = stored.lines();
-        let [codes, answer, attempts, passed_versions] = [(); 4].map(|()| lines.next().unwrap_or_default());
-        let outcome =
-            |code| [StepOutcome::Read, StepOutcome::Missed, StepOutcome::Right].into_iter().find(|o| *o as u8 == code);
-        let outcomes = (0..guide.steps.len())
-            .map(|i| codes.as_bytes().get(i).copied().and_then(outcome).unwrap_or(StepOutcome::Unseen));
-        let mut results =
-            GuideResults { outcomes: outcomes.collect(), submission: None, attempts: Vec::new(), programs: Vec::new() };
-        let [answer, attempts] = [answer, attempts].map(|json| AnswerFile::parse(json).unwrap_or_default());
+        let [codes, answer, attempts, passed_versions] =
+            [(); 4].map(|()| lines.next().unwrap_or_default());
+        let outcome = |code| {
+            [StepOutcome::Read, StepOutcome::Missed, StepOutcome::Right]
+                .into_iter()
+                .find(|o| *o as u8 == code)
+        };
+        let outcomes = (0..guide.steps.len()).map(|i| {
+            codes
+                .as_bytes()
+                .get(i)
+                .copied()
+                .and_then(outcome)
+                .unwrap_or(StepOutcome::Unseen)
+        });
+        let mut results = GuideResults {
+            outcomes: outcomes.collect(),
+            submission: None,
+            attempts: Vec::new(),
+            programs: Vec::new(),
+        };
+        let [answer, attempts] =
+            [answer, attempts].map(|json| AnswerFile::parse(json).unwrap_or_default());
         results.adopt_submission(guide, &answer, &answer.verify_without_programs(guide));
         for (program, version) in results.programs.iter_mut().zip(passed_versions.split(',')) {
             program.passed_version = version.parse().ok();
         }
-        for (task, (GuideTask { step, .. }, slot)) in guide.tasks().zip(&mut results.attempts).enumerate() {
-            let (Some(start), None) = (&step.start, step.programming_task()) else { continue };
+        for (task, (GuideTask { step, .. }, slot)) in
+            guide.tasks().zip(&mut results.attempts).enumerate()
+        {
+            let (Some(start), None) = (&step.start, step.programming_task()) else {
+                continue;
+            };
             let attempt = attempts.run(task).and_then(|run| run.load(start));
-            *slot = attempt.ok().filter(|attempt| only_adds_actions(start, &attempt.scenario));
+            *slot = attempt
+                .ok()
+                .filter(|attempt| only_adds_actions(start, &attempt.scenario));
         }
         results
     }
@@ -61,10 +83,20 @@ impl GuideResults {
         verdicts: &[Result<Solution, String>],
     ) {
         if guide.is_assignment {
-            let solutions = verdicts.iter().map(|verdict| verdict.clone().ok()).collect();
-            self.submission = Some(Submission { name: answer.name.clone(), handout: guide.handout.clone(), solutions });
+            let solutions = verdicts
+                .iter()
+                .map(|verdict| verdict.clone().ok())
+                .collect();
+            self.submission = Some(Submission {
+                name: answer.name.clone(),
+                handout: guide.handout.clone(),
+                solutions,
+            });
             self.attempts = vec![None; verdicts.len()];
-            let untested = |source| TaskProgram { source, passed_version: None };
+            let untested = |source| TaskProgram {
+                source,
+                passed_version: None,
+            };
             self.programs = answer.programs(guide).into_iter().map(untested).collect();
         }
     }
@@ -78,20 +110,46 @@ impl GuideResults {
 
     /// The text of the answer file, if the guide is an assignment.
     pub(crate) fn answer_json(&self) -> Option<String> {
-        let sources: Vec<Option<&str>> = self.programs.iter().map(|program| program.source.as_deref()).collect();
+        let sources: Vec<Option<&str>> = self
+            .programs
+            .iter()
+            .map(|program| program.source.as_deref())
+            .collect();
         Some(self.submission.as_ref()?.json_with_programs(&sources))
     }
 
     /// The stored form.
     pub(crate) fn to_text(&self) -> String {
-        let codes: String = self.outcomes.iter().map(|outcome| char::from(*outcome as u8)).collect();
+        let codes: String = self
+            .outcomes
+            .iter()
+            .map(|outcome| char::from(*outcome as u8))
+            .collect();
         let text = format!("{codes}\n{}", self.answer_json().unwrap_or_default());
-        if self.attempts.iter().all(Option::is_none) && self.programs.iter().all(|p| p.passed_version.is_none()) {
+        if self.attempts.iter().all(Option::is_none)
+            && self.programs.iter().all(|p| p.passed_version.is_none())
+        {
             return text;
         }
-        let attempts = Submission { solutions: self.attempts.clone(), ..Submission::default() }.json();
-        let version = |program: &TaskProgram| program.passed_version.map(|v| v.to_string()).unwrap_or_default();
-        format!("{text}\n{attempts}\n{}", self.programs.iter().map(version).collect::<Vec<_>>().join(","))
+        let attempts = Submission {
+            solutions: self.attempts.clone(),
+            ..Submission::default()
+        }
+        .json();
+        let version = |program: &TaskProgram| {
+            program
+                .passed_version
+                .map(|v| v.to_string())
+                .unwrap_or_default()
+        };
+        format!(
+            "{text}\n{attempts}\n{}",
+            self.programs
+                .iter()
+                .map(version)
+                .collect::<Vec<_>>()
+                .join(",")
+        )
     }
 
     /// The storage key of a guide's results.
@@ -101,13 +159,25 @@ impl GuideResults {
 
     /// The storage key under which a corrected version of an assignment finds the solutions so far.
     pub(crate) fn storage_key_by_title(guide: &Guide) -> Option<String> {
-        guide.is_assignment.then(|| format!("lightcone.assignment.{}", guide.id))
+        guide
+            .is_assignment
+            .then(|| format!("lightcone.assignment.{}", guide.id))
     }
 
-    /// From the stored form: the number of completed steps, and the index of the first step that is not.
+    /// From the stored form: the number of completed steps, and the index of the first step that is
+    /// not.
     pub fn parse_progress(stored: &str) -> (usize, usize) {
-        let unseen = || stored.lines().take(1).flat_map(str::bytes).map(|code| code == StepOutcome::Unseen as u8);
-        (unseen().filter(|unseen| !unseen).count(), unseen().position(|unseen| unseen).unwrap_or(0))
+        let unseen = || {
+            stored
+                .lines()
+                .take(1)
+                .flat_map(str::bytes)
+                .map(|code| code == StepOutcome::Unseen as u8)
+        };
+        (
+            unseen().filter(|unseen| !unseen).count(),
+            unseen().position(|unseen| unseen).unwrap_or(0),
+        )
     }
 }
 
@@ -120,17 +190,30 @@ mod tests {
 
     /// Opens the example on a page of the manual.
     fn open_example(page: &str, stored: &str) -> (GuidePlayer, Session) {
-        let (_, text) = page.split("````").nth(1).and_then(|block| block.split_once('\n')).expect("an example");
+        let (_, text) = page
+            .split("````")
+            .nth(1)
+            .and_then(|block| block.split_once('\n'))
+            .expect("an example");
         let guide = lightcone_guides::check_guide(BUILT_IN, text).expect("a guide");
         let results = GuideResults::parse(&guide, stored);
-        (GuidePlayer::new(GuideSource::from_text(text), guide, results), default_session())
+        (
+            GuidePlayer::new(GuideSource::from_text(text), guide, results),
+            default_session(),
+        )
     }
 
     /// The points for each task, as the grader would give them.
     fn grades(player: &GuidePlayer) -> Vec<Result<u32, String>> {
         let answer = AnswerFile::parse(&player.results.answer_json().expect("an answer"));
-        let verdicts = answer.expect("an answer file").verify(&player.guide).into_iter().zip(player.guide.tasks());
-        verdicts.map(|(verdict, task)| verdict.map(|_| task.check.points)).collect()
+        let verdicts = answer
+            .expect("an answer file")
+            .verify(&player.guide)
+            .into_iter()
+            .zip(player.guide.tasks());
+        verdicts
+            .map(|(verdict, task)| verdict.map(|_| task.check.points))
+            .collect()
     }
 
     const TWO_TASKS: &str = "````\n---\ntitle: T\nkind: assignment\n---\n\
@@ -147,10 +230,17 @@ mod tests {
     #[test]
     fn actions_that_solve_a_task_count_even_if_the_student_moves_on_without_playing() {
         let (mut player, mut s) = open_example(TWO_TASKS, "");
-        player.go_to_step(&mut s, 0, false).expect("the guide has this step");
+        player
+            .go_to_step(&mut s, 0, false)
+            .expect("the guide has this step");
         act_without_playing(&mut player, &mut s, "P1 send P2");
-        player.go_to_step(&mut s, 1, false).expect("the guide has this step");
-        assert_eq!((grades(&player)[0].clone(), player.actions_used(&s)), (Ok(1), 0));
+        player
+            .go_to_step(&mut s, 1, false)
+            .expect("the guide has this step");
+        assert_eq!(
+            (grades(&player)[0].clone(), player.actions_used(&s)),
+            (Ok(1), 0)
+        );
         act_without_playing(&mut player, &mut s, "P1 send P3");
         // The student closes the page, and hands in on the next visit.
         let (mut player, _) = open_example(TWO_TASKS, &player.results.to_text());
@@ -161,18 +251,29 @@ mod tests {
     #[test]
     fn an_unfinished_attempt_is_kept_until_the_step_is_restarted() {
         let (mut player, mut s) = open_example(TWO_TASKS, "");
-        player.go_to_step(&mut s, 0, false).expect("the guide has this step");
+        player
+            .go_to_step(&mut s, 0, false)
+            .expect("the guide has this step");
         act_without_playing(&mut player, &mut s, "P1 send P3");
         for (step, actions) in [(1, 0), (0, 1), (1, 0)] {
-            player.go_to_step(&mut s, step, false).expect("the guide has this step");
+            player
+                .go_to_step(&mut s, step, false)
+                .expect("the guide has this step");
             player.check_progress(&s);
-            assert_eq!((player.actions_used(&s), player.is_solved()), (actions, false));
+            assert_eq!(
+                (player.actions_used(&s), player.is_solved()),
+                (actions, false)
+            );
         }
         let (mut player, mut s) = open_example(TWO_TASKS, &player.results.to_text());
-        player.go_to_step(&mut s, 0, false).expect("the guide has this step");
+        player
+            .go_to_step(&mut s, 0, false)
+            .expect("the guide has this step");
         assert_eq!(player.actions_used(&s), 1);
         player.reset_step(0);
-        player.go_to_step(&mut s, 0, false).expect("the guide has this step");
+        player
+            .go_to_step(&mut s, 0, false)
+            .expect("the guide has this step");
         assert_eq!(player.actions_used(&s), 0);
     }
 
@@ -181,7 +282,9 @@ mod tests {
         let page = include_str!("../../../../docs/assignments.md");
         let (mut player, mut s) = open_example(page, "");
         for step in 0..3 {
-            player.go_to_step(&mut s, step, false).expect("the guide has this step");
+            player
+                .go_to_step(&mut s, step, false)
+                .expect("the guide has this step");
             player.check_progress(&s);
             assert!(!player.is_solved());
             player.show_solution(&mut s, false).expect("a solution");
@@ -191,30 +294,47 @@ mod tests {
         let (mut player, mut s) = open_example(page, &player.results.to_text());
         assert_eq!(grades(&player), [Ok(3), Ok(1), Ok(2)]);
         for step in 0..3 {
-            player.go_to_step(&mut s, step, false).expect("the guide has this step");
-            assert_eq!(player.check_task(&s), lightcone_guides::task::TaskVerdict::Solved);
+            player
+                .go_to_step(&mut s, step, false)
+                .expect("the guide has this step");
+            assert_eq!(
+                player.check_task(&s),
+                lightcone_guides::task::TaskVerdict::Solved
+            );
         }
         player.reset_step(1);
-        assert_eq!(grades(&player), [Ok(3), Err("No solution was handed in.".into()), Ok(2)]);
+        assert_eq!(
+            grades(&player),
+            [Ok(3), Err("No solution was handed in.".into()), Ok(2)]
+        );
     }
 
     #[test]
     fn the_first_attempt_counts_until_the_step_is_tried_again() {
         let (mut player, mut s) = open_example(include_str!("../../../../docs/guides.md"), "");
         let right = ["2", "1", "0"].map(String::from);
-        player.go_to_step(&mut s, 0, false).expect("the guide has this step");
+        player
+            .go_to_step(&mut s, 0, false)
+            .expect("the guide has this step");
         player.submit_answer(&mut s, Vec::new(), false);
         player.submit_answer(&mut s, right.to_vec(), false);
-        player.go_to_step(&mut s, 1, false).expect("the guide has this step");
+        player
+            .go_to_step(&mut s, 1, false)
+            .expect("the guide has this step");
         assert_eq!(GuideResults::parse_progress(&player.results.to_text()).0, 1);
         player.finish();
         assert_eq!(
             GuideResults::parse(&player.guide, &player.results.to_text()).outcomes,
             [StepOutcome::Missed, StepOutcome::Read]
         );
-        assert_eq!(next_lab(BUILT_IN, &player).map(|lab| lab.id), Some("total-order"));
+        assert_eq!(
+            next_lab(BUILT_IN, &player).map(|lab| lab.id),
+            Some("total-order")
+        );
         player.reset_step(0);
-        player.go_to_step(&mut s, 0, false).expect("the guide has this step");
+        player
+            .go_to_step(&mut s, 0, false)
+            .expect("the guide has this step");
         player.submit_answer(&mut s, right.to_vec(), false);
         assert_eq!(player.results.outcomes[0], StepOutcome::Right);
     }

@@ -28,8 +28,14 @@ impl GuideSource {
     /// The source and 0-based step of `SOURCE` or `SOURCE.3`.
     pub fn parse(value: &str) -> Option<(GuideSource, usize)> {
         let is_file = |name: &str| name.ends_with(".md") || name.ends_with(".txt");
-        let (name, step) = value.rsplit_once('.').filter(|_| !is_file(value)).unwrap_or((value, "1"));
-        let source = match (name.strip_prefix(PACKED_PREFIX), name.strip_prefix(STORED_PREFIX)) {
+        let (name, step) = value
+            .rsplit_once('.')
+            .filter(|_| !is_file(value))
+            .unwrap_or((value, "1"));
+        let source = match (
+            name.strip_prefix(PACKED_PREFIX),
+            name.strip_prefix(STORED_PREFIX),
+        ) {
             _ if is_file(name) => GuideSource::File(name.into()),
             (Some(packed), _) => GuideSource::Packed(packed.trim_end_matches(".1").into()),
             (_, Some(hash)) => GuideSource::Stored(hash.into()),
@@ -41,12 +47,20 @@ impl GuideSource {
     /// The source for a text that has no path.
     pub(crate) fn from_text(text: &str) -> GuideSource {
         let packed = pack(text);
-        if packed.len() <= PACKED_CHARS_MAX { GuideSource::Packed(packed) } else { GuideSource::Stored(hash(text)) }
+        if packed.len() <= PACKED_CHARS_MAX {
+            GuideSource::Packed(packed)
+        } else {
+            GuideSource::Stored(hash(text))
+        }
     }
 
     /// A short name for storage keys.
     pub fn storage_id(&self) -> String {
-        if let GuideSource::Packed(packed) = self { hash(packed) } else { self.to_string() }
+        if let GuideSource::Packed(packed) = self {
+            hash(packed)
+        } else {
+            self.to_string()
+        }
     }
 }
 
@@ -61,10 +75,14 @@ impl fmt::Display for GuideSource {
     }
 }
 
-/// Refuses a path that a browser could resolve to another origin. Browsers read `\` as `/` and skip tabs.
+/// Refuses a path that a browser could resolve to another origin. Browsers read `\` as `/` and skip
+/// tabs.
 pub fn require_same_origin(path: &str) -> Result<&str, String> {
     if path.contains("//") || path.contains(|c: char| c.is_control() || ":\\?#".contains(c)) {
-        return Err(format!("“{}” is not a path on this site, such as lessons/clocks.md", truncate_for_error(path)));
+        return Err(format!(
+            "“{}” is not a path on this site, such as lessons/clocks.md",
+            truncate_for_error(path)
+        ));
     }
     Ok(path)
 }
@@ -76,13 +94,25 @@ mod tests {
     #[test]
     fn a_source_survives_a_link_with_or_without_a_step() {
         let long: String = (0..2_000).map(|n| hash(&n.to_string())).collect();
-        assert!(matches!(GuideSource::from_text(&long), GuideSource::Stored(_)));
+        assert!(matches!(
+            GuideSource::from_text(&long),
+            GuideSource::Stored(_)
+        ));
         let file = GuideSource::File("z-1/week.2.md".into());
-        for source in
-            [GuideSource::Builtin("tour"), file, GuideSource::from_text("short"), GuideSource::from_text(&long)]
-        {
-            assert_eq!(GuideSource::parse(&source.to_string()), Some((source.clone(), 0)));
-            assert_eq!(GuideSource::parse(&format!("{source}.3")), Some((source, 2)));
+        for source in [
+            GuideSource::Builtin("tour"),
+            file,
+            GuideSource::from_text("short"),
+            GuideSource::from_text(&long),
+        ] {
+            assert_eq!(
+                GuideSource::parse(&source.to_string()),
+                Some((source.clone(), 0))
+            );
+            assert_eq!(
+                GuideSource::parse(&format!("{source}.3")),
+                Some((source, 2))
+            );
         }
         assert_eq!(GuideSource::parse("nothing.3"), None);
     }
@@ -92,7 +122,15 @@ mod tests {
         for path in ["a.md", "../week 1/ü.md", "/~me/a.md"] {
             assert_eq!(require_same_origin(path), Ok(path));
         }
-        for path in ["https://x/a.md", "//x/a.md", " //x/a.md", "/\\x/a.md", "/\t/x/a.md", "data:,a.md", "api?.md"] {
+        for path in [
+            "https://x/a.md",
+            "//x/a.md",
+            " //x/a.md",
+            "/\\x/a.md",
+            "/\t/x/a.md",
+            "data:,a.md",
+            "api?.md",
+        ] {
             assert!(require_same_origin(path).is_err(), "{path}");
         }
     }

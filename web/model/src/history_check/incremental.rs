@@ -2,13 +2,17 @@
 
 use crate::jobs::to_json;
 use lightcone_consistency::{
-    CheckResult, Consistency, History, IncrementalCheck, LineError, Model, SearchLimits, parse_history,
+    CheckResult, Consistency, History, IncrementalCheck, LineError, Model, SearchLimits,
+    parse_history,
 };
 use serde::{Deserialize, Serialize};
 use std::rc::Rc;
 
 /// Memory limits in a browser. Beyond them the verdict is "unknown".
-const LIMITS: SearchLimits = SearchLimits { states: 5_000_000, bytes: 512 << 20 };
+const LIMITS: SearchLimits = SearchLimits {
+    states: 5_000_000,
+    bytes: 512 << 20,
+};
 /// Progress units per consistency level.
 const PROGRESS_PER_LEVEL: u64 = 1_000;
 
@@ -30,16 +34,26 @@ pub struct MultiLevelCheck {
 
 impl MultiLevelCheck {
     pub(super) fn new(history: Rc<History>, model: Model) -> MultiLevelCheck {
-        MultiLevelCheck { history, model, current_check: None, results: Vec::new() }
+        MultiLevelCheck {
+            history,
+            model,
+            current_check: None,
+            results: Vec::new(),
+        }
     }
 
     pub fn parse(text: &str, model: Model) -> Result<MultiLevelCheck, LineError> {
-        Ok(MultiLevelCheck::new(Rc::new(parse_history(text, model)?), model))
+        Ok(MultiLevelCheck::new(
+            Rc::new(parse_history(text, model)?),
+            model,
+        ))
     }
 
     /// Does a little work. Returns false when finished.
     pub fn step(&mut self) -> bool {
-        let Some(consistency) = self.model.consistencies().get(self.results.len()).copied() else { return false };
+        let Some(consistency) = self.model.consistencies().get(self.results.len()).copied() else {
+            return false;
+        };
         match self.current_check.take() {
             None if consistency == Consistency::Causal && self.model == Model::Lock => {
                 self.results.push(ConsistencyResult::Inapplicable(
@@ -54,7 +68,8 @@ impl MultiLevelCheck {
                 if check.step(&self.history) {
                     self.current_check = Some(check);
                 } else {
-                    self.results.push(ConsistencyResult::Parts(check.into_results(&self.history)));
+                    self.results
+                        .push(ConsistencyResult::Parts(check.into_results(&self.history)));
                 }
             }
         }
@@ -63,7 +78,10 @@ impl MultiLevelCheck {
 
     /// Done and total.
     pub fn progress(&self) -> (u64, u64) {
-        let current = self.current_check.as_ref().map_or(0, IncrementalCheck::progress);
+        let current = self
+            .current_check
+            .as_ref()
+            .map_or(0, IncrementalCheck::progress);
         (
             self.results.len() as u64 * PROGRESS_PER_LEVEL + current,
             self.model.consistencies().len() as u64 * PROGRESS_PER_LEVEL,

@@ -22,27 +22,39 @@ fn a_history_gets_the_same_result_on_the_page_and_in_a_worker() {
     let mut checker = HistoryCheckState::default();
     checker.open("stale.edn".into(), STALE.into());
     assert_eq!(checker.check_or_delegate(|| false), None);
-    assert_eq!(verdicts(&checker), [Some(Verdict::No), Some(Verdict::Yes), Some(Verdict::Yes)]);
+    assert_eq!(
+        verdicts(&checker),
+        [Some(Verdict::No), Some(Verdict::Yes), Some(Verdict::Yes)]
+    );
     assert_eq!(checker.first_violating_operation(), Some(2));
     assert!(
-        checker.describe_verdict().contains("“write 2” by 0 finished before it began"),
+        checker
+            .describe_verdict()
+            .contains("“write 2” by 0 finished before it began"),
         "{}",
         checker.describe_verdict()
     );
     let results = checker.results.clone();
     checker.open("stale.edn".into(), STALE.into());
-    let job = checker.check_or_delegate(|| true).expect("there was no time for it here");
+    let job = checker
+        .check_or_delegate(|| true)
+        .expect("there was no time for it here");
     assert!(checker.worker_progress.is_some() && checker.results.is_empty());
     let mut runner = JobRunner::from_json(BUILT_IN, &job.to_json());
     let answer = std::iter::from_fn(|| runner.step()).find(WorkerMessage::is_final);
-    let Some(WorkerMessage::Text(text)) = answer else { panic!("no answer: {answer:?}") };
+    let Some(WorkerMessage::Text(text)) = answer else {
+        panic!("no answer: {answer:?}")
+    };
     checker.handle_worker_result(&text);
     assert_eq!((checker.results, checker.worker_progress), (results, None));
 }
 
 #[test]
 fn an_operation_of_a_run_leads_to_its_records() {
-    let lab = labs::LABS.iter().find(|lab| lab.capabilities().history).expect("one has histories");
+    let lab = labs::LABS
+        .iter()
+        .find(|lab| lab.capabilities().history)
+        .expect("one has histories");
     let run = run(labs::parse(&lab.spec().scenarios[0].json()).expect("a scenario"));
     let mut checker = HistoryCheckState::default();
     checker.load_run_operations(ClientHistory::of(&run, run.trace().len()));
@@ -60,7 +72,14 @@ fn a_parse_error_is_reported_and_a_wrong_model_keeps_the_history() {
     checker.open("stale.edn".into(), STALE.into());
     checker.check_or_delegate(|| false);
     checker.set_model(Model::Lock);
-    assert!(checker.error.as_deref().is_some_and(|message| message.contains("line 1")), "{:?}", checker.error);
+    assert!(
+        checker
+            .error
+            .as_deref()
+            .is_some_and(|message| message.contains("line 1")),
+        "{:?}",
+        checker.error
+    );
     assert_eq!(checker.history.operations.len(), 3);
     checker.open("no.edn".into(), "{:process 0, :type".into());
     assert!(checker.error.is_some() && checker.history.operations.is_empty());

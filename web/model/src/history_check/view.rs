@@ -4,24 +4,34 @@ use super::{ConsistencyResult, HistoryCheckState};
 use crate::imported::MORE_LANES;
 use crate::log_viewer::to_sentence;
 use lightcone_base::format::capitalised;
-use lightcone_consistency::{Consistency, KNOSSOS_DIFFERENCES, Model, Verdict, format_verdict, operation_label};
+use lightcone_consistency::{
+    Consistency, KNOSSOS_DIFFERENCES, Model, Verdict, format_verdict, operation_label,
+};
 use lightcone_diagram::HistoryViewport;
 use lightcone_diagram::scene::{Point, Scene};
 use std::ops::Range;
 
-/// Where an operation is scrolled to, as a fraction of the canvas. What precedes it matters more than what follows.
+/// Where an operation is scrolled to, as a fraction of the canvas. What precedes it matters more
+/// than what follows.
 const SCROLL_TARGET_FRACTION: f32 = 0.6;
 /// The part of the canvas, from the left and from the top, that names and times may cover.
 const COVERED_FRACTION: f32 = 0.2;
 
 impl HistoryCheckState {
     fn viewport(&self) -> HistoryViewport {
-        HistoryViewport { scroll: self.scroll, size: self.size, chosen: self.selected }
+        HistoryViewport {
+            scroll: self.scroll,
+            size: self.size,
+            chosen: self.selected,
+        }
     }
 
     pub(crate) fn scene(&self) -> Scene {
         let mut scene = self.geometry.lay_out(&self.viewport());
-        scene.note.remarks.extend(self.has_hidden_lanes().then(|| MORE_LANES.into()));
+        scene
+            .note
+            .remarks
+            .extend(self.has_hidden_lanes().then(|| MORE_LANES.into()));
         scene
     }
 
@@ -44,10 +54,21 @@ impl HistoryCheckState {
         self.size = size;
         let distance = |from: f32, length: f32, room: f32| {
             let is_visible = from > room * COVERED_FRACTION && from + length < room;
-            if is_visible { 0.0 } else { from + length / 2.0 - room * SCROLL_TARGET_FRACTION }
+            if is_visible {
+                0.0
+            } else {
+                from + length / 2.0 - room * SCROLL_TARGET_FRACTION
+            }
         };
-        match self.scroll_target.take().and_then(|operation| self.geometry.place(&self.viewport(), operation)) {
-            Some(bar) => self.pan(distance(bar.x, bar.w, size.0), distance(bar.y, bar.h, size.1)),
+        match self
+            .scroll_target
+            .take()
+            .and_then(|operation| self.geometry.place(&self.viewport(), operation))
+        {
+            Some(bar) => self.pan(
+                distance(bar.x, bar.w, size.0),
+                distance(bar.y, bar.h, size.1),
+            ),
             None => self.pan(0.0, 0.0),
         }
     }
@@ -65,16 +86,28 @@ impl HistoryCheckState {
     }
 
     pub(crate) fn notes(&self) -> Vec<String> {
-        let is_like_knossos = !self.model.is_workload() && !matches!(self.model, Model::Queue | Model::TotalQueue);
-        let differences = (is_like_knossos && !self.history.operations.is_empty()).then(|| KNOSSOS_DIFFERENCES.into());
-        self.history.notes.iter().map(|note| to_sentence(note)).chain(differences).collect()
+        let is_like_knossos =
+            !self.model.is_workload() && !matches!(self.model, Model::Queue | Model::TotalQueue);
+        let differences = (is_like_knossos && !self.history.operations.is_empty())
+            .then(|| KNOSSOS_DIFFERENCES.into());
+        self.history
+            .notes
+            .iter()
+            .map(|note| to_sentence(note))
+            .chain(differences)
+            .collect()
     }
 
     /// The headings and rows of the operations at these positions.
-    pub(crate) fn operation_rows(&self, positions: Range<usize>) -> (&'static [&'static str], Vec<Vec<String>>) {
+    pub(crate) fn operation_rows(
+        &self,
+        positions: Range<usize>,
+    ) -> (&'static [&'static str], Vec<Vec<String>>) {
         let row = |n: &usize| {
             let operation = &self.history.operations[*n];
-            let returned = operation.returned.map_or_else(|| "never".into(), |end| format!("line {}", end.line));
+            let returned = operation
+                .returned
+                .map_or_else(|| "never".into(), |end| format!("line {}", end.line));
             vec![
                 operation.process.to_string(),
                 operation_label(operation),
@@ -82,6 +115,9 @@ impl HistoryCheckState {
                 returned,
             ]
         };
-        (&["Client", "Operation", "Called", "Returned"], self.shown_operations[positions].iter().map(row).collect())
+        (
+            &["Client", "Operation", "Called", "Returned"],
+            self.shown_operations[positions].iter().map(row).collect(),
+        )
     }
 }

@@ -43,10 +43,18 @@ struct CheckResultDef {
 #[derive(Serialize, Deserialize)]
 struct WireCheckResult(#[serde(with = "CheckResultDef")] CheckResult);
 
-pub(super) fn serialize<S: Serializer>(parts: &[CheckResult], serializer: S) -> Result<S::Ok, S::Error> {
+pub(super) fn serialize<S: Serializer>(
+    parts: &[CheckResult],
+    serializer: S,
+) -> Result<S::Ok, S::Error> {
     serializer.collect_seq(parts.iter().cloned().map(WireCheckResult))
 }
 
-pub(super) fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<CheckResult>, D::Error> {
-    Ok(Vec::<WireCheckResult>::deserialize(deserializer)?.into_iter().map(|part| part.0).collect())
+pub(super) fn deserialize<'de, D: Deserializer<'de>>(
+    deserializer: D,
+) -> Result<Vec<CheckResult>, D::Error> {
+    Ok(Vec::<WireCheckResult>::deserialize(deserializer)?
+        .into_iter()
+        .map(|part| part.0)
+        .collect())
 }

@@ -14,15 +14,27 @@ impl ImportedFile {
     pub fn export_ranges(&self) -> [(ExportRange, &'static str); 3] {
         use ExportRange::{Highlights, TimeRange, Visible, WholeRun};
         match self.is_log() {
-            true => [(WholeRun, "Whole log"), (Visible, "Visible part"), (TimeRange, "Range of steps")],
-            false => [(Highlights, "Main part"), (Visible, "Visible part"), (WholeRun, "Whole history")],
+            true => [
+                (WholeRun, "Whole log"),
+                (Visible, "Visible part"),
+                (TimeRange, "Range of steps"),
+            ],
+            false => [
+                (Highlights, "Main part"),
+                (Visible, "Visible part"),
+                (WholeRun, "Whole history"),
+            ],
         }
     }
 
     /// The dialog's first options. The appearance is that of the previous export.
     pub(crate) fn export_options(&self, previous: ExportOptions) -> ExportOptions {
         ExportOptions {
-            format: if previous.is_picture() { previous.format } else { ExportFormat::Png },
+            format: if previous.is_picture() {
+                previous.format
+            } else {
+                ExportFormat::Png
+            },
             range: self.export_ranges()[0].0,
             steps: self.visible_steps(),
             ..previous
@@ -30,7 +42,10 @@ impl ImportedFile {
     }
 
     fn visible_steps(&self) -> (u32, u32) {
-        self.log.get().execution_and_view(false).map_or((1, 1), |(execution, view)| view.visible_steps(execution))
+        self.log
+            .get()
+            .execution_and_view(false)
+            .map_or((1, 1), |(execution, view)| view.visible_steps(execution))
     }
 
     /// Whether a range can be laid out for a preset size.
@@ -38,9 +53,11 @@ impl ImportedFile {
         self.is_log() || range == ExportRange::Highlights
     }
 
-    /// Whether the figure is laid out anew, which allows a caption. Otherwise it is the diagram as on screen.
+    /// Whether the figure is laid out anew, which allows a caption. Otherwise it is the diagram as
+    /// on screen.
     pub fn is_fitted(&self, options: &ExportOptions) -> bool {
-        self.has_sizes(options.range) && (options.range, options.size) != (ExportRange::Visible, None)
+        self.has_sizes(options.range)
+            && (options.range, options.size) != (ExportRange::Visible, None)
     }
 
     /// The figure, and the number of items in its range that have no room.
@@ -49,14 +66,28 @@ impl ImportedFile {
         let log = viewer.execution_and_view(false).filter(|_| self.is_log());
         if !self.is_fitted(options) {
             if options.range == ExportRange::WholeRun {
-                return Ok((lay_out_history(&checker.history, &checker.drawn_judgements()), 0));
+                return Ok((
+                    lay_out_history(&checker.history, &checker.drawn_judgements()),
+                    0,
+                ));
             }
-            let mut scene = if self.is_log() { viewer.scene() } else { checker.scene() };
-            scene.note.remarks.retain(|remark| remark != super::MORE_LANES);
+            let mut scene = if self.is_log() {
+                viewer.scene()
+            } else {
+                checker.scene()
+            };
+            scene
+                .note
+                .remarks
+                .retain(|remark| remark != super::MORE_LANES);
             add_footer(&mut scene);
             return Ok((scene, 0));
         }
-        let title = if options.caption { self.caption() } else { String::new() };
+        let title = if options.caption {
+            self.caption()
+        } else {
+            String::new()
+        };
         let width = |(width, _): (f32, f32)| (width > 0.0).then_some(width);
         let figure = if let Some((execution, view)) = log {
             let mut figure = LogFigure::default();
@@ -68,7 +99,8 @@ impl ImportedFile {
             figure.lay_out(execution)
         } else {
             let mut figure = HistoryFigure::default();
-            (figure.preset, figure.width, figure.title) = (options.size, width(checker.size), title);
+            (figure.preset, figure.width, figure.title) =
+                (options.size, width(checker.size), title);
             figure.lay_out(&checker.history, &checker.drawn_judgements())
         };
         Ok((figure.scene, figure.omitted))
@@ -80,7 +112,9 @@ impl ImportedFile {
             ExportRange::TimeRange if first > count || last == 0 => {
                 Err(format!("This log has the steps 1 to {count}."))
             }
-            ExportRange::TimeRange if first > last => Err("The range must end after it starts.".into()),
+            ExportRange::TimeRange if first > last => {
+                Err("The range must end after it starts.".into())
+            }
             ExportRange::TimeRange => Ok(Some(options.steps)),
             ExportRange::Visible => Ok(Some(self.visible_steps())),
             _ => Ok(None),
@@ -89,17 +123,36 @@ impl ImportedFile {
 
     pub(crate) fn caption(&self) -> String {
         if !self.is_log() {
-            return format!("{}: {}", self.title(), self.history.get().describe_verdict());
+            return format!(
+                "{}: {}",
+                self.title(),
+                self.history.get().describe_verdict()
+            );
         }
-        let label = self.log.get().execution().map(|execution| execution.label.clone());
-        label.filter(|label| !label.is_empty()).unwrap_or_else(|| self.title())
+        let label = self
+            .log
+            .get()
+            .execution()
+            .map(|execution| execution.label.clone());
+        label
+            .filter(|label| !label.is_empty())
+            .unwrap_or_else(|| self.title())
     }
 
     /// The name for an exported file, without its extension.
     pub(crate) fn file_stem(&self) -> String {
-        let first_log = self.log.get().files.first().filter(|_| self.is_log()).map(|(name, _)| name.clone());
+        let first_log = self
+            .log
+            .get()
+            .files
+            .first()
+            .filter(|_| self.is_log())
+            .map(|(name, _)| name.clone());
         let name = first_log.unwrap_or_else(|| self.title());
-        name.split('.').find(|part| !part.is_empty()).unwrap_or("log").into()
+        name.split('.')
+            .find(|part| !part.is_empty())
+            .unwrap_or("log")
+            .into()
     }
 
     pub(crate) fn write_svg(&self, scene: &Scene, theme: Theme) -> String {
@@ -112,9 +165,21 @@ impl ImportedFile {
     /// The figure that printing puts in the place of the page. Empty without a diagram.
     #[split_point("tools", ImportedFile)]
     pub fn printable_html(&self) -> String {
-        let range = if self.is_log() { ExportRange::Visible } else { ExportRange::Highlights };
-        match self.has_diagram().then(|| self.lay_out_figure(&ExportOptions { range, ..ExportOptions::figure() })) {
-            Some(Ok((scene, _))) => format!("<figure class=\"run\">{}</figure>", self.write_svg(&scene, Theme::Light)),
+        let range = if self.is_log() {
+            ExportRange::Visible
+        } else {
+            ExportRange::Highlights
+        };
+        match self.has_diagram().then(|| {
+            self.lay_out_figure(&ExportOptions {
+                range,
+                ..ExportOptions::figure()
+            })
+        }) {
+            Some(Ok((scene, _))) => format!(
+                "<figure class=\"run\">{}</figure>",
+                self.write_svg(&scene, Theme::Light)
+            ),
             _ => String::new(),
         }
     }

@@ -6,7 +6,9 @@ use crate::history_check::MultiLevelCheck;
 use lightcone_diagram::violation_summary;
 use lightcone_engine::Run;
 use lightcone_engine::explore::systematic::{DEFAULT_DEPTH, StepResult, SystematicSearch};
-use lightcone_engine::explore::{BATCH_SIZE, FailingRun, Limits, RunResult, Search, run_and_settle};
+use lightcone_engine::explore::{
+    BATCH_SIZE, FailingRun, Limits, RunResult, Search, run_and_settle,
+};
 use lightcone_engine::shrink::{DEFAULT_BUDGET, MinimisedRun, Pass, RunSize, Shrinker};
 use lightcone_export::ExportFormat;
 use lightcone_grading::{InputError, TestRunner};
@@ -51,42 +53,58 @@ enum JobState {
 impl JobRunner {
     /// Parses a job. The first step reports any parse error.
     pub fn from_json(labs: Labs, text: &str) -> JobRunner {
-        let state = Job::from_json(labs, text).map_or_else(|e| JobState::Failed(e.to_string()), initial_state);
+        let state = Job::from_json(labs, text)
+            .map_or_else(|e| JobState::Failed(e.to_string()), initial_state);
         JobRunner(state)
     }
 
     /// Does a little work. Returns `None` after the final answer.
     pub fn step(&mut self) -> Option<WorkerMessage> {
         let (next, message) = match std::mem::replace(&mut self.0, JobState::Done) {
-            JobState::RandomSearch { search, batch, runs_tried, max_runs } => {
-                step_random_search(search, batch, runs_tried, max_runs)
-            }
+            JobState::RandomSearch {
+                search,
+                batch,
+                runs_tried,
+                max_runs,
+            } => step_random_search(search, batch, runs_tried, max_runs),
             JobState::SystematicSearch(systematic) => step_systematic_search(systematic),
             JobState::FoundFailure(failing_run, runs_tried, coverage, limits) => {
                 report_failing_run(*failing_run, runs_tried, coverage, limits)
             }
-            JobState::ReadyToShrink(scenario, limits) => match Shrinker::with_limits(&scenario, limits, DEFAULT_BUDGET)
-            {
-                Some(shrinker) => report_shrink_progress(Box::new(shrinker)),
-                None => (
-                    JobState::Done,
-                    WorkerMessage::Error("This run violates no rule, so there is nothing to minimise.".into()),
-                ),
-            },
+            JobState::ReadyToShrink(scenario, limits) => {
+                match Shrinker::with_limits(&scenario, limits, DEFAULT_BUDGET) {
+                    Some(shrinker) => report_shrink_progress(Box::new(shrinker)),
+                    None => (
+                        JobState::Done,
+                        WorkerMessage::Error(
+                            "This run violates no rule, so there is nothing to minimise.".into(),
+                        ),
+                    ),
+                }
+            }
             JobState::Shrinking(mut shrinker) => {
                 if shrinker.step() {
                     report_shrink_progress(shrinker)
                 } else {
-                    (JobState::Done, report_minimised_run(&shrinker.best_so_far()))
+                    (
+                        JobState::Done,
+                        report_minimised_run(&shrinker.best_so_far()),
+                    )
                 }
             }
-            JobState::ExportingRecords { run, record_count, format, selection } => {
-                step_record_export(run, record_count, format, selection)
-            }
+            JobState::ExportingRecords {
+                run,
+                record_count,
+                format,
+                selection,
+            } => step_record_export(run, record_count, format, selection),
             JobState::CheckingHistory(mut check) => {
                 if check.step() {
                     let (done, total) = check.progress();
-                    (JobState::CheckingHistory(check), WorkerMessage::Progress(done, total))
+                    (
+                        JobState::CheckingHistory(check),
+                        WorkerMessage::Progress(done, total),
+                    )
                 } else {
                     (JobState::Done, WorkerMessage::Text(check.results_json()))
                 }
@@ -109,32 +127,59 @@ impl JobRunner {
 
 fn initial_state(job: Job) -> JobState {
     match job {
-        Job::Explore { scenario, runs: 0, limits } => match SystematicSearch::new(&scenario, limits, DEFAULT_DEPTH) {
+        Job::Explore {
+            scenario,
+            runs: 0,
+            limits,
+        } => match SystematicSearch::new(&scenario, limits, DEFAULT_DEPTH) {
             Ok(systematic) => JobState::SystematicSearch(Box::new(systematic)),
             Err(error) => JobState::Failed(error),
         },
-        Job::Explore { scenario, runs: max_runs, limits } => start_random_search(scenario, max_runs, limits),
+        Job::Explore {
+            scenario,
+            runs: max_runs,
+            limits,
+        } => start_random_search(scenario, max_runs, limits),
         Job::Shrink { scenario } => JobState::ReadyToShrink(scenario, Limits::default()),
-        Job::ExportRecords { scenario, record_count, format, selection } => {
-            JobState::ExportingRecords { run: Box::new(Run::new(scenario)), record_count, format, selection }
-        }
+        Job::ExportRecords {
+            scenario,
+            record_count,
+            format,
+            selection,
+        } => JobState::ExportingRecords {
+            run: Box::new(Run::new(scenario)),
+            record_count,
+            format,
+            selection,
+        },
         Job::CheckHistory { text, model } => match MultiLevelCheck::parse(&text, model) {
             Ok(check) => JobState::CheckingHistory(Box::new(check)),
             Err(e) => JobState::Failed(e.to_string()),
         },
-        Job::Test(TestJob { program, processes, tests }) => {
-            match TestRunner::new(&program, processes.as_deref(), tests.as_deref()) {
-                Ok(runner) => JobState::Testing(Box::new(runner)),
-                Err(InputError::Program(error)) => JobState::Failed(format!("The program has an error on {error}")),
-                Err(InputError::Tests(error)) => JobState::Failed(format!("The tests have an error on {error}")),
+        Job::Test(TestJob {
+            program,
+            processes,
+            tests,
+        }) => match TestRunner::new(&program, processes.as_deref(), tests.as_deref()) {
+            Ok(runner) => JobState::Testing(Box::new(runner)),
+            Err(InputError::Program(error)) => {
+                JobState::Failed(format!("The program has an error on {error}"))
             }
-        }
+            Err(InputError::Tests(error)) => {
+                JobState::Failed(format!("The tests have an error on {error}"))
+            }
+        },
     }
 }
 
 fn start_random_search(scenario: Scenario, max_runs: u64, limits: Limits) -> JobState {
     let search = Box::new(Search::new(scenario).with_limits(limits));
-    JobState::RandomSearch { search, batch: Vec::new(), runs_tried: 0, max_runs }
+    JobState::RandomSearch {
+        search,
+        batch: Vec::new(),
+        runs_tried: 0,
+        max_runs,
+    }
 }
 
 /// Visits the next states of an exhaustive search.
@@ -144,7 +189,12 @@ fn step_systematic_search(mut systematic: Box<SystematicSearch>) -> (JobState, W
         let stats = systematic.stats();
         if let StepResult::Found(failing_run) = next {
             return (
-                JobState::FoundFailure(failing_run, stats.states, stats.again, systematic.limits().clone()),
+                JobState::FoundFailure(
+                    failing_run,
+                    stats.states,
+                    stats.again,
+                    systematic.limits().clone(),
+                ),
                 WorkerMessage::SearchProgress(stats.states, stats.again),
             );
         }
@@ -152,12 +202,19 @@ fn step_systematic_search(mut systematic: Box<SystematicSearch>) -> (JobState, W
             let is_exhaustive = systematic.is_finished() && stats.cut == 0;
             return (
                 JobState::Done,
-                WorkerMessage::AllOrdersChecked(stats.states, stats.again, stats.summary(is_exhaustive, DEFAULT_DEPTH)),
+                WorkerMessage::AllOrdersChecked(
+                    stats.states,
+                    stats.again,
+                    stats.summary(is_exhaustive, DEFAULT_DEPTH),
+                ),
             );
         }
     }
     let stats = systematic.stats();
-    (JobState::SystematicSearch(systematic), WorkerMessage::SearchProgress(stats.states, stats.again))
+    (
+        JobState::SystematicSearch(systematic),
+        WorkerMessage::SearchProgress(stats.states, stats.again),
+    )
 }
 
 /// Tries one run. The first failing run ends its batch.
@@ -182,11 +239,22 @@ fn step_random_search(
             );
         }
         if is_last_run {
-            return (JobState::Done, WorkerMessage::NoViolationFound(runs_tried, search.coverage().len() as u64));
+            return (
+                JobState::Done,
+                WorkerMessage::NoViolationFound(runs_tried, search.coverage().len() as u64),
+            );
         }
     }
     let message = WorkerMessage::SearchProgress(runs_tried, search.coverage().len() as u64);
-    (JobState::RandomSearch { search, batch, runs_tried, max_runs }, message)
+    (
+        JobState::RandomSearch {
+            search,
+            batch,
+            runs_tried,
+            max_runs,
+        },
+        message,
+    )
 }
 
 /// Reports a failing run before it is shrunk.
@@ -198,11 +266,24 @@ fn report_failing_run(
 ) -> (JobState, WorkerMessage) {
     let run = run_and_settle(failing_run.scenario.clone());
     let id = failing_run.violation.id;
-    let size =
-        RunSize { acts: failing_run.scenario.acts.len(), processes: run.names().len(), events: id.saturating_add(1) };
+    let size = RunSize {
+        acts: failing_run.scenario.acts.len(),
+        processes: run.names().len(),
+        events: id.saturating_add(1),
+    };
     let at_us = run.trace().record(id).at_us;
-    let violation = (failing_run.violation.rule, failing_run.violation.explain.as_str(), id);
-    let summary = summarise_failure(&failing_run.scenario, violation, failing_run.liveness, size, at_us);
+    let violation = (
+        failing_run.violation.rule,
+        failing_run.violation.explain.as_str(),
+        id,
+    );
+    let summary = summarise_failure(
+        &failing_run.scenario,
+        violation,
+        failing_run.liveness,
+        size,
+        at_us,
+    );
     (
         JobState::ReadyToShrink(failing_run.scenario, limits),
         WorkerMessage::ViolationFound(runs_tried, coverage, summary),
@@ -210,19 +291,41 @@ fn report_failing_run(
 }
 
 fn report_shrink_progress(shrinker: Box<Shrinker>) -> (JobState, WorkerMessage) {
-    let pass = shrinker.pass_results().last().map_or(Pass::Start, |stage| stage.pass);
-    let message = WorkerMessage::Shrinking(ShrinkProgress::new(pass, shrinker.runs(), shrinker.size()));
+    let pass = shrinker
+        .pass_results()
+        .last()
+        .map_or(Pass::Start, |stage| stage.pass);
+    let message =
+        WorkerMessage::Shrinking(ShrinkProgress::new(pass, shrinker.runs(), shrinker.size()));
     (JobState::Shrinking(shrinker), message)
 }
 
 fn report_minimised_run(minimised: &MinimisedRun) -> WorkerMessage {
     let run = minimised.replay();
     let id = minimised.violation.id;
-    let at_us = if id < run.trace().len() { run.trace().record(id).at_us } else { run.now_us() };
-    let violation = (minimised.violation.rule, minimised.violation.explain.as_str(), id);
-    let mut summary = summarise_failure(&minimised.scenario, violation, minimised.settle, minimised.after, at_us);
+    let at_us = if id < run.trace().len() {
+        run.trace().record(id).at_us
+    } else {
+        run.now_us()
+    };
+    let violation = (
+        minimised.violation.rule,
+        minimised.violation.explain.as_str(),
+        id,
+    );
+    let mut summary = summarise_failure(
+        &minimised.scenario,
+        violation,
+        minimised.settle,
+        minimised.after,
+        at_us,
+    );
     summary.steps = violation_summary::summary_steps(&run, &minimised.violation).into();
-    let steps = minimised.stages.iter().map(|s| ShrinkProgress::new(s.pass, s.tried, s.size)).collect();
+    let steps = minimised
+        .stages
+        .iter()
+        .map(|s| ShrinkProgress::new(s.pass, s.tried, s.size))
+        .collect();
     WorkerMessage::Shrunk(summary, steps)
 }
 
@@ -262,9 +365,18 @@ fn step_record_export(
         run.seek(before.saturating_add(RECORDS_PER_STEP).min(record_count));
         let simulated = run.trace().len();
         // No new records: the run ended before `record_count`.
-        let record_count = if simulated == before { simulated } else { record_count };
+        let record_count = if simulated == before {
+            simulated
+        } else {
+            record_count
+        };
         return (
-            JobState::ExportingRecords { run, record_count, format, selection },
+            JobState::ExportingRecords {
+                run,
+                record_count,
+                format,
+                selection,
+            },
             WorkerMessage::Progress(u64::from(simulated), u64::from(record_count)),
         );
     }

@@ -10,7 +10,8 @@ use lightcone_split::split_point;
 use serde::{Deserialize, Serialize};
 use std::error::Error;
 
-/// A [`Job`] with core's types as text. Rules and conditions can only be parsed once the lab is known.
+/// A [`Job`] with core's types as text. Rules and conditions can only be parsed once the lab is
+/// known.
 #[derive(Serialize, Deserialize)]
 enum WireJob {
     Explore {
@@ -45,51 +46,102 @@ impl Job {
     #[split_point("tools", Job)]
     pub fn to_json(&self) -> String {
         to_json(&match self {
-            Job::Explore { scenario, runs, limits } => WireJob::Explore {
+            Job::Explore {
+                scenario,
+                runs,
+                limits,
+            } => WireJob::Explore {
                 scenario: scenario.to_json_line(),
                 runs: *runs,
-                faults: limits.faults.iter().map(|fault| fault.name().into()).collect(),
+                faults: limits
+                    .faults
+                    .iter()
+                    .map(|fault| fault.name().into())
+                    .collect(),
                 max_faults: limits.most,
                 watched: limits.watched.iter().map(ToString::to_string).collect(),
-                condition: limits.condition.as_ref().map(|condition| condition.text().into()),
+                condition: limits
+                    .condition
+                    .as_ref()
+                    .map(|condition| condition.text().into()),
             },
-            Job::Shrink { scenario } => WireJob::Shrink { scenario: scenario.to_json_line() },
-            Job::ExportRecords { scenario, record_count, format, selection } => WireJob::ExportRecords {
+            Job::Shrink { scenario } => WireJob::Shrink {
+                scenario: scenario.to_json_line(),
+            },
+            Job::ExportRecords {
+                scenario,
+                record_count,
+                format,
+                selection,
+            } => WireJob::ExportRecords {
                 scenario: scenario.to_json_line(),
                 record_count: *record_count,
                 format: format.extension().into(),
                 selection: selection.clone(),
             },
-            Job::CheckHistory { text, model } => {
-                WireJob::CheckHistory { text: text.clone(), model: model.name().into() }
-            }
+            Job::CheckHistory { text, model } => WireJob::CheckHistory {
+                text: text.clone(),
+                model: model.name().into(),
+            },
             Job::Test(job) => WireJob::Test(job.clone()),
         })
     }
 
     pub(super) fn from_json(labs: Labs, text: &str) -> Result<Job, Box<dyn Error>> {
         Ok(match serde_json::from_str(text)? {
-            WireJob::Explore { scenario, runs, faults, max_faults, watched, condition } => {
+            WireJob::Explore {
+                scenario,
+                runs,
+                faults,
+                max_faults,
+                watched,
+                condition,
+            } => {
                 let scenario = labs.parse(&scenario)?;
                 let spec = scenario.lab.spec();
                 let faults: Option<_> = faults.iter().map(|name| Fault::from_name(name)).collect();
-                let watched: Option<_> = watched.iter().map(|name| spec.rule(name).map(|rule| rule.name)).collect();
+                let watched: Option<_> = watched
+                    .iter()
+                    .map(|name| spec.rule(name).map(|rule| rule.name))
+                    .collect();
                 let limits = Limits {
                     faults: faults.ok_or("there is no such fault")?,
                     most: max_faults,
                     watched: watched.ok_or("the lab has no such rule")?,
-                    condition: condition.map(|text| Condition::parse(&text, spec)).transpose()?,
+                    condition: condition
+                        .map(|text| Condition::parse(&text, spec))
+                        .transpose()?,
                 };
-                Job::Explore { scenario, runs, limits }
+                Job::Explore {
+                    scenario,
+                    runs,
+                    limits,
+                }
             }
-            WireJob::Shrink { scenario } => Job::Shrink { scenario: labs.parse(&scenario)? },
-            WireJob::ExportRecords { scenario, record_count, format, selection } => {
-                let format = ExportFormat::from_extension(&format).ok_or("there is no such format")?;
-                Job::ExportRecords { scenario: labs.parse(&scenario)?, record_count, format, selection }
+            WireJob::Shrink { scenario } => Job::Shrink {
+                scenario: labs.parse(&scenario)?,
+            },
+            WireJob::ExportRecords {
+                scenario,
+                record_count,
+                format,
+                selection,
+            } => {
+                let format =
+                    ExportFormat::from_extension(&format).ok_or("there is no such format")?;
+                Job::ExportRecords {
+                    scenario: labs.parse(&scenario)?,
+                    record_count,
+                    format,
+                    selection,
+                }
             }
             WireJob::CheckHistory { text, model } => {
                 let model = Model::ALL.into_iter().find(|known| known.name() == model);
-                Job::CheckHistory { text, model: model.ok_or("there is no such model")? }
+                Job::CheckHistory {
+                    text,
+                    model: model.ok_or("there is no such model")?,
+                }
             }
             WireJob::Test(job) => Job::Test(job),
         })

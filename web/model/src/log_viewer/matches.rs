@@ -22,7 +22,11 @@ pub struct MatchJob {
 
 impl MatchJob {
     pub fn timeout_ms(&self) -> u32 {
-        if self.is_whole_log { WHOLE_LOG_TIMEOUT_MS } else { PREVIEW_TIMEOUT_MS }
+        if self.is_whole_log {
+            WHOLE_LOG_TIMEOUT_MS
+        } else {
+            PREVIEW_TIMEOUT_MS
+        }
     }
 }
 
@@ -40,17 +44,33 @@ impl Utf16Matches {
     pub(crate) fn into_byte_matches(self, job: &MatchJob) -> LogMatches {
         let offsets = Utf16Index::new(&job.text);
         let mut rows: Vec<u32> = self.rows;
-        rows.iter_mut().for_each(|at| *at = offsets.byte_offset(*at));
+        rows.iter_mut()
+            .for_each(|at| *at = offsets.byte_offset(*at));
         let (mut rest, row_width) = (rows.as_slice(), 2 * (job.groups.len() + 1));
         let part = |part: &[u32]| {
             let at = |n: usize| offsets.byte_offset(part[n]) as usize;
             let label = job.text.get(at(2)..at(3)).unwrap_or_default().to_string();
-            let (part_rows, remaining) = rest.split_at((part[4] as usize * row_width).min(rest.len()));
+            let (part_rows, remaining) =
+                rest.split_at((part[4] as usize * row_width).min(rest.len()));
             rest = remaining;
-            ExecutionMatches { label, range: at(0)..at(1), rows: part_rows.to_vec() }
+            ExecutionMatches {
+                label,
+                range: at(0)..at(1),
+                rows: part_rows.to_vec(),
+            }
         };
-        let parts = self.parts.as_chunks::<5>().0.iter().map(|p| p.as_slice()).map(part).collect();
-        LogMatches { groups: job.groups.clone(), parts }
+        let parts = self
+            .parts
+            .as_chunks::<5>()
+            .0
+            .iter()
+            .map(|p| p.as_slice())
+            .map(part)
+            .collect();
+        LogMatches {
+            groups: job.groups.clone(),
+            parts,
+        }
     }
 }
 
@@ -60,7 +80,8 @@ const STRIDE: u32 = 64;
 /// Maps UTF-16 offsets to byte offsets.
 struct Utf16Index<'a> {
     text: &'a str,
-    /// Byte and UTF-16 offset of the first character at or after each multiple of [`STRIDE`]. Empty for ASCII.
+    /// Byte and UTF-16 offset of the first character at or after each multiple of [`STRIDE`]. Empty
+    /// for ASCII.
     checkpoints: Vec<(u32, u32)>,
 }
 
@@ -111,7 +132,10 @@ mod tests {
             assert_eq!(offsets.byte_offset(unit), byte as u32, "unit {unit}");
             unit += c.len_utf16() as u32;
         }
-        assert_eq!((offsets.byte_offset(unit), offsets.byte_offset(UNMATCHED)), (text.len() as u32, UNMATCHED));
+        assert_eq!(
+            (offsets.byte_offset(unit), offsets.byte_offset(UNMATCHED)),
+            (text.len() as u32, UNMATCHED)
+        );
     }
 
     #[test]
@@ -128,8 +152,14 @@ mod tests {
             rows: vec![0, 3, 0, 1, 15, 18, 15, 16],
         };
         let found = matches.into_byte_matches(&job);
-        assert_eq!((found.parts[0].label.as_str(), found.parts[1].label.as_str()), ("", "zwei"));
+        assert_eq!(
+            (found.parts[0].label.as_str(), found.parts[1].label.as_str()),
+            ("", "zwei")
+        );
         assert_eq!(found.parts[0].rows, [0, 4, 0, 2]);
-        assert_eq!(&job.text[found.parts[1].rows[2] as usize..found.parts[1].rows[3] as usize], "b");
+        assert_eq!(
+            &job.text[found.parts[1].rows[2] as usize..found.parts[1].rows[3] as usize],
+            "b"
+        );
     }
 }

@@ -7,16 +7,29 @@ use lightcone_log_import::{EVENT_FIRST, GOVECTOR, ONE_LINE, ParsedLog, validated
 const PREVIEW_BYTES: usize = 20_000;
 
 /// Matches a host and clock after any prefix, such as a time or log level.
-const CLOCK_AFTER_PREFIX: &str = r"^(?<before>.*?)(?<host>[\w.:-]+)\W{1,3}(?<clock>\{.*?\}) *(?<event>.*)$";
+const CLOCK_AFTER_PREFIX: &str =
+    r"^(?<before>.*?)(?<host>[\w.:-]+)\W{1,3}(?<clock>\{.*?\}) *(?<event>.*)$";
 
 /// Common formats: name, expression and example.
 pub const COMMON_FORMATS: [(&str, &str, &str); 6] = [
     ("Clock, then event", GOVECTOR, "P1 {\"P1\":1}\nstarted"),
     ("Event, then clock", EVENT_FIRST, "started\nP1 {\"P1\":1}"),
     ("One line", ONE_LINE, "P1 {\"P1\":1} started"),
-    ("Clock in the middle", CLOCK_AFTER_PREFIX, "12:00 INFO [P1] {\"P1\":1} started"),
-    ("Messages with ids", r"^(?<host>\S+) (?<event>(?:sent (?<send>\S+)|got (?<receive>\S+)|).*)$", "P1 sent m1 to P2"),
-    ("No clocks", r"^(?<time>\S+) (?<host>\S+) (?<event>.*)$", "12:00:01 P1 sends a vote to P2"),
+    (
+        "Clock in the middle",
+        CLOCK_AFTER_PREFIX,
+        "12:00 INFO [P1] {\"P1\":1} started",
+    ),
+    (
+        "Messages with ids",
+        r"^(?<host>\S+) (?<event>(?:sent (?<send>\S+)|got (?<receive>\S+)|).*)$",
+        "P1 sent m1 to P2",
+    ),
+    (
+        "No clocks",
+        r"^(?<time>\S+) (?<host>\S+) (?<event>.*)$",
+        "12:00:01 P1 sends a vote to P2",
+    ),
 ];
 
 #[derive(Default)]
@@ -39,14 +52,24 @@ impl RegexFormState {
     /// Byte offset of the log's first line.
     pub(super) fn log_start_offset(&mut self, text: &str) -> usize {
         self.first_line = self.first_line.max(1);
-        text.split_inclusive('\n').take(self.first_line - 1).map(str::len).sum()
+        text.split_inclusive('\n')
+            .take(self.first_line - 1)
+            .map(str::len)
+            .sum()
     }
 
     /// The matcher job for the preview, if the expression is usable.
     pub(super) fn preview_job(&mut self, text: &str) -> Option<MatchJob> {
         let text = &text[self.log_start_offset(text)..];
-        let end = (0..=PREVIEW_BYTES.min(text.len())).rev().find(|at| text.is_char_boundary(*at)).unwrap_or(0);
-        let end = if end < text.len() { text[..end].rfind('\n').map_or(end, |at| at + 1) } else { end };
+        let end = (0..=PREVIEW_BYTES.min(text.len()))
+            .rev()
+            .find(|at| text.is_char_boundary(*at))
+            .unwrap_or(0);
+        let end = if end < text.len() {
+            text[..end].rfind('\n').map_or(end, |at| at + 1)
+        } else {
+            end
+        };
         (self.preview, self.error) = (None, None);
         let parser = self.event_regex.trim().to_string();
         if parser.is_empty() {

@@ -7,8 +7,11 @@ use lightcone_base::json::{InputError, JsonObject, list};
 use lightcone_log_import::{Corrections, LinePart};
 
 const FORMAT: &str = "lightcone-log/1";
-const CORRECTION_KEYS: [(LinePart, &str); 3] =
-    [(LinePart::Process, "process"), (LinePart::Time, "time"), (LinePart::Clock, "clock")];
+const CORRECTION_KEYS: [(LinePart, &str); 3] = [
+    (LinePart::Process, "process"),
+    (LinePart::Time, "time"),
+    (LinePart::Clock, "clock"),
+];
 
 #[derive(Debug, PartialEq)]
 pub enum SavedLog {
@@ -33,7 +36,8 @@ pub struct SavedLogContents {
 }
 
 impl LogViewerState {
-    /// The log and its expressions as JSON; `None` if no log is open. Omits the text unless there is `include_text`.
+    /// The log and its expressions as JSON; `None` if no log is open. Omits the text unless there
+    /// is `include_text`.
     pub(crate) fn to_saved_json(&self, include_text: bool) -> Option<String> {
         if !self.is_open {
             return None;
@@ -44,14 +48,18 @@ impl LogViewerState {
             let mut o = JsonObject::new();
             o.text("name", name);
             if fits {
-                let count = self.files.get(n + 1).map_or(usize::MAX, |(_, next)| next - first);
+                let count = self
+                    .files
+                    .get(n + 1)
+                    .map_or(usize::MAX, |(_, next)| next - first);
                 o.text("text", &lines.by_ref().take(count).collect::<String>());
             }
             o.end()
         });
         let mut o = JsonObject::new();
         o.text("format", FORMAT).raw("files", &list(files));
-        o.text("parser", &self.regex_form.event_regex).text("delimiter", &self.regex_form.delimiter_regex);
+        o.text("parser", &self.regex_form.event_regex)
+            .text("delimiter", &self.regex_form.delimiter_regex);
         for (part, key) in CORRECTION_KEYS {
             if let Some(rule) = self.corrections.get(part) {
                 o.text(key, rule);
@@ -61,7 +69,11 @@ impl LogViewerState {
         if let Some(word) = &self.band_word {
             o.text("band", word);
         }
-        Some(o.bool("asks", self.regex_form.is_open).int("shown", self.execution_index as u32).end())
+        Some(
+            o.bool("asks", self.regex_form.is_open)
+                .int("shown", self.execution_index as u32)
+                .end(),
+        )
     }
 
     /// Reopens a log. It is parsed a second time only if the user had changed the expressions.
@@ -70,14 +82,29 @@ impl LogViewerState {
         if let Some(word) = saved.band_word {
             self.handle(LogCommand::SetBandWord(word));
         }
-        let detected = (&self.regex_form.event_regex, &self.regex_form.delimiter_regex, self.regex_form.is_open);
+        let detected = (
+            &self.regex_form.event_regex,
+            &self.regex_form.delimiter_regex,
+            self.regex_form.is_open,
+        );
         let is_unused = saved.is_detected && !saved.is_form_open;
-        let job = if is_unused || detected == (&saved.event_regex, &saved.delimiter_regex, saved.is_form_open) {
+        let job = if is_unused
+            || detected
+                == (
+                    &saved.event_regex,
+                    &saved.delimiter_regex,
+                    saved.is_form_open,
+                ) {
             initial_job
         } else {
-            (self.regex_form.event_regex, self.regex_form.delimiter_regex) = (saved.event_regex, saved.delimiter_regex);
+            (self.regex_form.event_regex, self.regex_form.delimiter_regex) =
+                (saved.event_regex, saved.delimiter_regex);
             self.regex_form.is_open |= saved.is_form_open;
-            if saved.is_form_open { self.regex_form.preview_job(&self.text) } else { self.parse_with_form_regexes() }
+            if saved.is_form_open {
+                self.regex_form.preview_job(&self.text)
+            } else {
+                self.parse_with_form_regexes()
+            }
         };
         self.show_execution(saved.execution_index);
         job
@@ -91,13 +118,21 @@ impl SavedLog {
         for file in o.need("files")?.list()? {
             let mut file = file.object()?;
             let name = file.need("name")?.string()?;
-            let Some(text) = file.take("text") else { return Ok(SavedLog::TooLong(name)) };
+            let Some(text) = file.take("text") else {
+                return Ok(SavedLog::TooLong(name));
+            };
             files.push((name, text.string()?));
         }
         let (parser, delimiter) = (o.need("parser")?.string()?, o.need("delimiter")?.string()?);
-        let (is_form_open, execution_index) =
-            (o.need("asks")?.bool()?, o.need("shown")?.int(0, u64::from(u32::MAX))? as usize);
-        let is_detected = o.take("detected").map(|value| value.bool()).transpose()?.unwrap_or(false);
+        let (is_form_open, execution_index) = (
+            o.need("asks")?.bool()?,
+            o.need("shown")?.int(0, u64::from(u32::MAX))? as usize,
+        );
+        let is_detected = o
+            .take("detected")
+            .map(|value| value.bool())
+            .transpose()?
+            .unwrap_or(false);
         let mut optional = |key| o.take(key).map(|value| value.string()).transpose();
         let mut corrections = Corrections::default();
         for (part, key) in CORRECTION_KEYS {
@@ -121,8 +156,11 @@ mod tests {
     use super::*;
 
     fn reopened(viewer: &LogViewerState) -> LogViewerState {
-        let saved = SavedLog::parse(&viewer.to_saved_json(true).expect("a log is open")).expect("saved text parses");
-        let SavedLog::Log(log) = saved else { panic!("it is short") };
+        let saved = SavedLog::parse(&viewer.to_saved_json(true).expect("a log is open"))
+            .expect("saved text parses");
+        let SavedLog::Log(log) = saved else {
+            panic!("it is short")
+        };
         let mut restored = LogViewerState::default();
         restored.handle(LogCommand::Restore(log));
         restored
@@ -133,11 +171,18 @@ mod tests {
         let mut viewer = LogViewerState::default();
         assert_eq!(viewer.to_saved_json(true), None);
         let two = "== one\na {\"a\":1}\nö\n== two\na {\"a\":1}\nother\na {\"a\":2}\nmore\n";
-        let files = [("a.log", two), ("b.log", "b {\"b\":1}\n“c”")].map(|(name, text)| (name.into(), text.into()));
+        let files = [("a.log", two), ("b.log", "b {\"b\":1}\n“c”")]
+            .map(|(name, text)| (name.into(), text.into()));
         viewer.handle(LogCommand::Open(files.to_vec()));
         let restored = reopened(&viewer);
-        let events =
-            |viewer: &LogViewerState| viewer.log.executions.iter().map(|e| format!("{e:?}")).collect::<Vec<_>>();
+        let events = |viewer: &LogViewerState| {
+            viewer
+                .log
+                .executions
+                .iter()
+                .map(|e| format!("{e:?}"))
+                .collect::<Vec<_>>()
+        };
         assert_eq!(
             (&restored.files, &restored.text, events(&restored)),
             (&viewer.files, &viewer.text, events(&viewer))
@@ -160,18 +205,27 @@ mod tests {
         viewer.handle(LogCommand::Correct(LinePart::Process, "shard".into()));
         let restored = reopened(&viewer);
         let execution = restored.execution().expect("it has events");
-        assert_eq!((execution.hosts.join(" "), execution.bands.len()), ("shard a shard b".into(), 3));
+        assert_eq!(
+            (execution.hosts.join(" "), execution.bands.len()),
+            ("shard a shard b".into(), 3)
+        );
     }
 
     #[test]
     fn only_the_name_of_an_oversized_log_is_saved() {
         let mut viewer = LogViewerState::default();
-        viewer.handle(LogCommand::Open(vec![("long.log".into(), "a {\"a\":1}\nx\n".into())]));
+        viewer.handle(LogCommand::Open(vec![(
+            "long.log".into(),
+            "a {\"a\":1}\nx\n".into(),
+        )]));
         // Only the length matters here, and parsing that much would take seconds.
         viewer.text.push_str(&"x".repeat(SAVED_TEXT_BYTES_MAX));
         let saved = viewer.to_saved_json(true).expect("a log is open");
         assert!(saved.len() < 300);
-        assert_eq!(SavedLog::parse(&saved), Ok(SavedLog::TooLong("long.log".into())));
+        assert_eq!(
+            SavedLog::parse(&saved),
+            Ok(SavedLog::TooLong("long.log".into()))
+        );
         for end in 0..saved.len() {
             assert!(SavedLog::parse(&saved[..end]).is_err());
         }

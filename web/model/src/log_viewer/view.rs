@@ -48,7 +48,11 @@ pub struct ExecutionView {
 
 impl ExecutionView {
     /// Shows the whole execution if it fits.
-    pub(super) fn new(execution: &Execution, files: &[(String, usize)], size: (f32, f32)) -> ExecutionView {
+    pub(super) fn new(
+        execution: &Execution,
+        files: &[(String, usize)],
+        size: (f32, f32),
+    ) -> ExecutionView {
         let mut geometry = LogGeometry::new(execution);
         geometry.set_files(files);
         let mut order: Vec<u32> = (0..execution.events.len() as u32).collect();
@@ -57,7 +61,11 @@ impl ExecutionView {
             geometry: Some(geometry),
             order,
             size,
-            band_words: if execution.clocks == ClockKind::Inferred { execution.band_words() } else { Vec::new() },
+            band_words: if execution.clocks == ClockKind::Inferred {
+                execution.band_words()
+            } else {
+                Vec::new()
+            },
             ..ExecutionView::default()
         };
         view.fit_to_size(execution);
@@ -66,7 +74,9 @@ impl ExecutionView {
 
     /// Spreads the lanes over the canvas, and the steps too unless the user has zoomed.
     fn fit_to_size(&mut self, execution: &Execution) {
-        let Some(geometry) = &self.geometry else { return };
+        let Some(geometry) = &self.geometry else {
+            return;
+        };
         let fitted = geometry.fit(execution, self.size);
         self.lane_px = fitted.lane_px;
         if !self.is_zoomed {
@@ -89,7 +99,11 @@ impl ExecutionView {
     /// The selected event's index in `order`.
     pub(crate) fn selected_position(&self) -> Option<usize> {
         let (geometry, selected) = (self.geometry.as_ref()?, self.selected[0]?);
-        self.order.binary_search_by_key(&(geometry.step(selected), selected), |n| (geometry.step(*n), *n)).ok()
+        self.order
+            .binary_search_by_key(&(geometry.step(selected), selected), |n| {
+                (geometry.step(*n), *n)
+            })
+            .ok()
     }
 
     /// Length of the longest chain of events.
@@ -103,7 +117,11 @@ impl ExecutionView {
     }
 
     pub fn cut_report(&self, execution: &Execution) -> Option<LogCutReport> {
-        Some(self.cut.as_ref()?.report(self.geometry.as_ref()?, execution))
+        Some(
+            self.cut
+                .as_ref()?
+                .report(self.geometry.as_ref()?, execution),
+        )
     }
 
     fn viewport(&self) -> LogViewport<'_> {
@@ -128,16 +146,26 @@ impl ExecutionView {
     }
 
     pub fn scene(&self, execution: &Execution) -> Scene {
-        let Some(geometry) = &self.geometry else { return Scene::default() };
+        let Some(geometry) = &self.geometry else {
+            return Scene::default();
+        };
         let mut scene = geometry.lay_out(execution, &self.viewport());
         let has_hidden_lanes = scene.lanes.iter().any(|y| !(0.0..self.size.1).contains(y));
-        scene.note.remarks.extend(has_hidden_lanes.then(|| MORE_LANES.into()));
+        scene
+            .note
+            .remarks
+            .extend(has_hidden_lanes.then(|| MORE_LANES.into()));
         scene
     }
 
     /// Left and right end of the lanes, in pixels.
     fn plot_bounds(&self, execution: &Execution) -> (f32, f32) {
-        (self.geometry.as_ref().map_or(0.0, |geometry| geometry.left(execution, &self.viewport())), self.size.0)
+        (
+            self.geometry
+                .as_ref()
+                .map_or(0.0, |geometry| geometry.left(execution, &self.viewport())),
+            self.size.0,
+        )
     }
 
     fn plot_width(&self, execution: &Execution) -> f32 {
@@ -147,7 +175,9 @@ impl ExecutionView {
 
     /// Clamps the scroll position.
     fn clamp_scroll(&mut self, execution: &Execution) {
-        let Some(geometry) = &self.geometry else { return };
+        let Some(geometry) = &self.geometry else {
+            return;
+        };
         let (width, height) = geometry.extent(execution, &self.viewport());
         let overflow = |total: f32, visible: f32| (total - visible).max(0.0);
         self.scroll.0 = self.scroll.0.clamp(0.0, overflow(width, self.size.0));
@@ -157,12 +187,20 @@ impl ExecutionView {
     /// The first and the last step on screen.
     pub(crate) fn visible_steps(&self, execution: &Execution) -> (u32, u32) {
         let step_at = |px: f32| {
-            self.geometry.as_ref().map_or(1, |geometry| geometry.first_step_after(px / self.step_px.max(1.0)))
+            self.geometry.as_ref().map_or(1, |geometry| {
+                geometry.first_step_after(px / self.step_px.max(1.0))
+            })
         };
-        (step_at(self.scroll.0), step_at(self.scroll.0 + self.plot_width(execution)))
+        (
+            step_at(self.scroll.0),
+            step_at(self.scroll.0 + self.plot_width(execution)),
+        )
     }
 
-    #[expect(clippy::too_many_lines, reason = "it names every command, so that a new one needs a handler")]
+    #[expect(
+        clippy::too_many_lines,
+        reason = "it names every command, so that a new one needs a handler"
+    )]
     pub(super) fn handle(&mut self, execution: &Execution, command: LogCommand) {
         match command {
             LogCommand::Select(event) => {
@@ -183,9 +221,13 @@ impl ExecutionView {
                 self.scroll.0 = (self.scroll.0 + at) * step_px / self.step_px - at;
                 (self.step_px, self.is_zoomed) = (step_px, true);
             }
-            LogCommand::Pan(right, down) => self.scroll = (self.scroll.0 + right, self.scroll.1 + down),
+            LogCommand::Pan(right, down) => {
+                self.scroll = (self.scroll.0 + right, self.scroll.1 + down)
+            }
             LogCommand::Fit => {
-                self.step_px = self.fitting_step_px(execution).clamp(STEP_RANGE_PX.0, STEP_RANGE_PX.1);
+                self.step_px = self
+                    .fitting_step_px(execution)
+                    .clamp(STEP_RANGE_PX.0, STEP_RANGE_PX.1);
                 (self.scroll, self.is_zoomed) = ((0.0, 0.0), true);
             }
             LogCommand::Collapse(host) => {
@@ -195,10 +237,14 @@ impl ExecutionView {
                     self.collapsed.push(host);
                 }
             }
-            LogCommand::FoldGaps { folded: folds_gaps } => self.set_folding(execution, folds_gaps, Vec::new()),
+            LogCommand::FoldGaps { folded: folds_gaps } => {
+                self.set_folding(execution, folds_gaps, Vec::new())
+            }
             LogCommand::SetClockLabels(labels) => {
                 self.clock_labels = labels;
-                self.geometry.iter_mut().for_each(|geometry| geometry.set_labels(execution, labels));
+                self.geometry
+                    .iter_mut()
+                    .for_each(|geometry| geometry.set_labels(execution, labels));
                 self.fit_to_size(execution);
             }
             LogCommand::ToggleGap(step) => {
@@ -214,7 +260,8 @@ impl ExecutionView {
             }
             LogCommand::Search(query) => {
                 self.matching_events = execution.find(&query);
-                (self.query, self.pattern, self.hits) = (query, Vec::new(), self.matching_events.clone());
+                (self.query, self.pattern, self.hits) =
+                    (query, Vec::new(), self.matching_events.clone());
                 self.scroll_to_first_hit(execution);
             }
             LogCommand::SearchPattern(arrows) => {
@@ -254,28 +301,44 @@ impl ExecutionView {
     /// Changes the folding and keeps the leftmost step in place.
     fn set_folding(&mut self, execution: &Execution, folds_gaps: bool, expanded_gaps: Vec<u32>) {
         let first = self.visible_steps(execution).0;
-        let Some(geometry) = &mut self.geometry else { return };
+        let Some(geometry) = &mut self.geometry else {
+            return;
+        };
         geometry.set_compression(folds_gaps.then_some(&expanded_gaps));
         let before = geometry.place_of(first) - 1.0;
         (self.folds_gaps, self.expanded_gaps) = (folds_gaps, expanded_gaps);
         self.fit_to_size(execution);
-        self.scroll.0 = if first <= 1 { 0.0 } else { before * self.step_px };
+        self.scroll.0 = if first <= 1 {
+            0.0
+        } else {
+            before * self.step_px
+        };
     }
 
     fn handle_cut_command(&mut self, execution: &Execution, command: &LogCommand) {
         let (left, right) = self.plot_bounds(execution);
-        let Some(geometry) = &self.geometry else { return };
+        let Some(geometry) = &self.geometry else {
+            return;
+        };
         let position_at = |x: f32| (x - left + self.scroll.0) / self.step_px + 0.5;
         match (command, &mut self.cut) {
             (LogCommand::ToggleCut, Some(_)) => self.cut = None,
             (LogCommand::ToggleCut, None) => {
-                let selected = self.selected[0].map(|event| geometry.place_of(geometry.step(event)) + 0.5);
-                self.cut =
-                    Some(LogCut::straight(geometry, execution, selected.unwrap_or(position_at((left + right) / 2.0))));
+                let selected =
+                    self.selected[0].map(|event| geometry.place_of(geometry.step(event)) + 0.5);
+                self.cut = Some(LogCut::straight(
+                    geometry,
+                    execution,
+                    selected.unwrap_or(position_at((left + right) / 2.0)),
+                ));
             }
-            (LogCommand::MoveCut(host, x), Some(cut)) => cut.move_to(geometry, *host, position_at(*x)),
+            (LogCommand::MoveCut(host, x), Some(cut)) => {
+                cut.move_to(geometry, *host, position_at(*x))
+            }
             (LogCommand::MoveCutToSelection, Some(cut)) => {
-                self.selected[0].into_iter().for_each(|event| cut.move_after_event(geometry, execution, event));
+                self.selected[0]
+                    .into_iter()
+                    .for_each(|event| cut.move_after_event(geometry, execution, event));
             }
             _ => {}
         }
@@ -300,19 +363,35 @@ impl ExecutionView {
 
     /// The selected event's 1-based position among the hits.
     pub fn hit_number(&self) -> Option<usize> {
-        self.selected[0].and_then(|selected| self.hits.binary_search(&selected).ok()).map(|index| index + 1)
+        self.selected[0]
+            .and_then(|selected| self.hits.binary_search(&selected).ok())
+            .map(|index| index + 1)
     }
 
     /// Goes to the next or previous hit, wrapping around.
     fn go_to_next_hit(&mut self, execution: &Execution, forward: bool) {
         let Some(selected) = self.selected[0] else {
-            let first = if forward { self.hits.first() } else { self.hits.last() };
-            return first.copied().into_iter().for_each(|event| self.go_to_event(execution, event));
+            let first = if forward {
+                self.hits.first()
+            } else {
+                self.hits.last()
+            };
+            return first
+                .copied()
+                .into_iter()
+                .for_each(|event| self.go_to_event(execution, event));
         };
         let next = if forward {
-            self.hits.iter().find(|n| **n > selected).or(self.hits.first())
+            self.hits
+                .iter()
+                .find(|n| **n > selected)
+                .or(self.hits.first())
         } else {
-            self.hits.iter().rev().find(|n| **n < selected).or(self.hits.last())
+            self.hits
+                .iter()
+                .rev()
+                .find(|n| **n < selected)
+                .or(self.hits.last())
         };
         if let Some(event) = next.copied() {
             self.go_to_event(execution, event);
@@ -327,7 +406,11 @@ impl ExecutionView {
             Some(n) => {
                 let is_same_host = |other: &usize| events[*other].host == events[n as usize].host;
                 let n = n as usize;
-                if forward { (n + 1..events.len()).find(is_same_host) } else { (0..n).rev().find(is_same_host) }
+                if forward {
+                    (n + 1..events.len()).find(is_same_host)
+                } else {
+                    (0..n).rev().find(is_same_host)
+                }
             }
         };
         if let Some(event) = next {
@@ -337,10 +420,16 @@ impl ExecutionView {
 
     /// Scrolls an event into view.
     fn scroll_to_event(&mut self, execution: &Execution, event: u32) {
-        if let Some(step) = self.geometry.as_ref().and_then(|geometry| geometry.gap_hiding(event)) {
+        if let Some(step) = self
+            .geometry
+            .as_ref()
+            .and_then(|geometry| geometry.gap_hiding(event))
+        {
             self.handle(execution, LogCommand::ToggleGap(step));
         }
-        let Some(geometry) = &self.geometry else { return };
+        let Some(geometry) = &self.geometry else {
+            return;
+        };
         let (x, y) = geometry.place(execution, &self.viewport(), event);
         let (left, right) = self.plot_bounds(execution);
         let offset_px = x - self.scroll.0;
@@ -356,6 +445,8 @@ impl ExecutionView {
 
     /// Remote events that the host first learns of at this event.
     pub fn newly_known_events(&self, event: u32) -> &[(u32, bool)] {
-        self.geometry.as_ref().map_or(&[], |geometry| geometry.message_sources(event))
+        self.geometry
+            .as_ref()
+            .map_or(&[], |geometry| geometry.message_sources(event))
     }
 }

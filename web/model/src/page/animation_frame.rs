@@ -60,7 +60,9 @@ impl Page {
             }
             return is_laid_out;
         }
-        if playing && (self.throttle.is_render_due(ms, PLAYBACK_RENDER_INTERVAL_MS) || !still_playing) {
+        if playing
+            && (self.throttle.is_render_due(ms, PLAYBACK_RENDER_INTERVAL_MS) || !still_playing)
+        {
             self.throttle.mark_rendered(ms);
             if !still_playing {
                 self.on_playback_stopped();
@@ -74,9 +76,17 @@ impl Page {
     /// Continues the search for a few milliseconds. Returns whether it did any work.
     fn continue_search(&self) -> bool {
         let deadline_ms = self.platform.now_ms() + SEARCH_BUDGET_MS;
-        let is_searching = self.store.read().view_state().search_state.as_ref().is_some_and(|f| f.is_searching());
+        let is_searching = self
+            .store
+            .read()
+            .view_state()
+            .search_state
+            .as_ref()
+            .is_some_and(|f| f.is_searching());
         if is_searching {
-            self.store.change(|s| view_state::continue_search(s, || self.platform.now_ms() >= deadline_ms));
+            self.store.change(|s| {
+                view_state::continue_search(s, || self.platform.now_ms() >= deadline_ms)
+            });
         }
         is_searching
     }
@@ -88,19 +98,34 @@ impl Page {
         let newest = {
             let session = self.store.read();
             let last = session.frame().event;
-            session.run().violations().into_iter().find(|v| Some(v.id) == last)
+            session
+                .run()
+                .violations()
+                .into_iter()
+                .find(|v| Some(v.id) == last)
         };
         let first_effect = self.store.change(Session::take_effect_description);
         if let Some(v) = newest {
             let rule = self.store.read().lab().spec().plain_name(v.rule);
             // Only an embedded page may lack the section that has the details.
-            let details = if self.mode == PageMode::Normal { String::new() } else { format!(" {}", v.explain) };
-            self.notices.error(format!("Stopped: the rule “{}” is violated.{details}", rule));
+            let details = if self.mode == PageMode::Normal {
+                String::new()
+            } else {
+                format!(" {}", v.explain)
+            };
+            self.notices.error(format!(
+                "Stopped: the rule “{}” is violated.{details}",
+                rule
+            ));
             self.expand_section(Section::Rules);
-            if !self.store.read().run().scenario().setup.broken.is_empty() && self.mode == PageMode::Normal {
+            if !self.store.read().run().scenario().setup.broken.is_empty()
+                && self.mode == PageMode::Normal
+            {
                 self.notices.add_button((
                     "Show correct run",
-                    Command::Branch(BranchCommand::CompareWithNew(CompareTarget::CorrectProtocol)),
+                    Command::Branch(BranchCommand::CompareWithNew(
+                        CompareTarget::CorrectProtocol,
+                    )),
                 ));
             }
         } else if let Some(first_effect) = first_effect {
@@ -109,7 +134,8 @@ impl Page {
         }
     }
 
-    /// Paints the diagrams. Returns whether the lanes moved or the steps changed, so that the panels must follow.
+    /// Paints the diagrams. Returns whether the lanes moved or the steps changed, so that the
+    /// panels must follow.
     fn paint_canvases(&self) -> bool {
         let Some((w, h)) = self.canvases.visible_size(CanvasId::Diagram) else {
             return false;
@@ -131,7 +157,10 @@ impl Page {
             self.store.change(Session::update_framing);
         }
         let session = &*self.store.read();
-        let view = presentation::adapt_view(self, session.diagram_view((w / zoom) as f32, (h / zoom) as f32));
+        let view = presentation::adapt_view(
+            self,
+            session.diagram_view((w / zoom) as f32, (h / zoom) as f32),
+        );
         let mut scene = lay_out(session.run(), session.index(), &view, session.frame());
         session.ring_upcoming_events(&mut scene, &view);
         branches::paint_compared_run(self, session, &mut scene, &view);
@@ -150,7 +179,8 @@ impl Page {
     /// A frame during a load test. Returns whether to render the panels.
     fn on_load_test_frame(&mut self, ms: f64) -> bool {
         let deadline_ms = self.platform.now_ms() + SLICE_MS;
-        self.store.change(|s| s.continue_load_test(|| self.platform.now_ms() >= deadline_ms));
+        self.store
+            .change(|s| s.continue_load_test(|| self.platform.now_ms() >= deadline_ms));
         self.platform.request_frame();
         let is_finished = !self.store.read().is_load_test_running();
         if !is_finished && !self.throttle.is_render_due(ms, REPAINT_INTERVAL_MS) {
@@ -169,22 +199,29 @@ impl Page {
     fn continue_rebuild(&mut self) -> bool {
         let deadline_ms = self.platform.now_ms() + SLICE_MS;
         self.store.read().is_rebuilding()
-            && self.store.change(|s| s.continue_rebuild(|| self.platform.now_ms() >= deadline_ms))
+            && self
+                .store
+                .change(|s| s.continue_rebuild(|| self.platform.now_ms() >= deadline_ms))
     }
 
     /// A frame during a long seek. Returns whether to render the panels.
     fn on_long_seek_frame(&mut self, ms: f64) -> bool {
         let deadline_ms = self.platform.now_ms() + SLICE_MS;
-        let seek = self.store.change(|s| s.continue_long_seek(|| self.platform.now_ms() >= deadline_ms));
+        let seek = self
+            .store
+            .change(|s| s.continue_long_seek(|| self.platform.now_ms() >= deadline_ms));
         self.platform.request_frame();
         match seek {
-            SeekProgress::InProgress if !self.throttle.is_render_due(ms, REPAINT_INTERVAL_MS) => return false,
+            SeekProgress::InProgress if !self.throttle.is_render_due(ms, REPAINT_INTERVAL_MS) => {
+                return false;
+            }
             SeekProgress::InProgress => self.store.change(Session::show_long_seek_progress),
             SeekProgress::Arrived => self.schedule_url_write(),
             SeekProgress::RecordLimitReached => {
                 let records = with_thousands(u64::from(RECORDS_MAX));
                 let message = format!(
-                    "The run stopped at the page's limit of {records} records. Save it as a file to continue on the command line."
+                    "The run stopped at the page's limit of {records} records. Save it as a file \
+                     to continue on the command line."
                 );
                 self.notices.error(message);
                 self.notices.add_button(SAVE_FILE_BUTTON);
@@ -200,9 +237,12 @@ impl Page {
 fn fetch_glossary(page: &Page) {
     let platform = Rc::clone(&page.platform);
     let on_done = move |bytes: Option<Vec<u8>>| {
-        if let Some(Ok(glossary)) = bytes.map(|bytes| Glossary::parse(&String::from_utf8_lossy(&bytes))) {
+        if let Some(Ok(glossary)) =
+            bytes.map(|bytes| Glossary::parse(&String::from_utf8_lossy(&bytes)))
+        {
             platform.send(Message::GlossaryLoaded(glossary));
         }
     };
-    page.platform.fetch("guides/glossary.json", Box::new(on_done));
+    page.platform
+        .fetch("guides/glossary.json", Box::new(on_done));
 }

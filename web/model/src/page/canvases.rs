@@ -71,25 +71,37 @@ impl Canvases {
     }
 
     pub(crate) fn visible_size(&self, canvas: CanvasId) -> Option<(f64, f64)> {
-        self.platform.canvas_size(canvas).filter(|(width, height)| width.min(*height) >= VISIBLE_SIDE_MIN_PX)
+        self.platform
+            .canvas_size(canvas)
+            .filter(|(width, height)| width.min(*height) >= VISIBLE_SIDE_MIN_PX)
     }
 
-    /// The diagram's size along the time axis in pixels, or the window's width while the diagram has no size.
+    /// The diagram's size along the time axis in pixels, or the window's width while the diagram
+    /// has no size.
     pub(super) fn diagram_length(&self, orientation: Orientation) -> f64 {
-        let length = self.platform.canvas_size(CanvasId::Diagram).map(|(width, height)| match orientation {
-            Orientation::Right => width,
-            Orientation::Down => height,
-        });
-        length.filter(|&length| length > VISIBLE_SIDE_MIN_PX).unwrap_or_else(|| self.platform.window_width())
+        let length = self
+            .platform
+            .canvas_size(CanvasId::Diagram)
+            .map(|(width, height)| match orientation {
+                Orientation::Right => width,
+                Orientation::Down => height,
+            });
+        length
+            .filter(|&length| length > VISIBLE_SIDE_MIN_PX)
+            .unwrap_or_else(|| self.platform.window_width())
     }
 
     /// The diagram's size in pixels, or a default if it is not mounted.
     pub fn diagram_size(&self) -> (f32, f32) {
-        let (width, height) = self.platform.canvas_size(CanvasId::Diagram).unwrap_or((1200.0, 400.0));
+        let (width, height) = self
+            .platform
+            .canvas_size(CanvasId::Diagram)
+            .unwrap_or((1200.0, 400.0));
         (width.max(320.0) as f32, height.max(160.0) as f32)
     }
 
-    /// Makes the next frame paint the whole diagram, for a change that its scene does not show, such as a new font.
+    /// Makes the next frame paint the whole diagram, for a change that its scene does not show,
+    /// such as a new font.
     pub(crate) fn invalidate_diagram(&self) {
         self.needs_full_paint.set(true);
     }
@@ -106,12 +118,17 @@ impl Canvases {
         scene_ref.painted.replace(scene);
     }
 
-    /// Paints what has changed, and keeps the scene for hit testing. Returns whether the lanes moved or the legend changed.
+    /// Paints what has changed, and keeps the scene for hit testing. Returns whether the lanes
+    /// moved or the legend changed.
     pub(crate) fn paint_diagram(&self, scene: Scene, theme: Theme, zoom: f64) -> bool {
         let mut current = self.scene.painted.borrow_mut();
         let previous = (!self.needs_full_paint.take()).then_some(&*current);
-        self.platform.paint(CanvasId::Diagram, &scene, previous, theme, zoom);
-        let footer = Footer { symbols: scene.legend.clone(), note: scene.note.clone() };
+        self.platform
+            .paint(CanvasId::Diagram, &scene, previous, theme, zoom);
+        let footer = Footer {
+            symbols: scene.legend.clone(),
+            note: scene.note.clone(),
+        };
         let legend_changed = self.footer.replace(footer.clone()) != footer;
         let moved = (&current.lanes, current.plot) != (&scene.lanes, scene.plot);
         *current = scene;

@@ -4,8 +4,8 @@ use super::{Page, WorkerRole};
 use crate::branches::BranchCommand;
 use crate::command::{Command, LayoutCommand, MenuRequest, SessionCommand};
 use crate::controllers::{
-    actions, branches, challenge, documents, explore, export, guide, history_check, imported, load_test, log_viewer,
-    memory_trace, open_files, program, script,
+    actions, branches, challenge, documents, explore, export, guide, history_check, imported,
+    load_test, log_viewer, memory_trace, open_files, program, script,
 };
 use crate::cut_placement::toggle_cut_command;
 use crate::jobs::WorkerMessage;
@@ -21,7 +21,8 @@ impl Page {
     pub fn handle_command(&mut self, command: Command) {
         self.diagram_only &= !needs_panels(&command);
         let keeps_start = keeps_start_screen(&command);
-        // Panels render only when the session has a new version, and some show state that is kept beside it.
+        // Panels render only when the session has a new version, and some show state that is kept
+        // beside it.
         self.store.change(|_| ());
         if !(edits_script(&command) && script::refuses_change(self)) {
             self.route(command);
@@ -29,7 +30,10 @@ impl Page {
         self.on_start_screen &= keeps_start;
     }
 
-    #[deny(clippy::wildcard_enum_match_arm, reason = "a command without a handler must not compile")]
+    #[deny(
+        clippy::wildcard_enum_match_arm,
+        reason = "a command without a handler must not compile"
+    )]
     fn route(&mut self, command: Command) {
         match command {
             Command::Session(command) => self.handle_session_command(command),
@@ -39,8 +43,14 @@ impl Page {
             Command::ToggleCut => self.toggle_cut(),
             Command::Action(action) => actions::perform(self, |s| s.apply_action(action)),
             Command::ActionJson(json) => actions::perform_json(self, &json),
-            Command::ChangeSentMessage(id, change) => actions::perform(self, |s| s.change_sent_message(id, change)),
-            Command::RequestFromArrow { arrow, at_us, menu_position } => {
+            Command::ChangeSentMessage(id, change) => {
+                actions::perform(self, |s| s.change_sent_message(id, change))
+            }
+            Command::RequestFromArrow {
+                arrow,
+                at_us,
+                menu_position,
+            } => {
                 if let Some(menu) = actions::request_from_arrow(self, arrow, at_us, menu_position) {
                     self.handle_command(Command::Menu(Some(menu)));
                 }
@@ -202,22 +212,32 @@ impl Page {
 /// Whether a command moves the cursor, which cancels a guide's animation and pauses a load test.
 fn moves_cursor(command: SessionCommand) -> bool {
     use SessionCommand::{GoToStep, Seek, SeekEdge, SeekEvent, SeekStep, Select, Skip, Step};
-    matches!(command, Step { .. } | SeekStep { .. } | GoToStep(_) | Select(Some(_)))
-        || matches!(command, SeekEdge { .. } | Seek(_) | Skip(_) | SeekEvent(_))
+    matches!(
+        command,
+        Step { .. } | SeekStep { .. } | GoToStep(_) | Select(Some(_))
+    ) || matches!(command, SeekEdge { .. } | Seek(_) | Skip(_) | SeekEvent(_))
 }
 
 /// Whether a command changes the run's script, other than by an action.
 fn edits_script(command: &Command) -> bool {
     use Command::{Branch, Draw, EditSteps, Script, SetNetwork, SetSetupField, ToggleSwitch};
-    matches!(command, Draw(_) | EditSteps(_) | SetNetwork(..) | SetSetupField(..) | ToggleSwitch(_))
-        || matches!(command, Branch(BranchCommand::SetSeed(_)) | Script(ScriptCommand::Rename(..)))
-        || matches!(command, Command::Session(SessionCommand::Settle | SessionCommand::KeepRunning))
+    matches!(
+        command,
+        Draw(_) | EditSteps(_) | SetNetwork(..) | SetSetupField(..) | ToggleSwitch(_)
+    ) || matches!(
+        command,
+        Branch(BranchCommand::SetSeed(_)) | Script(ScriptCommand::Rename(..))
+    ) || matches!(
+        command,
+        Command::Session(SessionCommand::Settle | SessionCommand::KeepRunning)
+    )
 }
 
 /// Whether the start screen stays after a command, unless that opens a run.
 fn keeps_start_screen(command: &Command) -> bool {
     use Command::{
-        DismissNotice, Help, OpenFiles, OpenText, Program, RetryDownload, RunDialog, StartScreen, ToggleTheme,
+        DismissNotice, Help, OpenFiles, OpenText, Program, RetryDownload, RunDialog, StartScreen,
+        ToggleTheme,
     };
     matches!(
         command,
@@ -237,6 +257,9 @@ fn keeps_start_screen(command: &Command) -> bool {
 fn needs_panels(command: &Command) -> bool {
     use Command::{Help, Layout, Menu, Screen, Script};
     matches!(command, Layout(LayoutCommand::ToggleMainArea(_)))
-        || matches!(command, Help { open: true } | Script(ScriptCommand::Show { open: true }) | Menu(Some(_)))
+        || matches!(
+            command,
+            Help { open: true } | Script(ScriptCommand::Show { open: true }) | Menu(Some(_))
+        )
         || matches!(command, Screen(ScreenCommand::Search { open: true }))
 }

@@ -25,8 +25,10 @@ impl Downloads {
     }
 
     fn discard_superseded(&mut self, newer: &Message) {
-        self.waiting.retain(|(_, message)| !is_superseded(message, newer));
-        self.failed.retain(|(_, message)| !is_superseded(message, newer));
+        self.waiting
+            .retain(|(_, message)| !is_superseded(message, newer));
+        self.failed
+            .retain(|(_, message)| !is_superseded(message, newer));
     }
 }
 
@@ -34,26 +36,38 @@ impl Page {
     /// Downloads the next thing that is missing, in the background. Call it after the first render.
     pub fn download_remaining_parts(&self) {
         let interpreter = self.store.read().program().map(|_| Part::Interpreter);
-        match interpreter.into_iter().chain([Part::All]).find(|part| !self.platform.has_part(*part)) {
+        match interpreter
+            .into_iter()
+            .chain([Part::All])
+            .find(|part| !self.platform.has_part(*part))
+        {
             Some(part) => self.download(part),
             None => self.platform.on_downloads_finished(),
         }
     }
 
     fn download(&self, part: Part) {
-        self.platform.load_part(part, self.callback(move |succeeded| Message::Downloaded { part, succeeded }));
+        self.platform.load_part(
+            part,
+            self.callback(move |succeeded| Message::Downloaded { part, succeeded }),
+        );
     }
 
     /// Returns the message if it can be handled now.
     pub(super) fn hold_back_until_downloaded(&mut self, message: Message) -> Option<Message> {
         let needed = match &message {
-            Message::Command(command) if !parts::is_viewing(command) => parts::for_command(command, &self.store.read()),
+            Message::Command(command) if !parts::is_viewing(command) => {
+                parts::for_command(command, &self.store.read())
+            }
             Message::Navigated => parts::for_address(&*self.platform),
             Message::Pasted(_) => vec![Part::All],
             _ => return Some(message),
         };
         self.downloads.discard_superseded(&message);
-        let Some(missing) = needed.into_iter().find(|part| !self.platform.has_part(*part)) else {
+        let Some(missing) = needed
+            .into_iter()
+            .find(|part| !self.platform.has_part(*part))
+        else {
             return Some(message);
         };
         if matches!(&message, Message::Command(command) if parts::of_handler(command).is_none()) {
@@ -73,7 +87,12 @@ impl Page {
                 self.notices.dismiss();
             }
             // One at a time, since each may supersede the next.
-            while let Some(index) = self.downloads.waiting.iter().position(|(awaited, _)| *awaited == part) {
+            while let Some(index) = self
+                .downloads
+                .waiting
+                .iter()
+                .position(|(awaited, _)| *awaited == part)
+            {
                 let (_, message) = self.downloads.waiting.remove(index);
                 self.update(message);
             }
@@ -83,10 +102,19 @@ impl Page {
             }
             return was_awaited;
         }
-        let waiting = self.downloads.waiting.extract_if(.., |(awaited, _)| *awaited == part);
+        let waiting = self
+            .downloads
+            .waiting
+            .extract_if(.., |(awaited, _)| *awaited == part);
         self.downloads.failed.extend(waiting);
-        let subject = if part == Part::Interpreter { "The Python interpreter" } else { "A part of Lightcone" };
-        self.notices.error(format!("{subject} could not be downloaded. Check your connection."));
+        let subject = if part == Part::Interpreter {
+            "The Python interpreter"
+        } else {
+            "A part of Lightcone"
+        };
+        self.notices.error(format!(
+            "{subject} could not be downloaded. Check your connection."
+        ));
         self.notices.add_button(RETRY_BUTTON);
         self.notices.keep_until_dismissed();
         self.platform.on_downloads_finished();
@@ -95,16 +123,26 @@ impl Page {
 
     pub(super) fn retry_download(&mut self) {
         self.notices.dismiss();
-        self.downloads.waiting.splice(..0, self.downloads.failed.drain(..));
-        self.downloads.awaited().for_each(|part| self.download(part));
+        self.downloads
+            .waiting
+            .splice(..0, self.downloads.failed.drain(..));
+        self.downloads
+            .awaited()
+            .for_each(|part| self.download(part));
         self.download_remaining_parts();
     }
 }
 
-/// A user who gets no reaction tries again, or tries something else. Then only the latest click counts: an earlier one
-/// may name processes that are gone, or replace the run that the later one is about.
+/// A user who gets no reaction tries again, or tries something else. Then only the latest click
+/// counts: an earlier one may name processes that are gone, or replace the run that the later one
+/// is about.
 fn is_superseded(waiting: &Message, newer: &Message) -> bool {
-    let is_edit = |message: &Message| matches!(message, Message::Command(Command::Script(ScriptCommand::Edit(_))));
+    let is_edit = |message: &Message| {
+        matches!(
+            message,
+            Message::Command(Command::Script(ScriptCommand::Edit(_)))
+        )
+    };
     match (waiting, newer) {
         (_, Message::Navigated) => true,
         // A timer sends this.

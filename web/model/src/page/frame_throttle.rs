@@ -61,14 +61,17 @@ impl FrameThrottle {
 
     /// Whether the panels may render now. If not, schedules a render.
     pub(crate) fn try_render_panels(&mut self) -> bool {
-        let remaining_ms = PANEL_RENDER_INTERVAL_MS - (self.platform.now_ms() - self.panels_rendered_ms);
+        let remaining_ms =
+            PANEL_RENDER_INTERVAL_MS - (self.platform.now_ms() - self.panels_rendered_ms);
         if remaining_ms <= 0.0 {
             self.panels_rendered_ms = self.platform.now_ms();
             self.panels_timer = None;
             return true;
         }
-        self.panels_timer
-            .get_or_insert_with(|| self.platform.set_timeout(remaining_ms as u32 + 1, Message::RenderPanels));
+        self.panels_timer.get_or_insert_with(|| {
+            self.platform
+                .set_timeout(remaining_ms as u32 + 1, Message::RenderPanels)
+        });
         false
     }
 

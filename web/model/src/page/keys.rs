@@ -44,7 +44,10 @@ impl Page {
             return (key == "Escape").then_some(close);
         }
         if self.on_start_screen || self.dialogs.run_dialog.is_some() {
-            return self.dialogs.close_popup_command().filter(|_| key == "Escape");
+            return self
+                .dialogs
+                .close_popup_command()
+                .filter(|_| key == "Escape");
         }
         if let Some(file) = self.imported_file() {
             return self.command_for_key_in_file(&file, press);
@@ -81,7 +84,10 @@ impl Page {
     fn command_for_key_in_file(&self, file: &ImportedFile, press: &KeyPress) -> Option<Command> {
         let key = press.key.as_str();
         let screen_command = match key {
-            "Escape" => self.dialogs.close_popup_command().or(self.diagram_only.then_some(Command::DiagramOnly)),
+            "Escape" => self
+                .dialogs
+                .close_popup_command()
+                .or(self.diagram_only.then_some(Command::DiagramOnly)),
             _ if self.is_key_taken(press) => return None,
             _ => screen_shortcut(key),
         };
@@ -94,33 +100,44 @@ impl Page {
         press.control
             || press.alt
             || press.target.is_text_input
-            || (press.target.is_form_field && is_slider_key(key) && (key == " " || !press.target.is_check_box))
+            || (press.target.is_form_field
+                && is_slider_key(key)
+                && (key == " " || !press.target.is_check_box))
             || (key != " " && is_slider_key(key) && press.target.is_scrollable)
             || self.dialogs.help_open
             || self.dialogs.context_menu.is_some()
     }
 
     pub fn has_dialog(&self) -> bool {
-        self.close_dialog_command().is_some() || self.dialogs.help_open || self.dialogs.run_dialog.is_some()
+        self.close_dialog_command().is_some()
+            || self.dialogs.help_open
+            || self.dialogs.run_dialog.is_some()
     }
 
     /// The command that closes the open dialog of a feature.
     fn close_dialog_command(&self) -> Option<Command> {
-        self.export.close_command().or(self.program.close_command()).or(self.documents.close_command())
+        self.export
+            .close_command()
+            .or(self.program.close_command())
+            .or(self.documents.close_command())
     }
 
     /// The shortcuts that apply when no dialog or field takes the key.
     fn global_shortcut(&self, press: &KeyPress) -> Option<Command> {
         let key = press.key.as_str();
         Some(match key {
-            " " | "k" if !press.target.is_keyboard_focused_button => Command::Session(SessionCommand::TogglePlay),
+            " " | "k" if !press.target.is_keyboard_focused_button => {
+                Command::Session(SessionCommand::TogglePlay)
+            }
             "," => Command::Session(SessionCommand::Step { forward: false }),
             "." => Command::Session(SessionCommand::Step { forward: true }),
             "ArrowLeft" if press.shift => Command::Session(SessionCommand::Pan(-0.1)),
             "ArrowRight" if press.shift => Command::Session(SessionCommand::Pan(0.1)),
             "ArrowLeft" => Command::Session(SessionCommand::Skip(-0.02)),
             "ArrowRight" => Command::Session(SessionCommand::Skip(0.02)),
-            "PageUp" | "PageDown" => Command::Session(SessionCommand::SeekStep { forward: key == "PageDown" }),
+            "PageUp" | "PageDown" => Command::Session(SessionCommand::SeekStep {
+                forward: key == "PageDown",
+            }),
             "1" | "2" | "3" | "4" | "5" | "6" | "7" | "8" | "9" => {
                 let index = usize::from(key.as_bytes()[0] - b'1');
                 if index >= self.store.read().run().situations().len() {
@@ -136,8 +153,14 @@ impl Page {
             "f" => Command::Session(SessionCommand::FollowCursor),
             "<" => Command::Session(SessionCommand::Speed { faster: false }),
             ">" => Command::Session(SessionCommand::Speed { faster: true }),
-            "n" | "N" => Command::Session(SessionCommand::SelectNext { forward: true, extend: press.shift }),
-            "p" | "P" => Command::Session(SessionCommand::SelectNext { forward: false, extend: press.shift }),
+            "n" | "N" => Command::Session(SessionCommand::SelectNext {
+                forward: true,
+                extend: press.shift,
+            }),
+            "p" | "P" => Command::Session(SessionCommand::SelectNext {
+                forward: false,
+                extend: press.shift,
+            }),
             "b" => Command::Branch(BranchCommand::ToggleCompareWithOriginal),
             "c" => Command::ToggleCut,
             "Delete" | "Backspace" => Command::Draw(self.store.read().delete_selected_command()?),

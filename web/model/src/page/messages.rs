@@ -55,10 +55,15 @@ pub enum Message {
 impl Page {
     /// Returns whether the panels must render again.
     pub fn update(&mut self, message: Message) -> bool {
-        let Some(message) = self.hold_back_until_downloaded(message) else { return true };
-        let _non_blocking = program_budget_ms(&message).map(|budget_ms| self.platform.limit_program_time(budget_ms));
+        let Some(message) = self.hold_back_until_downloaded(message) else {
+            return true;
+        };
+        let _non_blocking = program_budget_ms(&message)
+            .map(|budget_ms| self.platform.limit_program_time(budget_ms));
         match message {
-            Message::Frame(ms) => return self.on_animation_frame(ms) | self.canvases.take_resized(),
+            Message::Frame(ms) => {
+                return self.on_animation_frame(ms) | self.canvases.take_resized();
+            }
             Message::HiddenTabTick => {
                 let session = self.store.read();
                 let is_running = session.is_playing() || session.is_load_test_running();
@@ -74,7 +79,10 @@ impl Page {
                 self.url.awaits_program &= matches!(message, Message::Resized);
                 let width = self.diagram_length();
                 // The panes measure themselves when the store changes.
-                self.store.change(|s| s.has_length_changed(width).then(|| s.set_diagram_length(width)));
+                self.store.change(|s| {
+                    s.has_length_changed(width)
+                        .then(|| s.set_diagram_length(width))
+                });
             }
             Message::Command(command) if !fits_run(&self.store.read(), &command) => return false,
             Message::Command(command) if command.is_frequent_view_change() => {
@@ -92,7 +100,8 @@ impl Page {
                 None => return false,
             },
             Message::Pasted(text) => {
-                return message_for_paste(self.labs(), text).is_some_and(|message| self.update(message));
+                return message_for_paste(self.labs(), text)
+                    .is_some_and(|message| self.update(message));
             }
             Message::Downloaded { part, succeeded } => return self.on_downloaded(part, succeeded),
             Message::Notice { text, is_error } => self.notices.show(text, is_error),
@@ -105,7 +114,9 @@ impl Page {
             Message::RenderPanels => return self.throttle.on_timer_expired(),
             Message::Navigated => self.on_navigation(),
         }
-        self.dialogs.context_menu.take_if(|menu| !has_menu_target(&self.store.read(), menu.target));
+        self.dialogs
+            .context_menu
+            .take_if(|menu| !has_menu_target(&self.store.read(), menu.target));
         script::after_change(self);
         guide::check_progress(self);
         // The list of steps is rendered before the diagram is painted.
@@ -120,8 +131,8 @@ impl Page {
     /// Call this after each render.
     pub fn after_render(&mut self) {
         self.focus_new_step_after_render();
-        let presented_size =
-            (self.mode == PageMode::Presentation).then(|| self.platform.canvas_size(CanvasId::Diagram));
+        let presented_size = (self.mode == PageMode::Presentation)
+            .then(|| self.platform.canvas_size(CanvasId::Diagram));
         let arrangement = DiagramSizeKey {
             is_comparing: self.store.read().comparison().is_some(),
             diagram_only: self.diagram_only,
@@ -137,17 +148,25 @@ impl Page {
     }
 }
 
-/// The time after which a program's run yields, or `None` if the result would be wrong without the whole run.
+/// The time after which a program's run yields, or `None` if the result would be wrong without the
+/// whole run.
 fn program_budget_ms(message: &Message) -> Option<f64> {
-    use Command::{Branch, Challenge, Exercise, Explore, ExportDialog, Guide, History, Program, QuickExport, Report};
+    use Command::{
+        Branch, Challenge, Exercise, Explore, ExportDialog, Guide, History, Program, QuickExport,
+        Report,
+    };
     match message {
-        Message::Frame(_) | Message::HiddenTabTick | Message::Command(Program(ProgramCommand::Resume)) => {
-            Some(PROGRAM_FRAME_BUDGET_MS)
+        Message::Frame(_)
+        | Message::HiddenTabTick
+        | Message::Command(Program(ProgramCommand::Resume)) => Some(PROGRAM_FRAME_BUDGET_MS),
+        Message::Command(Program(ProgramCommand::GoToLine(_) | ProgramCommand::OpenFailure(_))) => {
+            None
         }
-        Message::Command(Program(ProgramCommand::GoToLine(_) | ProgramCommand::OpenFailure(_))) => None,
         Message::Command(QuickExport(_) | ExportDialog(_) | Exercise(_) | Report { .. }) => None,
         Message::Command(Branch(
-            BranchCommand::CompareWithNew(_) | BranchCommand::Compare(_) | BranchCommand::ToggleCompareWithOriginal,
+            BranchCommand::CompareWithNew(_)
+            | BranchCommand::Compare(_)
+            | BranchCommand::ToggleCompareWithOriginal,
         )) => None,
         // The messages that these stand for have their own budgets.
         Message::Pasted(_) | Message::Downloaded { .. } => None,

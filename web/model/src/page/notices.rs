@@ -1,4 +1,5 @@
-//! The notice in the header, where it covers nothing that it refers to. A new one replaces the previous one.
+//! The notice in the header, where it covers nothing that it refers to. A new one replaces the
+//! previous one.
 
 use super::Message;
 use crate::command::Command;
@@ -7,7 +8,8 @@ use crate::platform::{Guard, Platform};
 use std::rc::Rc;
 
 /// Offered when a run is too long for a link or for the page.
-pub(crate) const SAVE_FILE_BUTTON: (&str, Command) = ("Save file", Command::QuickExport(QuickExport::Scenario));
+pub(crate) const SAVE_FILE_BUTTON: (&str, Command) =
+    ("Save file", Command::QuickExport(QuickExport::Scenario));
 
 /// Milliseconds that a notice stays.
 const NOTICE_DURATION_MS: u32 = 6_000;
@@ -23,7 +25,13 @@ pub struct Notices {
 
 impl Notices {
     pub(crate) fn new(platform: Rc<dyn Platform>) -> Notices {
-        Notices { platform, text: None, is_error: false, button: None, timer: None }
+        Notices {
+            platform,
+            text: None,
+            is_error: false,
+            button: None,
+            timer: None,
+        }
     }
 
     pub fn text(&self) -> Option<&str> {
@@ -40,7 +48,11 @@ impl Notices {
 
     pub(crate) fn show(&mut self, text: String, is_error: bool) {
         (self.text, self.is_error, self.button) = (Some(text), is_error, None);
-        self.expire_in(if is_error { 2 * NOTICE_DURATION_MS } else { NOTICE_DURATION_MS });
+        self.expire_in(if is_error {
+            2 * NOTICE_DURATION_MS
+        } else {
+            NOTICE_DURATION_MS
+        });
     }
 
     pub(crate) fn info(&mut self, text: String) {
@@ -68,7 +80,8 @@ impl Notices {
         self.timer = Some(self.platform.set_timeout(ms, Message::NoticeExpired));
     }
 
-    /// Prepends warnings to the notice, unless it is an error. It then stays until it is dismissed or replaced.
+    /// Prepends warnings to the notice, unless it is an error. It then stays until it is dismissed
+    /// or replaced.
     pub(crate) fn add_warnings(&mut self, mut warnings: Vec<String>) {
         if !warnings.is_empty() && !self.is_error {
             warnings.extend(self.text.take());

@@ -41,7 +41,8 @@ impl Page {
         if files(&session) != files(&self.store.read()) {
             program::set_code_choice(self, None);
         }
-        let is_other_run = session.tree().original_scenario != self.store.read().tree().original_scenario;
+        let is_other_run =
+            session.tree().original_scenario != self.store.read().tree().original_scenario;
         let has_script = session.has_script();
         self.store.change(|s| s.replace(session, undo_label));
         self.uncover_diagram();
@@ -54,14 +55,21 @@ impl Page {
     pub(crate) fn open_scenario_json(&mut self, text: &str) {
         match self.labs().parse(text) {
             Ok(scenario) => {
-                let is_definition = scenario.lab.spec().scenarios.iter().any(|builtin| builtin.json() == text);
+                let is_definition = scenario
+                    .lab
+                    .spec()
+                    .scenarios
+                    .iter()
+                    .any(|builtin| builtin.json() == text);
                 self.open_session(if is_definition {
                     Session::open_ended(self.labs(), scenario)
                 } else {
                     Session::new(self.labs(), scenario)
                 });
             }
-            Err(e) => self.notices.error(format!("The scenario cannot be opened. {e}")),
+            Err(e) => self
+                .notices
+                .error(format!("The scenario cannot be opened. {e}")),
         }
     }
 
@@ -70,10 +78,17 @@ impl Page {
         match compile(self.labs(), text, None) {
             Ok(compiled) => {
                 self.open_session(Session::new(self.labs(), compiled.scenario));
-                self.notices.add_warnings(compiled.notes.iter().map(|note| to_sentence(note)).collect());
+                self.notices.add_warnings(
+                    compiled
+                        .notes
+                        .iter()
+                        .map(|note| to_sentence(note))
+                        .collect(),
+                );
             }
             Err(error) => {
-                self.notices.error(to_sentence(&format!("The script has an error at {error}")));
+                self.notices
+                    .error(to_sentence(&format!("The script has an error at {error}")));
                 script::show_faulty_text(self, text.into(), error);
             }
         }
@@ -116,15 +131,25 @@ impl Page {
         let embedded = svg::extract_scenario(text);
 
         if embedded.is_none() && text.trim_start().starts_with("<svg") {
-            let message = "The file cannot be opened. This SVG contains no scenario; only SVGs exported from a run do.";
+            let message = "The file cannot be opened. This SVG contains no scenario; only SVGs \
+                           exported from a run do.";
             return self.notices.error(message.into());
         }
         match repair(embedded.as_deref().unwrap_or(text)) {
             Ok(repaired) => {
                 self.open_scenario_json(&repaired.text);
-                self.notices.add_warnings(repaired.notes.iter().map(|note| to_sentence(note)).collect());
+                self.notices.add_warnings(
+                    repaired
+                        .notes
+                        .iter()
+                        .map(|note| to_sentence(note))
+                        .collect(),
+                );
             }
-            Err(error) => self.notices.error(format!("The file cannot be opened. {}", to_sentence(&error))),
+            Err(error) => self.notices.error(format!(
+                "The file cannot be opened. {}",
+                to_sentence(&error)
+            )),
         }
     }
 
@@ -152,7 +177,10 @@ impl Page {
             next.map(|next| self.restart_with_setup(next, format!("set {field} to {json}")))
         };
         if let Err(e) = result {
-            self.notices.error(compare_settings::describe_error(self.store.read().lab().spec(), &e));
+            self.notices.error(compare_settings::describe_error(
+                self.store.read().lab().spec(),
+                &e,
+            ));
         }
     }
 
@@ -160,7 +188,9 @@ impl Page {
     fn restart_with_setup(&mut self, next: Session, undo_label: String) {
         self.replace_session(next, undo_label);
         self.notices.info(
-            "This setting applies from the start, so the run was restarted. Undo returns to your previous run.".into(),
+            "This setting applies from the start, so the run was restarted. Undo returns to your \
+             previous run."
+                .into(),
         );
         self.notices.add_button(UNDO_BUTTON);
         self.warn_about_setup();
@@ -168,6 +198,11 @@ impl Page {
 
     fn warn_about_setup(&mut self) {
         let warnings = self.store.read().scenario().warnings();
-        self.notices.add_warnings(warnings.iter().map(|warning| to_sentence(warning)).collect());
+        self.notices.add_warnings(
+            warnings
+                .iter()
+                .map(|warning| to_sentence(warning))
+                .collect(),
+        );
     }
 }

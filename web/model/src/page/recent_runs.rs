@@ -50,12 +50,25 @@ pub fn recent_runs(platform: &dyn Platform) -> Vec<RecentRun> {
 
 /// Earlier versions stored only the last run.
 fn read_last_run(labs: Labs, stored: String) -> Option<RecentRun> {
-    let (fragment, title) =
-        SavedSession::hash_and_title(&stored).ok().or_else(|| holds_run(&stored).then(|| (stored.clone(), None)))?;
-    let lab_id = Link::parse(labs, &fragment).value("lab").unwrap_or_default();
-    let lab = labs.all().find(|lab| lab.spec().id == lab_id).map_or("", |lab| lab.spec().title).into();
+    let (fragment, title) = SavedSession::hash_and_title(&stored)
+        .ok()
+        .or_else(|| holds_run(&stored).then(|| (stored.clone(), None)))?;
+    let lab_id = Link::parse(labs, &fragment)
+        .value("lab")
+        .unwrap_or_default();
+    let lab = labs
+        .all()
+        .find(|lab| lab.spec().id == lab_id)
+        .map_or("", |lab| lab.spec().title)
+        .into();
     let title = title.unwrap_or_else(|| "Your last run".into());
-    Some(RecentRun { title, lab, fragment: unique_fragment(&fragment, 0), checksum: 0, stored })
+    Some(RecentRun {
+        title,
+        lab,
+        fragment: unique_fragment(&fragment, 0),
+        checksum: 0,
+        stored,
+    })
 }
 
 fn unique_fragment(fragment: &str, checksum: u64) -> String {
@@ -68,19 +81,30 @@ fn unique_fragment(fragment: &str, checksum: u64) -> String {
 
 /// Identifies a run, however far it has been played.
 pub(super) fn checksum(session: &Session) -> u64 {
-    let json = Scenario { until_us: 0, ..session.scenario() }.to_json_line();
+    let json = Scenario {
+        until_us: 0,
+        ..session.scenario()
+    }
+    .to_json_line();
     xxh64(json.as_bytes(), session.tree().branches().len() as u64)
 }
 
 pub(super) fn is_listed(platform: &dyn Platform, checksum: u64) -> bool {
-    recent_runs(platform).iter().any(|run| run.checksum == checksum)
+    recent_runs(platform)
+        .iter()
+        .any(|run| run.checksum == checksum)
 }
 
 /// Drops the oldest runs until the list fits. If not even the newest does, the stored list stays.
 fn store(platform: &dyn Platform, runs: &[RecentRun]) {
     for count in (runs.len().min(1)..=runs.len().min(RUNS_MAX)).rev() {
-        let json = serde_json::to_string(&runs[..count]).expect("strings and numbers can be serialised");
-        if json.len() <= LIST_BYTES_MAX && platform.storage().write(StorageArea::Local, STORAGE_KEY, &json) {
+        let json =
+            serde_json::to_string(&runs[..count]).expect("strings and numbers can be serialised");
+        if json.len() <= LIST_BYTES_MAX
+            && platform
+                .storage()
+                .write(StorageArea::Local, STORAGE_KEY, &json)
+        {
             return;
         }
     }
@@ -90,23 +114,48 @@ impl Page {
     /// Lets the run that the address has just opened keep its entry when it changes.
     pub(super) fn find_among_recent_runs(&self) {
         let fragment = self.platform.url_fragment();
-        let linked = recent_runs(&*self.platform).into_iter().find(|run| run.fragment == fragment);
-        self.url.recent_run.set(Some(linked.map_or_else(|| checksum(&self.store.read()), |run| run.checksum)));
+        let linked = recent_runs(&*self.platform)
+            .into_iter()
+            .find(|run| run.fragment == fragment);
+        self.url.recent_run.set(Some(
+            linked.map_or_else(|| checksum(&self.store.read()), |run| run.checksum),
+        ));
     }
 
     /// Puts the open run first, in the place of its earlier version.
-    pub(super) fn update_recent_runs(&self, mut runs: Vec<RecentRun>, fragment: &str, snapshot: &str, link: &str) {
+    pub(super) fn update_recent_runs(
+        &self,
+        mut runs: Vec<RecentRun>,
+        fragment: &str,
+        snapshot: &str,
+        link: &str,
+    ) {
         let earlier = self.url.recent_run.take();
-        let stored = [snapshot, link].into_iter().find(|text| text.len() <= RUN_BYTES_MAX);
+        let stored = [snapshot, link]
+            .into_iter()
+            .find(|text| text.len() <= RUN_BYTES_MAX);
         if let Some(stored) = stored.filter(|_| !self.shows_builtin_content()) {
             let session = self.store.read();
             let checksum = checksum(&session);
             // Undo may have returned to another run of the list. The one that was left then stays.
-            let replaced = if runs.iter().any(|run| run.checksum == checksum) { Some(checksum) } else { earlier };
+            let replaced = if runs.iter().any(|run| run.checksum == checksum) {
+                Some(checksum)
+            } else {
+                earlier
+            };
             runs.retain(|run| Some(run.checksum) != replaced);
             let (title, lab) = (session.title(), session.lab().spec().title.into());
             let fragment = unique_fragment(fragment, checksum);
-            runs.insert(0, RecentRun { title, lab, fragment, checksum, stored: stored.into() });
+            runs.insert(
+                0,
+                RecentRun {
+                    title,
+                    lab,
+                    fragment,
+                    checksum,
+                    stored: stored.into(),
+                },
+            );
             self.url.recent_run.set(Some(checksum));
         }
         store(&*self.platform, &runs);
@@ -115,12 +164,17 @@ impl Page {
     /// Whether the start screen's cards lead to what is open.
     fn shows_builtin_content(&self) -> bool {
         if let Some(guide) = self.guide.url_value() {
-            let name = guide.rsplit_once('.').map_or(guide.as_str(), |(name, _step)| name);
+            let name = guide
+                .rsplit_once('.')
+                .map_or(guide.as_str(), |(name, _step)| name);
             return builtin_names().any(|builtin| builtin == name);
         }
         let session = self.store.read();
         // Playing on moves the end, which is no change.
-        let scenario = Scenario { until_us: session.tree().original_scenario.until_us, ..session.scenario() };
+        let scenario = Scenario {
+            until_us: session.tree().original_scenario.until_us,
+            ..session.scenario()
+        };
         let has_own_program = session.program().is_some() && Edition::of(&scenario).is_none();
         scenario.builtin().is_some() && session.tree().branches().len() == 1 && !has_own_program
     }

@@ -55,7 +55,8 @@ impl Page {
                 if self.log_viewer.is_open() {
                     log_viewer::handle(self, LogCommand::Search(String::new()));
                 } else {
-                    self.store.change(|s| view_state::handle(s, ViewCommand::Search(String::new())));
+                    self.store
+                        .change(|s| view_state::handle(s, ViewCommand::Search(String::new())));
                 }
                 self.platform.focus(Region::Diagram);
             }
@@ -67,7 +68,11 @@ impl Page {
         (self.screen.tool, self.screen.sheet) = (tool, Sheet::Pane);
         if !self.mode.is_embedded() {
             self.reopen(PanelSlot::Below);
-            self.platform.storage().replace(StorageArea::Session, TOOL_STORAGE_KEY, tool.map(Tool::id));
+            self.platform.storage().replace(
+                StorageArea::Session,
+                TOOL_STORAGE_KEY,
+                tool.map(Tool::id),
+            );
         }
     }
 
@@ -83,7 +88,11 @@ impl Page {
                 _ => return,
             };
             // A phone would lose sight of the diagram.
-            if self.is_phone() { self.platform.scroll_into_view(region) } else { self.platform.scroll_to_top(region) }
+            if self.is_phone() {
+                self.platform.scroll_into_view(region)
+            } else {
+                self.platform.scroll_to_top(region)
+            }
         }
     }
 
@@ -92,15 +101,16 @@ impl Page {
         self.screen.has_new_step = has_new_step;
     }
 
-    /// Otherwise the user's text would be taken for shortcuts. A timer would not do: Yew lets timers run between
-    /// rendering a component and its children.
+    /// Otherwise the user's text would be taken for shortcuts. A timer would not do: Yew lets
+    /// timers run between rendering a component and its children.
     pub(crate) fn focus_new_step_after_render(&mut self) {
         if std::mem::take(&mut self.screen.has_new_step) {
             self.platform.select_step_text();
         }
     }
 
-    /// On a small screen, scrolls back to the diagram after a panel below it has changed what it shows.
+    /// On a small screen, scrolls back to the diagram after a panel below it has changed what it
+    /// shows.
     pub(crate) fn scroll_to_diagram(&self) {
         if self.platform.is_narrow_screen() {
             self.platform.scroll_into_view(Region::DiagramCard);
@@ -115,7 +125,8 @@ impl Page {
 
     /// Whether the page has the layout for phones, which shows one pane or section at a time.
     pub fn is_phone(&self) -> bool {
-        self.platform.is_narrow_screen() && (self.mode == PageMode::Normal || self.imported_kind().is_some())
+        self.platform.is_narrow_screen()
+            && (self.mode == PageMode::Normal || self.imported_kind().is_some())
     }
 
     /// Whether the panes or a tool take the diagram's place.
@@ -128,7 +139,11 @@ impl Page {
 
     /// The name under which the arrangement is stored. Imported files share one.
     fn layout_id(&self) -> &'static str {
-        if self.imported_kind().is_some() { "imported" } else { self.store.read().lab().spec().id }
+        if self.imported_kind().is_some() {
+            "imported"
+        } else {
+            self.store.read().lab().spec().id
+        }
     }
 
     /// Starts afresh after a change between a run and an imported file.
@@ -160,7 +175,11 @@ impl Page {
             LayoutCommand::ResetSplitter(edge) => self.layout.reset_size(edge),
             LayoutCommand::TogglePanel(slot) => self.layout.toggle(slot),
             LayoutCommand::ToggleMainArea(area) => {
-                self.layout.main_area = if self.layout.main_area == area { MainArea::Diagram } else { area };
+                self.layout.main_area = if self.layout.main_area == area {
+                    MainArea::Diagram
+                } else {
+                    area
+                };
             }
             LayoutCommand::ResetLayout => self.layout = PanelLayout::default(),
         }
@@ -188,8 +207,15 @@ impl Page {
 
     /// Opens the tool that was open before a reload. Older versions stored the ids of several tabs.
     pub(crate) fn restore_tool(&mut self, stored: Option<String>) {
-        let is_stored = |id: &str| stored.iter().flat_map(|ids| ids.split(' ')).any(|stored| stored == id);
-        let found = Tool::ALL.into_iter().find(|(tool, id, _)| is_stored(id) && self.has_tool(*tool));
+        let is_stored = |id: &str| {
+            stored
+                .iter()
+                .flat_map(|ids| ids.split(' '))
+                .any(|stored| stored == id)
+        };
+        let found = Tool::ALL
+            .into_iter()
+            .find(|(tool, id, _)| is_stored(id) && self.has_tool(*tool));
         self.open_tool(found.map(|(tool, ..)| tool));
         // Released versions listed the actions in a tool.
         if is_stored("acts") {

@@ -4,14 +4,15 @@ use super::frame_throttle::FrameThrottle;
 use super::screen::{TOOL_STORAGE_KEY, load_saved_layout};
 use super::url_sync::{UrlState, initial_session, is_start_url};
 use super::{
-    Canvases, Dialogs, Downloads, Message, Notices, PROGRAM_COMMAND_BUDGET_MS, Page, PageMode, THEME_STORAGE_KEY,
+    Canvases, Dialogs, Downloads, Message, Notices, PROGRAM_COMMAND_BUDGET_MS, Page, PageMode,
+    THEME_STORAGE_KEY,
 };
 use crate::Store;
 use crate::canvas_state::SceneRef;
 use crate::controllers::memory_trace::MEMORY_TRACE_STORAGE_KEY;
 use crate::controllers::{
-    challenge, documents, embed, explore, export, guide, history_check, imported, log_viewer, memory_trace,
-    presentation, program, script,
+    challenge, documents, embed, explore, export, guide, history_check, imported, log_viewer,
+    memory_trace, presentation, program, script,
 };
 use crate::imported::ImportedScreen;
 use crate::platform::Platform;
@@ -29,7 +30,10 @@ impl Page {
         let mut page = Page::new(platform, session);
         let is_explained = page.finish_startup();
         if let Some(text) = error.filter(|_| !is_explained) {
-            page.platform.send(Message::Notice { text, is_error: true });
+            page.platform.send(Message::Notice {
+                text,
+                is_error: true,
+            });
         }
         page
     }
@@ -38,7 +42,10 @@ impl Page {
         let canvases = Canvases::new(Rc::clone(&platform));
         Page {
             layout: load_saved_layout(platform.storage(), session.lab().spec().id),
-            store: Store::new(session, session_change_hook(Rc::clone(&platform), canvases.scenes())),
+            store: Store::new(
+                session,
+                session_change_hook(Rc::clone(&platform), canvases.scenes()),
+            ),
             throttle: FrameThrottle::new(Rc::clone(&platform)),
             canvases,
             notices: Notices::new(Rc::clone(&platform)),
@@ -68,7 +75,8 @@ impl Page {
         }
     }
 
-    /// Applies the URL and the stored state. Returns whether the editor explains why the link did not open.
+    /// Applies the URL and the stored state. Returns whether the editor explains why the link did
+    /// not open.
     fn finish_startup(&mut self) -> bool {
         self.platform.set_theme(self.theme);
         if self.platform.query_param("present").is_some() {
@@ -106,7 +114,11 @@ impl Page {
 /// The stored theme, or else the system's.
 fn initial_theme(platform: &dyn Platform) -> Theme {
     // An embedding page may set the theme.
-    let stored = || platform.storage().read(StorageArea::Local, THEME_STORAGE_KEY);
+    let stored = || {
+        platform
+            .storage()
+            .read(StorageArea::Local, THEME_STORAGE_KEY)
+    };
     match platform.query_param("theme").or_else(stored).as_deref() {
         Some("dark") => Theme::Dark,
         Some("light") => Theme::Light,
@@ -115,7 +127,8 @@ fn initial_theme(platform: &dyn Platform) -> Theme {
     }
 }
 
-/// The store's change hook. Saves a changed scenario for the failure panel, and discards scenes with stale record ids.
+/// The store's change hook. Saves a changed scenario for the failure panel, and discards scenes
+/// with stale record ids.
 fn session_change_hook(platform: Rc<dyn Platform>, scenes: [SceneRef; 2]) -> impl Fn(&Session) {
     let (scenario, records) = (Cell::new(None), Cell::new(None));
     move |session| {

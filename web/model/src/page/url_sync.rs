@@ -1,6 +1,7 @@
 //! Keeps the URL, the browser's history and the stored run in step with the session.
 //!
-//! Each entry in the browser's history has its own run and undo steps, which Back and Forward restore.
+//! Each entry in the browser's history has its own run and undo steps, which Back and Forward
+//! restore.
 
 use super::notices::SAVE_FILE_BUTTON;
 use super::{Message, Page, recent_runs};
@@ -49,7 +50,8 @@ pub(crate) struct UrlState {
     write_timer: Option<Guard>,
     /// Whether the user was warned that the run is not stored.
     warned_not_stored: bool,
-    /// The address asks for a program that has not loaded yet. It and the stored run are kept for another attempt.
+    /// The address asks for a program that has not loaded yet. It and the stored run are kept for
+    /// another attempt.
     pub awaits_program: bool,
     /// The checksum of the recent run that the next change replaces.
     pub(super) recent_run: Cell<Option<u64>>,
@@ -63,7 +65,10 @@ struct PreviousEntry {
 
 impl UrlState {
     pub(crate) fn new(platform: &dyn Platform) -> UrlState {
-        let (hash, entry) = (RefCell::new(platform.url_fragment()), platform.ensure_history_entry_id());
+        let (hash, entry) = (
+            RefCell::new(platform.url_fragment()),
+            platform.ensure_history_entry_id(),
+        );
         UrlState {
             hash,
             entry,
@@ -82,13 +87,16 @@ impl UrlState {
 
     /// Whether the browser has moved to another address or entry that the page has not opened yet.
     fn is_outdated(&self, platform: &dyn Platform) -> bool {
-        platform.url_fragment() != *self.hash.borrow() || platform.history_entry_id().is_some_and(|id| id != self.entry)
+        platform.url_fragment() != *self.hash.borrow()
+            || platform
+                .history_entry_id()
+                .is_some_and(|id| id != self.entry)
     }
 }
 
 impl Page {
-    /// Opens a run in a new entry of the browser's history. The entry is added at once: Back may be the very next
-    /// thing.
+    /// Opens a run in a new entry of the browser's history. The entry is added at once: Back may be
+    /// the very next thing.
     pub(crate) fn open_in_new_history_entry(&mut self, session: Session, undo_label: String) {
         self.write_url_and_save();
         self.platform.push_history_entry();
@@ -109,16 +117,22 @@ impl Page {
         self.platform.storage().replace(
             StorageArea::Session,
             PREVIOUS_RUN_STORAGE_KEY,
-            self.platform.storage().read(StorageArea::Session, RUN_STORAGE_KEY).as_deref(),
+            self.platform
+                .storage()
+                .read(StorageArea::Session, RUN_STORAGE_KEY)
+                .as_deref(),
         );
         let entry = std::mem::replace(&mut self.url.entry, self.platform.ensure_history_entry_id());
-        // While a link waits for its program, the open run is only a stand-in. Back must open the link again.
+        // While a link waits for its program, the open run is only a stand-in. Back must open the
+        // link again.
         if !self.url.awaits_program {
-            self.url.previous_entries.push(self.store.change(|s| PreviousEntry {
-                id: entry,
-                session: s.snapshot_for_storage(String::new()),
-                undo_history: s.undo_history().clone(),
-            }));
+            self.url
+                .previous_entries
+                .push(self.store.change(|s| PreviousEntry {
+                    id: entry,
+                    session: s.snapshot_for_storage(String::new()),
+                    undo_history: s.undo_history().clone(),
+                }));
         }
         if self.url.previous_entries.len() > ENTRIES_MAX {
             self.url.previous_entries.remove(0);
@@ -141,20 +155,35 @@ impl Page {
             self.leave_history_entry();
             guide::leave(self);
             self.notices.dismiss();
-            self.replace_session(landing_session(self.labs()), "go to the start screen".into());
+            self.replace_session(
+                landing_session(self.labs()),
+                "go to the start screen".into(),
+            );
             self.url.recent_run.set(None);
             self.on_start_screen = true;
             return;
         }
         self.platform.take_stopped_load();
-        let revisited = self.platform.history_entry_id().filter(|id| *id != self.url.entry);
-        let previous = self.url.previous_entries.extract_if(.., |entry| Some(entry.id) == revisited).last();
-        // Following a link can be undone. Back and Forward cannot: undo continues where it was in that entry.
+        let revisited = self
+            .platform
+            .history_entry_id()
+            .filter(|id| *id != self.url.entry);
+        let previous = self
+            .url
+            .previous_entries
+            .extract_if(.., |entry| Some(entry.id) == revisited)
+            .last();
+        // Following a link can be undone. Back and Forward cannot: undo continues where it was in
+        // that entry.
         let (target, history) = match previous {
-            Some(entry) => {
-                (Some(Ok((Session::from_saved(self.labs(), entry.session), None))), Some(entry.undo_history))
-            }
-            None => (session_from_url(&*self.platform), revisited.map(|_| UndoHistory::default())),
+            Some(entry) => (
+                Some(Ok((Session::from_saved(self.labs(), entry.session), None))),
+                Some(entry.undo_history),
+            ),
+            None => (
+                session_from_url(&*self.platform),
+                revisited.map(|_| UndoHistory::default()),
+            ),
         };
         self.leave_history_entry();
         let (session, warning) = match target {
@@ -187,7 +216,10 @@ impl Page {
             None => self.store.read().title(),
         };
         self.platform.set_title(&format!("{title} · Lightcone"));
-        self.url.write_timer = Some(self.platform.set_timeout(URL_DEBOUNCE_MS, Message::WriteUrl));
+        self.url.write_timer = Some(
+            self.platform
+                .set_timeout(URL_DEBOUNCE_MS, Message::WriteUrl),
+        );
     }
 
     /// Saves the run and warns once if that fails. Returns whether it warned.
@@ -197,7 +229,9 @@ impl Page {
         let already_warned = std::mem::replace(&mut self.url.warned_not_stored, lost);
         if lost && !already_warned {
             self.notices.error(
-                "This run is too long for browser storage and will be lost on reload. Save it as a file.".into(),
+                "This run is too long for browser storage and will be lost on reload. Save it as \
+                 a file."
+                    .into(),
             );
             self.notices.add_button(SAVE_FILE_BUTTON);
         }
@@ -211,23 +245,40 @@ impl Page {
             || self.guide.is_loading
             || self.on_start_screen
         {
-            // Do not overwrite a URL that the user has just entered, or the last run with the start screen's.
+            // Do not overwrite a URL that the user has just entered, or the last run with the start
+            // screen's.
             return RunStorage::InLink;
         }
         let session = self.store.read();
         let mut params = vec![("t", (session.view_us() as u64).to_string())];
         let pairs = session.link_fields();
-        params.extend(pairs.iter().map(|(key, value)| (key.as_str(), value.clone())));
+        params.extend(
+            pairs
+                .iter()
+                .map(|(key, value)| (key.as_str(), value.clone())),
+        );
         params.extend(self.guide.url_value().map(|guide| ("guide", guide)));
-        params.extend(self.documents.exercise_id.map(|choice| ("x", choice.to_link_value())));
+        params.extend(
+            self.documents
+                .exercise_id
+                .map(|choice| ("x", choice.to_link_value())),
+        );
         let scenario = session.scenario();
-        let link = share_link::write_fragment(scenario.lab.spec().id, &scenario.to_json_line(), &params);
+        let link =
+            share_link::write_fragment(scenario.lab.spec().id, &scenario.to_json_line(), &params);
         drop(session);
         // A run too long for a link is restored from storage. Its guide is not stored with it.
-        let guide = self.guide.url_value().map(|guide| format!("&guide={}", share_link::percent_encode(&guide)));
+        let guide = self
+            .guide
+            .url_value()
+            .map(|guide| format!("&guide={}", share_link::percent_encode(&guide)));
         let stored_hash = format!("{STORED_RUN_FRAGMENT}{}", guide.unwrap_or_default());
         let fits = link.len() <= share_link::WRITTEN_CHARS_MAX;
-        let hash = if fits { link.as_str() } else { stored_hash.as_str() };
+        let hash = if fits {
+            link.as_str()
+        } else {
+            stored_hash.as_str()
+        };
         let is_saved = !self.mode.is_embedded() && self.store_run(hash, &link);
         self.platform.replace_fragment(hash);
         self.url.reread_hash(&*self.platform);
@@ -242,8 +293,13 @@ impl Page {
     fn store_run(&self, hash: &str, link: &str) -> bool {
         // The first list is made from the stored run, so it is read before that changes.
         let earlier = recent_runs(&*self.platform);
-        let snapshot = self.store.change(|s| s.snapshot_for_storage(hash.into())).to_json();
-        let is_saved = [snapshot.as_str(), link].iter().any(|text| self.platform.storage().save(RUN_STORAGE_KEY, text));
+        let snapshot = self
+            .store
+            .change(|s| s.snapshot_for_storage(hash.into()))
+            .to_json();
+        let is_saved = [snapshot.as_str(), link]
+            .iter()
+            .any(|text| self.platform.storage().save(RUN_STORAGE_KEY, text));
         self.update_recent_runs(earlier, hash, &snapshot, link);
         is_saved
     }
@@ -255,29 +311,44 @@ impl Page {
 
     pub(crate) fn copy_link(&mut self) {
         if self.write_url_and_save() != RunStorage::InLink {
-            self.notices.info("This run is too long for a link. Save it and share the file instead.".into());
+            self.notices.info(
+                "This run is too long for a link. Save it and share the file instead.".into(),
+            );
             self.notices.add_button(SAVE_FILE_BUTTON);
             return;
         }
         let on_done = self.callback(move |succeeded| {
-            let text =
-                if succeeded { "Copied the link to the clipboard." } else { "Copy the link from the address bar." };
-            Message::Notice { text: text.into(), is_error: false }
+            let text = if succeeded {
+                "Copied the link to the clipboard."
+            } else {
+                "Copy the link from the address bar."
+            };
+            Message::Notice {
+                text: text.into(),
+                is_error: false,
+            }
         });
-        self.platform.copy_to_clipboard(&self.platform.current_url(), on_done);
+        self.platform
+            .copy_to_clipboard(&self.platform.current_url(), on_done);
     }
 }
 
 /// Whether the URL asks for nothing in particular.
 pub(super) fn is_start_url(platform: &dyn Platform) -> bool {
-    platform.url_fragment().is_empty() && ["present", "embed"].iter().all(|mode| platform.query_param(mode).is_none())
+    platform.url_fragment().is_empty()
+        && ["present", "embed"]
+            .iter()
+            .all(|mode| platform.query_param(mode).is_none())
 }
 
 /// The initial session, and any problem with the link.
 pub(super) fn initial_session(platform: &dyn Platform) -> (Session, Option<String>) {
     match session_from_url(platform) {
         Some(Ok(opened)) => opened,
-        Some(Err(message)) => (Session::new(platform.labs(), default_scenario(platform.labs())), Some(message)),
+        Some(Err(message)) => (
+            Session::new(platform.labs(), default_scenario(platform.labs())),
+            Some(message),
+        ),
         None => (landing_session(platform.labs()), None),
     }
 }
@@ -286,14 +357,23 @@ pub(super) fn initial_session(platform: &dyn Platform) -> (Session, Option<Strin
 type LinkResult = Result<(Session, Option<String>), String>;
 
 fn stored_runs(platform: &dyn Platform) -> Vec<String> {
-    let previous = platform.storage().read(StorageArea::Session, PREVIOUS_RUN_STORAGE_KEY);
-    platform.storage().load_saved(RUN_STORAGE_KEY).into_iter().chain(previous).collect()
+    let previous = platform
+        .storage()
+        .read(StorageArea::Session, PREVIOUS_RUN_STORAGE_KEY);
+    platform
+        .storage()
+        .load_saved(RUN_STORAGE_KEY)
+        .into_iter()
+        .chain(previous)
+        .collect()
 }
 
 /// Whether [`session_from_url`] will prefer a stored session to the link.
 pub(crate) fn has_stored_session(platform: &dyn Platform) -> bool {
     let hash = platform.url_fragment();
-    stored_runs(platform).iter().any(|text| SavedSession::belongs_to_hash(text, &hash))
+    stored_runs(platform)
+        .iter()
+        .any(|text| SavedSession::belongs_to_hash(text, &hash))
         || recent_runs(platform).iter().any(|run| run.fragment == hash)
 }
 
@@ -304,7 +384,10 @@ fn session_from_url(platform: &dyn Platform) -> Option<LinkResult> {
         return None;
     }
     let saved_texts = stored_runs(platform);
-    let recent = recent_runs(platform).into_iter().find(|run| run.fragment == hash).map(|run| run.stored);
+    let recent = recent_runs(platform)
+        .into_iter()
+        .find(|run| run.fragment == hash)
+        .map(|run| run.stored);
     // Prefer the state stored for this URL, which includes the other branches.
     let saved = saved_texts
         .iter()
@@ -315,17 +398,31 @@ fn session_from_url(platform: &dyn Platform) -> Option<LinkResult> {
         return Some(Ok((Session::from_saved(platform.labs(), saved), None)));
     }
     if hash.split('&').next() == Some(STORED_RUN_FRAGMENT) {
-        let candidates = if hash.contains(recent_runs::CHECKSUM_FIELD) { Vec::from_iter(recent) } else { saved_texts };
-        hash = candidates.into_iter().find(|text| share_link::holds_run(text)).unwrap_or(hash);
+        let candidates = if hash.contains(recent_runs::CHECKSUM_FIELD) {
+            Vec::from_iter(recent)
+        } else {
+            saved_texts
+        };
+        hash = candidates
+            .into_iter()
+            .find(|text| share_link::holds_run(text))
+            .unwrap_or(hash);
     }
     let link = Link::parse(platform.labs(), &hash);
     Some(match &link.target {
         LinkTarget::Script(text) => match script::compile(platform.labs(), text, None) {
-            Ok(compiled) => Ok(open_linked_run(platform.labs(), compiled.scenario, &compiled.notes, &link)),
+            Ok(compiled) => Ok(open_linked_run(
+                platform.labs(),
+                compiled.scenario,
+                &compiled.notes,
+                &link,
+            )),
             Err(e) => fall_back_to_lab(
                 platform.labs(),
                 script::lab_id(text),
-                &to_sentence(&format!("The link cannot be opened. Its script has an error at {e}")),
+                &to_sentence(&format!(
+                    "The link cannot be opened. Its script has an error at {e}"
+                )),
             ),
         },
         LinkTarget::Run(text) => match platform.labs().parse(text) {
@@ -336,19 +433,23 @@ fn session_from_url(platform: &dyn Platform) -> Option<LinkResult> {
                 &format!("The link cannot be opened. {e}"),
             ),
         },
-        LinkTarget::Invalid(lab, message) => {
-            fall_back_to_lab(platform.labs(), lab.as_deref(), &format!("The link cannot be opened. {message}"))
-        }
+        LinkTarget::Invalid(lab, message) => fall_back_to_lab(
+            platform.labs(),
+            lab.as_deref(),
+            &format!("The link cannot be opened. {message}"),
+        ),
         LinkTarget::Builtin(lab, id) => open_linked_builtin(platform, lab, id.as_deref(), &link),
         LinkTarget::Guide(guide_name) => match guide::guide_from_hash(platform.labs(), &hash) {
-            Some((name, _)) => {
-                session_from_builtin(platform.labs(), &guide::initial_lab(platform.labs(), name).scenarios[0])
-                    .map(|session| (session, None))
-            }
+            Some((name, _)) => session_from_builtin(
+                platform.labs(),
+                &guide::initial_lab(platform.labs(), name).scenarios[0],
+            )
+            .map(|session| (session, None)),
             None => {
                 let available = crate::guide::builtin_names().collect::<Vec<_>>().join(", ");
                 Err(format!(
-                    "The link cannot be opened: there is no guide “{}”. Available guides: {available}.",
+                    "The link cannot be opened: there is no guide “{}”. Available guides: \
+                     {available}.",
                     share_link::truncate_for_error(guide_name)
                 ))
             }
@@ -356,15 +457,33 @@ fn session_from_url(platform: &dyn Platform) -> Option<LinkResult> {
     })
 }
 
-fn open_linked_run(labs: Labs, scenario: Scenario, notes: &[String], link: &Link) -> (Session, Option<String>) {
-    let damage_warning = link.warning.as_ref().map(|message| format!("The link is damaged. {message}"));
-    let notes = join_sentences(notes.iter().chain(scenario.warnings().first()).map(|note| Some(to_sentence(note))));
+fn open_linked_run(
+    labs: Labs,
+    scenario: Scenario,
+    notes: &[String],
+    link: &Link,
+) -> (Session, Option<String>) {
+    let damage_warning = link
+        .warning
+        .as_ref()
+        .map(|message| format!("The link is damaged. {message}"));
+    let notes = join_sentences(
+        notes
+            .iter()
+            .chain(scenario.warnings().first())
+            .map(|note| Some(to_sentence(note))),
+    );
     let (session, view_warning) = Session::from_link(labs, scenario, link);
-    (session, join_sentences([damage_warning, notes, view_warning]))
+    (
+        session,
+        join_sentences([damage_warning, notes, view_warning]),
+    )
 }
 
 fn session_from_builtin(labs: Labs, builtin: &BuiltinScenario) -> Result<Session, String> {
-    labs.parse(&builtin.json()).map(|scenario| Session::new(labs, scenario)).map_err(|e| e.to_string())
+    labs.parse(&builtin.json())
+        .map(|scenario| Session::new(labs, scenario))
+        .map_err(|e| e.to_string())
 }
 
 /// Falls back to the first scenario of a broken link's lab.
@@ -372,29 +491,48 @@ fn fall_back_to_lab(labs: Labs, lab: Option<&str>, message: &str) -> LinkResult 
     match lab.and_then(|lab| labs.find(lab)) {
         Some(lab) => {
             let warning = format!("{message} Opened the {} lab instead.", lab.spec().title);
-            session_from_builtin(labs, &lab.spec().scenarios[0]).map(|session| (session, Some(warning)))
+            session_from_builtin(labs, &lab.spec().scenarios[0])
+                .map(|session| (session, Some(warning)))
         }
         None => Err(message.to_string()),
     }
 }
 
 /// Opens a built-in scenario with the link's view settings.
-fn open_linked_builtin(platform: &dyn Platform, lab: &str, id: Option<&str>, link: &Link) -> LinkResult {
+fn open_linked_builtin(
+    platform: &dyn Platform,
+    lab: &str,
+    id: Option<&str>,
+    link: &Link,
+) -> LinkResult {
     let Some(spec) = platform.labs().find(lab).map(|lab| lab.spec()) else {
         if link.has_program(platform.labs()) && !platform.has_part(Part::Interpreter) {
-            return Err("The link cannot be opened: the Python interpreter could not be downloaded.".into());
+            return Err(
+                "The link cannot be opened: the Python interpreter could not be downloaded.".into(),
+            );
         }
-        let available = platform.labs().all().map(|lab| lab.spec().id).collect::<Vec<_>>().join(", ");
+        let available = platform
+            .labs()
+            .all()
+            .map(|lab| lab.spec().id)
+            .collect::<Vec<_>>()
+            .join(", ");
         return Err(format!(
             "The link cannot be opened: there is no lab “{}”. Available labs: {available}.",
             share_link::truncate_for_error(lab)
         ));
     };
     let Some(builtin) = id.map_or(spec.scenarios.first(), |id| spec.scenario(id)) else {
-        let available = spec.scenarios.iter().map(|builtin| builtin.id).collect::<Vec<_>>().join(", ");
+        let available = spec
+            .scenarios
+            .iter()
+            .map(|builtin| builtin.id)
+            .collect::<Vec<_>>()
+            .join(", ");
         let id = share_link::truncate_for_error(id.unwrap_or_default());
         let message = format!(
-            "The link cannot be opened: there is no scenario “{id}” in {lab}. Available scenarios: {available}."
+            "The link cannot be opened: there is no scenario “{id}” in {lab}. Available \
+             scenarios: {available}."
         );
         return fall_back_to_lab(platform.labs(), Some(lab), &message);
     };

@@ -8,8 +8,14 @@ use lightcone_base::format::with_thousands;
 use lightcone_trace::frame::Panel;
 
 /// From top to bottom.
-pub const SECTIONS: [Section; 6] =
-    [Section::Settings, Section::Steps, Section::Network, Section::Request, Section::Why, Section::Rules];
+pub const SECTIONS: [Section; 6] = [
+    Section::Settings,
+    Section::Steps,
+    Section::Network,
+    Section::Request,
+    Section::Why,
+    Section::Rules,
+];
 
 /// What the area below the diagram needs room for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, strum::Display)]
@@ -37,13 +43,18 @@ impl Page {
         self.throttle.is_laying_out()
     }
 
-    /// Beside the editor, the sections lie above and below the diagram until one of them is expanded.
+    /// Beside the editor, the sections lie above and below the diagram until one of them is
+    /// expanded.
     pub fn is_compact(&self) -> bool {
         let is_wide = self.mode == PageMode::Normal && !self.is_phone();
-        is_wide && program::shows_editor(self) && !self.screen.has_expanded_section() && self.guide.player.is_none()
+        is_wide
+            && program::shows_editor(self)
+            && !self.screen.has_expanded_section()
+            && self.guide.player.is_none()
     }
 
-    /// In a user's own run about clocks, the answers for the selected event matter more than the steps.
+    /// In a user's own run about clocks, the answers for the selected event matter more than the
+    /// steps.
     pub fn puts_event_first(&self) -> bool {
         let s = self.store.read();
         s.has_script()
@@ -56,7 +67,10 @@ impl Page {
         match &self.mode {
             PageMode::Presentation if self.imported_kind().is_none() => true,
             _ if self.is_phone() => self.screen.sheet == Sheet::Pane || self.is_code_missing(),
-            _ => self.layout.is_open(PanelSlot::Below) || (self.imported_kind().is_some() && self.is_diagram_covered()),
+            _ => {
+                self.layout.is_open(PanelSlot::Below)
+                    || (self.imported_kind().is_some() && self.is_diagram_covered())
+            }
         }
     }
 
@@ -80,7 +94,9 @@ impl Page {
         }
         match (&self.mode, section) {
             (PageMode::Presentation, _) => false,
-            (PageMode::Embed(parts), _) => parts.iter().any(|part| Section::of_part(part) == Some(section)),
+            (PageMode::Embed(parts), _) => parts
+                .iter()
+                .any(|part| Section::of_part(part) == Some(section)),
             _ if self.is_phone() => self.screen.sheet == Sheet::Section(section),
             (_, Section::Settings) => self.screen.is_expanded(section),
             (_, Section::Steps) if self.guide.player.is_some() => false,
@@ -92,16 +108,25 @@ impl Page {
 
     pub fn has_column(&self) -> bool {
         let has_text = self.guide.player.is_some() || self.mode == PageMode::Presentation;
-        (has_text && self.imported_kind().is_none()) || SECTIONS.into_iter().any(|section| self.shows_section(section))
+        (has_text && self.imported_kind().is_none())
+            || SECTIONS
+                .into_iter()
+                .any(|section| self.shows_section(section))
     }
 
     pub fn shown_tool(&self) -> Option<Tool> {
-        self.screen.tool.filter(|_| self.mode != PageMode::Presentation)
+        self.screen
+            .tool
+            .filter(|_| self.mode != PageMode::Presentation)
     }
 
     pub(super) fn panes(&self) -> [String; 2] {
         let s = self.store.read();
-        if program::shows_editor(self) { self.screen.debugger_panes(&s) } else { self.screen.panes(&s) }
+        if program::shows_editor(self) {
+            self.screen.debugger_panes(&s)
+        } else {
+            self.screen.panes(&s)
+        }
     }
 
     pub fn pane_height(&self) -> PaneHeight {
@@ -110,11 +135,16 @@ impl Page {
             Panel::Graph { nodes, .. } => nodes.iter().all(|node| node.at.is_none()),
             _ => matches!(panel, Panel::Ring { .. }),
         };
-        let mut shown = s.panels().iter().filter(|panel| views.iter().any(|(_, title)| title == panel.title()));
+        let mut shown = s
+            .panels()
+            .iter()
+            .filter(|panel| views.iter().any(|(_, title)| title == panel.title()));
         match (self.shown_tool(), &views[..]) {
             (Some(Tool::Branches), _) => PaneHeight::Table,
             (Some(_), _) => PaneHeight::Tool,
-            (_, [(pane, title)]) if self.screen.is_pane_unused(&s, *pane, title) => PaneHeight::Empty,
+            (_, [(pane, title)]) if self.screen.is_pane_unused(&s, *pane, title) => {
+                PaneHeight::Empty
+            }
             _ if shown.any(is_round) => PaneHeight::Picture,
             _ => PaneHeight::Table,
         }
@@ -127,11 +157,19 @@ impl Page {
             return Vec::new();
         }
         if self.mode == PageMode::Presentation {
-            return self.screen.presented_views(&s).into_iter().enumerate().collect();
+            return self
+                .screen
+                .presented_views(&s)
+                .into_iter()
+                .enumerate()
+                .collect();
         }
         let mut views: Vec<(usize, String)> = self.panes().into_iter().enumerate().collect();
         // One pane always stays, because its menu leads to the other views.
-        if let Some(unused) = views.iter().rposition(|(pane, title)| self.screen.is_pane_unused(&s, *pane, title)) {
+        if let Some(unused) = views
+            .iter()
+            .rposition(|(pane, title)| self.screen.is_pane_unused(&s, *pane, title))
+        {
             views.remove(unused);
             return views;
         }
@@ -145,8 +183,15 @@ impl Page {
 
     /// The progress of a long seek or export.
     pub fn progress(&self) -> Option<Progress> {
-        let Some((goal_us, now_us)) = self.store.read().long_seek_progress() else { return self.export.progress() };
+        let Some((goal_us, now_us)) = self.store.read().long_seek_progress() else {
+            return self.export.progress();
+        };
         let text = format!("{} ms", with_thousands(now_us as u64 / 1000));
-        Some(Progress { description: "Simulating", done: now_us as u64, total: goal_us as u64, text })
+        Some(Progress {
+            description: "Simulating",
+            done: now_us as u64,
+            total: goal_us as u64,
+            text,
+        })
     }
 }

@@ -5,7 +5,8 @@ use crate::jobs::Job;
 use crate::platform::Worker;
 use std::rc::Rc;
 
-pub(crate) const NO_WORKERS_MESSAGE: &str = "This task needs web workers, which this browser lacks.";
+pub(crate) const NO_WORKERS_MESSAGE: &str =
+    "This task needs web workers, which this browser lacks.";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum WorkerRole {
@@ -20,6 +21,9 @@ impl WorkerRole {
     /// Starts a worker whose messages arrive with this role. `None` if the browser has no workers.
     pub(crate) fn spawn(self, page: &Page, job: &Job) -> Option<Box<dyn Worker>> {
         let platform = Rc::clone(&page.platform);
-        page.platform.start_worker(job, Rc::new(move |report| platform.send(Message::WorkerReport(self, report))))
+        page.platform.start_worker(
+            job,
+            Rc::new(move |report| platform.send(Message::WorkerReport(self, report))),
+        )
     }
 }

@@ -21,7 +21,8 @@ impl ProgramDrafts {
     pub(crate) fn record_edit(&mut self, before: &str, after: &str) {
         let removed = before.lines().filter(|line| !after.contains(line)).count();
         let is_small_change = removed <= 2.max(before.lines().count() / 4);
-        self.0.retain(|text| text != after && !(is_small_change && text == before));
+        self.0
+            .retain(|text| text != after && !(is_small_change && text == before));
         self.0.insert(0, after.into());
         self.0.truncate(DRAFTS_MAX);
     }
@@ -37,6 +38,9 @@ mod tests {
         drafts.record_edit("example", "a\nb\nc\nd");
         drafts.record_edit("a\nb\nc\nd", "a\nb\nc\ne");
         drafts.record_edit("a\nb\nc\ne", "x");
-        assert_eq!(ProgramDrafts::parse(&drafts.to_json()).0, ["x", "a\nb\nc\ne"]);
+        assert_eq!(
+            ProgramDrafts::parse(&drafts.to_json()).0,
+            ["x", "a\nb\nc\ne"]
+        );
     }
 }

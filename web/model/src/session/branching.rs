@@ -2,7 +2,8 @@
 
 use super::{Session, ViewSettings, WINDOW_SPAN_MIN, view_settings, view_state};
 use crate::branches::{
-    Branch, BranchId, BranchTree, CompareTarget, ComparedClockCommand, Comparison, SavedSession, compare_settings,
+    Branch, BranchId, BranchTree, CompareTarget, ComparedClockCommand, Comparison, SavedSession,
+    compare_settings,
 };
 use crate::share_link::{Link, join_sentences};
 use lightcone_base::format::shorten;
@@ -15,8 +16,8 @@ use lightcone_spec::TIME_US_MAX;
 use lightcone_trace::{Action, ActionTime};
 use std::rc::Rc;
 
-/// Cached runs of other branches. Each holds its trace and up to 256 snapshots. Rebuilding a run takes about 0.3 µs per
-/// record.
+/// Cached runs of other branches. Each holds its trace and up to 256 snapshots. Rebuilding a run
+/// takes about 0.3 µs per record.
 const CACHED_RUNS_MAX: usize = 3;
 /// Maximum number of undo steps.
 const UNDO_STEPS_MAX: usize = 100;
@@ -92,9 +93,14 @@ impl RunCache {
 
     /// A branch's run: from the cache if up to date, else rebuilt.
     pub(super) fn take_or_rebuild(&mut self, branch: &Branch) -> Run {
-        let is_up_to_date =
-            |run: &Run| run.trace().len() == branch.simulated_records && *run.scenario() == *branch.scenario;
-        if let Some(i) = self.0.iter().position(|(id, run)| *id == branch.id && is_up_to_date(run)) {
+        let is_up_to_date = |run: &Run| {
+            run.trace().len() == branch.simulated_records && *run.scenario() == *branch.scenario
+        };
+        if let Some(i) = self
+            .0
+            .iter()
+            .position(|(id, run)| *id == branch.id && is_up_to_date(run))
+        {
             return self.0.remove(i).1;
         }
         let mut run = Run::new((*branch.scenario).clone());
@@ -105,7 +111,8 @@ impl RunCache {
 
 impl Session {
     fn capture_undo_step(&mut self, label: String) -> UndoStep {
-        self.tree.update_current(self.run.scenario(), self.run.trace().len());
+        self.tree
+            .update_current(self.run.scenario(), self.run.trace().len());
         let position = self.run.position();
         let (tree, mut view_settings) = (self.tree.clone(), self.view_settings());
         // Undo does not restore the selection.
@@ -122,11 +129,21 @@ impl Session {
 
     /// Pushes an undo step before a change. Consecutive changes by a guide share one step.
     pub(super) fn push_undo_step(&mut self, label: String) {
-        if self.is_guide_acting && self.undo_history.undo.last().is_some_and(|last| last.is_by_guide) {
+        if self.is_guide_acting
+            && self
+                .undo_history
+                .undo
+                .last()
+                .is_some_and(|last| last.is_by_guide)
+        {
             self.undo_history.redo.clear();
             return;
         }
-        let step = self.capture_undo_step(if self.is_guide_acting { GUIDE_UNDO_LABEL.into() } else { label });
+        let step = self.capture_undo_step(if self.is_guide_acting {
+            GUIDE_UNDO_LABEL.into()
+        } else {
+            label
+        });
         self.undo_history.push(step);
     }
 
@@ -144,8 +161,13 @@ impl Session {
         let next = self.run_cache.take_or_rebuild(&branch);
         let old = std::mem::replace(&mut self.run, next);
         self.run_generation += 1;
-        self.run_cache.insert(std::mem::replace(&mut self.shown_branch, branch.id), old);
-        let at_us = if position.is_none() { at_us.min(self.branch_end_us()) } else { at_us };
+        self.run_cache
+            .insert(std::mem::replace(&mut self.shown_branch, branch.id), old);
+        let at_us = if position.is_none() {
+            at_us.min(self.branch_end_us())
+        } else {
+            at_us
+        };
         self.on_run_replaced(at_us, position);
     }
 
@@ -164,7 +186,11 @@ impl Session {
         if let Some(load_test) = &mut self.load_test {
             load_test.reset_counts();
         }
-        (self.selection.hover, self.selection.selected, self.playback.awaited_effect) = (None, [None, None], None);
+        (
+            self.selection.hover,
+            self.selection.selected,
+            self.playback.awaited_effect,
+        ) = (None, [None, None], None);
         view_state::on_run_replaced(self);
         self.playback.last_violation_stop = self.run.violations().iter().map(|v| v.id).max();
         self.on_cursor_moved();
@@ -179,11 +205,13 @@ impl Session {
         self.run = Run::new(scenario);
         self.run_generation += 1;
         self.run.seek_time(simulated_us as u64, u32::MAX);
-        self.tree.update_current(self.run.scenario(), self.run.trace().len());
+        self.tree
+            .update_current(self.run.scenario(), self.run.trace().len());
         self.on_run_replaced(self.playback.view_us, None);
     }
 
-    /// Goes back to the start with nothing simulated. The diagram would otherwise show what is to come.
+    /// Goes back to the start with nothing simulated. The diagram would otherwise show what is to
+    /// come.
     pub(crate) fn restart_unsimulated(&mut self) {
         self.run = Run::new(self.scenario());
         self.run_generation += 1;
@@ -194,7 +222,8 @@ impl Session {
     pub fn replace(&mut self, mut next: Session, label: String) {
         self.push_undo_step(label);
         next.undo_history = std::mem::take(&mut self.undo_history);
-        (next.is_guide_acting, next.run_generation) = (self.is_guide_acting, self.run_generation + 1);
+        (next.is_guide_acting, next.run_generation) =
+            (self.is_guide_acting, self.run_generation + 1);
         let compared = self
             .comparison
             .take()
@@ -208,9 +237,14 @@ impl Session {
 
     /// The label of the last change, if that edited this run and did not open it.
     pub fn undoable_edit(&self) -> Option<&str> {
-        let step = self.undo_history.undo.last().filter(|step| !step.is_by_guide)?;
+        let step = self
+            .undo_history
+            .undo
+            .last()
+            .filter(|step| !step.is_by_guide)?;
         let is_edit = step.tree.original_scenario == self.tree.original_scenario;
-        (is_edit && step.tree.current().scenario != self.tree.current().scenario).then_some(&step.label)
+        (is_edit && step.tree.current().scenario != self.tree.current().scenario)
+            .then_some(&step.label)
     }
 
     pub(crate) fn set_undo_history(&mut self, history: UndoHistory) {
@@ -221,7 +255,8 @@ impl Session {
     pub fn is_in_the_past(&self) -> bool {
         let position = self.run.position();
         let anchored = |when: ActionTime| matches!(when, ActionTime::After(id) if id >= position);
-        position < self.run.trace().len() || self.run.scenario().acts.iter().any(|a| anchored(a.when))
+        position < self.run.trace().len()
+            || self.run.scenario().acts.iter().any(|a| anchored(a.when))
     }
 
     /// Pushes an undo step, and forks if the cursor is in the past.
@@ -234,32 +269,48 @@ impl Session {
     pub(super) fn before_settling(&mut self, description: &str) {
         let now_us = self.playback.view_us as u64;
         let is_after_cursor = |when: ActionTime| matches!(when, ActionTime::At(us) if us > now_us);
-        let discards_future = self.is_in_the_past() || self.run.scenario().acts.iter().any(|a| is_after_cursor(a.when));
+        let discards_future = self.is_in_the_past()
+            || self
+                .run
+                .scenario()
+                .acts
+                .iter()
+                .any(|a| is_after_cursor(a.when));
         self.before_change(description, discards_future);
     }
 
     pub(super) fn before_change(&mut self, description: &str, discards_future: bool) {
-        let label = format!("{description} at {} ms", millis_text(self.playback.view_us as u64));
+        let label = format!(
+            "{description} at {} ms",
+            millis_text(self.playback.view_us as u64)
+        );
         self.push_undo_step(label);
         if discards_future {
             // All arguments would make the name too long.
             let short = shorten(description.split(", ").next().unwrap_or(description), 40);
-            self.fork(&format!("{short} at {} ms", millis_text(self.playback.view_us as u64)));
+            self.fork(&format!(
+                "{short} at {} ms",
+                millis_text(self.playback.view_us as u64)
+            ));
         }
         self.overview.latest_action = Some(self.run.position());
         self.continue_own_steps();
     }
 
     pub(super) fn fork(&mut self, name: &str) {
-        self.tree.update_current(self.run.scenario(), self.run.trace().len());
-        self.run_cache.insert(self.tree.current().id, self.run.fork());
-        self.tree.fork(name, self.playback.view_us as u64, self.run.position());
+        self.tree
+            .update_current(self.run.scenario(), self.run.trace().len());
+        self.run_cache
+            .insert(self.tree.current().id, self.run.fork());
+        self.tree
+            .fork(name, self.playback.view_us as u64, self.run.position());
         self.shown_branch = self.tree.current().id;
     }
 
     /// Updates the tree and the comparison.
     pub(super) fn after_action(&mut self) {
-        self.tree.update_current(self.run.scenario(), self.run.trace().len());
+        self.tree
+            .update_current(self.run.scenario(), self.run.trace().len());
         self.refresh_comparison();
     }
 
@@ -275,13 +326,20 @@ impl Session {
         if id == self.tree.current().id || self.tree.find(id).is_none() {
             return;
         }
-        self.tree.update_current(self.run.scenario(), self.run.trace().len());
-        let (before, compared) =
-            (self.tree.current().id, self.comparison.as_ref().map(|c| (c.branch, c.unlinked_time_us)));
+        self.tree
+            .update_current(self.run.scenario(), self.run.trace().len());
+        let (before, compared) = (
+            self.tree.current().id,
+            self.comparison
+                .as_ref()
+                .map(|c| (c.branch, c.unlinked_time_us)),
+        );
         let current_us = self.playback.view_us as u64;
         let (at_us, unlinked_us) = match compared {
             // When the sides swap, each keeps its time.
-            Some((other, Some(unlinked_us))) if other == id => (unlinked_us as f64, Some(current_us)),
+            Some((other, Some(unlinked_us))) if other == id => {
+                (unlinked_us as f64, Some(current_us))
+            }
             Some((_, unlinked_us)) => (self.playback.view_us, unlinked_us),
             None => (self.playback.view_us, None),
         };
@@ -302,14 +360,21 @@ impl Session {
     pub(crate) fn rename_branch(&mut self, id: BranchId, name: &str) {
         let mut next = self.tree.clone();
         if next.rename(id, name) {
-            let old = self.tree.find(id).map_or_else(String::new, |b| b.name.clone());
+            let old = self
+                .tree
+                .find(id)
+                .map_or_else(String::new, |b| b.name.clone());
             self.push_undo_step(format!("rename {old}"));
             self.tree.rename(id, name);
         }
     }
 
     pub(crate) fn delete_branch(&mut self, id: BranchId) {
-        let (Some(branch), Some(fallback)) = (self.tree.find(id), self.tree.fallback_after_delete(id)) else { return };
+        let (Some(branch), Some(fallback)) =
+            (self.tree.find(id), self.tree.fallback_after_delete(id))
+        else {
+            return;
+        };
         let label = format!("delete {}", branch.name);
         self.push_undo_step(label);
         if self.comparison.as_ref().is_some_and(|c| c.branch == id) {
@@ -339,7 +404,10 @@ impl Session {
 
     /// The step that leads back to the present state after `step` is restored.
     fn inverse_of(&mut self, step: &UndoStep) -> UndoStep {
-        UndoStep { is_by_guide: step.is_by_guide, ..self.capture_undo_step(step.label.clone()) }
+        UndoStep {
+            is_by_guide: step.is_by_guide,
+            ..self.capture_undo_step(step.label.clone())
+        }
     }
 
     /// Returns the step's label.
@@ -363,8 +431,12 @@ impl Session {
     /// A restarted session with another seed.
     pub(crate) fn with_seed(&self, text: &str) -> Result<Session, InputError> {
         let seed = JsonValue::parse(text.trim()).and_then(|doc| doc.int(0, u64::MAX));
-        let seed =
-            seed.map_err(|_| InputError::new("seed", format!("expected a whole number from 0 to {}", u64::MAX)))?;
+        let seed = seed.map_err(|_| {
+            InputError::new(
+                "seed",
+                format!("expected a whole number from 0 to {}", u64::MAX),
+            )
+        })?;
         let mut scenario = self.run.scenario().clone();
         scenario.seed = seed;
         Ok(self.restarted_with(scenario))
@@ -373,7 +445,8 @@ impl Session {
     /// Copies the branches to a restarted session.
     pub(super) fn copy_tree_to(&self, next: &mut Session) {
         next.tree = self.tree.clone();
-        next.tree.update_current(next.run.scenario(), next.run.trace().len());
+        next.tree
+            .update_current(next.run.scenario(), next.run.trace().len());
         next.shown_branch = next.tree.current().id;
     }
 
@@ -381,8 +454,18 @@ impl Session {
     pub(crate) fn snapshot_for_storage(&mut self, hash: String) -> SavedSession {
         let step = self.capture_undo_step(String::new());
         let (at_us, position) = (step.at_us as u64, step.position);
-        let compared = self.comparison.as_ref().map(|comparison| (comparison.branch, comparison.variant.clone()));
-        SavedSession { hash, tree: step.tree, at_us, position, view_settings: step.view_settings, compared }
+        let compared = self
+            .comparison
+            .as_ref()
+            .map(|comparison| (comparison.branch, comparison.variant.clone()));
+        SavedSession {
+            hash,
+            tree: step.tree,
+            at_us,
+            position,
+            view_settings: step.view_settings,
+            compared,
+        }
     }
 
     /// Restores a stored session, paused.
@@ -404,9 +487,17 @@ impl Session {
     }
 
     /// Opens a link's run at the link's time. Also returns a warning about invalid fields.
-    pub(crate) fn from_link(labs: Labs, scenario: Scenario, link: &Link) -> (Session, Option<String>) {
+    pub(crate) fn from_link(
+        labs: Labs,
+        scenario: Scenario,
+        link: &Link,
+    ) -> (Session, Option<String>) {
         let mut session = Session::new(labs, scenario);
-        if let Some(at_us) = link.value("t").and_then(|t| t.parse().ok()).filter(|t| (1..=TIME_US_MAX).contains(t)) {
+        if let Some(at_us) = link
+            .value("t")
+            .and_then(|t| t.parse().ok())
+            .filter(|t| (1..=TIME_US_MAX).contains(t))
+        {
             session.pause();
             // The link's other fields refer to past events.
             session.run.seek_time(at_us, LINK_SYNCHRONOUS_RECORDS_MAX);
@@ -420,20 +511,26 @@ impl Session {
     pub(crate) fn apply_link_view(&mut self, link: &Link) -> Option<String> {
         let warning = self.apply_link_fields(|key| link.value(key));
         let selected = self.selection.selected;
-        let moment_warning = link.value("moment").and_then(|name| self.seek_named_moment(&name).err());
+        let moment_warning = link
+            .value("moment")
+            .and_then(|name| self.seek_named_moment(&name).err());
         self.selection.selected = selected;
         join_sentences([warning, moment_warning])
     }
 
-    /// Applies a link's built-in scenario, branch name, position and view. Returns a warning about invalid view
-    /// settings.
-    pub(crate) fn apply_link_fields(&mut self, value: impl Fn(&str) -> Option<String>) -> Option<String> {
+    /// Applies a link's built-in scenario, branch name, position and view. Returns a warning about
+    /// invalid view settings.
+    pub(crate) fn apply_link_fields(
+        &mut self,
+        value: impl Fn(&str) -> Option<String>,
+    ) -> Option<String> {
         let spec = self.lab().spec();
         if let Some(builtin) = value("b").and_then(|id| spec.scenario(&id))
             && let Ok(origin) = self.labs().parse(&builtin.json())
         {
             self.builtin_id = Some(builtin.id);
-            (self.tree.builtin_id, self.tree.original_scenario) = (self.builtin_id, Rc::new(origin));
+            (self.tree.builtin_id, self.tree.original_scenario) =
+                (self.builtin_id, Rc::new(origin));
         }
         if let Some(name) = value("n") {
             let id = self.tree.current().id;
@@ -442,16 +539,24 @@ impl Session {
         if let Some(position) = value("e").and_then(|e| e.parse::<u32>().ok()) {
             self.on_run_replaced(self.playback.view_us, Some(position));
         }
-        let view_settings: ViewSettings =
-            view_settings::keys().filter_map(|key| value(key).map(|v| (key.to_string(), v))).collect();
-        if view_settings.is_empty() { None } else { self.apply_view_settings(&view_settings) }
+        let view_settings: ViewSettings = view_settings::keys()
+            .filter_map(|key| value(key).map(|v| (key.to_string(), v)))
+            .collect();
+        if view_settings.is_empty() {
+            None
+        } else {
+            self.apply_view_settings(&view_settings)
+        }
     }
 
     /// A link's fields other than the scenario and the time.
     pub(crate) fn link_fields(&self) -> ViewSettings {
         let mut pairs = ViewSettings::new();
         let mut put = |key: &str, value: String| pairs.push((key.to_string(), value));
-        if let Some(builtin) = self.builtin_id.filter(|_| self.run.scenario().builtin().is_none()) {
+        if let Some(builtin) = self
+            .builtin_id
+            .filter(|_| self.run.scenario().builtin().is_none())
+        {
             put("b", builtin.to_string());
         }
         if self.run.trace().count_until(self.playback.view_us as u64) != self.run.position() {
@@ -468,7 +573,13 @@ impl Session {
     /// An action's label, for the list and for branch names.
     pub(crate) fn action_label(&self, action: &Action) -> String {
         let trace = self.run.trace();
-        let label = |id| if id < trace.message_count() { self.run.quoted_message_label(id) } else { id.to_string() };
+        let label = |id| {
+            if id < trace.message_count() {
+                self.run.quoted_message_label(id)
+            } else {
+                id.to_string()
+            }
+        };
         action.plain_label(self.run.display_names(), &label)
     }
 }
@@ -480,12 +591,16 @@ impl Session {
     /// `None` ends the comparison.
     pub fn compare_with(&mut self, other: Option<BranchId>) {
         let current = self.tree.current().id;
-        let branch = other.filter(|&id| id != current).and_then(|id| self.tree.find(id)).cloned();
+        let branch = other
+            .filter(|&id| id != current)
+            .and_then(|id| self.tree.find(id))
+            .cloned();
         self.comparison = branch.map(|branch| {
             let run = self.run_cache.take_or_rebuild(&branch);
             let fork = run.fork();
             self.run_cache.insert(branch.id, run);
-            let mut comparison = Comparison::new(&self.run, branch.id, fork, self.playback.view_us as u64);
+            let mut comparison =
+                Comparison::new(&self.run, branch.id, fork, self.playback.view_us as u64);
             comparison.seek(self.playback.view_us as u64);
             comparison
         });
@@ -495,12 +610,21 @@ impl Session {
     /// The current branch's parent, or else its newest child.
     pub(crate) fn parent_or_newest_child(&self) -> Option<BranchId> {
         let current = self.tree.current();
-        let children = || self.tree.branches().iter().rev().find(|b| b.parent == Some(current.id));
+        let children = || {
+            self.tree
+                .branches()
+                .iter()
+                .rev()
+                .find(|b| b.parent == Some(current.id))
+        };
         current.parent.or_else(|| children().map(|b| b.id))
     }
 
     /// The name and scenario of a run to compare with.
-    fn comparison_scenario(&self, target: &CompareTarget) -> Result<(String, Scenario), InputError> {
+    fn comparison_scenario(
+        &self,
+        target: &CompareTarget,
+    ) -> Result<(String, Scenario), InputError> {
         let mut scenario = self.scenario();
         let name = match target {
             CompareTarget::CorrectProtocol => {
@@ -518,8 +642,11 @@ impl Session {
                 compare_settings::describe_differences(self.labs(), &scenario, self.run.scenario())
             }
             CompareTarget::Builtin(id) => {
-                let builtin =
-                    self.lab().spec().scenario(id).ok_or_else(|| InputError::new(*id, "there is no such scenario"))?;
+                let builtin = self
+                    .lab()
+                    .spec()
+                    .scenario(id)
+                    .ok_or_else(|| InputError::new(*id, "there is no such scenario"))?;
                 scenario = self.labs().parse(&builtin.json())?;
                 scenario.title.clone()
             }
@@ -528,15 +655,27 @@ impl Session {
     }
 
     /// Adds a branch for another run and compares with it.
-    pub(crate) fn compare_with_new_branch(&mut self, target: CompareTarget) -> Result<(), InputError> {
+    pub(crate) fn compare_with_new_branch(
+        &mut self,
+        target: CompareTarget,
+    ) -> Result<(), InputError> {
         let (name, scenario) = self.comparison_scenario(&target)?;
         self.push_undo_step(format!("compare with “{name}”"));
-        self.tree.update_current(self.run.scenario(), self.run.trace().len());
+        self.tree
+            .update_current(self.run.scenario(), self.run.trace().len());
         let id = self.tree.find_or_add_root(&name, scenario);
         self.compare_with(Some(id));
-        let violation = self.index.violations().first().filter(|_| target == CompareTarget::CorrectProtocol);
+        let violation = self
+            .index
+            .violations()
+            .first()
+            .filter(|_| target == CompareTarget::CorrectProtocol);
         let violation_us = violation.map(|id| self.run.trace().record(*id).at_us);
-        if let Some(comparison) = self.comparison.as_mut().filter(|_| !matches!(target, CompareTarget::Builtin(_))) {
+        if let Some(comparison) = self
+            .comparison
+            .as_mut()
+            .filter(|_| !matches!(target, CompareTarget::Builtin(_)))
+        {
             comparison.variant = Some(target);
             let first_us = comparison.first_difference.map_or(0, |first| first.at_us);
             // What matters comes before a violation, and after a first difference.
@@ -546,26 +685,43 @@ impl Session {
         Ok(())
     }
 
-    /// Shows a moment at a fraction of the window's width. Time is the only axis that two runs have in common.
+    /// Shows a moment at a fraction of the window's width. Time is the only axis that two runs have
+    /// in common.
     fn show_on_time_axis(&mut self, at_us: f64, fraction: f64) {
         let end_us = self.branch_end_us();
         let readable_span_us = DELAYS_SHOWN * self.index.story_unit();
         // A short sequence is better seen whole.
-        let span = if end_us <= 3.0 * readable_span_us { end_us } else { readable_span_us }.max(WINDOW_SPAN_MIN);
+        let span = if end_us <= 3.0 * readable_span_us {
+            end_us
+        } else {
+            readable_span_us
+        }
+        .max(WINDOW_SPAN_MIN);
         let from = (at_us - span * fraction).min(end_us - span).max(0.0);
         self.pause();
         self.set_axis(Axis::Time);
         self.seek_time(from + span);
-        self.viewport.window = (from + range_with_margins(span).0, from + range_with_margins(span).1);
+        self.viewport.window = (
+            from + range_with_margins(span).0,
+            from + range_with_margins(span).1,
+        );
         self.sync_compared_cursor();
     }
 
     pub(super) fn refresh_comparison(&mut self) {
-        let Some(Comparison { branch: other, unlinked_time_us: unlinked_us, variant, .. }) = self.comparison.take()
+        let Some(Comparison {
+            branch: other,
+            unlinked_time_us: unlinked_us,
+            variant,
+            ..
+        }) = self.comparison.take()
         else {
             return;
         };
-        if let Some(Ok((_, scenario))) = variant.as_ref().map(|target| self.comparison_scenario(target)) {
+        if let Some(Ok((_, scenario))) = variant
+            .as_ref()
+            .map(|target| self.comparison_scenario(target))
+        {
             self.tree.replace_scenario(other, scenario);
         }
         self.compare_with(Some(other));
@@ -574,7 +730,8 @@ impl Session {
         }
     }
 
-    /// What to call the current run and the compared one: their settings if those differ, else their branches.
+    /// What to call the current run and the compared one: their settings if those differ, else
+    /// their branches.
     pub fn compared_names(&self) -> Option<[String; 2]> {
         let other = self.tree.find(self.comparison.as_ref()?.branch)?;
         let (ours, theirs) = (self.run.scenario(), &*other.scenario);
@@ -583,7 +740,11 @@ impl Session {
             compare_settings::describe_differences(self.labs(), theirs, ours),
         ];
         let is_variant = ours.title == theirs.title && !differences[0].is_empty();
-        Some(if is_variant { differences } else { [self.tree.current().name.clone(), other.name.clone()] })
+        Some(if is_variant {
+            differences
+        } else {
+            [self.tree.current().name.clone(), other.name.clone()]
+        })
     }
 
     pub(crate) fn set_compared_clock(&mut self, clock: ComparedClockCommand) {
@@ -597,7 +758,9 @@ impl Session {
     /// Keeps the compared run's cursor in step.
     pub(crate) fn sync_compared_cursor(&mut self) {
         let at_us = self.playback.view_us as u64;
-        let Some(comparison) = &mut self.comparison else { return };
+        let Some(comparison) = &mut self.comparison else {
+            return;
+        };
         comparison.seek(comparison.unlinked_time_us.unwrap_or(at_us));
         if comparison.first_difference.is_none() && at_us > comparison.until_us {
             self.refresh_comparison();
@@ -606,7 +769,9 @@ impl Session {
 
     /// Goes to the first difference.
     pub(crate) fn go_to_first_difference(&mut self) {
-        let Some(first) = self.comparison.as_ref().and_then(|c| c.first_difference) else { return };
+        let Some(first) = self.comparison.as_ref().and_then(|c| c.first_difference) else {
+            return;
+        };
         self.playback.playing = false;
         self.viewport.follows_cursor = true;
         self.seek_time(first.at_us as f64);
@@ -634,7 +799,9 @@ mod tests {
         session.playback.playing = false;
         session.seek_time(session.branch_end_us());
         session.seek_time(60_000.0);
-        session.apply_action_json(&crash_json("P2")).expect("the action is valid");
+        session
+            .apply_action_json(&crash_json("P2"))
+            .expect("the action is valid");
         session
     }
 
@@ -644,11 +811,16 @@ mod tests {
         let mut session = branched_session();
         assert_eq!(session.tree.branches().len(), 2);
         assert_eq!(session.tree.current().name, "crash P2 at 60 ms");
-        session.apply_action_json(&crash_json("P3")).expect("the action is valid");
+        session
+            .apply_action_json(&crash_json("P3"))
+            .expect("the action is valid");
         assert_eq!(session.tree.branches().len(), 2);
         let branch_scenario = session.run.scenario().clone();
         session.enter_branch(0);
-        assert_eq!((session.run.trace().len(), session.run.hash()), (completed.trace().len(), completed.hash()));
+        assert_eq!(
+            (session.run.trace().len(), session.run.hash()),
+            (completed.trace().len(), completed.hash())
+        );
         assert!((session.playback.view_us - 60_000.0).abs() < 0.5);
         session.enter_branch(1);
         assert_eq!(*session.run.scenario(), branch_scenario);
@@ -659,8 +831,16 @@ mod tests {
         let mut session = default_session();
         session.seek_time(60_000.0);
         let planned = session.run.scenario().acts.len();
-        session.apply_action_json(&crash_json("P2")).expect("the action is valid");
-        assert_eq!((session.tree.branches().len(), session.run.scenario().acts.len()), (1, planned + 1));
+        session
+            .apply_action_json(&crash_json("P2"))
+            .expect("the action is valid");
+        assert_eq!(
+            (
+                session.tree.branches().len(),
+                session.run.scenario().acts.len()
+            ),
+            (1, planned + 1)
+        );
         // Settling drops planned actions, so it creates a branch.
         session.settle();
         assert_eq!(session.tree.branches().len(), 2);
@@ -681,8 +861,12 @@ mod tests {
         session.replace(default_session(), "open".into());
         let state = |s: &mut Session| {
             let saved = s.snapshot_for_storage(String::new());
-            let branches: Vec<String> =
-                saved.tree.branches().iter().map(|b| format!("{} {} {:?}", b.id, b.name, b.scenario)).collect();
+            let branches: Vec<String> = saved
+                .tree
+                .branches()
+                .iter()
+                .map(|b| format!("{} {} {:?}", b.id, b.name, b.scenario))
+                .collect();
             (branches, saved.at_us, saved.position, s.run.hash())
         };
         let mut states = vec![state(&mut session)];
@@ -695,7 +879,10 @@ mod tests {
         }
         // Back at the beginning: one branch, nothing done, its future still known.
         assert_eq!(session.tree.branches().len(), 1);
-        assert_eq!(session.run.hash(), engine::run(default_scenario(BUILT_IN)).hash());
+        assert_eq!(
+            session.run.hash(),
+            engine::run(default_scenario(BUILT_IN)).hash()
+        );
         for expected in states.iter().rev().skip(1) {
             assert!(session.redo().is_some());
             assert_eq!(state(&mut session), *expected);
@@ -720,13 +907,19 @@ mod tests {
         let mut session = default_session();
         session.seek_time(1e9);
         let trace = session.run.trace();
-        let simultaneous = (4..trace.len()).find(|&id| trace.record(id).at_us == trace.record(id - 1).at_us);
+        let simultaneous =
+            (4..trace.len()).find(|&id| trace.record(id).at_us == trace.record(id - 1).at_us);
         session.seek_event(simultaneous.expect("two events at once") - 1);
         let position = session.run.position();
         let saved = session.snapshot_for_storage("x".into());
-        let restored =
-            Session::from_saved(BUILT_IN, SavedSession::parse(BUILT_IN, &saved.to_json()).expect("saved text parses"));
-        assert_eq!((restored.run.position(), &restored.frame), (position, &session.frame));
+        let restored = Session::from_saved(
+            BUILT_IN,
+            SavedSession::parse(BUILT_IN, &saved.to_json()).expect("saved text parses"),
+        );
+        assert_eq!(
+            (restored.run.position(), &restored.frame),
+            (position, &session.frame)
+        );
         assert_eq!(restored.run.trace().len(), session.run.trace().len());
         session.rename_branch(0, "x");
         session.seek_time(0.0);
@@ -736,15 +929,23 @@ mod tests {
         let pairs = session.link_fields();
         let mut linked = Session::new(BUILT_IN, session.scenario());
         linked.seek_time(session.playback.view_us);
-        let _ = linked.apply_link_fields(|key| pairs.iter().find(|(k, _)| k == key).map(|(_, v)| v.clone()));
-        assert_eq!((linked.run.position(), linked.view_settings()), (position, session.view_settings()));
+        let _ = linked
+            .apply_link_fields(|key| pairs.iter().find(|(k, _)| k == key).map(|(_, v)| v.clone()));
+        assert_eq!(
+            (linked.run.position(), linked.view_settings()),
+            (position, session.view_settings())
+        );
     }
 
     #[test]
     fn a_comparison_finds_the_first_difference_and_follows_changes() {
         let mut session = branched_session();
         session.compare_with(Some(0));
-        let first = session.comparison.as_ref().and_then(|c| c.first_difference).expect("the branches differ");
+        let first = session
+            .comparison
+            .as_ref()
+            .and_then(|c| c.first_difference)
+            .expect("the branches differ");
         assert_eq!(first.at_us, 60_000);
         assert_eq!(session.run.label(first.record), "crash");
         session.go_to_first_difference();
@@ -752,7 +953,14 @@ mod tests {
         session.seek_time(100_000.0);
         session.sync_compared_cursor();
         let position = |s: &Session| s.comparison.as_ref().map(|c| c.run.position());
-        assert_eq!(position(&session), Some(engine::run(default_scenario(BUILT_IN)).trace().count_until(100_000)));
+        assert_eq!(
+            position(&session),
+            Some(
+                engine::run(default_scenario(BUILT_IN))
+                    .trace()
+                    .count_until(100_000)
+            )
+        );
         // Entering the compared branch swaps the sides; deleting it ends the comparison.
         session.enter_branch(0);
         assert_eq!(session.comparison.as_ref().map(|c| c.branch), Some(1));
@@ -777,7 +985,9 @@ mod tests {
         for invalid in ["", "x", "-1", "1.5", "18446744073709551616"] {
             assert!(session.with_seed(invalid).is_err(), "{invalid}");
         }
-        let next = session.with_seed(" 18446744073709551615 ").expect("the largest seed is valid");
+        let next = session
+            .with_seed(" 18446744073709551615 ")
+            .expect("the largest seed is valid");
         assert_eq!(next.run.scenario().seed, u64::MAX);
     }
 }

@@ -17,7 +17,9 @@ impl Session {
             SessionCommand::GoToStep(index) => self.go_to_step(index),
             SessionCommand::Seek(us) => self.start_long_seek(us),
             SessionCommand::Skip(fraction) => {
-                let to = (self.view_us() + fraction * self.end_us()).min(self.end_us()).max(0.0);
+                let to = (self.view_us() + fraction * self.end_us())
+                    .min(self.end_us())
+                    .max(0.0);
                 self.start_long_seek(to);
             }
             SessionCommand::SeekEvent(id) => self.seek_event(id),
@@ -25,7 +27,9 @@ impl Session {
             SessionCommand::Select(event) => self.select_event(event),
             SessionCommand::CompareWith(event) => self.select_second_event(event),
             SessionCommand::SelectNext { forward, extend } => self.select_next(forward, extend),
-            SessionCommand::ZoomAtCursor(factor) => self.zoom(factor, self.viewport.fraction_of(self.cursor_units())),
+            SessionCommand::ZoomAtCursor(factor) => {
+                self.zoom(factor, self.viewport.fraction_of(self.cursor_units()))
+            }
             SessionCommand::Zoom { factor, centre } => self.zoom(factor, centre),
             SessionCommand::Pan(fraction) => self.viewport.pan(fraction),
             SessionCommand::Fit => self.fit(),
@@ -43,11 +47,17 @@ impl Session {
     fn select_next(&mut self, forward: bool, extend: bool) {
         let trace = self.run.trace();
         let first = self.selection.selected[0].filter(|_| extend);
-        let from = self.selection.selected[1].filter(|_| extend).or(self.selection.selected[0]).or(self.frame.event);
+        let from = self.selection.selected[1]
+            .filter(|_| extend)
+            .or(self.selection.selected[0])
+            .or(self.frame.event);
         let start = from.unwrap_or(0).min(trace.len());
         let is_selectable = |id: &u32| is_event(trace.record(*id)) && first != Some(*id);
-        let next =
-            if forward { (start + 1..trace.len()).find(is_selectable) } else { (0..start).rev().find(is_selectable) };
+        let next = if forward {
+            (start + 1..trace.len()).find(is_selectable)
+        } else {
+            (0..start).rev().find(is_selectable)
+        };
         match next {
             Some(id) if extend => self.select_second_event(id),
             Some(id) => self.select_event(Some(id)),

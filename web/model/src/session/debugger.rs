@@ -27,7 +27,8 @@ pub struct ProcessVariables {
     pub variables: Vec<Variable>,
     /// The handler that has just run, or the one whose exception ended the process.
     pub handler: Option<Rc<Handler>>,
-    /// Whether its handler raised an exception or violated a rule. It then keeps its variables after a crash.
+    /// Whether its handler raised an exception or violated a rule. It then keeps its variables
+    /// after a crash.
     pub is_at_fault: bool,
 }
 
@@ -35,22 +36,37 @@ impl Session {
     /// The handler behind a record. For a violation, it is that of the offending event.
     pub fn handler(&self, id: RecordId) -> Option<Rc<Handler>> {
         // Tracing would compete with a slow handler for the interpreter.
-        let is_waiting = self.run.interruption().is_some_and(|stop| stop.kind != InterruptionKind::Yielded);
+        let is_waiting = self
+            .run
+            .interruption()
+            .is_some_and(|stop| stop.kind != InterruptionKind::Yielded);
         if self.program().is_none() || is_waiting {
             return None;
         }
-        let violation = self.run.violations().into_iter().find(|violation| violation.id == id);
+        let violation = self
+            .run
+            .violations()
+            .into_iter()
+            .find(|violation| violation.id == id);
         let id = violation.map_or(Some(id), |violation| violation.events.last().copied())?;
-        let (key, mut handlers) = (Some(self.record_ids_cache_key()), self.handlers.handlers.borrow_mut());
+        let (key, mut handlers) = (
+            Some(self.record_ids_cache_key()),
+            self.handlers.handlers.borrow_mut(),
+        );
         if self.handlers.key.replace(key) != key || handlers.len() > CACHED_HANDLERS_MAX {
             handlers.clear();
         }
-        handlers.entry(id).or_insert_with(|| self.run.handler(id).map(Rc::new)).clone()
+        handlers
+            .entry(id)
+            .or_insert_with(|| self.run.handler(id).map(Rc::new))
+            .clone()
     }
 
-    /// The handler that the editor marks. At the end of an uneventful run, nobody has asked for one.
+    /// The handler that the editor marks. At the end of an uneventful run, nobody has asked for
+    /// one.
     pub fn debugged_handler(&self) -> Option<Rc<Handler>> {
-        let is_asked = self.selection.inspected().is_some() || !self.is_at_end() || self.run.is_violated();
+        let is_asked =
+            self.selection.inspected().is_some() || !self.is_at_end() || self.run.is_violated();
         if !is_asked || self.is_playing() {
             return None;
         }
@@ -62,50 +78,68 @@ impl Session {
     /// The first handler before the cursor that raised an exception or violated a safety rule.
     fn faulty_handler(&self) -> Option<Rc<Handler>> {
         self.run.violations().iter().find_map(|violation| {
-            self.lab().spec().rule(violation.rule).filter(|rule| rule.sort == RuleKind::Safety)?;
+            self.lab()
+                .spec()
+                .rule(violation.rule)
+                .filter(|rule| rule.sort == RuleKind::Safety)?;
             // An exception in a rule is no process's fault.
-            self.handler(violation.id).filter(|handler| violation.rule != NO_ERRORS || handler.trace.failure.is_some())
+            self.handler(violation.id)
+                .filter(|handler| violation.rule != NO_ERRORS || handler.trace.failure.is_some())
         })
     }
 
     fn recent_records(&self) -> impl Iterator<Item = RecordId> {
-        (self.run.trace().first()..self.run.position()).rev().take(Run::DEBUGGER_RECORDS_MAX as usize)
+        (self.run.trace().first()..self.run.position())
+            .rev()
+            .take(Run::DEBUGGER_RECORDS_MAX as usize)
     }
 
     /// The variables of every process at the cursor.
     pub fn process_variables(&self) -> Vec<ProcessVariables> {
         let record = |id: RecordId| self.run.trace().record(id);
-        let latest =
-            self.recent_records().find(|id| !matches!(record(*id).kind, RecordKind::Violation | RecordKind::Drop));
+        let latest = self
+            .recent_records()
+            .find(|id| !matches!(record(*id).kind, RecordKind::Violation | RecordKind::Drop));
         let latest = latest.filter(|_| !self.is_playing());
         let faulty = self.faulty_handler();
         let column = |node: NodeId| {
             let is_down = self.process_status(node.into()) == Status::Crashed;
             let event = match is_down {
-                true => {
-                    self.recent_records().find(|id| (record(*id).kind, record(*id).node) == (RecordKind::Crash, node))
-                }
+                true => self
+                    .recent_records()
+                    .find(|id| (record(*id).kind, record(*id).node) == (RecordKind::Crash, node)),
                 false => latest.filter(|id| record(*id).node == node),
             };
             let faulty = faulty.clone().filter(|handler| handler.node == node);
             let has_failed = |handler: &Handler| handler.trace.failure.is_some();
-            let handler = event.and_then(|id| self.handler(id)).filter(|handler| !is_down || has_failed(handler));
+            let handler = event
+                .and_then(|id| self.handler(id))
+                .filter(|handler| !is_down || has_failed(handler));
             let handler = handler.or_else(|| faulty.clone().filter(|_| is_down));
-            let variables = match handler.as_deref().filter(|handler| is_down || has_failed(handler)) {
+            let variables = match handler
+                .as_deref()
+                .filter(|handler| is_down || has_failed(handler))
+            {
                 // The interpreter cannot list the variables after some failures.
                 Some(handler) if handler.after.is_empty() => handler.before.clone(),
                 Some(handler) => handler.after.clone(),
                 None => self.run.variables(node),
             };
-            ProcessVariables { handler, variables, is_at_fault: faulty.is_some() }
+            ProcessVariables {
+                handler,
+                variables,
+                is_at_fault: faulty.is_some(),
+            }
         };
         (0..self.run.names().len() as NodeId).map(column).collect()
     }
 
     /// Selects the next event that runs a line, starting again from the beginning if necessary.
     pub fn go_to_line(&mut self, line: u32) -> bool {
-        let Some(id) =
-            self.run.next_event_on_line(line, self.run.position()).or_else(|| self.run.next_event_on_line(line, 0))
+        let Some(id) = self
+            .run
+            .next_event_on_line(line, self.run.position())
+            .or_else(|| self.run.next_event_on_line(line, 0))
         else {
             return false;
         };

@@ -9,7 +9,19 @@ use lightcone_trace::RecordId;
 /// Multiples of the normal pace. The last means "as fast as possible".
 pub const PACES: [f64; 8] = [0.1, 0.25, 0.5, 1.0, 2.0, 4.0, 10.0, f64::INFINITY];
 /// Simulated seconds per real second. The link key `p` is an index into these.
-pub(super) const SPEEDS: [f64; 11] = [0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1.0, 2.0, 5.0, 10.0, f64::INFINITY];
+pub(super) const SPEEDS: [f64; 11] = [
+    0.01,
+    0.02,
+    0.05,
+    0.1,
+    0.2,
+    0.5,
+    1.0,
+    2.0,
+    5.0,
+    10.0,
+    f64::INFINITY,
+];
 /// Seconds in which a run on a linear axis should play.
 const TARGET_DURATION_S: f64 = 9.0;
 /// Seconds in which the cursor crosses a fitted axis, without its rests.
@@ -47,13 +59,26 @@ impl Playback {
     /// Starts playing at a speed that suits the length of the run.
     pub(super) fn new(until_us: f64) -> Playback {
         let ideal_speed = until_us / 1e6 / TARGET_DURATION_S;
-        let normal_speed = SPEEDS.into_iter().rfind(|&speed| speed <= ideal_speed * 1.3).unwrap_or(SPEEDS[0]);
-        Playback { playing: true, pace: 1.0, normal_speed, tells_story: true, ..Playback::default() }
+        let normal_speed = SPEEDS
+            .into_iter()
+            .rfind(|&speed| speed <= ideal_speed * 1.3)
+            .unwrap_or(SPEEDS[0]);
+        Playback {
+            playing: true,
+            pace: 1.0,
+            normal_speed,
+            tells_story: true,
+            ..Playback::default()
+        }
     }
 
     pub(super) fn change_pace(&mut self, faster: bool) {
         let mut paces = PACES.into_iter();
-        let next = if faster { paces.find(|pace| *pace > self.pace) } else { paces.rfind(|pace| *pace < self.pace) };
+        let next = if faster {
+            paces.find(|pace| *pace > self.pace)
+        } else {
+            paces.rfind(|pace| *pace < self.pace)
+        };
         self.pace = next.unwrap_or(self.pace);
     }
 
@@ -67,7 +92,9 @@ impl Playback {
     }
 
     pub(super) fn reached_effect(&self) -> Option<&FirstEffect> {
-        self.awaited_effect.as_ref().filter(|effect| self.view_us >= effect.at_us as f64)
+        self.awaited_effect
+            .as_ref()
+            .filter(|effect| self.view_us >= effect.at_us as f64)
     }
 
     pub(super) fn take_effect_description(&mut self) -> Option<String> {
@@ -97,7 +124,11 @@ impl Session {
     }
 
     pub(super) fn play_story(&mut self) {
-        (self.playback.playing, self.playback.tells_story, self.playback.rest_s) = (true, true, 0.0);
+        (
+            self.playback.playing,
+            self.playback.tells_story,
+            self.playback.rest_s,
+        ) = (true, true, 0.0);
         // "Why?" follows the steps again.
         self.selection.selected = [None; 2];
     }
@@ -118,7 +149,11 @@ impl Session {
         let (target_us, before) = (self.next_target_us(seconds), self.run.position());
         let has_arrived = self.run.seek_time(target_us as u64, RECORDS_PER_FRAME)
             && self.blocking_interruption() != Some(InterruptionKind::Yielded);
-        self.playback.view_us = if has_arrived { target_us } else { self.run.now_us() as f64 };
+        self.playback.view_us = if has_arrived {
+            target_us
+        } else {
+            self.run.now_us() as f64
+        };
         if self.run.position() != before {
             self.on_cursor_moved();
             self.stop_at_violation();
@@ -135,10 +170,22 @@ impl Session {
     /// The time to play to after `seconds` of real time, without passing a step, a stop or the end.
     fn next_target_us(&mut self, seconds: f64) -> f64 {
         let (now_us, until_us) = (self.playback.view_us, self.run.scenario().until_us as f64);
-        let effect_us = self.playback.awaited_effect.as_ref().map_or(f64::MAX, |effect| effect.at_us as f64);
-        let limit_us = if now_us < until_us { until_us } else { f64::MAX }.min(effect_us).max(now_us);
+        let effect_us = self
+            .playback
+            .awaited_effect
+            .as_ref()
+            .map_or(f64::MAX, |effect| effect.at_us as f64);
+        let limit_us = if now_us < until_us {
+            until_us
+        } else {
+            f64::MAX
+        }
+        .min(effect_us)
+        .max(now_us);
         if self.playback.pace.is_infinite() {
-            let arrival_us = super::last_significant_arrival_us(&self.run, &self.frame, &self.index).unwrap_or(0);
+            let arrival_us =
+                super::last_significant_arrival_us(&self.run, &self.frame, &self.index)
+                    .unwrap_or(0);
             return until_us.max(arrival_us as f64).min(limit_us).max(now_us);
         }
         let rested_s = (seconds * self.playback.pace).min(self.playback.rest_s);
@@ -148,7 +195,11 @@ impl Session {
             return now_us;
         }
         let target_us = self.time_after(moving_s).min(limit_us);
-        let next_step_us = self.steps().iter().map(|step| step.at_us as f64).find(|at_us| *at_us > now_us);
+        let next_step_us = self
+            .steps()
+            .iter()
+            .map(|step| step.at_us as f64)
+            .find(|at_us| *at_us > now_us);
         match next_step_us.filter(|at_us| *at_us <= target_us && self.playback.tells_story) {
             Some(at_us) => {
                 self.playback.rest_s = REST_S;
@@ -158,14 +209,19 @@ impl Session {
         }
     }
 
-    /// On a fitted axis the cursor moves evenly through the picture, so silences pass quickly and busy parts slowly.
+    /// On a fitted axis the cursor moves evenly through the picture, so silences pass quickly and
+    /// busy parts slowly.
     fn time_after(&mut self, seconds: f64) -> f64 {
         let now_us = self.playback.view_us;
         let linear_us = now_us + seconds * self.playback.normal_speed * 1e6;
         let Some((scale, axis_px)) = self.viewport.scale().zip(self.axis_px()) else {
             return linear_us;
         };
-        let resumed = self.playback.axis_position.filter(|(us, _)| *us == now_us).map(|(_, px)| px);
+        let resumed = self
+            .playback
+            .axis_position
+            .filter(|(us, _)| *us == now_us)
+            .map(|(_, px)| px);
         let from_px = resumed.unwrap_or_else(|| scale.px_at_time(now_us));
         if from_px >= scale.length() {
             return linear_us.max(self.run.scenario().until_us as f64);
@@ -180,9 +236,13 @@ impl Session {
     /// Clocks are never squeezed out for this.
     pub(super) fn show_whole_story(&mut self) {
         let has_clocks = self.detail_level.clock_labels != ClockLabels::None;
-        let earlier = self.steps().partition_point(|step| Some(step.event.id) < self.overview.latest_action);
+        let earlier = self
+            .steps()
+            .partition_point(|step| Some(step.event.id) < self.overview.latest_action);
         let steps = &self.steps()[earlier..];
-        let (Some(scale), Some(first), Some(last)) = (self.viewport.scale(), steps.first(), steps.last()) else {
+        let (Some(scale), Some(first), Some(last)) =
+            (self.viewport.scale(), steps.first(), steps.last())
+        else {
             return;
         };
         let [from, to] = [first, last].map(|step| scale.px_at_time(step.at_us as f64));
@@ -192,14 +252,25 @@ impl Session {
             && self.viewport.fraction_of_px(from) < 0.0
         {
             let span = (to - from) * (1.0 + 2.0 * STORY_MARGIN_FRACTION);
-            let span = span.max(self.viewport.px_at_fraction(1.0) - self.viewport.px_at_fraction(0.0));
-            let start = (from - span * STORY_MARGIN_FRACTION).min(scale.length() - span).max(0.0);
-            self.viewport.window = (scale.units(start), scale.units((start + span).min(scale.length())));
+            let span =
+                span.max(self.viewport.px_at_fraction(1.0) - self.viewport.px_at_fraction(0.0));
+            let start = (from - span * STORY_MARGIN_FRACTION)
+                .min(scale.length() - span)
+                .max(0.0);
+            self.viewport.window = (
+                scale.units(start),
+                scale.units((start + span).min(scale.length())),
+            );
         }
     }
 
     pub(super) fn stop_at_violation(&mut self) {
-        let Some(first) = self.run.violations().into_iter().find(|v| self.playback.should_stop_at(v.id)) else {
+        let Some(first) = self
+            .run
+            .violations()
+            .into_iter()
+            .find(|v| self.playback.should_stop_at(v.id))
+        else {
             return;
         };
         self.playback.last_violation_stop = Some(first.id);
@@ -230,9 +301,9 @@ impl Session {
 
     pub fn time_at_slider_fraction(&self, fraction: f64) -> f64 {
         match self.slider_scale() {
-            Some(scale) if 0.0 < fraction && fraction < 1.0 => {
-                scale.time_at(fraction * scale.px_at_time(self.end_us())).min(self.end_us())
-            }
+            Some(scale) if 0.0 < fraction && fraction < 1.0 => scale
+                .time_at(fraction * scale.px_at_time(self.end_us()))
+                .min(self.end_us()),
             _ => fraction.clamp(0.0, 1.0) * self.end_us(),
         }
     }

@@ -1,6 +1,7 @@
 //! Keeps the answer off the screen while a guide asks a question.
 //!
-//! The records after the cursor are discarded rather than hidden, so that no pane, tooltip or search can show them.
+//! The records after the cursor are discarded rather than hidden, so that no pane, tooltip or
+//! search can show them.
 
 use super::Session;
 use lightcone_diagram::scene::Scene;
@@ -9,7 +10,8 @@ use lightcone_trace::{Record, RecordId};
 
 #[derive(Clone)]
 pub(crate) struct OpenQuestion {
-    /// The event whose clock is asked for. Its clock and later ones stay hidden even if the user plays on.
+    /// The event whose clock is asked for. Its clock and later ones stay hidden even if the user
+    /// plays on.
     pub clocks_hidden_from: Option<RecordId>,
     /// Whether "Why?" and the Relation view are hidden.
     pub hides_explanations: bool,
@@ -34,7 +36,13 @@ impl Session {
         }
         self.run.discard_future();
         self.selection.hover.take_if(|id| *id >= position);
-        if self.selection.selected.iter().flatten().any(|id| *id >= position) {
+        if self
+            .selection
+            .selected
+            .iter()
+            .flatten()
+            .any(|id| *id >= position)
+        {
             self.selection.selected = [None; 2];
         }
     }
@@ -48,7 +56,8 @@ impl Session {
     }
 
     pub fn hides_explanations(&self) -> bool {
-        self.question().is_some_and(|question| question.hides_explanations)
+        self.question()
+            .is_some_and(|question| question.hides_explanations)
     }
 
     pub(crate) fn clocks_hidden_from(&self) -> Option<RecordId> {

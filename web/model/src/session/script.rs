@@ -1,7 +1,7 @@
 //! Keeps a run and its script in step.
 //!
-//! A run that the user has written or edited as text carries its script, and an action in the page edits that text. Any
-//! other run is only printed as a script, when the panel asks for it.
+//! A run that the user has written or edited as text carries its script, and an action in the page
+//! edits that text. Any other run is only printed as a script, when the panel asks for it.
 
 mod holding;
 
@@ -55,7 +55,12 @@ impl Session {
         let mut cache = self.script.cache.borrow_mut();
         cache.take_if(|(key, _)| *key != self.run_key());
         cache
-            .get_or_insert_with(|| (self.run_key(), edit::script_of(self.labs(), self.run.scenario()).map(Rc::new)))
+            .get_or_insert_with(|| {
+                (
+                    self.run_key(),
+                    edit::script_of(self.labs(), self.run.scenario()).map(Rc::new),
+                )
+            })
             .1
             .clone()
     }
@@ -71,17 +76,25 @@ impl Session {
     #[split_point("script", Session)]
     pub fn script_text(&self) -> String {
         let printed = || {
-            self.script()
-                .map_or_else(|_| lightcone_script::print(self.labs, self.run.scenario()), |script| script.text().into())
+            self.script().map_or_else(
+                |_| lightcone_script::print(self.labs, self.run.scenario()),
+                |script| script.text().into(),
+            )
         };
-        self.run.scenario().last_script().map_or_else(printed, String::from)
+        self.run
+            .scenario()
+            .last_script()
+            .map_or_else(printed, String::from)
     }
 
     pub(crate) fn needs_script_update(&self) -> bool {
-        self.has_script() && self.script.synced != Some(self.run_key()) && !self.is_load_test_running()
+        self.has_script()
+            && self.script.synced != Some(self.run_key())
+            && !self.is_load_test_running()
     }
 
-    /// Writes a change into the text that was made in another way, such as by drawing or by a load test.
+    /// Writes a change into the text that was made in another way, such as by drawing or by a load
+    /// test.
     #[split_point("script", Session)]
     pub(crate) fn update_script(&mut self) {
         self.script.synced = Some(self.run_key());
@@ -94,15 +107,23 @@ impl Session {
         };
         let Some(updated) = updated else { return };
         scenario.set_script(Some(updated.text().into()));
-        self.script.cache.replace(Some((self.run_key(), Ok(updated))));
+        self.script
+            .cache
+            .replace(Some((self.run_key(), Ok(updated))));
         self.run.set_steps(scenario.steps);
-        self.tree.update_current(self.run.scenario(), self.run.trace().len());
+        self.tree
+            .update_current(self.run.scenario(), self.run.trace().len());
     }
 
-    /// Compiles the script for other settings, so that its order still holds. Also returns the commands that had to go.
+    /// Compiles the script for other settings, so that its order still holds. Also returns the
+    /// commands that had to go.
     pub(super) fn recompiled(labs: Labs, scenario: Scenario) -> (Scenario, Vec<String>) {
-        let edited = scenario.last_script().and_then(|_| edit::compile_possible(labs, &scenario).ok());
-        edited.map_or((scenario, Vec::new()), |edited| (edited.compiled.scenario, edited.dropped))
+        let edited = scenario
+            .last_script()
+            .and_then(|_| edit::compile_possible(labs, &scenario).ok());
+        edited.map_or((scenario, Vec::new()), |edited| {
+            (edited.compiled.scenario, edited.dropped)
+        })
     }
 
     pub(super) fn is_ended_by_script(&self) -> bool {
@@ -128,13 +149,19 @@ impl Session {
             self.view_state = self.view_state.for_restart(false);
         }
         self.run_generation += 1;
-        self.script.cache.replace(Some((self.run_key(), Ok(Rc::new(compiled)))));
+        self.script
+            .cache
+            .replace(Some((self.run_key(), Ok(Rc::new(compiled)))));
         (self.script.synced, self.script.edited) = (Some(self.run_key()), Some(self.run_key()));
         (self.overview.latest_action, self.load_test) = (None, None);
-        (self.viewport.is_window_restored, self.viewport.follows_cursor) = (false, true);
+        (
+            self.viewport.is_window_restored,
+            self.viewport.follows_cursor,
+        ) = (false, true);
         self.selection.highlighted.clear();
         self.pause_in_new_run(at_us);
-        self.tree.update_current(self.run.scenario(), self.run.trace().len());
+        self.tree
+            .update_current(self.run.scenario(), self.run.trace().len());
     }
 
     pub(super) fn pause_in_new_run(&mut self, at_us: u64) {
@@ -146,7 +173,8 @@ impl Session {
         self.start_long_seek(at_us as f64);
     }
 
-    /// Shows the run of a text that the user has typed. Typing without another change in between is one undo step.
+    /// Shows the run of a text that the user has typed. Typing without another change in between is
+    /// one undo step.
     pub(crate) fn set_typed_script(&mut self, compiled: CompiledScript) {
         if !self.is_ended_by_script() || self.undo_history.undo_label() != Some(TYPING_UNDO_LABEL) {
             self.push_undo_step(TYPING_UNDO_LABEL.into());
@@ -171,7 +199,9 @@ impl Session {
     pub(crate) fn rename(&mut self, target: NameTarget, name: &str) -> Result<(), ScriptError> {
         let renamed = match target {
             NameTarget::Process(node) => edit::rename_process(&*self.script()?, node, name.trim())?,
-            NameTarget::Event(id) => edit::rename_event(&*self.script()?, &self.run, id, name.trim())?,
+            NameTarget::Event(id) => {
+                edit::rename_event(&*self.script()?, &self.run, id, name.trim())?
+            }
         };
         self.push_undo_step("rename".into());
         let (selected, until_us) = (self.selection.selected, renamed.scenario.until_us);
@@ -180,22 +210,33 @@ impl Session {
         Ok(())
     }
 
-    /// Adds the user's actions to the run's script. Returns false if they are to be applied to the run itself.
+    /// Adds the user's actions to the run's script. Returns false if they are to be applied to the
+    /// run itself.
     pub(super) fn try_acting_in_script(&mut self, actions: &[Action], label: &str) -> bool {
         // A load test runs in slices, and guides and `window.lightcone` count on exact times.
         let needs_run = self.is_guide_acting
             || self.is_script_acting
-            || actions.iter().any(|action| matches!(action, Action::Workload(_)));
+            || actions
+                .iter()
+                .any(|action| matches!(action, Action::Workload(_)));
         if needs_run || !(self.has_script() || self.is_holding()) {
             return false;
         }
-        let commands: Vec<String> = actions.iter().filter_map(|action| self.command_for(action)).collect();
+        let commands: Vec<String> = actions
+            .iter()
+            .filter_map(|action| self.command_for(action))
+            .collect();
         let (now_us, position) = (self.playback.view_us as u64, self.run.position());
-        let is_within_instant = position < self.run.trace().count_until(now_us) || self.frame.mid_step;
+        let is_within_instant =
+            position < self.run.trace().count_until(now_us) || self.frame.mid_step;
         let is_anchored = is_within_instant
             && !self.is_holding()
             && !matches!(actions[0], Action::Message { .. } | Action::Request(_));
-        let time = if is_anchored { ActionTime::After(position - 1) } else { ActionTime::At(now_us) };
+        let time = if is_anchored {
+            ActionTime::After(position - 1)
+        } else {
+            ActionTime::At(now_us)
+        };
         self.insert_command(&commands.join(" & "), label, Insertion::Between(time));
         true
     }
@@ -210,10 +251,15 @@ impl Session {
             let trace = self.run.trace();
             match *which {
                 MessageSelector::Id(id)
-                    if id < trace.message_count() && trace.message(id).send < self.run.position() =>
+                    if id < trace.message_count()
+                        && trace.message(id).send < self.run.position() =>
                 {
                     let message = trace.message(id);
-                    *which = MessageSelector::OnLink { from: message.from, to: message.to, n: message.n };
+                    *which = MessageSelector::OnLink {
+                        from: message.from,
+                        to: message.to,
+                        n: message.n,
+                    };
                 }
                 // The message of a drawn arrow waits like any other.
                 MessageSelector::Id(_) if self.is_holding() => return None,
@@ -227,18 +273,38 @@ impl Session {
     #[split_point("script", Session)]
     fn insert_command(&mut self, command: &str, label: &str, in_the_past: Insertion) {
         let is_at_end = self.playback.view_us as u64 >= self.run.scenario().until_us;
-        let insertion = if is_at_end { Insertion::AtEnd } else { in_the_past };
-        let edited = match self.script().and_then(|script| edit::insert(&script, &self.run, command, insertion)) {
+        let insertion = if is_at_end {
+            Insertion::AtEnd
+        } else {
+            in_the_past
+        };
+        let edited = match self
+            .script()
+            .and_then(|script| edit::insert(&script, &self.run, command, insertion))
+        {
             Ok(edited) => edited,
             Err(error) => return self.script.problem = Some(error.message),
         };
-        self.before_change(label, !is_at_end && (self.is_in_the_past() || !edited.dropped.is_empty()));
+        self.before_change(
+            label,
+            !is_at_end && (self.is_in_the_past() || !edited.dropped.is_empty()),
+        );
         let mut compiled = edited.compiled;
-        compiled.scenario.set_automatic_steps_from_us(self.run.scenario().automatic_steps_from_us());
+        compiled
+            .scenario
+            .set_automatic_steps_from_us(self.run.scenario().automatic_steps_from_us());
         let (scenario, added) = (&compiled.scenario, edited.added);
-        let at_us = added.as_ref().and_then(|added| added.at_us(&self.run)).unwrap_or(scenario.until_us);
-        let is_last_held = scenario.setup.is_holding_at(at_us) && compiled.placements.last() == added.as_ref();
-        let shown_us = if is_last_held { scenario.until_us } else { at_us };
+        let at_us = added
+            .as_ref()
+            .and_then(|added| added.at_us(&self.run))
+            .unwrap_or(scenario.until_us);
+        let is_last_held =
+            scenario.setup.is_holding_at(at_us) && compiled.placements.last() == added.as_ref();
+        let shown_us = if is_last_held {
+            scenario.until_us
+        } else {
+            at_us
+        };
         self.load_script(compiled, shown_us);
         if self.is_holding() {
             // Nothing plays, so the later lines would stay out of the picture.
@@ -250,18 +316,37 @@ impl Session {
 
     /// The script, unless the panel shows a text that an earlier version has compiled differently.
     fn shown_script(&self) -> Option<Rc<CompiledScript>> {
-        self.script().ok().filter(|script| self.run.scenario().last_script().is_none_or(|text| text == script.text()))
+        self.script().ok().filter(|script| {
+            self.run
+                .scenario()
+                .last_script()
+                .is_none_or(|text| text == script.text())
+        })
     }
 
-    /// Selects the event of the command at a byte of the script. Time moves only if the cursor has not reached it.
+    /// Selects the event of the command at a byte of the script. Time moves only if the cursor has
+    /// not reached it.
     pub(crate) fn select_command_at(&mut self, offset: usize) {
-        let Some(script) = self.shown_script().filter(|_| self.question.is_none()) else { return };
-        let line = 1 + script.text().bytes().take(offset).filter(|byte| *byte == b'\n').count();
-        let mut on_line = script.placements.iter().filter(|placement| placement.line == line);
-        let placement = on_line.clone().find(|placement| offset <= placement.span.end).or(on_line.next_back());
+        let Some(script) = self.shown_script().filter(|_| self.question.is_none()) else {
+            return;
+        };
+        let line = 1 + script
+            .text()
+            .bytes()
+            .take(offset)
+            .filter(|byte| *byte == b'\n')
+            .count();
+        let mut on_line = script
+            .placements
+            .iter()
+            .filter(|placement| placement.line == line);
+        let placement = on_line
+            .clone()
+            .find(|placement| offset <= placement.span.end)
+            .or(on_line.next_back());
         let at_us = placement.and_then(|placement| placement.at_us(&self.run));
-        if let Some(at_us) =
-            at_us.filter(|us| (self.playback.view_us as u64..=self.run.scenario().until_us).contains(us))
+        if let Some(at_us) = at_us
+            .filter(|us| (self.playback.view_us as u64..=self.run.scenario().until_us).contains(us))
         {
             self.start_long_seek(at_us as f64);
         }
@@ -275,23 +360,37 @@ impl Session {
 
     /// The command of the selected event, or else the latest one that the cursor has passed.
     pub(crate) fn current_command(&self) -> Option<Placement> {
-        let (script, selected) =
-            (self.shown_script()?, self.selection.selected[0].filter(|id| *id < self.run.trace().len()));
-        let now_us = selected.map_or(self.playback.view_us as u64, |id| self.run.trace().record(id).at_us);
-        let passed = script
-            .placements
-            .iter()
-            .filter_map(|placement| Some((placement.at_us(&self.run).filter(|us| *us <= now_us)?, placement)));
+        let (script, selected) = (
+            self.shown_script()?,
+            self.selection.selected[0].filter(|id| *id < self.run.trace().len()),
+        );
+        let now_us = selected.map_or(self.playback.view_us as u64, |id| {
+            self.run.trace().record(id).at_us
+        });
+        let passed = script.placements.iter().filter_map(|placement| {
+            Some((
+                placement.at_us(&self.run).filter(|us| *us <= now_us)?,
+                placement,
+            ))
+        });
         let rank = |(us, placement): &(u64, &Placement)| {
-            (*us, *us == now_us && placement.event(&self.run) == selected, placement.has_action())
+            (
+                *us,
+                *us == now_us && placement.event(&self.run) == selected,
+                placement.has_action(),
+            )
         };
-        passed.max_by_key(rank).map(|(_, placement)| placement.clone())
+        passed
+            .max_by_key(rank)
+            .map(|(_, placement)| placement.clone())
     }
 
     /// The reply to a command or its refusal, if the cursor has passed it.
     pub(crate) fn result_of(&self, command: &Placement) -> Option<String> {
         let (trace, first) = (self.run.trace(), command.record(&self.run)?);
-        let is_reply = |id: &u32| trace.record(*id).kind == RecordKind::Reply && trace.record(*id).cause == first;
+        let is_reply = |id: &u32| {
+            trace.record(*id).kind == RecordKind::Reply && trace.record(*id).cause == first
+        };
         let result = match trace.record(first).kind {
             RecordKind::Refused => first,
             RecordKind::Request => (first..self.run.position()).find(is_reply)?,

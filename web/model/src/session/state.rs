@@ -62,14 +62,19 @@ impl Viewport {
     }
 
     pub(super) fn set_framing(&mut self, framing: Option<&Framing>) {
-        self.fitted = framing.and_then(|framing| Some((Rc::clone(framing.scale.as_ref()?), framing.axis_px)));
+        self.fitted =
+            framing.and_then(|framing| Some((Rc::clone(framing.scale.as_ref()?), framing.axis_px)));
     }
 
     pub(super) fn scale(&self) -> Option<&AxisScale> {
-        self.fitted.as_ref().map(|(scale, _)| &**scale).filter(|_| self.axis == Axis::Story)
+        self.fitted
+            .as_ref()
+            .map(|(scale, _)| &**scale)
+            .filter(|_| self.axis == Axis::Story)
     }
 
-    /// Converts axis units to the pixels of the scale, in which the picture is linear. Without a scale, they are equal.
+    /// Converts axis units to the pixels of the scale, in which the picture is linear. Without a
+    /// scale, they are equal.
     pub(super) fn px(&self, units: f64) -> f64 {
         self.scale().map_or(units, |scale| scale.px(units))
     }
@@ -100,21 +105,30 @@ impl Viewport {
 
     /// The ends of a scale also stand for all earlier and later times.
     pub(super) fn clamped(&self, units: f64) -> f64 {
-        self.scale().map_or(units, |scale| units.clamp(scale.range().0, scale.range().1))
+        self.scale()
+            .map_or(units, |scale| units.clamp(scale.range().0, scale.range().1))
     }
 
     /// Whether the window shows the scale at the size for which it was made.
     pub(super) fn has_natural_span(&self) -> bool {
         self.scale().is_some()
-            && self.fitted.as_ref().is_some_and(|(_, axis_px)| (self.window_px().1 - axis_px).abs() < 1.5)
+            && self
+                .fitted
+                .as_ref()
+                .is_some_and(|(_, axis_px)| (self.window_px().1 - axis_px).abs() < 1.5)
     }
 
-    /// Shows the scale at its own size, and keeps the window's start if the run does not fit. `default` is the window
-    /// for an axis without a scale.
+    /// Shows the scale at its own size, and keeps the window's start if the run does not fit.
+    /// `default` is the window for an axis without a scale.
     pub(super) fn restore_natural_span(&mut self, default: (f64, f64)) {
         match self.fitted.clone().filter(|_| self.axis == Axis::Story) {
-            Some((scale, axis_px)) if self.px(self.window.0) > 1.0 && scale.length() > axis_px + 1.0 => {
-                self.set_window_px(self.px(self.window.0).min(scale.length() - axis_px), axis_px);
+            Some((scale, axis_px))
+                if self.px(self.window.0) > 1.0 && scale.length() > axis_px + 1.0 =>
+            {
+                self.set_window_px(
+                    self.px(self.window.0).min(scale.length() - axis_px),
+                    axis_px,
+                );
             }
             _ => self.window = default,
         }
@@ -133,9 +147,13 @@ impl Viewport {
         range_with_margins(match (self.axis, &self.fitted) {
             (Axis::Story, Some((scale, axis_px))) => return scale.first_window(*axis_px),
             (Axis::Story, None) => {
-                let units = ((self.width_px - LANE_NAMES_PX) / UNIT_PX).clamp(WINDOW_UNITS_MIN, WINDOW_UNITS_MAX)
+                let units = ((self.width_px - LANE_NAMES_PX) / UNIT_PX)
+                    .clamp(WINDOW_UNITS_MIN, WINDOW_UNITS_MAX)
                     * self.default_view.unit;
-                self.default_view.length.filter(|&length| length <= units * FIT_TOLERANCE).unwrap_or(units)
+                self.default_view
+                    .length
+                    .filter(|&length| length <= units * FIT_TOLERANCE)
+                    .unwrap_or(units)
             }
             (Axis::Logical, _) => self.logical_end.unwrap_or(WINDOW_STEPS * LOGICAL_STEP),
             (Axis::Time, _) => until_us.clamp(WINDOW_SPAN_MIN, span_max_us),
@@ -147,7 +165,9 @@ impl Viewport {
         let span = self.window_px().1;
         let from = self.px(self.clamped(now)) - span * fraction;
         match self.scale() {
-            Some(scale) if span >= scale.length() - 1.0 && self.has_natural_span() => self.window = scale.range(),
+            Some(scale) if span >= scale.length() - 1.0 && self.has_natural_span() => {
+                self.window = scale.range()
+            }
             Some(scale) if from + span >= scale.length() && span < scale.length() => {
                 self.window = (self.units(scale.length() - span), scale.range().1)
             }
@@ -161,7 +181,14 @@ impl Viewport {
     pub(super) fn reveal(&mut self, now: f64, has_future: bool) -> bool {
         let is_out_of_view = !self.contains(now);
         if is_out_of_view {
-            self.place(now, if has_future { CURSOR_FRACTION } else { CURSOR_FRACTION_MAX });
+            self.place(
+                now,
+                if has_future {
+                    CURSOR_FRACTION
+                } else {
+                    CURSOR_FRACTION_MAX
+                },
+            );
         }
         is_out_of_view
     }
@@ -171,7 +198,9 @@ impl Viewport {
         let fraction = self.fraction_of_px(self.px(self.clamped(now)));
         let shows_end = match self.scale() {
             Some(scale) => self.window.1 >= scale.range().1,
-            None if self.axis == Axis::Logical => self.logical_end.is_some_and(|end| now.max(end) <= self.window.1),
+            None if self.axis == Axis::Logical => self
+                .logical_end
+                .is_some_and(|end| now.max(end) <= self.window.1),
             None => self.axis == Axis::Time && now <= until_us && until_us <= self.window.1,
         };
         if fraction > CURSOR_FRACTION_MAX && !shows_end {
@@ -182,7 +211,11 @@ impl Viewport {
     }
 
     pub(super) fn zoom(&mut self, factor: f64, fraction: f64, span_max: f64) {
-        let (before, centre, span) = (self.window, self.px_at_fraction(fraction), self.window_px().1 * factor);
+        let (before, centre, span) = (
+            self.window,
+            self.px_at_fraction(fraction),
+            self.window_px().1 * factor,
+        );
         self.set_window_px(centre - span * fraction, span);
         if (WINDOW_SPAN_MIN..=span_max).contains(&self.span()) {
             self.follows_cursor = false;
@@ -194,7 +227,11 @@ impl Viewport {
     /// Position within the window, from 0 to 1; 0.5 if out of view.
     pub(super) fn fraction_of(&self, at: f64) -> f64 {
         let fraction = self.fraction_of_px(self.px(self.clamped(at)));
-        if (0.0..=1.0).contains(&fraction) { fraction } else { 0.5 }
+        if (0.0..=1.0).contains(&fraction) {
+            fraction
+        } else {
+            0.5
+        }
     }
 
     /// Moves the window by a fraction of its width.
@@ -257,7 +294,8 @@ impl DetailSettings {
     }
 
     pub(super) fn hides(&self, run: &Run, id: RecordId) -> bool {
-        message_kind_of_record(run, run.trace().record(id)).is_some_and(|kind| self.hidden_kinds.contains(&kind))
+        message_kind_of_record(run, run.trace().record(id))
+            .is_some_and(|kind| self.hidden_kinds.contains(&kind))
     }
 
     pub(super) fn toggle_hidden(&mut self, kind: &'static str) {

@@ -1,5 +1,6 @@
-//! Work that runs a few milliseconds per frame: long seeks, and rebuilding the run after a display-only setup field has
-//! changed. A long seek can be cancelled; a rebuilt run is swapped in when it has caught up.
+//! Work that runs a few milliseconds per frame: long seeks, and rebuilding the run after a
+//! display-only setup field has changed. A long seek can be cancelled; a rebuilt run is swapped in
+//! when it has caught up.
 
 use super::Session;
 use lightcone_base::json::InputError;
@@ -25,13 +26,22 @@ pub enum SeekProgress {
 }
 
 impl Session {
-    /// Seeks immediately if that is quick. Otherwise [`Session::continue_long_seek`] continues in each frame.
+    /// Seeks immediately if that is quick. Otherwise [`Session::continue_long_seek`] continues in
+    /// each frame.
     pub(crate) fn start_long_seek(&mut self, at_us: f64) {
-        if self.playback.awaited_effect.take().is_some_and(|awaited| awaited.started_playback) {
+        if self
+            .playback
+            .awaited_effect
+            .take()
+            .is_some_and(|awaited| awaited.started_playback)
+        {
             self.playback.playing = false;
         }
         self.playback.long_seek_target_us = None;
-        if self.run.seek_time(at_us.max(0.0) as u64, SYNCHRONOUS_RECORDS_MAX) {
+        if self
+            .run
+            .seek_time(at_us.max(0.0) as u64, SYNCHRONOUS_RECORDS_MAX)
+        {
             self.seek_time(at_us);
             return;
         }
@@ -45,20 +55,34 @@ impl Session {
         self.playback.playing = false;
         let remaining = RECORDS_MAX.saturating_sub(self.run.trace().len());
         let has_arrived = self.run.seek_time(at_us.max(0.0) as u64, remaining);
-        self.seek_time(if has_arrived { at_us } else { self.run.now_us() as f64 });
+        self.seek_time(if has_arrived {
+            at_us
+        } else {
+            self.run.now_us() as f64
+        });
         has_arrived
     }
 
     /// Target and current time of a long seek, in microseconds.
     pub(crate) fn long_seek_progress(&self) -> Option<(f64, f64)> {
-        self.playback.long_seek_target_us.map(|target_us| (target_us, self.run.now_us() as f64))
+        self.playback
+            .long_seek_target_us
+            .map(|target_us| (target_us, self.run.now_us() as f64))
     }
 
     /// Continues the seek until `should_yield` returns true.
-    pub(crate) fn continue_long_seek(&mut self, mut should_yield: impl FnMut() -> bool) -> SeekProgress {
-        let Some(target_us) = self.playback.long_seek_target_us else { return SeekProgress::Arrived };
+    pub(crate) fn continue_long_seek(
+        &mut self,
+        mut should_yield: impl FnMut() -> bool,
+    ) -> SeekProgress {
+        let Some(target_us) = self.playback.long_seek_target_us else {
+            return SeekProgress::Arrived;
+        };
         loop {
-            if self.run.seek_time(target_us as u64, RECORDS_PER_DEADLINE_CHECK) {
+            if self
+                .run
+                .seek_time(target_us as u64, RECORDS_PER_DEADLINE_CHECK)
+            {
                 self.seek_time(target_us);
                 return SeekProgress::Arrived;
             }
@@ -99,16 +123,30 @@ pub(super) struct Rebuild {
 impl Rebuild {
     fn new(scenario: &Scenario, field: &'static str, value: Value) -> Rebuild {
         let mut scenario = scenario.clone();
-        scenario.setup.fields.set_unless_default(scenario.lab.spec().setup, field, value.clone());
-        Rebuild { run: Run::new(scenario), field, value }
+        scenario
+            .setup
+            .fields
+            .set_unless_default(scenario.lab.spec().setup, field, value.clone());
+        Rebuild {
+            run: Run::new(scenario),
+            field,
+            value,
+        }
     }
 }
 
 impl Session {
     /// Starts the rebuild, keeping all events and actions. Fails if the value is invalid.
-    pub(crate) fn set_display_setting(&mut self, field: &'static str, json: &str) -> Result<(), InputError> {
+    pub(crate) fn set_display_setting(
+        &mut self,
+        field: &'static str,
+        json: &str,
+    ) -> Result<(), InputError> {
         let scenario = self.run.scenario();
-        let without_actions = Scenario { acts: Vec::new(), ..scenario.clone() };
+        let without_actions = Scenario {
+            acts: Vec::new(),
+            ..scenario.clone()
+        };
         let Setup { fields, .. } = without_actions.with_setup_field(field, json)?.setup;
         let value = fields.value(self.lab().spec().setup, field);
         self.rebuild = Some(Rebuild::new(scenario, field, value));
@@ -119,7 +157,10 @@ impl Session {
     pub(super) fn display_setting(&self) -> Option<(&'static str, Value)> {
         let spec = self.lab().spec();
         let field = spec.shows?;
-        Some((field, self.run.scenario().setup.fields.value(spec.setup, field)))
+        Some((
+            field,
+            self.run.scenario().setup.fields.value(spec.setup, field),
+        ))
     }
 
     pub(crate) fn is_rebuilding(&self) -> bool {
@@ -128,20 +169,32 @@ impl Session {
 
     /// Continues the rebuild. Returns whether it did any work.
     pub(crate) fn continue_rebuild(&mut self, mut should_yield: impl FnMut() -> bool) -> bool {
-        let Some(mut rebuild) = self.rebuild.take() else { return false };
+        let Some(mut rebuild) = self.rebuild.take() else {
+            return false;
+        };
         let (current, rebuilt) = (self.run.scenario(), rebuild.run.scenario());
         if rebuilt.lab != current.lab {
             return false;
         }
-        if current.acts != rebuilt.acts || current.seed != rebuilt.seed || current.network != rebuilt.network {
+        if current.acts != rebuilt.acts
+            || current.seed != rebuilt.seed
+            || current.network != rebuilt.network
+        {
             // The scenario changed meanwhile.
             rebuild = Rebuild::new(current, rebuild.field, rebuild.value);
         }
         let target_len = self.run.trace().len();
         while rebuild.run.trace().len() < target_len {
             let before = rebuild.run.trace().len();
-            rebuild.run.seek(before.saturating_add(REBUILD_RECORDS_PER_CHECK).min(target_len));
-            assert!(rebuild.run.trace().len() > before, "what is looked at changes nothing that happens");
+            rebuild.run.seek(
+                before
+                    .saturating_add(REBUILD_RECORDS_PER_CHECK)
+                    .min(target_len),
+            );
+            assert!(
+                rebuild.run.trace().len() > before,
+                "what is looked at changes nothing that happens"
+            );
             if should_yield() {
                 self.rebuild = Some(rebuild);
                 return true;
@@ -152,7 +205,11 @@ impl Session {
     }
 
     fn finish_rebuild(&mut self, rebuild: Rebuild) {
-        let Rebuild { mut run, field, value } = rebuild;
+        let Rebuild {
+            mut run,
+            field,
+            value,
+        } = rebuild;
         let (position, until_us) = (self.run.position(), self.run.scenario().until_us);
         run.extend(until_us);
         run.seek_time(self.playback.view_us as u64, u32::MAX);
@@ -190,7 +247,10 @@ mod tests {
     fn a_long_seek_in_slices_equals_a_direct_seek() {
         let mut sliced = long_session(300_000);
         sliced.handle(SessionCommand::SeekEdge { end: true });
-        assert!(sliced.long_seek_progress().is_some() && sliced.run().trace().len() <= SYNCHRONOUS_RECORDS_MAX + 100);
+        assert!(
+            sliced.long_seek_progress().is_some()
+                && sliced.run().trace().len() <= SYNCHRONOUS_RECORDS_MAX + 100
+        );
         let mut frames = 0;
         while sliced.continue_long_seek(|| true) == SeekProgress::InProgress {
             sliced.show_long_seek_progress();
@@ -214,23 +274,37 @@ mod tests {
         // Going somewhere else stops it, too.
         session.handle(SessionCommand::SeekEdge { end: true });
         session.handle(SessionCommand::Seek(1000.0));
-        assert_eq!((session.long_seek_progress(), session.view_us()), (None, 1000.0));
+        assert_eq!(
+            (session.long_seek_progress(), session.view_us()),
+            (None, 1000.0)
+        );
         session.handle(SessionCommand::SeekEdge { end: true });
-        assert_eq!(session.continue_long_seek(|| false), SeekProgress::RecordLimitReached);
+        assert_eq!(
+            session.continue_long_seek(|| false),
+            SeekProgress::RecordLimitReached
+        );
         assert!(session.run().trace().len() >= RECORDS_MAX);
     }
 
     fn session_with_display_setting() -> (Session, &'static str) {
-        let lab = LABS.iter().find(|lab| lab.spec().shows.is_some()).expect("some lab shows one thing");
+        let lab = LABS
+            .iter()
+            .find(|lab| lab.spec().shows.is_some())
+            .expect("some lab shows one thing");
         let json = lab.spec().scenarios[1].json();
         let mut session = Session::new(BUILT_IN, labs::parse(&json).expect("a scenario"));
         session.playback.playing = false;
         session.seek_time(1e9);
-        (session, lab.spec().shows.expect("the lab has a display setting"))
+        (
+            session,
+            lab.spec().shows.expect("the lab has a display setting"),
+        )
     }
 
     fn set_and_rebuild(session: &mut Session, field: &'static str, json: &str) {
-        session.set_display_setting(field, json).expect("the display setting is valid");
+        session
+            .set_display_setting(field, json)
+            .expect("the display setting is valid");
         while session.continue_rebuild(|| true) {}
     }
 
@@ -239,7 +313,9 @@ mod tests {
         let (mut session, field) = session_with_display_setting();
         let scenario = session.scenario();
         session.seek_time(60_000.0);
-        session.apply_action_json(r#"{"crash":{"node":"C2"}}"#).expect("the action is valid");
+        session
+            .apply_action_json(r#"{"crash":{"node":"C2"}}"#)
+            .expect("the action is valid");
         session.settle();
         session.seek_time(70_000.0);
         session.playback.playing = true;
@@ -255,8 +331,11 @@ mod tests {
                 s.selection.selected,
             )
         };
-        let (before, bands, undo) =
-            (state(&session), session.run.trace().bands.len(), session.undo_history.undo_label().map(String::from));
+        let (before, bands, undo) = (
+            state(&session),
+            session.run.trace().bands.len(),
+            session.undo_history.undo_label().map(String::from),
+        );
         set_and_rebuild(&mut session, field, "\"a\"");
         assert_eq!(state(&session), before);
         assert_ne!(session.run.trace().bands.len(), bands);
@@ -278,8 +357,12 @@ mod tests {
     #[test]
     fn an_action_during_a_rebuild_is_in_the_rebuilt_run() {
         let (mut session, field) = session_with_display_setting();
-        session.set_display_setting(field, "\"a\"").expect("the display setting is valid");
-        session.apply_action_json(r#"{"pause":{"node":"C1"}}"#).expect("the action is valid");
+        session
+            .set_display_setting(field, "\"a\"")
+            .expect("the display setting is valid");
+        session
+            .apply_action_json(r#"{"pause":{"node":"C1"}}"#)
+            .expect("the action is valid");
         while session.continue_rebuild(|| true) {}
         assert!(session.run.scenario().to_json().contains("pause"));
         assert!(session.set_display_setting(field, "7").is_err());

@@ -54,9 +54,14 @@ const SETTING_PARSERS: [(&str, SettingParser); 14] = [
     (SELECTION_KEY, Session::apply_selection_setting),
 ];
 
-/// Axes by their names in a link. New links use an axis's first name; `logical` is the command line's.
-const AXIS_NAMES: [(Axis, &str); 4] =
-    [(Axis::Time, "time"), (Axis::Logical, "order"), (Axis::Logical, "logical"), (Axis::Story, "story")];
+/// Axes by their names in a link. New links use an axis's first name; `logical` is the command
+/// line's.
+const AXIS_NAMES: [(Axis, &str); 4] = [
+    (Axis::Time, "time"),
+    (Axis::Logical, "order"),
+    (Axis::Logical, "logical"),
+    (Axis::Story, "story"),
+];
 
 pub(super) fn keys() -> impl Iterator<Item = &'static str> {
     SETTING_PARSERS.iter().map(|(key, _)| *key)
@@ -64,19 +69,26 @@ pub(super) fn keys() -> impl Iterator<Item = &'static str> {
 
 /// Lanes as numbers, counted from 1.
 fn format_lanes(lanes: &[NodeId]) -> String {
-    lanes.iter().map(|lane| (lane + 1).to_string()).collect::<Vec<_>>().join(",")
+    lanes
+        .iter()
+        .map(|lane| (lane + 1).to_string())
+        .collect::<Vec<_>>()
+        .join(",")
 }
 
 impl Session {
-    /// The view settings. Always: `l` clock labels, `a` axis, `w` window, `f` follow, `h` hidden kinds.
-    /// Unless default: `pace`, `d` direction, `o` lane order, `c` collapsed lanes, `g` toggled groups, `r` detail, `q` search, `i`
-    /// selection.
+    /// The view settings. Always: `l` clock labels, `a` axis, `w` window, `f` follow, `h` hidden
+    /// kinds. Unless default: `pace`, `d` direction, `o` lane order, `c` collapsed lanes, `g`
+    /// toggled groups, `r` detail, `q` search, `i` selection.
     pub fn view_settings(&self) -> ViewSettings {
         let labels = CLOCK_LABEL_NAMES
             .iter()
             .find(|(l, _)| *l == self.detail_level.clock_labels)
             .map_or("none", |(_, name)| name);
-        let axis = AXIS_NAMES.iter().find(|(axis, _)| *axis == self.viewport.axis).map_or("time", |(_, name)| name);
+        let axis = AXIS_NAMES
+            .iter()
+            .find(|(axis, _)| *axis == self.viewport.axis)
+            .map_or("time", |(_, name)| name);
         let mut pairs = vec![
             ("l", labels.to_string()),
             ("a", axis.to_string()),
@@ -92,30 +104,66 @@ impl Session {
             ("h", self.detail_level.hidden_kinds.join(",")),
         ];
         let view_state = &self.view_state;
-        let selected: Vec<String> = self.selection.selected.iter().flatten().map(u32::to_string).collect();
+        let selected: Vec<String> = self
+            .selection
+            .selected
+            .iter()
+            .flatten()
+            .map(u32::to_string)
+            .collect();
         let optional = [
-            ("pace", if self.playback.pace == 1.0 { String::new() } else { self.playback.pace.to_string() }),
-            ("d", if view_state.orientation == Orientation::Down { "down".into() } else { String::new() }),
+            (
+                "pace",
+                if self.playback.pace == 1.0 {
+                    String::new()
+                } else {
+                    self.playback.pace.to_string()
+                },
+            ),
+            (
+                "d",
+                if view_state.orientation == Orientation::Down {
+                    "down".into()
+                } else {
+                    String::new()
+                },
+            ),
             ("o", format_lanes(&view_state.lane_order)),
             ("c", format_lanes(&view_state.collapsed)),
             ("g", format_lanes(&view_state.toggled_groups)),
             ("r", self.detail_setting().into()),
-            ("q", view_state.search_state.as_ref().map_or_else(String::new, |f| f.text.clone())),
+            (
+                "q",
+                view_state
+                    .search_state
+                    .as_ref()
+                    .map_or_else(String::new, |f| f.text.clone()),
+            ),
             (SELECTION_KEY, selected.join(",")),
         ];
         pairs.extend(optional.into_iter().filter(|(_, value)| !value.is_empty()));
-        pairs.into_iter().map(|(key, value)| (key.to_string(), value)).collect()
+        pairs
+            .into_iter()
+            .map(|(key, value)| (key.to_string(), value))
+            .collect()
     }
 
     /// Applies view settings. Skips invalid ones and returns a warning that lists them.
     pub fn apply_view_settings(&mut self, settings: &ViewSettings) -> Option<String> {
-        let value = |key: &str| settings.iter().find(|(k, _)| k == key).map(|(_, v)| v.as_str());
+        let value = |key: &str| {
+            settings
+                .iter()
+                .find(|(k, _)| k == key)
+                .map(|(_, v)| v.as_str())
+        };
         if value("a").is_none() && value("w").is_some_and(|window| window != DEFAULT_WINDOW) {
             // In released versions, such a window was in the units of this axis.
             self.viewport.axis = self.viewport.default_view.axis;
         }
         let is_valid = SETTING_PARSERS.map(|(key, apply)| apply(self, value(key)));
-        if value("r").is_none() && value("f") == Some("0") && value("w").is_some_and(|window| window != DEFAULT_WINDOW)
+        if value("r").is_none()
+            && value("f") == Some("0")
+            && value("w").is_some_and(|window| window != DEFAULT_WINDOW)
         {
             // A released link that is zoomed in is about messages that an overview might close.
             self.detail_level.level = DetailLevel::Summary;
@@ -125,21 +173,37 @@ impl Session {
         if value("w") == Some(DEFAULT_WINDOW) && !self.viewport.contains(self.cursor_units()) {
             self.keep_cursor_in_view();
         }
-        let invalid = SETTING_PARSERS.iter().zip(is_valid).filter(|(_, is_valid)| !is_valid);
-        let invalid: Vec<String> =
-            invalid.map(|((key, _), _)| format!("“{key}={}”", value(key).unwrap_or_default())).collect();
-        (!invalid.is_empty()).then(|| format!("Part of the link is invalid and was ignored: {}.", invalid.join(", ")))
+        let invalid = SETTING_PARSERS
+            .iter()
+            .zip(is_valid)
+            .filter(|(_, is_valid)| !is_valid);
+        let invalid: Vec<String> = invalid
+            .map(|((key, _), _)| format!("“{key}={}”", value(key).unwrap_or_default()))
+            .collect();
+        (!invalid.is_empty()).then(|| {
+            format!(
+                "Part of the link is invalid and was ignored: {}.",
+                invalid.join(", ")
+            )
+        })
     }
 
     fn apply_labels_setting(&mut self, value: Option<&str>) -> bool {
-        let parsed = CLOCK_LABEL_NAMES.iter().find(|(_, name)| value == Some(name)).map(|(labels, _)| *labels);
-        let parsed = parsed.filter(|l| *l != ClockLabels::Own || self.lab().spec().own_clock.is_some());
+        let parsed = CLOCK_LABEL_NAMES
+            .iter()
+            .find(|(_, name)| value == Some(name))
+            .map(|(labels, _)| *labels);
+        let parsed =
+            parsed.filter(|l| *l != ClockLabels::Own || self.lab().spec().own_clock.is_some());
         self.detail_level.clock_labels = parsed.unwrap_or(self.detail_level.clock_labels);
         parsed.is_some() || value.is_none()
     }
 
     fn apply_axis_setting(&mut self, value: Option<&str>) -> bool {
-        let parsed = AXIS_NAMES.iter().find(|(_, name)| value == Some(name)).map(|(axis, _)| *axis);
+        let parsed = AXIS_NAMES
+            .iter()
+            .find(|(_, name)| value == Some(name))
+            .map(|(axis, _)| *axis);
         if let Some(axis) = parsed.filter(|axis| *axis != self.viewport.axis) {
             self.viewport.axis = axis;
             self.viewport.window = self.default_window();
@@ -150,12 +214,16 @@ impl Session {
     /// Older links give simulated seconds per real second.
     fn apply_speed_setting(&mut self, value: Option<&str>) -> bool {
         let parsed = value.and_then(|p| SPEEDS.get(p.parse::<usize>().ok()?));
-        self.playback.pace = parsed.map_or(self.playback.pace, |speed| speed / self.playback.normal_speed);
+        self.playback.pace = parsed.map_or(self.playback.pace, |speed| {
+            speed / self.playback.normal_speed
+        });
         parsed.is_some() || value.is_none()
     }
 
     fn apply_pace_setting(&mut self, value: Option<&str>) -> bool {
-        let parsed = value.and_then(|pace| pace.parse::<f64>().ok()).filter(|pace| *pace > 0.0);
+        let parsed = value
+            .and_then(|pace| pace.parse::<f64>().ok())
+            .filter(|pace| *pace > 0.0);
         self.playback.pace = parsed.unwrap_or(self.playback.pace);
         parsed.is_some() || value.is_none()
     }
@@ -165,8 +233,14 @@ impl Session {
             self.viewport.window = self.default_window();
             return true;
         }
-        let edge = |text: &str| text.parse::<f64>().ok().filter(|e| e.abs() <= WINDOW_EDGE_MAX);
-        let edges = value.and_then(|w| w.split_once(',')).and_then(|(a, b)| Some((edge(a)?, edge(b)?)));
+        let edge = |text: &str| {
+            text.parse::<f64>()
+                .ok()
+                .filter(|e| e.abs() <= WINDOW_EDGE_MAX)
+        };
+        let edges = value
+            .and_then(|w| w.split_once(','))
+            .and_then(|(a, b)| Some((edge(a)?, edge(b)?)));
         let parsed = edges.filter(|(from, to)| to - from >= WINDOW_SPAN_MIN);
         self.viewport.window = parsed.unwrap_or(self.viewport.window);
         self.viewport.is_window_restored |= parsed.is_some();
@@ -179,7 +253,11 @@ impl Session {
     }
 
     fn apply_direction_setting(&mut self, value: Option<&str>) -> bool {
-        self.view_state.orientation = if value == Some("down") { Orientation::Down } else { Orientation::Right };
+        self.view_state.orientation = if value == Some("down") {
+            Orientation::Down
+        } else {
+            Orientation::Right
+        };
         value.is_none_or(|d| d == "down" || d == "right")
     }
 
@@ -206,12 +284,18 @@ impl Session {
 
     fn apply_search_setting(&mut self, value: Option<&str>) -> bool {
         // The search field shows its own errors.
-        view_state::handle(self, view_state::ViewCommand::Search(value.unwrap_or_default().into()));
+        view_state::handle(
+            self,
+            view_state::ViewCommand::Search(value.unwrap_or_default().into()),
+        );
         true
     }
 
     fn apply_detail_setting(&mut self, value: Option<&str>) -> bool {
-        let parsed = DETAIL_NAMES.iter().find(|(_, name)| value == Some(name)).map(|(level, _)| *level);
+        let parsed = DETAIL_NAMES
+            .iter()
+            .find(|(_, name)| value == Some(name))
+            .map(|(level, _)| *level);
         self.detail_level.shows_routine = parsed == Some(None);
         self.detail_level.level = parsed.flatten().unwrap_or_default();
         parsed.is_some() || value.is_none()
@@ -229,7 +313,12 @@ impl Session {
     fn apply_selection_setting(&mut self, value: Option<&str>) -> bool {
         let Some(value) = value else { return true };
         let ids: Vec<Option<RecordId>> = value.split(',').map(|id| id.parse().ok()).collect();
-        let existing_id = |index: usize| ids.get(index).copied().flatten().filter(|&id| id < self.run.trace().len());
+        let existing_id = |index: usize| {
+            ids.get(index)
+                .copied()
+                .flatten()
+                .filter(|&id| id < self.run.trace().len())
+        };
         self.selection.selected = match (existing_id(0), existing_id(1)) {
             (None, second) => [second, None],
             both => both.into(),
@@ -240,7 +329,11 @@ impl Session {
     /// Parses 1-based lane numbers. Also returns whether all are valid and distinct.
     fn parse_lanes(&self, value: Option<&str>) -> (Vec<NodeId>, bool) {
         let (mut lanes, mut is_valid) = (Vec::new(), true);
-        for text in value.unwrap_or_default().split(',').filter(|text| !text.is_empty()) {
+        for text in value
+            .unwrap_or_default()
+            .split(',')
+            .filter(|text| !text.is_empty())
+        {
             let lane = text.parse::<NodeId>().ok().and_then(|n| n.checked_sub(1));
             match lane.filter(|&n| usize::from(n) < self.run.names().len() && !lanes.contains(&n)) {
                 Some(lane) => lanes.push(lane),
@@ -253,7 +346,9 @@ impl Session {
     fn apply_hidden_setting(&mut self, value: Option<&str>) -> bool {
         let Some(names) = value else { return true };
         self.set_hidden_kinds(names);
-        names.split(',').all(|name| name.is_empty() || self.detail_level.hidden_kinds.contains(&name))
+        names
+            .split(',')
+            .all(|name| name.is_empty() || self.detail_level.hidden_kinds.contains(&name))
     }
 
     fn set_hidden_kinds(&mut self, names: &str) {
@@ -289,9 +384,16 @@ mod tests {
         for name in ["order", "logical"] {
             let mut session = default_session();
             session.set_axis(Axis::Time);
-            assert_eq!(session.apply_view_settings(&to_settings(&[("a", name)])), None);
+            assert_eq!(
+                session.apply_view_settings(&to_settings(&[("a", name)])),
+                None
+            );
             assert_eq!(session.axis(), Axis::Logical);
-            assert!(session.view_settings().contains(&to_settings(&[("a", "order")])[0]));
+            assert!(
+                session
+                    .view_settings()
+                    .contains(&to_settings(&[("a", "order")])[0])
+            );
         }
     }
 
@@ -321,19 +423,38 @@ mod tests {
         assert_eq!(other.apply_view_settings(&settings), None);
         assert_eq!(other.view_settings(), settings);
         assert_eq!(other.diagram_view(100.0, 100.0).order, [2, 0, 1]);
-        let nonsense = [("l", "x"), ("a", "y"), ("w", "5,1"), ("p", "99"), ("h", ""), ("f", "0")];
+        let nonsense = [
+            ("l", "x"),
+            ("a", "y"),
+            ("w", "5,1"),
+            ("p", "99"),
+            ("h", ""),
+            ("f", "0"),
+        ];
         let rest = settings[6..].to_vec();
-        let warning = other.apply_view_settings(&[to_settings(&nonsense), rest].concat()).expect("a sentence");
-        assert_eq!(warning, "Part of the link is invalid and was ignored: “l=x”, “a=y”, “p=99”, “w=5,1”.");
+        let warning = other
+            .apply_view_settings(&[to_settings(&nonsense), rest].concat())
+            .expect("a sentence");
+        assert_eq!(
+            warning,
+            "Part of the link is invalid and was ignored: “l=x”, “a=y”, “p=99”, “w=5,1”."
+        );
         assert_eq!(other.view_settings(), settings);
-        for window in ["9223372036854775807,1", "-9223372036854775808,9223372036854775807", "1", "a,b"] {
+        for window in [
+            "9223372036854775807,1",
+            "-9223372036854775808,9223372036854775807",
+            "1",
+            "a,b",
+        ] {
             other.apply_view_settings(&to_settings(&[("w", window)]));
             assert_eq!(other.view_settings()[2], settings[2]);
         }
     }
 
     fn to_settings(list: &[(&str, &str)]) -> ViewSettings {
-        list.iter().map(|(k, v)| (k.to_string(), v.to_string())).collect()
+        list.iter()
+            .map(|(k, v)| (k.to_string(), v.to_string()))
+            .collect()
     }
 
     #[test]
@@ -349,12 +470,29 @@ mod tests {
         for bad in ["“d=up”", "“o=3,9,x,3”", "“c=0,2,70000”"] {
             assert!(warning.contains(bad), "{warning}");
         }
-        assert!(!warning.contains("q="), "a search says itself what is wrong with it");
-        assert!(session.view_state.search_state.as_ref().is_some_and(|f| f.error.is_some()));
-        assert_eq!((session.lanes(), session.view_state.collapsed.clone()), (vec![2, 0, 1], vec![1]));
+        assert!(
+            !warning.contains("q="),
+            "a search says itself what is wrong with it"
+        );
+        assert!(
+            session
+                .view_state
+                .search_state
+                .as_ref()
+                .is_some_and(|f| f.error.is_some())
+        );
+        assert_eq!(
+            (session.lanes(), session.view_state.collapsed.clone()),
+            (vec![2, 0, 1], vec![1])
+        );
         // Links omit the default order.
-        assert_eq!(session.apply_view_settings(&to_settings(&[("o", "1,2,3")])), None);
-        assert!(session.view_state.lane_order.is_empty() && session.view_state.search_state.is_none());
+        assert_eq!(
+            session.apply_view_settings(&to_settings(&[("o", "1,2,3")])),
+            None
+        );
+        assert!(
+            session.view_state.lane_order.is_empty() && session.view_state.search_state.is_none()
+        );
     }
 
     #[test]

@@ -1,4 +1,5 @@
-//! What the diagram shows: its orientation, lanes, search, cut and explanation, and how it follows the cursor.
+//! What the diagram shows: its orientation, lanes, search, cut and explanation, and how it follows
+//! the cursor.
 
 use super::{RecordIdsCacheKey, Session, WINDOW_SPAN_MIN};
 use lightcone_diagram::search::{Query, Search};
@@ -29,7 +30,11 @@ pub struct SearchState {
 impl SearchState {
     /// The current hit's 1-based position.
     pub fn hit_number(&self) -> Option<usize> {
-        self.search.hits().binary_search(&self.current_hit?).ok().map(|i| i + 1)
+        self.search
+            .hits()
+            .binary_search(&self.current_hit?)
+            .ok()
+            .map(|i| i + 1)
     }
 
     pub fn is_searching(&self) -> bool {
@@ -64,7 +69,13 @@ pub struct ViewState {
 impl ViewState {
     /// The settings that survive a restart.
     pub(crate) fn for_restart(&self, same_lanes: bool) -> ViewState {
-        let lanes = |lanes: &Vec<NodeId>| if same_lanes { lanes.clone() } else { Vec::new() };
+        let lanes = |lanes: &Vec<NodeId>| {
+            if same_lanes {
+                lanes.clone()
+            } else {
+                Vec::new()
+            }
+        };
         let (collapsed, order) = (lanes(&self.collapsed), lanes(&self.lane_order));
         ViewState {
             orientation: self.orientation,
@@ -79,7 +90,12 @@ impl ViewState {
         self.cut.as_ref().map(|cut| CutLine {
             handles: cut.handles.clone(),
             chosen: Some(cut.selected_lane),
-            backwards: cut.report.backwards.iter().map(|(message, _)| *message).collect(),
+            backwards: cut
+                .report
+                .backwards
+                .iter()
+                .map(|(message, _)| *message)
+                .collect(),
         })
     }
 }
@@ -88,7 +104,9 @@ pub fn handle(s: &mut Session, command: ViewCommand) {
     match command {
         ViewCommand::SetOrientation(orientation) => s.view_state.orientation = orientation,
         ViewCommand::ToggleLane(node) => toggle(&mut s.view_state.collapsed, node),
-        ViewCommand::ToggleGroup(node) => toggle(&mut s.view_state.toggled_groups, s.index.group_leader(node)),
+        ViewCommand::ToggleGroup(node) => {
+            toggle(&mut s.view_state.toggled_groups, s.index.group_leader(node))
+        }
         ViewCommand::MoveLane(node, index) => move_lane(s, node, index),
         ViewCommand::HoverCompared(event) => {
             if let Some(comparison) = &mut s.comparison {
@@ -104,8 +122,12 @@ pub fn handle(s: &mut Session, command: ViewCommand) {
         ViewCommand::NextHit { forward } => go_to_next_hit(s, forward),
         ViewCommand::PlaceCut(handles) => {
             let selected_lane = s.view_state.cut.as_ref().map_or(0, |cut| cut.selected_lane);
-            s.view_state.cut =
-                Some(CutTool { handles, selected_lane, report: Cut::default(), trace_version: (0, u32::MAX) });
+            s.view_state.cut = Some(CutTool {
+                handles,
+                selected_lane,
+                report: Cut::default(),
+                trace_version: (0, u32::MAX),
+            });
         }
         ViewCommand::MoveCutHandle(node, units, bound) => {
             if let Some(cut) = &mut s.view_state.cut
@@ -122,7 +144,9 @@ pub fn handle(s: &mut Session, command: ViewCommand) {
             }
         }
         ViewCommand::RemoveCut => s.view_state.cut = None,
-        ViewCommand::ToggleGap(step) if s.is_overview() => s.toggle_step(step.map(|step| step as usize)),
+        ViewCommand::ToggleGap(step) if s.is_overview() => {
+            s.toggle_step(step.map(|step| step as usize))
+        }
         ViewCommand::ToggleOverview => s.toggle_overview(),
         ViewCommand::ToggleGap(at) => toggle_gap(s, at),
         ViewCommand::Explain(question) => s.explain_panel_item(question),
@@ -138,12 +162,20 @@ fn toggle_gap(s: &mut Session, at: Option<u64>) {
     let nearest = || {
         let gaps = s
             .index
-            .gaps(s.viewport.window.0, s.viewport.window.1, s.run.trace().last_us().max(s.playback.view_us as u64))
+            .gaps(
+                s.viewport.window.0,
+                s.viewport.window.1,
+                s.run.trace().last_us().max(s.playback.view_us as u64),
+            )
             .into_iter();
         let distance = |gap: &IdleGap| (f64::midpoint(gap.from, gap.to) - now).abs();
-        gaps.min_by(|a, b| distance(a).total_cmp(&distance(b))).map(|gap| gap.from_us)
+        gaps.min_by(|a, b| distance(a).total_cmp(&distance(b)))
+            .map(|gap| gap.from_us)
     };
-    if let Some(from_us) = at.or_else(nearest).filter(|_| s.viewport.axis == Axis::Story) {
+    if let Some(from_us) = at
+        .or_else(nearest)
+        .filter(|_| s.viewport.axis == Axis::Story)
+    {
         s.index.toggle_gap(&s.run, from_us);
     }
 }
@@ -188,7 +220,8 @@ fn start_search(s: &mut Session, text: String) {
     });
 }
 
-/// After the run was replaced: restarts the search, and drops the cut if the number of lanes changed.
+/// After the run was replaced: restarts the search, and drops the cut if the number of lanes
+/// changed.
 pub(super) fn on_run_replaced(s: &mut Session) {
     if let Some(search_state) = s.view_state.search_state.take() {
         start_search(s, search_state.text);
@@ -199,12 +232,24 @@ pub(super) fn on_run_replaced(s: &mut Session) {
 
 /// Searches until `should_yield` returns true. Returns whether records remain.
 pub(crate) fn continue_search(s: &mut Session, mut should_yield: impl FnMut() -> bool) -> bool {
-    let Session { run, index, view_state, .. } = s;
-    let Some(search_state) = view_state.search_state.as_mut().filter(|f| f.error.is_none() && !f.stopped) else {
+    let Session {
+        run,
+        index,
+        view_state,
+        ..
+    } = s;
+    let Some(search_state) = view_state
+        .search_state
+        .as_mut()
+        .filter(|f| f.error.is_none() && !f.stopped)
+    else {
         return false;
     };
     search_state.done = loop {
-        if search_state.search.advance(&*run, index, RECORDS_PER_DEADLINE_CHECK) {
+        if search_state
+            .search
+            .advance(&*run, index, RECORDS_PER_DEADLINE_CHECK)
+        {
             break true;
         }
         if should_yield() {
@@ -217,8 +262,15 @@ pub(crate) fn continue_search(s: &mut Session, mut should_yield: impl FnMut() ->
 /// Selects the next or previous hit and goes there.
 fn go_to_next_hit(s: &mut Session, forward: bool) {
     let from = s.frame.event;
-    let Some(search_state) = &mut s.view_state.search_state else { return };
-    let Some(id) = search_state.search.next(search_state.current_hit.or(from), forward) else { return };
+    let Some(search_state) = &mut s.view_state.search_state else {
+        return;
+    };
+    let Some(id) = search_state
+        .search
+        .next(search_state.current_hit.or(from), forward)
+    else {
+        return;
+    };
     search_state.current_hit = Some(id);
     let node = s.run.trace().record(id).node;
     s.view_state.collapsed.retain(|lane| *lane != node);
@@ -233,20 +285,26 @@ fn go_to_next_hit(s: &mut Session, forward: bool) {
 
 /// A record's position on the axis.
 fn axis_position(s: &Session, id: RecordId) -> f64 {
-    s.viewport.clamped(s.index.units(s.viewport.axis, s.run.trace(), id))
+    s.viewport
+        .clamped(s.index.units(s.viewport.axis, s.run.trace(), id))
 }
 
 /// The first record after a position on the axis.
 pub(crate) fn record_bound_at(s: &Session, units: f64) -> RecordId {
-    s.index.first_record_after(s.viewport.axis, s.run.trace(), units)
+    s.index
+        .first_record_after(s.viewport.axis, s.run.trace(), units)
 }
 
 fn step_cut_handle(s: &mut Session, forward: bool) {
     let Some(cut) = &s.view_state.cut else { return };
     let (node, trace) = (cut.selected_lane, s.run.trace());
-    let Some(&(_, bound)) = cut.handles.get(usize::from(node)) else { return };
+    let Some(&(_, bound)) = cut.handles.get(usize::from(node)) else {
+        return;
+    };
     let is_lane_event = |id: &RecordId| {
-        trace.record(*id).node == node && trace.record(*id).kind != RecordKind::Link && !s.is_hidden(*id)
+        trace.record(*id).node == node
+            && trace.record(*id).kind != RecordKind::Link
+            && !s.is_hidden(*id)
     };
     let found = if forward {
         (bound..trace.len()).find(is_lane_event)
@@ -265,18 +323,25 @@ fn step_cut_handle(s: &mut Session, forward: bool) {
 pub(crate) fn refresh(s: &mut Session) {
     let trace = s.run.trace();
     let trace_version = (trace.len(), trace.revision());
-    if let Some(search_state) =
-        s.view_state.search_state.as_mut().filter(|search_state| search_state.trace_version != trace_version)
+    if let Some(search_state) = s
+        .view_state
+        .search_state
+        .as_mut()
+        .filter(|search_state| search_state.trace_version != trace_version)
     {
         (search_state.trace_version, search_state.done) = (trace_version, false);
     }
-    let Some(cut) = &mut s.view_state.cut else { return };
+    let Some(cut) = &mut s.view_state.cut else {
+        return;
+    };
     if cut.trace_version != trace_version {
         let (len, revision) = cut.trace_version;
         if revision != u32::MAX && (revision != trace_version.1 || len > trace_version.0) {
             // The events changed, but the cut keeps its position.
             for (position, bound) in &mut cut.handles {
-                *bound = s.index.first_record_after(s.viewport.axis, trace, *position);
+                *bound = s
+                    .index
+                    .first_record_after(s.viewport.axis, trace, *position);
             }
         }
         let bounds: Vec<RecordId> = cut.handles.iter().map(|(_, bound)| *bound).collect();
@@ -287,10 +352,16 @@ pub(crate) fn refresh(s: &mut Session) {
 
 /// Keeps the cut at the same times after a change of axis.
 pub(super) fn move_cut_to_new_axis(s: &mut Session, old_axis: Axis) {
-    let Some(cut) = &mut s.view_state.cut else { return };
+    let Some(cut) = &mut s.view_state.cut else {
+        return;
+    };
     let trace = s.run.trace();
     for (position, _) in &mut cut.handles {
-        *position = s.index.units_at(s.viewport.axis, trace, s.index.us_at(old_axis, trace, *position).max(0.0));
+        *position = s.index.units_at(
+            s.viewport.axis,
+            trace,
+            s.index.us_at(old_axis, trace, *position).max(0.0),
+        );
     }
 }
 
@@ -308,7 +379,10 @@ pub fn describe_cut(s: &Session, cut: &CutTool) -> String {
         1 => " So is 1 other message.".into(),
         n => format!(" So are {n} other messages."),
     };
-    format!("Not consistent: {} is received inside the cut but sent outside it.{more}", message_label(s, first))
+    format!(
+        "Not consistent: {} is received inside the cut but sent outside it.{more}",
+        message_label(s, first)
+    )
 }
 
 /// Describes the selected lane's last event inside the cut.
@@ -316,8 +390,9 @@ pub fn describe_selected_handle(s: &Session, cut: &CutTool) -> Option<String> {
     let (_, bound) = *cut.handles.get(usize::from(cut.selected_lane))?;
     let name = s.run.display_names().get(usize::from(cut.selected_lane))?;
     let trace = s.run.trace();
-    let last =
-        (0..bound.min(trace.len())).rev().find(|&id| trace.record(id).node == cut.selected_lane && !s.is_hidden(id));
+    let last = (0..bound.min(trace.len()))
+        .rev()
+        .find(|&id| trace.record(id).node == cut.selected_lane && !s.is_hidden(id));
     Some(match last {
         Some(id) => format!("{name} up to event {id}: {}", s.run.quoted_label(id)),
         None => format!("{name}: no events inside the cut"),
@@ -351,8 +426,8 @@ pub enum ViewCommand {
     /// Selects a lane's handle.
     SelectCutHandle(NodeId),
     RemoveCut,
-    /// Toggles the gap in the axis that starts at this time in µs; with `None`, the gap nearest the cursor.
-    /// In an overview, it opens or closes a step instead.
+    /// Toggles the gap in the axis that starts at this time in µs; with `None`, the gap nearest the
+    /// cursor. In an overview, it opens or closes a step instead.
     ToggleGap(Option<u64>),
     /// Switches between the summary and every event.
     ToggleRoutine,
@@ -395,12 +470,16 @@ impl Session {
     /// The answer or the step that the user has clicked on.
     pub fn pinned_explanation(&self) -> Option<&Explanation> {
         let pinned = self.view_state.explanation.pinned.as_ref()?;
-        (pinned.cursor == self.record_key(self.run.position()) && pinned.selected == self.selected())
-            .then_some(&pinned.explanation)
+        (pinned.cursor == self.record_key(self.run.position())
+            && pinned.selected == self.selected())
+        .then_some(&pinned.explanation)
     }
 
     fn record_key(&self, id: RecordId) -> RecordKey {
-        RecordKey { ids: self.record_ids_cache_key(), id }
+        RecordKey {
+            ids: self.record_ids_cache_key(),
+            id,
+        }
     }
 
     /// Explains an event, unless that would give away the answer to a guide's question.
@@ -409,14 +488,26 @@ impl Session {
             return None;
         }
         // Searching the past for every passing event would slow down playback.
-        if self.is_playing() && self.steps().iter().all(|step| step.explained != id) && self.selected()[0] != Some(id) {
+        if self.is_playing()
+            && self.steps().iter().all(|step| step.explained != id)
+            && self.selected()[0] != Some(id)
+        {
             return None;
         }
-        self.pinned_explanation().filter(|_| self.selected() == [Some(id), None]).cloned().or_else(|| {
-            let (key, mut cached) = (self.record_key(id), self.view_state.explanation.cached.borrow_mut());
-            cached.take_if(|(cached_key, _)| *cached_key != key);
-            cached.get_or_insert_with(|| (key, self.run.explain(id))).1.clone()
-        })
+        self.pinned_explanation()
+            .filter(|_| self.selected() == [Some(id), None])
+            .cloned()
+            .or_else(|| {
+                let (key, mut cached) = (
+                    self.record_key(id),
+                    self.view_state.explanation.cached.borrow_mut(),
+                );
+                cached.take_if(|(cached_key, _)| *cached_key != key);
+                cached
+                    .get_or_insert_with(|| (key, self.run.explain(id)))
+                    .1
+                    .clone()
+            })
     }
 
     fn highlighted_explanation(&self) -> Option<Explanation> {
@@ -427,7 +518,10 @@ impl Session {
     }
 
     pub(super) fn add_explanation_to_view(&self, view: &mut DiagramView) {
-        view.evidence = self.highlighted_explanation().map(|explanation| explanation.arrows).unwrap_or_default();
+        view.evidence = self
+            .highlighted_explanation()
+            .map(|explanation| explanation.arrows)
+            .unwrap_or_default();
         if let Some(explanation) = self.pinned_explanation() {
             // Light cones would fade what the event is waiting for.
             view.focus = self.hover();
@@ -441,7 +535,10 @@ impl Session {
         let event = event.filter(|id| *id < self.run.trace().len());
         // A drawing is edited as a whole, and a question must not lose its moment.
         if let Some(id) = event.filter(|_| !self.is_drawing() && self.question.is_none()) {
-            let (window, is_visible) = (self.viewport.window, self.viewport.contains(axis_position(self, id)));
+            let (window, is_visible) = (
+                self.viewport.window,
+                self.viewport.contains(axis_position(self, id)),
+            );
             let open = self.open_steps_showing(id);
             self.seek_event(id);
             self.set_open_steps(open);
@@ -454,11 +551,14 @@ impl Session {
         self.reveal_explanation();
     }
 
-    /// Compares an event with the selected one, or else with the explained one, without moving time.
+    /// Compares an event with the selected one, or else with the explained one, without moving
+    /// time.
     pub(super) fn select_second_event(&mut self, id: RecordId) {
         self.selection.hover = None;
-        let first =
-            self.selection.selected[0].or_else(|| self.explained_event().filter(|first| self.has_clock(*first)));
+        let first = self.selection.selected[0].or_else(|| {
+            self.explained_event()
+                .filter(|first| self.has_clock(*first))
+        });
         self.view_state.explanation.pinned = None;
         self.selection.selected = match first.filter(|first| *first != id) {
             Some(first) => [Some(first), Some(id)],
@@ -495,12 +595,22 @@ impl Session {
         self.reveal_explanation();
     }
 
-    /// Scrolls and zooms out until the highlighted arrows are visible, or as many of the newest as can be drawn.
+    /// Scrolls and zooms out until the highlighted arrows are visible, or as many of the newest as
+    /// can be drawn.
     pub(super) fn reveal_explanation(&mut self) {
-        let Some(explanation) = self.highlighted_explanation().filter(|_| !self.is_playing()) else { return };
+        let Some(explanation) = self
+            .highlighted_explanation()
+            .filter(|_| !self.is_playing())
+        else {
+            return;
+        };
         let trace = self.run.trace();
-        let touches =
-            |lane| explanation.arrows.iter().any(|&m| trace.message(m).from == lane || trace.message(m).to == lane);
+        let touches = |lane| {
+            explanation
+                .arrows
+                .iter()
+                .any(|&m| trace.message(m).from == lane || trace.message(m).to == lane)
+        };
         self.view_state.collapsed.retain(|&lane| !touches(lane));
         let (now, before) = (self.cursor_units(), self.viewport.window);
         let units = |id| axis_position(self, id);
@@ -508,36 +618,55 @@ impl Session {
         let ends = |&m| {
             [
                 units(trace.message(m).send),
-                receive_or_drop_record(trace, m, record_limit).map_or(now.max(units(explanation.event)), units),
+                receive_or_drop_record(trace, m, record_limit)
+                    .map_or(now.max(units(explanation.event)), units),
             ]
         };
-        let (event, ends): (f64, Vec<[f64; 2]>) =
-            (units(explanation.event), explanation.arrows.iter().map(ends).collect());
+        let (event, ends): (f64, Vec<[f64; 2]>) = (
+            units(explanation.event),
+            explanation.arrows.iter().map(ends).collect(),
+        );
         for skipped in 0..=ends.len() {
-            let range =
-                ends[skipped..].iter().flatten().fold((event, event), |(from, to), &at| (from.min(at), to.max(at)));
+            let range = ends[skipped..]
+                .iter()
+                .flatten()
+                .fold((event, event), |(from, to), &at| (from.min(at), to.max(at)));
             self.viewport.window = window_covering(before, range);
-            if !is_dense(&self.run, &self.index, &self.diagram_view(self.viewport.width_px as f32, HEIGHT_PX)) {
+            if !is_dense(
+                &self.run,
+                &self.index,
+                &self.diagram_view(self.viewport.width_px as f32, HEIGHT_PX),
+            ) {
                 break;
             }
         }
     }
 
-    /// Plays a few message delays past a violation, since a correct protocol takes longer to reach its result.
+    /// Plays a few message delays past a violation, since a correct protocol takes longer to reach
+    /// its result.
     pub(crate) fn play_past_violation(&mut self, violation_us: u64) {
-        self.run.extend(violation_us + (DELAYS_AFTER_VIOLATION * self.index.story_unit()) as u64);
+        self.run
+            .extend(violation_us + (DELAYS_AFTER_VIOLATION * self.index.story_unit()) as u64);
         self.seek_time(self.run.scenario().until_us as f64);
         self.select_event(None);
         self.fit();
     }
 
-    /// Shows a minimised run to its end, where its arrows are complete, with the lanes of a violation's events adjacent.
+    /// Shows a minimised run to its end, where its arrows are complete, with the lanes of a
+    /// violation's events adjacent.
     pub(crate) fn present_violation(&mut self, record: RecordId) {
         self.pause();
         self.seek_time(self.run.scenario().until_us as f64);
         self.select_event(None);
-        if let Some(violation) = self.run.violations().iter().find(|violation| violation.id == record) {
-            self.set_lane_order(violation_summary::violation_lane_order(&self.run, violation));
+        if let Some(violation) = self
+            .run
+            .violations()
+            .iter()
+            .find(|violation| violation.id == record)
+        {
+            self.set_lane_order(violation_summary::violation_lane_order(
+                &self.run, violation,
+            ));
         }
     }
 }
@@ -547,12 +676,18 @@ fn window_covering(window: (f64, f64), (from, to): (f64, f64)) -> (f64, f64) {
     if window.0 <= from && to <= window.1 {
         return window;
     }
-    let span = (window.1 - window.0).max((to - from) / (1.0 - 2.0 * MARGIN_FRACTION)).max(WINDOW_SPAN_MIN);
-    let start = window.0.max(to + span * MARGIN_FRACTION - span).min(from - span * MARGIN_FRACTION);
+    let span = (window.1 - window.0)
+        .max((to - from) / (1.0 - 2.0 * MARGIN_FRACTION))
+        .max(WINDOW_SPAN_MIN);
+    let start = window
+        .0
+        .max(to + span * MARGIN_FRACTION - span)
+        .min(from - span * MARGIN_FRACTION);
     (start, start + span)
 }
 
-/// Records with a mark on their lane. More than [`SIMULTANEOUS_MARKS_MAX`] at one instant are unreadable.
+/// Records with a mark on their lane. More than [`SIMULTANEOUS_MARKS_MAX`] at one instant are
+/// unreadable.
 const MARKED_KINDS: [RecordKind; 8] = [
     RecordKind::Local,
     RecordKind::Send,
@@ -568,17 +703,21 @@ const SIMULTANEOUS_MARKS_MAX: usize = 2;
 impl Session {
     pub(super) fn default_window(&self) -> (f64, f64) {
         let until_us = self.run.scenario().until_us as f64;
-        self.viewport.default_window(until_us, self.lab().spec().diagram.span_us as f64)
+        self.viewport
+            .default_window(until_us, self.lab().spec().diagram.span_us as f64)
     }
 
     pub(crate) fn has_length_changed(&self, width_px: f64) -> bool {
         (width_px - self.viewport.width_px).abs() >= 1.0
     }
 
-    /// Adapts to the diagram's width. The logical axis keeps its scale, so a narrower diagram shows less.
+    /// Adapts to the diagram's width. The logical axis keeps its scale, so a narrower diagram shows
+    /// less.
     pub fn set_diagram_length(&mut self, width_px: f64) {
-        let (is_default_window, ratio) =
-            (self.viewport.window == self.default_window(), width_px / self.viewport.width_px.max(1.0));
+        let (is_default_window, ratio) = (
+            self.viewport.window == self.default_window(),
+            width_px / self.viewport.width_px.max(1.0),
+        );
         self.viewport.width_px = width_px;
         // A restored window has no previous width to scale from.
         if self.viewport.is_window_restored || self.viewport.scale().is_some() {
@@ -591,8 +730,10 @@ impl Session {
             self.viewport.window = self.default_window();
         } else if self.viewport.axis == Axis::Story && self.viewport.follows_cursor {
             let now = self.cursor_units();
-            self.viewport.window =
-                (now - (now - self.viewport.window.0) * ratio, now + (self.viewport.window.1 - now) * ratio);
+            self.viewport.window = (
+                now - (now - self.viewport.window.0) * ratio,
+                now + (self.viewport.window.1 - now) * ratio,
+            );
         }
         if is_cursor_visible {
             self.reveal_cursor();
@@ -606,18 +747,25 @@ impl Session {
     }
 
     fn reveal_cursor(&mut self) -> bool {
-        self.viewport.reveal(self.cursor_units(), self.playback.view_us < self.end_us())
+        self.viewport
+            .reveal(self.cursor_units(), self.playback.view_us < self.end_us())
     }
 
     pub(super) fn keep_cursor_in_view(&mut self) {
         if self.viewport.follows_cursor {
-            self.viewport.scroll_with_cursor(self.cursor_units(), self.run.scenario().until_us as f64);
+            self.viewport
+                .scroll_with_cursor(self.cursor_units(), self.run.scenario().until_us as f64);
         }
     }
 
     /// The cursor's position on the axis.
     pub(crate) fn cursor_units(&self) -> f64 {
-        self.index.cursor_units(self.viewport.axis, self.run.trace(), self.frame.event, self.playback.view_us)
+        self.index.cursor_units(
+            self.viewport.axis,
+            self.run.trace(),
+            self.frame.event,
+            self.playback.view_us,
+        )
     }
 
     /// Whether the diagram is a summary, which hides bookkeeping.
@@ -657,9 +805,16 @@ impl Session {
         let simultaneous = (trace.first_at(now_us)..end).map(|id| trace.record(id));
         let mut marks = vec![0; trace.width()];
         for record in simultaneous.filter(|record| MARKED_KINDS.contains(&record.kind)) {
-            marks.get_mut(usize::from(record.node)).into_iter().for_each(|count| *count += 1);
+            marks
+                .get_mut(usize::from(record.node))
+                .into_iter()
+                .for_each(|count| *count += 1);
         }
-        if self.viewport.axis == Axis::Time && marks.into_iter().any(|count| count > SIMULTANEOUS_MARKS_MAX) {
+        if self.viewport.axis == Axis::Time
+            && marks
+                .into_iter()
+                .any(|count| count > SIMULTANEOUS_MARKS_MAX)
+        {
             self.set_axis(Axis::Story);
         }
     }
@@ -691,7 +846,8 @@ impl Session {
 
     /// `centre` is the centre: 0 for the left edge, 1 for the right.
     pub fn zoom(&mut self, factor: f64, centre: f64) {
-        self.viewport.zoom(factor, centre, self.end_us().max(1e6) * 4.0);
+        self.viewport
+            .zoom(factor, centre, self.end_us().max(1e6) * 4.0);
     }
 }
 
@@ -718,7 +874,13 @@ mod tests {
         while continue_search(&mut s, || true) {
             slices += 1;
         }
-        let sends = s.run.trace().records.iter_from(0).filter(|r| r.kind == RecordKind::Send).count();
+        let sends = s
+            .run
+            .trace()
+            .records
+            .iter_from(0)
+            .filter(|r| r.kind == RecordKind::Send)
+            .count();
         let search_state = s.view_state.search_state.as_ref().expect("a search");
         assert_eq!(
             (search_state.search.hits().len(), slices),
@@ -728,8 +890,17 @@ mod tests {
         for (i, id) in all.iter().enumerate() {
             // The search wraps around.
             handle(&mut s, ViewCommand::NextHit { forward: true });
-            assert_eq!((s.selection.selected[0], s.run.position()), (Some(*id), id + 1));
-            assert_eq!(s.view_state.search_state.as_ref().and_then(SearchState::hit_number), Some(i + 1));
+            assert_eq!(
+                (s.selection.selected[0], s.run.position()),
+                (Some(*id), id + 1)
+            );
+            assert_eq!(
+                s.view_state
+                    .search_state
+                    .as_ref()
+                    .and_then(SearchState::hit_number),
+                Some(i + 1)
+            );
         }
         handle(&mut s, ViewCommand::NextHit { forward: false });
         assert_eq!(s.selection.selected[0], all.iter().rev().nth(1).copied());
@@ -738,7 +909,8 @@ mod tests {
     #[test]
     fn cut_handles_step_between_events_and_the_report_follows() {
         let mut s = finished_session();
-        let receive = (0..s.run.trace().len()).find(|&id| s.run.trace().record(id).kind == RecordKind::Receive);
+        let receive = (0..s.run.trace().len())
+            .find(|&id| s.run.trace().record(id).kind == RecordKind::Receive);
         let receive = receive.expect("the run has a receive event");
         let node = s.run.trace().record(receive).node;
         let lanes = s.run.names().len();
@@ -746,12 +918,20 @@ mod tests {
         handle(&mut s, ViewCommand::SelectCutHandle(node));
         let cut = |s: &Session| s.view_state.cut.as_ref().expect("a cut").report.clone();
         assert!(cut(&s).is_consistent());
-        let events = (0..=receive).filter(|&id| s.run.trace().record(id).node == node).count();
+        let events = (0..=receive)
+            .filter(|&id| s.run.trace().record(id).node == node)
+            .count();
         for _ in 0..events {
             handle(&mut s, ViewCommand::StepCutHandle { forward: true });
         }
-        assert_eq!(cut(&s).backwards, [(s.run.trace().record(receive).message, receive)]);
-        assert!(describe_cut(&s, s.view_state.cut.as_ref().expect("a cut")).starts_with("Not consistent: "));
+        assert_eq!(
+            cut(&s).backwards,
+            [(s.run.trace().record(receive).message, receive)]
+        );
+        assert!(
+            describe_cut(&s, s.view_state.cut.as_ref().expect("a cut"))
+                .starts_with("Not consistent: ")
+        );
         handle(&mut s, ViewCommand::StepCutHandle { forward: false });
         assert!(cut(&s).is_consistent());
     }
@@ -760,21 +940,36 @@ mod tests {
     fn selecting_an_explained_event_brings_its_arrows_into_view() {
         let mut explained = 0;
         for lab in LABS {
-            let mut s = Session::new(BUILT_IN, labs::parse(&lab.spec().scenarios[0].json()).expect("a scenario"));
+            let mut s = Session::new(
+                BUILT_IN,
+                labs::parse(&lab.spec().scenarios[0].json()).expect("a scenario"),
+            );
             s.seek_event(80);
-            let Some(explanation) = (0..s.run.position()).find_map(|id| s.run.explain(id)) else { continue };
+            let Some(explanation) = (0..s.run.position()).find_map(|id| s.run.explain(id)) else {
+                continue;
+            };
             s.viewport.window = (-2_000.0, -1_000.0);
             s.select_event(Some(explanation.event));
             assert_eq!(s.diagram_view(800.0, 300.0).evidence, explanation.arrows);
-            for id in
-                explanation.arrows.iter().map(|&arrow| s.run.trace().message(arrow).send).chain([explanation.event])
+            for id in explanation
+                .arrows
+                .iter()
+                .map(|&arrow| s.run.trace().message(arrow).send)
+                .chain([explanation.event])
             {
-                assert!(s.viewport.contains(s.index.units(s.axis(), s.run.trace(), id)), "{explanation:?}");
+                assert!(
+                    s.viewport
+                        .contains(s.index.units(s.axis(), s.run.trace(), id)),
+                    "{explanation:?}"
+                );
             }
             s.highlight_violation_step(explanation);
             assert!(s.pinned_explanation().is_some());
             s.step(false);
-            assert!(s.diagram_view(800.0, 300.0).evidence.is_empty(), "it lapses when the cursor moves");
+            assert!(
+                s.diagram_view(800.0, 300.0).evidence.is_empty(),
+                "it lapses when the cursor moves"
+            );
             explained += 1;
         }
         assert!(explained >= 5);

@@ -1,8 +1,8 @@
 //! Creating, switching and comparing branches.
 
 use crate::helpers::{
-    CRASH_BRANCH, action_count, assert_contains, branch_names, branched, crash, current_branch, pause_at_ms, record_id,
-    records, shown_ms, textbook,
+    CRASH_BRANCH, action_count, assert_contains, branch_names, branched, crash, current_branch,
+    pause_at_ms, record_id, records, shown_ms, textbook,
 };
 use crate::tab::Tab;
 use lightcone_model::branches::compare_tables::TableComparison;
@@ -39,11 +39,22 @@ fn acting_at_the_latest_time_extends_the_branch_and_keeps_scheduled_actions() {
 #[test]
 fn brackets_switch_branches_except_in_a_text_field() {
     let mut tab = branched();
-    for (key, branch) in [("[", "main"), ("[", "main"), ("]", CRASH_BRANCH), ("]", CRASH_BRANCH)] {
+    for (key, branch) in [
+        ("[", "main"),
+        ("[", "main"),
+        ("]", CRASH_BRANCH),
+        ("]", CRASH_BRANCH),
+    ] {
         tab.press(key);
         assert_eq!(current_branch(&tab), branch);
     }
-    tab.press_in(KeyTarget { is_text_input: true, ..KeyTarget::default() }, "[");
+    tab.press_in(
+        KeyTarget {
+            is_text_input: true,
+            ..KeyTarget::default()
+        },
+        "[",
+    );
     assert_eq!(current_branch(&tab), CRASH_BRANCH);
 }
 
@@ -54,10 +65,16 @@ fn escape_clears_the_selection_before_it_closes_a_comparison() {
     tab.press("Home");
     tab.run(Command::Branch(BranchCommand::GoToFirstDifference));
     assert_eq!(shown_ms(&tab), 60.0);
-    assert_eq!(tab.session().selected()[0], Some(record_id(&records(&tab, "crash")[0])));
+    assert_eq!(
+        tab.session().selected()[0],
+        Some(record_id(&records(&tab, "crash")[0]))
+    );
     tab.press("Escape");
     assert_eq!(tab.session().selected(), [None; 2]);
-    assert_eq!(tab.session().compared_names().unwrap(), [CRASH_BRANCH, "main"]);
+    assert_eq!(
+        tab.session().compared_names().unwrap(),
+        [CRASH_BRANCH, "main"]
+    );
     tab.press("Escape");
     assert_eq!(tab.session().compared_names(), None);
 }
@@ -70,16 +87,25 @@ fn a_new_branch_is_identical_to_its_parent_until_an_action_is_added() {
     tab.run(Command::Branch(BranchCommand::Compare(Some(0))));
     assert_eq!(tab.session().comparison().unwrap().first_difference, None);
     crash(&mut tab, "P1");
-    assert_eq!(tab.session().comparison().unwrap().first_unique_labels, [Some("P1 crashes (175 ms)".into()), None]);
+    assert_eq!(
+        tab.session().comparison().unwrap().first_unique_labels,
+        [Some("P1 crashes (175 ms)".into()), None]
+    );
 }
 
 #[test]
 fn each_compared_scenario_is_a_branch_that_undo_removes() {
     let mut tab = Tab::at_end("mesi", "broken-no-invalidate");
-    for target in [CompareTarget::CorrectProtocol, CompareTarget::Builtin("false-sharing")] {
+    for target in [
+        CompareTarget::CorrectProtocol,
+        CompareTarget::Builtin("false-sharing"),
+    ] {
         tab.run(Command::Branch(BranchCommand::CompareWithNew(target)));
     }
-    assert_eq!(branch_names(&tab), ["main", "correct protocol", "False sharing"]);
+    assert_eq!(
+        branch_names(&tab),
+        ["main", "correct protocol", "False sharing"]
+    );
     tab.press("Control+z");
     assert_eq!(branch_names(&tab), ["main", "correct protocol"]);
 }
@@ -87,7 +113,9 @@ fn each_compared_scenario_is_a_branch_that_undo_removes() {
 #[test]
 fn the_start_screen_leads_back_to_a_comparison_whose_runs_both_get_new_actions() {
     let mut tab = Tab::with_scenario(&json!({"format": "lightcone/1", "lab": "mesi"}));
-    tab.run(Command::Script(ScriptCommand::Start("lab mesi\nC1 W A, C2 R A".into())));
+    tab.run(Command::Script(ScriptCommand::Start(
+        "lab mesi\nC1 W A, C2 R A".into(),
+    )));
     let moesi = CompareTarget::Setting("protocol", r#""moesi""#.into());
     tab.run(Command::Branch(BranchCommand::CompareWithNew(moesi)));
     tab.go_to_end();
@@ -99,7 +127,10 @@ fn the_start_screen_leads_back_to_a_comparison_whose_runs_both_get_new_actions()
     tab.act(&json!({"request": {"node": "C3", "op": "read", "args": {"key": "A"}}}));
     tab.go_to_end();
     let session = tab.session();
-    let caches = TableComparison::new("Caches", [session.panels(), &session.comparison().unwrap().run.views()]);
+    let caches = TableComparison::new(
+        "Caches",
+        [session.panels(), &session.comparison().unwrap().run.views()],
+    );
     assert_eq!(caches.cell_texts(0, 0), ["S · 1", "O · 1"]);
     assert_eq!(caches.cell_texts(2, 0), ["S · 1", "S · 1"]);
 }
@@ -109,8 +140,19 @@ fn an_arrow_from_a_crashed_process_sends_nothing_and_creates_no_branch() {
     let mut tab = branched();
     tab.go_to_end();
     let before = (tab.trace(), shown_ms(&tab), branch_names(&tab));
-    let arrow = DrawnArrow { from: 1, to: 2, arrives_us: None };
-    tab.run(Command::RequestFromArrow { arrow, at_us: Some(65_000.0), menu_position: (0, 0) });
-    assert_eq!(tab.notice(), "P2 cannot take a request at that time. This process is down. Restart it first.");
+    let arrow = DrawnArrow {
+        from: 1,
+        to: 2,
+        arrives_us: None,
+    };
+    tab.run(Command::RequestFromArrow {
+        arrow,
+        at_us: Some(65_000.0),
+        menu_position: (0, 0),
+    });
+    assert_eq!(
+        tab.notice(),
+        "P2 cannot take a request at that time. This process is down. Restart it first."
+    );
     assert_eq!((tab.trace(), shown_ms(&tab), branch_names(&tab)), before);
 }

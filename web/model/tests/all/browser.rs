@@ -12,8 +12,8 @@ use lightcone_model::memory_trace::FileId;
 use lightcone_model::page::Message;
 use lightcone_model::parts::Part;
 use lightcone_model::platform::{
-    Callback, CanvasId, DeckFile, DecodedFiles, Guard, HistoryEntryId, Listener, Platform, PngImage, Region,
-    StoppedLoad, Worker,
+    Callback, CanvasId, DeckFile, DecodedFiles, Guard, HistoryEntryId, Listener, Platform,
+    PngImage, Region, StoppedLoad, Worker,
 };
 use lightcone_model::session::Session;
 use lightcone_model::storage::{Storage, StorageArea};
@@ -24,7 +24,8 @@ use std::rc::{Rc, Weak};
 
 pub(crate) const SITE: &str = "https://example.org/lightcone/";
 
-/// Each look at the clock takes this long, so that time-sliced work yields as it does in a real browser.
+/// Each look at the clock takes this long, so that time-sliced work yields as it does in a real
+/// browser.
 const CLOCK_READ_MS: f64 = 0.5;
 
 /// The properties of the device, and the user's preferences.
@@ -52,7 +53,11 @@ impl Device {
         has_workers: true,
         storage_bytes_max: 5_000_000,
     };
-    pub(crate) const PHONE: Device = Device { window_width: 390.0, canvas_size: (390.0, 320.0), ..Device::DESKTOP };
+    pub(crate) const PHONE: Device = Device {
+        window_width: 390.0,
+        canvas_size: (390.0, 320.0),
+        ..Device::DESKTOP
+    };
 }
 
 /// What has left the page.
@@ -122,7 +127,10 @@ pub(crate) struct Browser {
 
 impl Browser {
     pub(crate) fn on(device: Device) -> Browser {
-        Browser { device: device.into(), ..Browser::default() }
+        Browser {
+            device: device.into(),
+            ..Browser::default()
+        }
     }
 
     /// Another tab, which shares the local storage.
@@ -146,7 +154,8 @@ impl Browser {
     pub(crate) fn move_in_history(&self, offset: isize) {
         let index = self.history_index.get().checked_add_signed(offset);
         let index = index.filter(|index| *index < self.history.borrow().len());
-        self.history_index.set(index.expect("the history has such an entry"));
+        self.history_index
+            .set(index.expect("the history has such an entry"));
         self.send(Message::Navigated);
     }
 
@@ -172,7 +181,11 @@ impl Browser {
     pub(crate) fn advance(&self, ms: f64) {
         let now_ms = self.clock_ms.get() + ms;
         self.clock_ms.set(now_ms);
-        for timer in self.timers.borrow_mut().extract_if(.., |timer| timer.due_ms <= now_ms) {
+        for timer in self
+            .timers
+            .borrow_mut()
+            .extract_if(.., |timer| timer.due_ms <= now_ms)
+        {
             if timer.guard.strong_count() > 0 {
                 self.send(timer.message);
             }
@@ -225,7 +238,9 @@ impl Storage for Browser {
     fn write(&self, area: StorageArea, key: &str, value: &str) -> bool {
         let fits = value.len() <= self.device.borrow().storage_bytes_max;
         if fits {
-            self.area(area).borrow_mut().insert(key.into(), value.into());
+            self.area(area)
+                .borrow_mut()
+                .insert(key.into(), value.into());
         }
         fits
     }
@@ -247,7 +262,11 @@ impl Platform for Browser {
     fn set_timeout(&self, delay_ms: u32, message: Message) -> Guard {
         let guard = Rc::new(());
         let due_ms = self.clock_ms.get() + f64::from(delay_ms);
-        self.timers.borrow_mut().push(Timer { due_ms, message, guard: Rc::downgrade(&guard) });
+        self.timers.borrow_mut().push(Timer {
+            due_ms,
+            message,
+            guard: Rc::downgrade(&guard),
+        });
         Box::new(guard)
     }
 
@@ -268,12 +287,17 @@ impl Platform for Browser {
     }
 
     fn url_fragment(&self) -> String {
-        self.address().split_once('#').map_or("", |(_, fragment)| fragment).into()
+        self.address()
+            .split_once('#')
+            .map_or("", |(_, fragment)| fragment)
+            .into()
     }
 
     fn query_param(&self, name: &str) -> Option<String> {
         let query = self.query_string();
-        let mut pairs = query.split(['?', '&']).map(|pair| pair.split_once('=').unwrap_or((pair, "")));
+        let mut pairs = query
+            .split(['?', '&'])
+            .map(|pair| pair.split_once('=').unwrap_or((pair, "")));
         let (_, value) = pairs.find(|(key, _)| *key == name)?;
         Some(percent_decode_str(value).decode_utf8_lossy().into())
     }
@@ -356,7 +380,12 @@ impl Platform for Browser {
     }
 
     fn fetch(&self, path: &str, on_done: Callback<Option<Vec<u8>>>) {
-        let text = self.site_files.borrow().get(path).cloned().or_else(|| builtin_guide(path));
+        let text = self
+            .site_files
+            .borrow()
+            .get(path)
+            .cloned()
+            .or_else(|| builtin_guide(path));
         on_done(text.map(String::into_bytes));
     }
 
@@ -386,14 +415,24 @@ impl Platform for Browser {
     }
 
     fn download_text(&self, text: &str, name: &str, _media_type: &str) {
-        self.output.borrow_mut().downloads.push((name.into(), text.into()));
+        self.output
+            .borrow_mut()
+            .downloads
+            .push((name.into(), text.into()));
     }
 
     fn download_png(&self, _image: PngImage<'_>, name: String, _on_error: Callback<()>) {
         self.download_text("", &name, "image/png");
     }
 
-    fn download_pdf(&self, _scene: Scene, _theme: Theme, _title: String, name: String, _on_error: Callback<String>) {
+    fn download_pdf(
+        &self,
+        _scene: Scene,
+        _theme: Theme,
+        _title: String,
+        name: String,
+        _on_error: Callback<String>,
+    ) {
         self.download_text("", &name, "application/pdf");
     }
 
@@ -413,17 +452,29 @@ impl Platform for Browser {
         self.copy_to_clipboard("", on_done);
     }
 
-    fn start_worker(&self, job: &Job, on_report: Listener<WorkerMessage>) -> Option<Box<dyn Worker>> {
+    fn start_worker(
+        &self,
+        job: &Job,
+        on_report: Listener<WorkerMessage>,
+    ) -> Option<Box<dyn Worker>> {
         if !self.device.borrow().has_workers {
             return None;
         }
         let runner = JobRunner::from_json(BUILT_IN, &job.to_json()).into();
-        let job = Rc::new(RunningJob { runner, is_paused: Cell::new(false), on_report });
+        let job = Rc::new(RunningJob {
+            runner,
+            is_paused: Cell::new(false),
+            on_report,
+        });
         self.jobs.borrow_mut().push(Rc::downgrade(&job));
         Some(Box::new(WorkerHandle(job)))
     }
 
-    fn start_regex_worker(&self, _job: &MatchJob, _on_result: Listener<Result<Utf16Matches, String>>) -> Option<Guard> {
+    fn start_regex_worker(
+        &self,
+        _job: &MatchJob,
+        _on_result: Listener<Result<Utf16Matches, String>>,
+    ) -> Option<Guard> {
         None
     }
 
@@ -453,7 +504,15 @@ impl Platform for Browser {
     fn scroll_into_view(&self, _region: Region) {}
     fn scroll_to_top(&self, _region: Region) {}
     fn show_first_text_page(&self) {}
-    fn paint(&self, _canvas: CanvasId, _scene: &Scene, _previous: Option<&Scene>, _theme: Theme, _zoom: f64) {}
+    fn paint(
+        &self,
+        _canvas: CanvasId,
+        _scene: &Scene,
+        _previous: Option<&Scene>,
+        _theme: Theme,
+        _zoom: f64,
+    ) {
+    }
     fn animate_cluster(&self, _session: &Session) {}
     fn release_file(&self, _file: FileId) {}
     fn allow_unfinished_program(&self) {}

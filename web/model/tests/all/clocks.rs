@@ -13,12 +13,20 @@ fn the_causal_stores_diagram_and_tables_have_the_same_clocks() {
     assert_contains(&view_table(&tab, "Stores").rows[0].join(" "), "(1,1,0)");
     let changes_of = |process: &str| -> Vec<String> {
         let rows = clock_table(&tab.session()).rows.into_iter();
-        rows.filter(|row| row[1].starts_with(process) && row[2] != row[3]).map(|row| row[2..].join(" ")).collect()
+        rows.filter(|row| row[1].starts_with(process) && row[2] != row[3])
+            .map(|row| row[2..].join(" "))
+            .collect()
     };
     for process in ["node3", "client1"] {
-        assert_eq!(changes_of(process), ["(0, 0, 0) (1, 0, 0)", "(1, 0, 0) (1, 1, 0)"], "{process}");
+        assert_eq!(
+            changes_of(process),
+            ["(0, 0, 0) (1, 0, 0)", "(1, 0, 0) (1, 1, 0)"],
+            "{process}"
+        );
     }
-    tab.run(Command::Session(SessionCommand::SetClockLabels(ClockLabels::Own)));
+    tab.run(Command::Session(SessionCommand::SetClockLabels(
+        ClockLabels::Own,
+    )));
     assert!(draws_text(&tab, "(1,1,0)"));
 }
 

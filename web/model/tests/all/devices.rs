@@ -11,7 +11,13 @@ const TEXTBOOK: &str = "#lab=vector-clocks&scenario=textbook";
 
 #[test]
 fn the_theme_follows_the_system_until_the_user_chooses_one() {
-    let mut tab = Tab::open_in(Browser::on(Device { prefers_dark_theme: true, ..Device::DESKTOP }), TEXTBOOK);
+    let mut tab = Tab::open_in(
+        Browser::on(Device {
+            prefers_dark_theme: true,
+            ..Device::DESKTOP
+        }),
+        TEXTBOOK,
+    );
     assert_eq!(tab.page.theme, Theme::Dark);
     tab.press("t");
     assert_eq!(tab.new_tab(TEXTBOOK).page.theme, Theme::Light);
@@ -19,15 +25,36 @@ fn the_theme_follows_the_system_until_the_user_chooses_one() {
 
 #[test]
 fn a_hidden_tab_plays_to_the_end() {
-    let mut tab = Tab::open_in(Browser::on(Device { is_tab_hidden: true, ..Device::DESKTOP }), TEXTBOOK);
+    let mut tab = Tab::open_in(
+        Browser::on(Device {
+            is_tab_hidden: true,
+            ..Device::DESKTOP
+        }),
+        TEXTBOOK,
+    );
     tab.wait_until_paused();
     assert_eq!(shown_ms(&tab), 175.0);
 }
 
 #[test]
 fn without_workers_the_tests_of_a_program_say_why_they_cannot_run() {
-    let mut tab = Tab::open_in(Browser::on(Device { has_workers: false, ..Device::DESKTOP }), "#lab=program/first");
+    let mut tab = Tab::open_in(
+        Browser::on(Device {
+            has_workers: false,
+            ..Device::DESKTOP
+        }),
+        "#lab=program/first",
+    );
     tab.run(Command::Program(ProgramCommand::Test));
-    let summary = tab.page.program.tests.as_ref().expect("the results are shown").summary();
-    assert_eq!(summary, "The tests did not finish. This task needs web workers, which this browser lacks.");
+    let summary = tab
+        .page
+        .program
+        .tests
+        .as_ref()
+        .expect("the results are shown")
+        .summary();
+    assert_eq!(
+        summary,
+        "The tests did not finish. This task needs web workers, which this browser lacks."
+    );
 }

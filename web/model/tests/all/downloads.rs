@@ -26,7 +26,10 @@ fn every_lab_plays_takes_an_action_and_is_shared_with_only_its_own_part() {
         let node = tab.session().run().names()[0].clone();
         tab.act(&json!({ "crash": { "node": node } }));
         tab.go_to_end();
-        assert!(tab.trace().iter().any(|record| record["kind"] == "crash"), "{id}");
+        assert!(
+            tab.trace().iter().any(|record| record["kind"] == "crash"),
+            "{id}"
+        );
         for tab in [Tab::open(&tab.share()), tab] {
             assert_eq!(*tab.browser.network.downloaded.borrow(), [Part::Named(id)]);
         }
@@ -40,10 +43,19 @@ fn the_latest_command_waits_while_the_run_can_still_be_viewed() {
     let spec = labs::find("mesi").unwrap().spec();
     tab.run(Command::OpenBuiltin(spec, spec.scenarios[0].id));
     tab.press("End");
-    assert_eq!((tab.session().lab().spec().id, tab.session().view_us()), ("vector-clocks", tab.session().end_us()));
-    assert_eq!(Vec::from_iter(tab.page.downloads.awaited()), [Part::Named("mesi")]);
+    assert_eq!(
+        (tab.session().lab().spec().id, tab.session().view_us()),
+        ("vector-clocks", tab.session().end_us())
+    );
+    assert_eq!(
+        Vec::from_iter(tab.page.downloads.awaited()),
+        [Part::Named("mesi")]
+    );
     finish_downloads(&mut tab, true);
-    assert_eq!((tab.session().lab().spec().id, tab.page.dialogs.help_open), ("mesi", false));
+    assert_eq!(
+        (tab.session().lab().spec().id, tab.page.dialogs.help_open),
+        ("mesi", false)
+    );
     assert_eq!(tab.page.downloads.awaited().count(), 0);
 }
 
@@ -58,8 +70,11 @@ fn an_action_that_waits_for_the_interpreter_keeps_its_time() {
     tab.wait_ms(1_000.0);
     let crash_us = |tab: &Tab| {
         let session = tab.session();
-        let mut records = (0..session.run().trace().len()).map(|id| session.run().trace().record(id));
-        records.find(|record| record.kind == RecordKind::Crash).map(|record| record.at_us)
+        let mut records =
+            (0..session.run().trace().len()).map(|id| session.run().trace().record(id));
+        records
+            .find(|record| record.kind == RecordKind::Crash)
+            .map(|record| record.at_us)
     };
     assert_eq!(crash_us(&tab), None);
     finish_downloads(&mut tab, true);
@@ -70,7 +85,9 @@ fn an_action_that_waits_for_the_interpreter_keeps_its_time() {
 #[should_panic = "the page used the part `tools` without waiting for it"]
 fn the_simulated_browser_notices_code_that_was_not_downloaded() {
     let Tab { mut page, browser } = Tab::open("#lab=vector-clocks");
-    browser.network.checked(|| page.handle_command(Command::OpenText("{}".into())));
+    browser
+        .network
+        .checked(|| page.handle_command(Command::OpenText("{}".into())));
 }
 
 #[test]
@@ -81,7 +98,10 @@ fn a_failed_download_keeps_the_run_and_the_pasted_text_for_another_try() {
     for _ in 0..2 {
         finish_downloads(&mut tab, false);
         tab.wait_ms(13_000.0);
-        assert_eq!(tab.notice(), "A part of Lightcone could not be downloaded. Check your connection.");
+        assert_eq!(
+            tab.notice(),
+            "A part of Lightcone could not be downloaded. Check your connection."
+        );
         assert_eq!(tab.session().lab().spec().id, "vector-clocks");
         tab.click_notice_button("Try again");
     }

@@ -17,10 +17,17 @@ fn an_embed_has_only_playback_controls_by_default() {
 fn an_invalid_part_or_start_time_shows_an_error() {
     for (link, error) in [
         ("?embed=moon", "Cannot embed “moon”"),
-        ("?embed&at-ms=noon#lab=vector-clocks&scenario=crash", "The embed's start time is invalid."),
+        (
+            "?embed&at-ms=noon#lab=vector-clocks&scenario=crash",
+            "The embed's start time is invalid.",
+        ),
     ] {
         let tab = Tab::open(link);
-        assert!(tab.page.notices.is_error() && tab.notice().starts_with(error), "{}", tab.notice());
+        assert!(
+            tab.page.notices.is_error() && tab.notice().starts_with(error),
+            "{}",
+            tab.notice()
+        );
     }
 }
 
@@ -32,5 +39,8 @@ fn an_embed_posts_messages_only_when_asked_to() {
         tab.browser.output.take().parent_messages.concat()
     };
     assert_eq!(messages("?embed"), "");
-    assert!(messages("?embed&tell=https%3A%2F%2Fexample.org").contains(r#"{"lightcone":"time","at_ms":50,"#));
+    assert!(
+        messages("?embed&tell=https%3A%2F%2Fexample.org")
+            .contains(r#"{"lightcone":"time","at_ms":50,"#)
+    );
 }

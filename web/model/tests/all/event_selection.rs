@@ -23,8 +23,14 @@ fn selecting_moves_time_backwards_and_forwards_and_pauses() {
         tab.press("k");
         select(&mut tab, id);
         let session = tab.session();
-        assert_eq!((session.frame().event, session.is_playing()), (Some(id), false));
-        assert_eq!(session.view_us(), session.run().trace().record(id).at_us as f64);
+        assert_eq!(
+            (session.frame().event, session.is_playing()),
+            (Some(id), false)
+        );
+        assert_eq!(
+            session.view_us(),
+            session.run().trace().record(id).at_us as f64
+        );
     }
 }
 
@@ -53,7 +59,11 @@ fn n_and_p_go_from_event_to_event_and_shift_selects_a_second() {
     }
     for (key, index) in [("Shift+N", 4), ("Shift+P", 2)] {
         tab.press(key);
-        assert_eq!(tab.session().selected(), [Some(all[3]), Some(all[index])], "{key}");
+        assert_eq!(
+            tab.session().selected(),
+            [Some(all[3]), Some(all[index])],
+            "{key}"
+        );
     }
 }
 
@@ -81,16 +91,27 @@ fn the_relation_of_each_pair_matches_the_timestamps() {
 fn selecting_the_arrival_of_a_write_shows_it_held_back_in_the_buffer() {
     let mut tab = Tab::at_end("causal-kv", "intro");
     assert_eq!(view_table(&tab, "Buffers").rows[2][..2], ["node3", "Empty"]);
-    let arrival =
-        tab.trace().iter().position(|r| r["kind"] == "receive" && r["node"] == "node3" && r["peer"] == "node2");
+    let arrival = tab
+        .trace()
+        .iter()
+        .position(|r| r["kind"] == "receive" && r["node"] == "node3" && r["peer"] == "node2");
     let arrival = arrival.expect("node3 receives a write from node2") as RecordId;
     select(&mut tab, arrival);
-    let why = tab.session().explanation(arrival).expect("an explanation").sentence;
+    let why = tab
+        .session()
+        .explanation(arrival)
+        .expect("an explanation")
+        .sentence;
     assert!(why.starts_with("node3 holds back"), "{why}");
     let buffers = view_table(&tab, "Buffers");
     assert!(buffers.rows[2][1].contains("y = "), "{buffers:?}");
     assert_eq!(buffers.rows[2][2..], ["(1,0,0)", "(0,0,0)"]);
-    assert!(buffers.conclusion.contains("node3 is missing node1's write 1"), "{buffers:?}");
+    assert!(
+        buffers
+            .conclusion
+            .contains("node3 is missing node1's write 1"),
+        "{buffers:?}"
+    );
 }
 
 #[test]
@@ -99,12 +120,18 @@ fn a_guide_responds_to_a_selected_pair() {
     let player = tab.page.guide.player.clone().expect("the guide is open");
     let on_lane = |node| {
         let is_on_lane = |id: &RecordId| tab.session().run().trace().record(*id).node == node;
-        events(&tab).into_iter().filter(is_on_lane).collect::<Vec<_>>()
+        events(&tab)
+            .into_iter()
+            .filter(is_on_lane)
+            .collect::<Vec<_>>()
     };
     let (p1, p3) = (on_lane(0), on_lane(2));
     compare(&mut tab, p1[0], p1[1]);
     let verdict = player.0.borrow().check_task(&tab.session());
-    assert!(matches!(&verdict, TaskVerdict::Rejected(why) if why.contains("a happened before b")), "{verdict:?}");
+    assert!(
+        matches!(&verdict, TaskVerdict::Rejected(why) if why.contains("a happened before b")),
+        "{verdict:?}"
+    );
     compare(&mut tab, p1[0], p3[0]);
     assert!(player.0.borrow().progress[5].is_task_done);
 }

@@ -42,7 +42,13 @@ fn the_scenario_file_opens_the_same_run() {
 fn labels_with_every_kind_of_character_survive_the_svg() {
     let args = json!({"to": "P2", "message": "<b>&\"' שלום 😀 ]]>"});
     let mut tab = changed_run(&json!({"request": {"node": "P1", "op": "send", "args": args}}));
-    let (name, svg) = export(&mut tab, ExportOptions { format: ExportFormat::Svg, ..ExportOptions::figure() });
+    let (name, svg) = export(
+        &mut tab,
+        ExportOptions {
+            format: ExportFormat::Svg,
+            ..ExportOptions::figure()
+        },
+    );
     assert!(svg.contains("&lt;b&gt;&amp;") && svg.contains("שלום 😀"));
     assert!(!svg.contains("<b>") && !svg.contains("]]>"));
     assert_eq!(hash_of_file(&name, &svg), tab.hash());
@@ -50,9 +56,16 @@ fn labels_with_every_kind_of_character_survive_the_svg() {
 
 #[test]
 fn the_print_figure_has_no_colours() {
-    let options = ExportOptions { format: ExportFormat::Svg, theme: Theme::Print, ..ExportOptions::figure() };
+    let options = ExportOptions {
+        format: ExportFormat::Svg,
+        theme: Theme::Print,
+        ..ExportOptions::figure()
+    };
     let (_, svg) = export(&mut Tab::at_end("vector-clocks", "textbook"), options);
-    let colours: Vec<_> = svg.split('#').filter_map(|rest| u32::from_str_radix(rest.get(..6)?, 16).ok()).collect();
+    let colours: Vec<_> = svg
+        .split('#')
+        .filter_map(|rest| u32::from_str_radix(rest.get(..6)?, 16).ok())
+        .collect();
     assert!(colours.len() > 2);
     for [_, red, green, blue] in colours.into_iter().map(u32::to_be_bytes) {
         assert_eq!([green, blue], [red, red]);
@@ -62,11 +75,17 @@ fn the_print_figure_has_no_colours() {
 #[test]
 fn the_trace_file_has_the_records_of_the_page() {
     let mut tab = Tab::at_end("vector-clocks", "lost");
-    let options =
-        ExportOptions { format: ExportFormat::JsonLines, range: ExportRange::WholeRun, ..ExportOptions::figure() };
+    let options = ExportOptions {
+        format: ExportFormat::JsonLines,
+        range: ExportRange::WholeRun,
+        ..ExportOptions::figure()
+    };
     let (name, text) = export(&mut tab, options);
     assert_eq!(name, "lost.jsonl");
-    let records: Vec<Value> = text.lines().map(|line| serde_json::from_str(line).expect("a line is JSON")).collect();
+    let records: Vec<Value> = text
+        .lines()
+        .map(|line| serde_json::from_str(line).expect("a line is JSON"))
+        .collect();
     assert_eq!(records, tab.trace());
 }
 
@@ -81,23 +100,55 @@ fn invalid_files_show_a_short_error_and_leave_the_run_unchanged() {
     let hash = tab.hash();
     for (text, subject, error) in [
         (String::new(), "file", "This file is empty."),
-        (r#"<svg xmlns="http://www.w3.org/2000/svg"/>"#.into(), "file", "This SVG contains no scenario"),
+        (
+            r#"<svg xmlns="http://www.w3.org/2000/svg"/>"#.into(),
+            "file",
+            "This SVG contains no scenario",
+        ),
         ("Dear diary,".into(), "scenario", "$: "),
-        (r#"{"format":"lightcone/1","lab":"#.into(), "scenario", "$: "),
+        (
+            r#"{"format":"lightcone/1","lab":"#.into(),
+            "scenario",
+            "$: ",
+        ),
         ("\u{1}😀\"{[".repeat(120_000), "scenario", "$: "),
         ("[".repeat(200_000), "scenario", "$: "),
-        (scenario_with("lab", json!("alchemy")), "scenario", "$.lab: there is no such lab"),
-        (scenario_with("format", json!("lightcone/9")), "scenario", "$.format: "),
-        (scenario_with("colour", json!("red")), "scenario", "$.colour: "),
-        (scenario_with("setup", json!({"processes": 27})), "scenario", "$.setup.processes: "),
         (
-            scenario_with("acts", json!([{"at_ms": 1, "act": {"crash": {"node": "P9"}}}])),
+            scenario_with("lab", json!("alchemy")),
+            "scenario",
+            "$.lab: there is no such lab",
+        ),
+        (
+            scenario_with("format", json!("lightcone/9")),
+            "scenario",
+            "$.format: ",
+        ),
+        (
+            scenario_with("colour", json!("red")),
+            "scenario",
+            "$.colour: ",
+        ),
+        (
+            scenario_with("setup", json!({"processes": 27})),
+            "scenario",
+            "$.setup.processes: ",
+        ),
+        (
+            scenario_with(
+                "acts",
+                json!([{"at_ms": 1, "act": {"crash": {"node": "P9"}}}]),
+            ),
             "scenario",
             "$.acts[0].act.crash.node: ",
         ),
     ] {
         tab.open_file("bad.json", text);
-        assert!(tab.notice().starts_with(&format!("The {subject} cannot be opened. {error}")), "{}", tab.notice());
+        assert!(
+            tab.notice()
+                .starts_with(&format!("The {subject} cannot be opened. {error}")),
+            "{}",
+            tab.notice()
+        );
         assert!(tab.page.notices.is_error() && tab.notice().chars().count() < 300);
         assert_eq!(tab.hash(), hash);
         tab.run(Command::DismissNotice);
@@ -112,12 +163,27 @@ fn an_svg_file_has_speaker_notes_only_on_request() {
         "acts": [{"at_ms": 5, "act": {"crash": {"node": "P1"}}}],
         "steps": [{"event": "crash P1", "says": "P1 crashes.", "notes": "This is in the exam."}],
     }));
-    let default = ExportOptions { format: ExportFormat::Svg, ..ExportOptions::figure() };
-    for (options, has_notes) in [(default, false), (ExportOptions { speaker_notes: true, ..default }, true)] {
+    let default = ExportOptions {
+        format: ExportFormat::Svg,
+        ..ExportOptions::figure()
+    };
+    for (options, has_notes) in [
+        (default, false),
+        (
+            ExportOptions {
+                speaker_notes: true,
+                ..default
+            },
+            true,
+        ),
+    ] {
         tab.run(Command::ExportDialog(ExportCommand::Save(options)));
         assert_eq!(tab.take_download().1.contains("in the exam"), has_notes);
         let status = lightcone_model::export::speaker_notes_status(&tab.session(), &options);
-        assert_eq!(status.map(|status| status.starts_with("The file contains")), Some(has_notes));
+        assert_eq!(
+            status.map(|status| status.starts_with("The file contains")),
+            Some(has_notes)
+        );
     }
 }
 
@@ -125,30 +191,65 @@ fn an_svg_file_has_speaker_notes_only_on_request() {
 fn unreadable_text_gets_a_notice_when_it_is_saved_or_copied() {
     let args = json!({"to": "P2", "message": "я中"});
     let mut tab = changed_run(&json!({"request": {"node": "P1", "op": "send", "args": args}}));
-    let options = |format| ExportOptions { format, ..ExportOptions::figure() };
+    let options = |format| ExportOptions {
+        format,
+        ..ExportOptions::figure()
+    };
     for (command, reason) in [
-        (ExportCommand::Save(options(ExportFormat::Tex)), "LaTeX fonts lack"),
-        (ExportCommand::CopyText(options(ExportFormat::Tex)), "LaTeX fonts lack"),
-        (ExportCommand::Save(options(ExportFormat::Typst)), "fonts cannot draw"),
-        (ExportCommand::Save(options(ExportFormat::Png)), "fonts cannot draw"),
+        (
+            ExportCommand::Save(options(ExportFormat::Tex)),
+            "LaTeX fonts lack",
+        ),
+        (
+            ExportCommand::CopyText(options(ExportFormat::Tex)),
+            "LaTeX fonts lack",
+        ),
+        (
+            ExportCommand::Save(options(ExportFormat::Typst)),
+            "fonts cannot draw",
+        ),
+        (
+            ExportCommand::Save(options(ExportFormat::Png)),
+            "fonts cannot draw",
+        ),
     ] {
         tab.run(Command::ExportDialog(command));
-        assert!(tab.notice().contains(&format!("{reason} \"中\"")), "{}", tab.notice());
+        assert!(
+            tab.notice().contains(&format!("{reason} \"中\"")),
+            "{}",
+            tab.notice()
+        );
         tab.run(Command::DismissNotice);
     }
-    tab.run(Command::ExportDialog(ExportCommand::Save(options(ExportFormat::Svg))));
+    tab.run(Command::ExportDialog(ExportCommand::Save(options(
+        ExportFormat::Svg,
+    ))));
     assert_eq!(tab.notice(), "");
 }
 
 #[test]
 fn mermaid_has_the_detail_of_the_screen_and_the_steps() {
-    for range in [ExportRange::Highlights, ExportRange::Visible, ExportRange::WholeRun] {
+    for range in [
+        ExportRange::Highlights,
+        ExportRange::Visible,
+        ExportRange::WholeRun,
+    ] {
         let mut tab = Tab::at_end("raft-lock", "intro");
-        let options = ExportOptions { format: ExportFormat::Mermaid, range, ..ExportOptions::figure() };
+        let options = ExportOptions {
+            format: ExportFormat::Mermaid,
+            range,
+            ..ExportOptions::figure()
+        };
         let summary = export(&mut tab, options).1;
         tab.run(Command::View(ViewCommand::ToggleRoutine));
         let all = export(&mut tab, options).1;
-        assert!(summary.contains(": Step 2: ") && !summary.contains("persist"), "{range:?}: {summary}");
-        assert!(all.contains(": Step ") && all.contains("persist"), "{range:?}: {all}");
+        assert!(
+            summary.contains(": Step 2: ") && !summary.contains("persist"),
+            "{range:?}: {summary}"
+        );
+        assert!(
+            all.contains(": Step ") && all.contains("persist"),
+            "{range:?}: {all}"
+        );
     }
 }

@@ -8,18 +8,25 @@ use lightcone_model::screen::Tool;
 
 /// `printf '==1== Lackey\n L 1000,8\n M 2000,8\n' | gzip -n`
 const COMPRESSED_LACKEY_TRACE: &[u8] = &[
-    31, 139, 8, 0, 0, 0, 0, 0, 0, 3, 179, 181, 53, 180, 181, 85, 240, 73, 76, 206, 78, 173, 228, 82, 240, 81, 48, 52,
-    48, 48, 208, 177, 224, 82, 240, 85, 48, 130, 176, 0, 180, 42, 37, 134, 33, 0, 0, 0,
+    31, 139, 8, 0, 0, 0, 0, 0, 0, 3, 179, 181, 53, 180, 181, 85, 240, 73, 76, 206, 78, 173, 228,
+    82, 240, 81, 48, 52, 48, 48, 208, 177, 224, 82, 240, 85, 48, 130, 176, 0, 180, 42, 37, 134, 33,
+    0, 0, 0,
 ];
 
 #[test]
 fn windows_1252_is_read_with_a_warning() {
     let mut tab = textbook();
     tab.open_file("old.log", b"A [1,0] gr\xfc\xdft\nB [1,1] answers\n");
-    assert_contains(tab.notice(), "old.log: this file is not UTF-8 and was read as Windows-1252");
+    assert_contains(
+        tab.notice(),
+        "old.log: this file is not UTF-8 and was read as Windows-1252",
+    );
     let viewer = tab.page.log_viewer.model();
     assert_eq!(viewer.get().execution().unwrap().events.len(), 2);
-    assert_eq!(tab.page.imported_file().unwrap().lines(1..2), [(1, "A [1,0] grüßt".into())]);
+    assert_eq!(
+        tab.page.imported_file().unwrap().lines(1..2),
+        [(1, "A [1,0] grüßt".into())]
+    );
 }
 
 #[test]
@@ -36,17 +43,32 @@ fn each_text_format_has_its_file_name_and_syntax() {
     let mut tab = textbook();
     // A line feed stands for the start of a line.
     let formats: [(ExportFormat, &str, &[&str]); 7] = [
-        (ExportFormat::Tex, "textbook-page.tex", &[r"\begin{tikzpicture}"]),
+        (
+            ExportFormat::Tex,
+            "textbook-page.tex",
+            &[r"\begin{tikzpicture}"],
+        ),
         (ExportFormat::Typst, "textbook-page.typ", &["#set page("]),
-        (ExportFormat::Mermaid, "textbook.mmd", &["\nsequenceDiagram\n"]),
-        (ExportFormat::PlantUml, "textbook.puml", &["\n@startuml", "\n@enduml"]),
+        (
+            ExportFormat::Mermaid,
+            "textbook.mmd",
+            &["\nsequenceDiagram\n"],
+        ),
+        (
+            ExportFormat::PlantUml,
+            "textbook.puml",
+            &["\n@startuml", "\n@enduml"],
+        ),
         (ExportFormat::Shiviz, "textbook.shiviz", &[r#"{"P1":1"#]),
         (ExportFormat::Csv, "textbook.csv", &["\nid,"]),
         (ExportFormat::JsonLines, "textbook.jsonl", &["\n{\"id\":"]),
     ];
     for (format, expected_name, parts) in formats {
         tab.run(Command::ExportDialog(ExportCommand::Open));
-        let options = ExportOptions { format, ..tab.page.export.dialog_options.unwrap() };
+        let options = ExportOptions {
+            format,
+            ..tab.page.export.dialog_options.unwrap()
+        };
         tab.run(Command::ExportDialog(ExportCommand::Save(options)));
         assert_eq!(tab.page.export.dialog_options, None);
         let (name, text) = tab.take_download();

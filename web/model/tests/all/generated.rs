@@ -1,6 +1,8 @@
-//! Computes the files in `static/generated`, and fails if they are stale. `cargo xtask generate` rewrites them.
+//! Computes the files in `static/generated`, and fails if they are stale. `cargo xtask generate`
+//! rewrites them.
 //!
-//! They are committed so that building the page needs no native build of the labs and the interpreter.
+//! They are committed so that building the page needs no native build of the labs and the
+//! interpreter.
 
 mod cards;
 mod recordings;
@@ -19,7 +21,9 @@ use std::path::{Path, PathBuf};
 type Files = BTreeMap<String, Vec<u8>>;
 
 fn folder_path(folder: &str) -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("../../static/generated").join(folder)
+    Path::new(env!("CARGO_MANIFEST_DIR"))
+        .join("../../static/generated")
+        .join(folder)
 }
 
 fn read_all(mut reader: impl Read) -> Vec<u8> {
@@ -32,27 +36,44 @@ fn committed(folder: &str) -> Files {
     let read = |entry: fs::DirEntry| {
         let name = entry.file_name().to_string_lossy().into_owned();
         let bytes = fs::read(entry.path()).expect("the file is readable");
-        let contents = if name.ends_with(".gz") { read_all(GzDecoder::new(&*bytes)) } else { bytes };
+        let contents = if name.ends_with(".gz") {
+            read_all(GzDecoder::new(&*bytes))
+        } else {
+            bytes
+        };
         (name, contents)
     };
-    fs::read_dir(folder_path(folder)).into_iter().flatten().flatten().map(read).collect()
+    fs::read_dir(folder_path(folder))
+        .into_iter()
+        .flatten()
+        .flatten()
+        .map(read)
+        .collect()
 }
 
 fn assert_current(folder: &str, current: &Files) {
     let committed = committed(folder);
-    let mut stale = Vec::from_iter(current.keys().filter(|name| committed.get(*name) != current.get(*name)));
+    let mut stale = Vec::from_iter(
+        current
+            .keys()
+            .filter(|name| committed.get(*name) != current.get(*name)),
+    );
     stale.extend(committed.keys().filter(|name| !current.contains_key(*name)));
     if std::env::var_os("UPDATE_EXPECT").is_none() {
-        assert!(stale.is_empty(), "run `cargo xtask generate` for {stale:?} in static/generated/{folder}");
+        assert!(
+            stale.is_empty(),
+            "run `cargo xtask generate` for {stale:?} in static/generated/{folder}"
+        );
         return;
     }
     fs::create_dir_all(folder_path(folder)).expect("the project is writable");
     for name in stale {
         let path = folder_path(folder).join(name);
         let written = match current.get(name) {
-            Some(bytes) if name.ends_with(".gz") => {
-                fs::write(path, read_all(GzEncoder::new(&**bytes, Compression::best())))
-            }
+            Some(bytes) if name.ends_with(".gz") => fs::write(
+                path,
+                read_all(GzEncoder::new(&**bytes, Compression::best())),
+            ),
             Some(bytes) => fs::write(path, bytes),
             None => fs::remove_file(path),
         };
@@ -66,15 +87,24 @@ fn the_index_of_guides_and_the_glossary_are_current() {
     for (id, path) in guide_files().unwrap() {
         let guide = build_guide(BUILT_IN, &path).unwrap_or_else(|errors| panic!("{errors}"));
         // The site gets the file as it is, so it must have nothing to hide.
-        assert!(guide.handout == fs::read_to_string(&path).unwrap(), "{id} differs from its handout");
+        assert!(
+            guide.handout == fs::read_to_string(&path).unwrap(),
+            "{id} differs from its handout"
+        );
         index.int(&id, guide.steps.len() as u64);
     }
     let glossary = build_glossary(BUILT_IN).unwrap_or_else(|error| panic!("{error}"));
-    let files = [("index.json".into(), index.end().into()), ("glossary.json".into(), glossary.into())];
+    let files = [
+        ("index.json".into(), index.end().into()),
+        ("glossary.json".into(), glossary.into()),
+    ];
     assert_current("guides", &Files::from(files));
 }
 
 #[test]
 fn the_cards_are_current() {
-    assert_current("start", &Files::from([("cards.json".into(), cards::to_json().unwrap().into())]));
+    assert_current(
+        "start",
+        &Files::from([("cards.json".into(), cards::to_json().unwrap().into())]),
+    );
 }

@@ -13,7 +13,13 @@ use serde_json::json;
 use std::cell::Ref;
 
 pub(crate) fn player(tab: &Tab) -> Ref<'_, GuidePlayer> {
-    tab.page.guide.player.as_ref().expect("a guide is open").0.borrow()
+    tab.page
+        .guide
+        .player
+        .as_ref()
+        .expect("a guide is open")
+        .0
+        .borrow()
 }
 
 fn heading(tab: &Tab) -> String {
@@ -31,13 +37,21 @@ fn go_to_step(tab: &mut Tab, step: usize) {
 
 /// The example in the manual.
 fn lesson() -> &'static str {
-    let block = include_str!("../../../../docs/guides.md").split("````").nth(1);
-    block.and_then(|block| block.split_once('\n')).expect("the manual has an example").1
+    let block = include_str!("../../../../docs/guides.md")
+        .split("````")
+        .nth(1);
+    block
+        .and_then(|block| block.split_once('\n'))
+        .expect("the manual has an example")
+        .1
 }
 
 fn site_with(path: &str, text: &str) -> Browser {
     let browser = Browser::default();
-    browser.site_files.borrow_mut().insert(path.into(), text.into());
+    browser
+        .site_files
+        .borrow_mut()
+        .insert(path.into(), text.into());
     browser
 }
 
@@ -51,7 +65,13 @@ fn complete_guide(name: &str) -> Vec<String> {
         let context = format!("{name}: {}", heading(&tab));
         assert!(!has_deviated(&tab), "{context}");
         let shown = tab.page.shown_views();
-        assert!(player(&tab).lab_panels.iter().all(|view| shown.iter().any(|(_, title)| title == view)), "{context}");
+        assert!(
+            player(&tab)
+                .lab_panels
+                .iter()
+                .all(|view| shown.iter().any(|(_, title)| title == view)),
+            "{context}"
+        );
         let answer = player(&tab).correct_answer.clone();
         if let Some(answer) = answer {
             assert_eq!(
@@ -61,7 +81,11 @@ fn complete_guide(name: &str) -> Vec<String> {
             );
             assert!(tab.session().hides_explanations(), "{context}");
             tab.run(Command::Guide(GuideCommand::Answer(answer.correct_input())));
-            assert_eq!(player(&tab).progress[step].status, AnswerStatus::Right, "{context}");
+            assert_eq!(
+                player(&tab).progress[step].status,
+                AnswerStatus::Right,
+                "{context}"
+            );
             answers.push(answer.text());
         }
         if player(&tab).guide.steps[step].check.is_some() {
@@ -73,7 +97,10 @@ fn complete_guide(name: &str) -> Vec<String> {
     tab.run(Command::Guide(GuideCommand::Finish));
     assert!(player(&tab).is_finished);
     tab.reload();
-    assert!(!player(&tab).results.outcomes.contains(&StepOutcome::Unseen), "{name}");
+    assert!(
+        !player(&tab).results.outcomes.contains(&StepOutcome::Unseen),
+        "{name}"
+    );
     answers
 }
 
@@ -81,19 +108,42 @@ fn complete_guide(name: &str) -> Vec<String> {
 fn every_guide_can_be_completed() {
     let concurrent = "a ∥ b: a and b are concurrent";
     let store_order = "node1/1 applied: x = question, then node2/1 released: y = answer";
-    let causal_order = "deliver first, then deliver second, then deliver third, then deliver all heard";
+    let causal_order =
+        "deliver first, then deliver second, then deliver third, then deliver all heard";
     let total_order = "deliver P1#1, then deliver P3#1, then deliver P1#2, then deliver P2#1";
     for name in builtin_names() {
         let answers: &[&str] = match name {
             "causal-kv" => &["question", "1", "null", store_order, concurrent, "right"],
-            "causal-multicast" => &["(1,1,0)", "deliver Is anybody there?", "P1", causal_order, concurrent],
+            "causal-multicast" => &[
+                "(1,1,0)",
+                "deliver Is anybody there?",
+                "P1",
+                causal_order,
+                concurrent,
+            ],
             "mesi" => &["E", "S", "I", "BusRdX", "O"],
             "queue" => &["b2", "2", "ack refused"],
             "raft-lock" => &["S2", "1", "no", "3", "no", "client_B", "no"],
-            "total-order" => &["6", "deliver P1#1", "P1", total_order, "yes", "deliver P3#1, then deliver P2#1"],
+            "total-order" => &[
+                "6",
+                "deliver P1#1",
+                "P1",
+                total_order,
+                "yes",
+                "deliver P3#1, then deliver P2#1",
+            ],
             "tour" => &["2", concurrent],
             "vector-clocks" => &["(2,1,0)", "(4,3,3)", concurrent, concurrent],
-            "zk-lock" => &["c1", "c1", "c2", "session 2 of c1 expired", "rejected", "accepted", "yes", "0"],
+            "zk-lock" => &[
+                "c1",
+                "c1",
+                "c2",
+                "session 2 of c1 expired",
+                "rejected",
+                "accepted",
+                "yes",
+                "0",
+            ],
             _ => panic!("add the answers of the guide {name} to this test"),
         };
         assert_eq!(complete_guide(name), answers, "{name}");
@@ -107,20 +157,30 @@ fn a_reload_restores_the_step_and_the_results() {
     assert_eq!(player(&tab).current_step, 0);
     for (step, clock) in [(2, ["2", "1", "0"]), (3, ["3", "3", "3"])] {
         go_to_step(&mut tab, step);
-        tab.run(Command::Guide(GuideCommand::Answer(clock.map(String::from).into())));
+        tab.run(Command::Guide(GuideCommand::Answer(
+            clock.map(String::from).into(),
+        )));
     }
     tab.reload();
     assert!(tab.browser.url_fragment().contains("guide=vector-clocks.4"));
     assert_eq!(heading(&tab), "Merging two clocks");
-    assert_eq!(player(&tab).results.outcomes[2..4], [StepOutcome::Right, StepOutcome::Missed]);
+    assert_eq!(
+        player(&tab).results.outcomes[2..4],
+        [StepOutcome::Right, StepOutcome::Missed]
+    );
 }
 
 #[test]
 fn a_guide_circles_events_until_it_is_closed() {
     let is_circled = |tab: &Tab| {
         let scene = tab.scene();
-        let mut accents = scene.items.iter().filter(|item| item.ink == ColourRole::Accent);
-        accents.any(|item| matches!(item.shape, Shape::Ring { at, .. } if Some(at) == scene.position_of(7)))
+        let mut accents = scene
+            .items
+            .iter()
+            .filter(|item| item.ink == ColourRole::Accent);
+        accents.any(
+            |item| matches!(item.shape, Shape::Ring { at, .. } if Some(at) == scene.position_of(7)),
+        )
     };
     let mut tab = Tab::open("#guide=vector-clocks.3");
     tab.go_to_end();
@@ -135,7 +195,10 @@ fn the_user_can_return_to_the_guide_after_exploring() {
     let state = |tab: &Tab| (tab.hash(), tab.session().view_us());
     let before = state(&tab);
     let other_lab = labs::find("total-order").expect("the lab exists").spec();
-    for detour in [Command::ActionJson(r#"{"crash":{"node":"P2"}}"#.into()), Command::OpenBuiltin(other_lab, "intro")] {
+    for detour in [
+        Command::ActionJson(r#"{"crash":{"node":"P2"}}"#.into()),
+        Command::OpenBuiltin(other_lab, "intro"),
+    ] {
         tab.run(detour);
         assert!(has_deviated(&tab));
         tab.run(Command::Guide(GuideCommand::RestoreStep));
@@ -167,19 +230,38 @@ fn a_step_has_the_same_state_however_it_is_reached() {
 
 #[test]
 fn an_invalid_guide_file_shows_an_error() {
-    let mut tab = Tab::open_in(site_with("guides/vector-clocks.txt", "nothing like a guide"), "#lab=vector-clocks");
+    let mut tab = Tab::open_in(
+        site_with("guides/vector-clocks.txt", "nothing like a guide"),
+        "#lab=vector-clocks",
+    );
     tab.run(Command::Guide(GuideCommand::Open));
-    assert_eq!(tab.notice().lines().next(), Some("The guide cannot be opened."));
+    assert_eq!(
+        tab.notice().lines().next(),
+        Some("The guide cannot be opened.")
+    );
     assert!(tab.page.notices.is_error());
 }
 
 #[test]
 fn a_guide_file_opens_reports_errors_by_line_and_travels_in_a_link() {
     let mut tab = Tab::open("#lab=vector-clocks");
-    tab.open_file("lesson.md", lesson().replace("Receiving a message", "<b>One</b>").replace('\n', "\r\n"));
+    tab.open_file(
+        "lesson.md",
+        lesson()
+            .replace("Receiving a message", "<b>One</b>")
+            .replace('\n', "\r\n"),
+    );
     assert_eq!(heading(&tab), "<b>One</b>");
-    tab.open_file("faulty.md", lesson().replace("before receive P2", "before receive P7"));
-    assert!(tab.notice().contains("Line 13: there is no event “receive P7”"), "{}", tab.notice());
+    tab.open_file(
+        "faulty.md",
+        lesson().replace("before receive P2", "before receive P7"),
+    );
+    assert!(
+        tab.notice()
+            .contains("Line 13: there is no event “receive P7”"),
+        "{}",
+        tab.notice()
+    );
     tab.run(Command::Guide(GuideCommand::CopyLink));
 
     let mut recipient = Tab::open(&tab.clipboard());
@@ -192,8 +274,15 @@ fn a_guide_file_opens_reports_errors_by_line_and_travels_in_a_link() {
 
 #[test]
 fn a_guide_opens_by_its_path_but_not_by_a_full_address() {
-    let mut tab = Tab::open_in(site_with("../lessons/one.md", lesson()), &format!("#guide={SITE}lessons/one.md"));
-    assert!(tab.notice().contains("is not a path on this site"), "{}", tab.notice());
+    let mut tab = Tab::open_in(
+        site_with("../lessons/one.md", lesson()),
+        &format!("#guide={SITE}lessons/one.md"),
+    );
+    assert!(
+        tab.notice().contains("is not a path on this site"),
+        "{}",
+        tab.notice()
+    );
     tab.follow_link("#guide=../lessons/one.md.2");
     assert_eq!(heading(&tab), "Your turn");
 }
@@ -201,11 +290,21 @@ fn a_guide_opens_by_its_path_but_not_by_a_full_address() {
 #[test]
 fn actions_count_and_are_kept_when_the_student_moves_on_without_playing() {
     let scenario = json!({"format": "lightcone/1", "lab": "vector-clocks"});
-    let task =
-        |node| format!("## {node}\n```scenario\n{scenario}\n```\n```check\nuntil: crash {node}\nactions: 2\n```\n");
+    let task = |node| {
+        format!(
+            "## {node}\n```scenario\n{scenario}\n```\n```check\nuntil: crash {node}\nactions: 2\n```\n"
+        )
+    };
     let actions_used = |tab: &Tab| player(tab).actions_used(&tab.session());
     let mut tab = Tab::open("#lab=vector-clocks");
-    tab.open_file("two.md", format!("---\ntitle: Two\nkind: assignment\n---\n{}{}", task("P1"), task("P2")));
+    tab.open_file(
+        "two.md",
+        format!(
+            "---\ntitle: Two\nkind: assignment\n---\n{}{}",
+            task("P1"),
+            task("P2")
+        ),
+    );
     for next_step in [1, 0] {
         assert_eq!(actions_used(&tab), 0);
         let text = tab.session().script_text() + "at 900: crash P1";

@@ -38,7 +38,10 @@ pub(crate) fn shown_ms(tab: &Tab) -> f64 {
 }
 
 pub(crate) fn records(tab: &Tab, kind: &str) -> Vec<Value> {
-    tab.trace().into_iter().filter(|record| record["kind"] == kind).collect()
+    tab.trace()
+        .into_iter()
+        .filter(|record| record["kind"] == kind)
+        .collect()
 }
 
 pub(crate) fn record_id(record: &Value) -> RecordId {
@@ -55,11 +58,19 @@ pub(crate) fn action_count(tab: &Tab) -> usize {
 
 pub(crate) fn user_actions(tab: &Tab) -> Vec<String> {
     let rows = tab.session().action_rows();
-    rows.into_iter().filter(|row| row.is_user_added).map(|row| row.label).collect()
+    rows.into_iter()
+        .filter(|row| row.is_user_added)
+        .map(|row| row.label)
+        .collect()
 }
 
 pub(crate) fn branch_names(tab: &Tab) -> Vec<String> {
-    tab.session().tree().rows().iter().map(|(_, branch)| branch.name.clone()).collect()
+    tab.session()
+        .tree()
+        .rows()
+        .iter()
+        .map(|(_, branch)| branch.name.clone())
+        .collect()
 }
 
 pub(crate) fn current_branch(tab: &Tab) -> String {
@@ -92,21 +103,31 @@ pub(crate) fn request(tab: &mut Tab, node: &str, operation: &str, args: &Value) 
 
 /// One field of each record of a kind. `field` is a path such as `data/reason`.
 pub(crate) fn fields(tab: &Tab, kind: &str, field: &str) -> Vec<Value> {
-    let records = tab.trace().into_iter().filter(|record| record["kind"] == kind);
-    records.map(|record| record.pointer(&format!("/{field}")).expect(field).clone()).collect()
+    let records = tab
+        .trace()
+        .into_iter()
+        .filter(|record| record["kind"] == kind);
+    records
+        .map(|record| record.pointer(&format!("/{field}")).expect(field).clone())
+        .collect()
 }
 
 /// The events that advance a clock.
 pub(crate) fn events(tab: &Tab) -> Vec<RecordId> {
     let session = tab.session();
     let trace = session.run().trace();
-    (0..trace.len()).filter(|id| trace.record(*id).kind.ticks()).collect()
+    (0..trace.len())
+        .filter(|id| trace.record(*id).kind.ticks())
+        .collect()
 }
 
 /// An event by its name in the diagram: b2 is the second event of P2.
 #[track_caller]
 pub(crate) fn event_named(tab: &Tab, name: &str) -> RecordId {
-    events(tab).into_iter().find(|id| tab.session().view_source().short_name(*id).as_deref() == Some(name)).expect(name)
+    events(tab)
+        .into_iter()
+        .find(|id| tab.session().view_source().short_name(*id).as_deref() == Some(name))
+        .expect(name)
 }
 
 /// The vector timestamp of a record in a run of three processes.
@@ -122,5 +143,10 @@ pub(crate) fn locate(tab: &Tab, id: RecordId) -> Option<Point> {
 /// One of the lab's views.
 #[track_caller]
 pub(crate) fn view_table(tab: &Tab, title: &str) -> TextTable {
-    tab.session().panels().iter().find(|panel| panel.title() == title).and_then(TextTable::from_panel).expect(title)
+    tab.session()
+        .panels()
+        .iter()
+        .find(|panel| panel.title() == title)
+        .and_then(TextTable::from_panel)
+        .expect(title)
 }

@@ -29,25 +29,47 @@ fn file(tab: &Tab) -> ImportedFile {
 }
 
 fn lanes(tab: &Tab) -> String {
-    file(tab).log.get().execution().map(|execution| execution.hosts.join(", ")).unwrap_or_default()
+    file(tab)
+        .log
+        .get()
+        .execution()
+        .map(|execution| execution.hosts.join(", "))
+        .unwrap_or_default()
 }
 
 fn views(tab: &Tab) -> Vec<FileView> {
-    tab.page.shown_file_views(&file(tab)).into_iter().map(|(_, view)| view).collect()
+    tab.page
+        .shown_file_views(&file(tab))
+        .into_iter()
+        .map(|(_, view)| view)
+        .collect()
 }
 
 fn click_process(tab: &mut Tab, word: &str) {
     let rule = file(tab).log.get().reading.as_ref().and_then(|reading| {
-        let mut pieces = reading.preview[0].pieces.iter().filter(|piece| piece.text.contains(word));
-        pieces.find_map(|piece| piece.rule(LinePart::Process)).map(String::from)
+        let mut pieces = reading.preview[0]
+            .pieces
+            .iter()
+            .filter(|piece| piece.text.contains(word));
+        pieces
+            .find_map(|piece| piece.rule(LinePart::Process))
+            .map(String::from)
     });
-    tab.run(Command::Log(LogCommand::Correct(LinePart::Process, rule.expect("the word can be clicked"))));
+    tab.run(Command::Log(LogCommand::Correct(
+        LinePart::Process,
+        rule.expect("the word can be clicked"),
+    )));
 }
 
 fn export_svg(tab: &mut Tab, change: impl Fn(ExportOptions) -> ExportOptions) -> (String, String) {
-    let options =
-        ExportOptions { format: ExportFormat::Svg, ..tab.page.export.dialog_options.expect("the dialog is open") };
-    tab.run(Command::ExportDialog(ExportCommand::File(change(options), Destination::File)));
+    let options = ExportOptions {
+        format: ExportFormat::Svg,
+        ..tab.page.export.dialog_options.expect("the dialog is open")
+    };
+    tab.run(Command::ExportDialog(ExportCommand::File(
+        change(options),
+        Destination::File,
+    )));
     tab.take_download()
 }
 
@@ -56,7 +78,10 @@ fn a_clicked_process_survives_a_failed_correction_an_unused_expression_and_a_rel
     let mut tab = opened(SHARDS);
     assert_eq!(views(&tab), [FileView::Reading, FileView::Events]);
     click_process(&mut tab, "7");
-    tab.run(Command::Log(LogCommand::Correct(LinePart::Process, "absent".into())));
+    tab.run(Command::Log(LogCommand::Correct(
+        LinePart::Process,
+        "absent".into(),
+    )));
     assert!(file(&tab).log.get().correction_error.is_some());
     assert_eq!(lanes(&tab), "shard 7, shard 8");
     tab.run(Command::Log(LogCommand::RegexForm { open: true }));
@@ -77,9 +102,15 @@ fn only_checked_clocks_get_a_tick() {
     assert_eq!(file(&with_unused_lines).headline().0, Verdict::Unknown);
     let mut tab = opened(log);
     assert_eq!(file(&tab).headline().0, Verdict::Yes);
-    tab.run(Command::Log(LogCommand::Correct(LinePart::Clock, "none".into())));
+    tab.run(Command::Log(LogCommand::Correct(
+        LinePart::Clock,
+        "none".into(),
+    )));
     tab.reload();
-    assert_eq!(file(&tab).headline(), (Verdict::Unknown, "No vector clocks to check".into()));
+    assert_eq!(
+        file(&tab).headline(),
+        (Verdict::Unknown, "No vector clocks to check".into())
+    );
 }
 
 #[test]
@@ -99,7 +130,13 @@ fn a_wrong_clock_leads_to_its_event_and_line() {
     let line = file(&tab).log.get().execution().unwrap().impossible[0].line;
     tab.run(Command::Imported(ImportedCommand::GoToLine(line)));
     assert_eq!(views(&tab), [FileView::Reading, FileView::File]);
-    assert_eq!((file(&tab).selected_position(), tab.page.imported.marked_line(&file(&tab))), (Some(2), Some(3)));
+    assert_eq!(
+        (
+            file(&tab).selected_position(),
+            tab.page.imported.marked_line(&file(&tab))
+        ),
+        (Some(2), Some(3))
+    );
     tab.press(",");
     assert_eq!(tab.page.imported.marked_line(&file(&tab)), Some(2));
 }
@@ -124,7 +161,10 @@ fn a_long_history_opens_at_its_violation_and_keys_leave_the_run_alone() {
 #[test]
 fn a_history_with_an_error_has_no_verdict() {
     let tab = opened("0 :invoke :read nil\n1 :ok :read 1\n");
-    assert_eq!(file(&tab).headline(), (Verdict::Unknown, "Not checked".into()));
+    assert_eq!(
+        file(&tab).headline(),
+        (Verdict::Unknown, "Not checked".into())
+    );
     assert_eq!(views(&tab), [FileView::File]);
 }
 
@@ -135,15 +175,26 @@ fn a_file_has_its_own_layout_and_closing_it_returns_to_the_run() {
     tab.press("w");
     assert_eq!(tab.page.layout.main_area, MainArea::Whole);
     tab.run(Command::Imported(ImportedCommand::Close));
-    assert_eq!((tab.page.imported_kind(), tab.page.layout.main_area), (None, MainArea::Diagram));
+    assert_eq!(
+        (tab.page.imported_kind(), tab.page.layout.main_area),
+        (None, MainArea::Diagram)
+    );
 }
 
 #[test]
 fn a_maelstrom_test_keeps_its_messages_and_its_history() {
     let mut tab = textbook();
     let log = "Received {c1 n0 {\"type\":\"read\",\"msg_id\":1}}\n";
-    open_files(&mut tab, &[("n0.log", log), ("history.txt", &format!("{WRITE}{STALE_READ}"))]);
-    tab.run(Command::History(HistoryCommand::ShowDiagram { shown: false }));
+    open_files(
+        &mut tab,
+        &[
+            ("n0.log", log),
+            ("history.txt", &format!("{WRITE}{STALE_READ}")),
+        ],
+    );
+    tab.run(Command::History(HistoryCommand::ShowDiagram {
+        shown: false,
+    }));
     assert_eq!(file(&tab).kind, ImportedKind::History);
     tab.reload();
     assert!(file(&tab).is_log() && file(&tab).history.get().has_diagram);
@@ -153,8 +204,11 @@ fn a_maelstrom_test_keeps_its_messages_and_its_history() {
 fn a_log_is_exported_in_a_preset_size_and_a_range() {
     let mut tab = opened(CLOCKS);
     tab.run(Command::ExportDialog(ExportCommand::Open));
-    let (name, svg) =
-        export_svg(&mut tab, |options| ExportOptions { range: ExportRange::TimeRange, steps: (1, 2), ..options });
+    let (name, svg) = export_svg(&mut tab, |options| ExportOptions {
+        range: ExportRange::TimeRange,
+        steps: (1, 2),
+        ..options
+    });
     assert_eq!(name, "mine.svg");
     assert_contains(&svg, "170mm");
     assert!(svg.contains("hears") && !svg.contains("rests"));

@@ -11,15 +11,20 @@ use lightcone_model::screen::{ScreenCommand, Tool};
 use lightcone_model::storage::{Storage, StorageArea};
 use serde_json::Value;
 
-const HISTORY: &str =
-    "{:process 0, :type :invoke, :f :write, :value 1}\n{:process 0, :type :ok, :f :write, :value 1}\n";
+const HISTORY: &str = "{:process 0, :type :invoke, :f :write, :value 1}\n{:process 0, :type :ok, :f :write, :value 1}\n";
 const LOGS: [(&str, &str); 2] = [
-    ("anna.log", "anna {\"anna\":1}\nasks\nanna {\"anna\":2}\nwaits\n"),
+    (
+        "anna.log",
+        "anna {\"anna\":1}\nasks\nanna {\"anna\":2}\nwaits\n",
+    ),
     ("ben.log", "ben {\"ben\":1,\"anna\":1}\nis asked\n"),
 ];
 
 pub(crate) fn open_files(tab: &mut Tab, files: &[(&str, &str)]) {
-    let files = files.iter().map(|(name, text)| tab.browser.pick_file(name, text.as_bytes())).collect();
+    let files = files
+        .iter()
+        .map(|(name, text)| tab.browser.pick_file(name, text.as_bytes()))
+        .collect();
     tab.run(Command::OpenFiles(files));
 }
 
@@ -34,19 +39,34 @@ fn trace_summary(tab: &Tab) -> (String, usize, usize) {
     let model = tab.page.memory_trace.model();
     let viewer = model.get();
     let analysis = viewer.analysis.as_ref().expect("a trace has run");
-    (viewer.name.clone(), analysis.len(), analysis.counters().len())
+    (
+        viewer.name.clone(),
+        analysis.len(),
+        analysis.counters().len(),
+    )
 }
 
 fn trace_error(tab: &Tab) -> String {
-    tab.page.memory_trace.model().get().error.clone().unwrap_or_default()
+    tab.page
+        .memory_trace
+        .model()
+        .get()
+        .error
+        .clone()
+        .unwrap_or_default()
 }
 
 #[test]
 fn a_reload_restores_the_trace_cache_settings_history_and_open_tool() {
     let mut tab = Tab::open("#lab=mesi");
     open_trace(&mut tab, "0 w 0\n1 r 8\n");
-    let config = CacheConfig { family: CoherenceProtocol::Moesi, ..tab.page.memory_trace.model().get().cache_config };
-    tab.run(Command::MemoryTrace(MemoryTraceCommand::SetCacheConfig(config)));
+    let config = CacheConfig {
+        family: CoherenceProtocol::Moesi,
+        ..tab.page.memory_trace.model().get().cache_config
+    };
+    tab.run(Command::MemoryTrace(MemoryTraceCommand::SetCacheConfig(
+        config,
+    )));
     tab.open_file("mine.edn", HISTORY);
     let verdict = tab.page.history_check.model().get().describe_verdict();
     assert!(verdict.starts_with("Every reply is correct"), "{verdict}");
@@ -66,26 +86,54 @@ fn a_reload_restores_the_trace_cache_settings_history_and_open_tool() {
 fn a_new_visit_ignores_the_trace_in_session_storage() {
     let mut tab = Tab::open("#lab=mesi");
     open_trace(&mut tab, "0 w 0\n1 r 8\n");
-    let stored = tab.browser.read(StorageArea::Session, "lightcone.trace").expect("the trace is stored");
+    let stored = tab
+        .browser
+        .read(StorageArea::Session, "lightcone.trace")
+        .expect("the trace is stored");
     let browser = tab.browser.new_tab();
     browser.write(StorageArea::Session, "lightcone.trace", &stored);
-    assert!(Tab::open_in(browser, "#lab=mesi").page.memory_trace.model().get().analysis.is_none());
+    assert!(
+        Tab::open_in(browser, "#lab=mesi")
+            .page
+            .memory_trace
+            .model()
+            .get()
+            .analysis
+            .is_none()
+    );
 }
 
 #[test]
 fn simulating_the_first_accesses_on_the_bus_gives_the_same_counters() {
-    let access = |n: usize| format!("{} {} {:x}\n", n % 3, ["r", "w", "r", "r"][n % 4], n * n % 37 * 520);
+    let access = |n: usize| {
+        format!(
+            "{} {} {:x}\n",
+            n % 3,
+            ["r", "w", "r", "r"][n % 4],
+            n * n % 37 * 520
+        )
+    };
     let mut tab = Tab::open("#lab=mesi");
     open_trace(&mut tab, &(0..200).map(access).collect::<String>());
     tab.run(Command::MemoryTrace(MemoryTraceCommand::CopyCounters));
-    let counters: Vec<Value> = serde_json::from_str(&tab.clipboard()).expect("the counters are JSON");
+    let counters: Vec<Value> =
+        serde_json::from_str(&tab.clipboard()).expect("the counters are JSON");
     tab.run(Command::MemoryTrace(MemoryTraceCommand::Simulate));
     assert_eq!(tab.page.shown_tool(), None);
     pause_at_ms(&mut tab, 11_000);
-    let panel = tab.session().run().panels().into_iter().find(|panel| panel.title() == "Counters");
-    let Some(Panel::Table { columns, rows, .. }) = panel else { panic!("the counters are a table") };
+    let panel = tab
+        .session()
+        .run()
+        .panels()
+        .into_iter()
+        .find(|panel| panel.title() == "Counters");
+    let Some(Panel::Table { columns, rows, .. }) = panel else {
+        panic!("the counters are a table")
+    };
     let simulated = rows.iter().map(|(_, cells)| {
-        let counts = cells.iter().map(|cell| cell.text.parse::<u64>().expect("a counter is a number"));
+        let counts = cells
+            .iter()
+            .map(|cell| cell.text.parse::<u64>().expect("a counter is a number"));
         columns.iter().zip(counts).collect::<Value>()
     });
     assert_eq!(simulated.collect::<Vec<_>>(), counters);
@@ -103,7 +151,10 @@ fn a_parse_error_names_its_line_and_keeps_the_earlier_accesses() {
     open_trace(&mut tab, "nothing of the sort");
     assert!(trace_error(&tab).starts_with("mine.trace, line 1"));
     open_trace(&mut tab, "");
-    assert_eq!(trace_error(&tab), "mine.trace is empty: it has no accesses.");
+    assert_eq!(
+        trace_error(&tab),
+        "mine.trace is empty: it has no accesses."
+    );
 }
 
 #[test]
@@ -127,8 +178,14 @@ fn a_trace_file_is_recognised_from_another_lab() {
     tab.open_file("dropped.txt", "0 r 10\n1 w 10\n");
     assert_eq!(tab.page.shown_tool(), Some(Tool::MemoryTrace));
     assert_eq!(trace_summary(&tab), ("dropped.txt".into(), 2, 2));
-    open_files(&mut tab, &[("first.txt", "r 10\nr 20\n"), ("second.txt", "w 10\n")]);
-    assert_eq!(trace_summary(&tab), ("2 files, one per processor".into(), 3, 2));
+    open_files(
+        &mut tab,
+        &[("first.txt", "r 10\nr 20\n"), ("second.txt", "w 10\n")],
+    );
+    assert_eq!(
+        trace_summary(&tab),
+        ("2 files, one per processor".into(), 3, 2)
+    );
     tab.follow_link("#lab=causal-kv");
     assert!(!tab.page.has_tool(Tool::MemoryTrace) && !tab.page.is_diagram_covered());
 }
@@ -136,7 +193,9 @@ fn a_trace_file_is_recognised_from_another_lab() {
 #[test]
 fn switching_to_a_lab_without_histories_closes_the_history_tool() {
     let mut tab = Tab::at_start("causal-kv", "concurrent");
-    tab.run(Command::Screen(ScreenCommand::OpenTool(Some(Tool::History))));
+    tab.run(Command::Screen(ScreenCommand::OpenTool(Some(
+        Tool::History,
+    ))));
     assert_eq!(tab.page.shown_tool(), Some(Tool::History));
     tab.follow_link("#lab=vector-clocks");
     assert_eq!(tab.page.shown_tool(), None);
@@ -174,7 +233,11 @@ fn a_log_too_large_to_store_is_named_in_an_error_after_a_reload() {
     let event = |n| format!("anna {{\"anna\":{n}}}\nthinks of it\n");
     tab.open_file("long.log", (1..500).map(event).collect::<String>());
     tab.reload();
-    assert!(tab.notice().contains("“long.log” was too large to keep"), "{}", tab.notice());
+    assert!(
+        tab.notice().contains("“long.log” was too large to keep"),
+        "{}",
+        tab.notice()
+    );
 }
 
 #[test]
@@ -182,7 +245,17 @@ fn a_linearizable_history_says_that_maelstrom_would_fail_it() {
     let mut tab = Tab::open("");
     let history = "0 :invoke :write [7 1]\n0 :ok :write [7 1]\n1 :invoke :read [7 nil]\n1 :fail :read [7 nil]\n";
     tab.open_file("history.txt", history);
-    tab.wait_until(|tab| tab.page.history_check.model().get().worst_result().is_some());
+    tab.wait_until(|tab| {
+        tab.page
+            .history_check
+            .model()
+            .get()
+            .worst_result()
+            .is_some()
+    });
     let verdict = tab.page.history_check.model().get().describe_verdict();
-    assert!(verdict.contains("No read operation succeeded. As a Maelstrom test"), "{verdict}");
+    assert!(
+        verdict.contains("No read operation succeeded. As a Maelstrom test"),
+        "{verdict}"
+    );
 }

@@ -15,7 +15,12 @@ pub(crate) fn open_at(lab: &str, scenario: &str, ms: u32) -> Tab {
 }
 
 pub(crate) fn view(tab: &Tab, title: &str) -> Panel {
-    tab.session().panels().iter().find(|panel| panel.title() == title).expect("the lab has this view").clone()
+    tab.session()
+        .panels()
+        .iter()
+        .find(|panel| panel.title() == title)
+        .expect("the lab has this view")
+        .clone()
 }
 
 /// The only chart with these words in its title.
@@ -31,15 +36,35 @@ pub(crate) fn chart(tab: &Tab, words: &str) -> Chart {
 /// The edges of the state diagram, such as `EM`, with their labels and highlights.
 fn transitions(tab: &Tab) -> Vec<(String, String, Highlight)> {
     // The view shortens the labels that scripts get.
-    let panel = tab.session().run().panels().into_iter().find(|panel| matches!(panel, Panel::Graph { .. }));
-    let Some(Panel::Graph { nodes, edges, .. }) = panel else { panic!("the lab has a graph") };
+    let panel = tab
+        .session()
+        .run()
+        .panels()
+        .into_iter()
+        .find(|panel| matches!(panel, Panel::Graph { .. }));
+    let Some(Panel::Graph { nodes, edges, .. }) = panel else {
+        panic!("the lab has a graph")
+    };
     let letter = |node: u16| &nodes[usize::from(node)].label[..1];
-    edges.into_iter().map(|edge| ([edge.from, edge.to].map(letter).concat(), edge.label, edge.mark)).collect()
+    edges
+        .into_iter()
+        .map(|edge| {
+            (
+                [edge.from, edge.to].map(letter).concat(),
+                edge.label,
+                edge.mark,
+            )
+        })
+        .collect()
 }
 
 fn latest_transitions(tab: &Tab) -> Vec<String> {
-    let latest = transitions(tab).into_iter().filter(|(.., mark)| *mark == Highlight::Own);
-    latest.map(|(states, label, _)| format!("{states} {label}")).collect()
+    let latest = transitions(tab)
+        .into_iter()
+        .filter(|(.., mark)| *mark == Highlight::Own);
+    latest
+        .map(|(states, label, _)| format!("{states} {label}"))
+        .collect()
 }
 
 #[test]
@@ -48,9 +73,17 @@ fn the_state_diagram_has_every_transition_and_highlights_the_latest() {
     assert_eq!(latest_transitions(&tab), ["EM C1: PrWr"]);
     pause_at_ms(&mut tab, 135);
     assert_eq!(latest_transitions(&tab), ["MI C2: BusRdX / flush"]);
-    let mut all: Vec<_> = transitions(&tab).into_iter().map(|(states, ..)| states).collect();
+    let mut all: Vec<_> = transitions(&tab)
+        .into_iter()
+        .map(|(states, ..)| states)
+        .collect();
     all.sort();
-    assert_eq!(all, ["EE", "EI", "EM", "ES", "IE", "IM", "IS", "MI", "MM", "MS", "SI", "SM", "SS"]);
+    assert_eq!(
+        all,
+        [
+            "EE", "EI", "EM", "ES", "IE", "IM", "IS", "MI", "MM", "MS", "SI", "SM", "SS"
+        ]
+    );
 }
 
 #[test]
@@ -63,18 +96,32 @@ fn the_msi_state_diagram_has_three_states() {
 #[test]
 fn an_illegal_transition_is_marked() {
     let tab = open_at("mesi", "broken-no-invalidate", 75);
-    let illegal = transitions(&tab).into_iter().filter(|(.., mark)| *mark == Highlight::Bad);
-    assert_eq!(illegal.map(|(states, ..)| states).collect::<Vec<_>>(), ["SS"]);
+    let illegal = transitions(&tab)
+        .into_iter()
+        .filter(|(.., mark)| *mark == Highlight::Bad);
+    assert_eq!(
+        illegal.map(|(states, ..)| states).collect::<Vec<_>>(),
+        ["SS"]
+    );
 }
 
 #[test]
 fn padding_cures_false_sharing() {
     let has_false_sharing = |scenario| {
         let tab = open_at("mesi", scenario, 260);
-        let Panel::Caches { caches, .. } = view(&tab, "Caches") else { panic!("the view has caches") };
-        caches.iter().flat_map(|cache| &cache.sets).flat_map(|set| &set.places).any(|way| way.shared_falsely.is_some())
+        let Panel::Caches { caches, .. } = view(&tab, "Caches") else {
+            panic!("the view has caches")
+        };
+        caches
+            .iter()
+            .flat_map(|cache| &cache.sets)
+            .flat_map(|set| &set.places)
+            .any(|way| way.shared_falsely.is_some())
     };
-    assert_eq!(["false-sharing", "false-sharing-cured"].map(has_false_sharing), [true, false]);
+    assert_eq!(
+        ["false-sharing", "false-sharing-cured"].map(has_false_sharing),
+        [true, false]
+    );
 }
 
 #[test]
@@ -84,28 +131,50 @@ fn charts_follow_the_cursor_and_the_csv_has_a_column_per_series() {
         pause_at_ms(&mut tab, ms);
         let lines = chart(&tab, "Misses so far by their cause").lines;
         let legend: Vec<_> = lines.iter().map(|line| (line.name, line.now)).collect();
-        assert_eq!(legend, [("no sharing", Some(2)), ("true sharing", Some(0)), ("false sharing", Some(misses))]);
+        assert_eq!(
+            legend,
+            [
+                ("no sharing", Some(2)),
+                ("true sharing", Some(0)),
+                ("false sharing", Some(misses))
+            ]
+        );
     }
 
     tab.run(Command::QuickExport(QuickExport::Metrics));
     let (_, csv) = tab.take_download();
     let rows: Vec<Vec<_>> = csv.lines().map(|line| line.split(',').collect()).collect();
     assert!(rows.iter().all(|row| row.len() == rows[0].len()));
-    for name in ["Bus transactions so far BusUpgr", "Changes of state so far I→M", "Lines held in memory"] {
+    for name in [
+        "Bus transactions so far BusUpgr",
+        "Changes of state so far I→M",
+        "Lines held in memory",
+    ] {
         assert!(rows[0].contains(&name), "{name}");
     }
-    let column = rows[0].iter().position(|name| *name == "Misses so far by their cause false sharing");
+    let column = rows[0]
+        .iter()
+        .position(|name| *name == "Misses so far by their cause false sharing");
     let column = column.expect("false sharing has a column");
-    assert_eq!(rows.iter().map(|row| row[column]).rfind(|value| !value.is_empty()), Some("1"));
+    assert_eq!(
+        rows.iter()
+            .map(|row| row[column])
+            .rfind(|value| !value.is_empty()),
+        Some("1")
+    );
 }
 
 #[test]
 fn raft_has_charts_for_elections_commits_locks_and_leadership() {
     let tab = open_at("raft-lock", "load", 2500);
     let points = |title| chart(&tab, title).lines[0].values.iter().flatten().count();
-    for title in
-        ["Without a leader", "From asking for a lock", "Deadlocks found", "for each command", "Followed by a majority"]
-    {
+    for title in [
+        "Without a leader",
+        "From asking for a lock",
+        "Deadlocks found",
+        "for each command",
+        "Followed by a majority",
+    ] {
         assert!(points(title) > 0, "{title}");
     }
     assert!(points("From append to commit") > 1);
@@ -117,15 +186,24 @@ fn impossible_raft_logs_open_with_a_warning() {
         "setup": {"servers": 3, "logs": {"S1": [1, 1], "S2": [1, 1], "S3": [1, 2]}}}"#;
     let mut tab = Tab::at_start("raft-lock", "intro");
     tab.open_file("logs.json", scenario);
-    assert_contains(tab.notice(), "no majority could have elected a leader of term 2");
+    assert_contains(
+        tab.notice(),
+        "no majority could have elected a leader of term 2",
+    );
     assert_eq!(tab.scenario()["setup"]["logs"]["S3"][1], 2);
-    assert_contains(Tab::open(&tab.share()).notice(), "no majority could have elected a leader of term 2");
+    assert_contains(
+        Tab::open(&tab.share()).notice(),
+        "no majority could have elected a leader of term 2",
+    );
 }
 
 #[test]
 fn the_cluster_view_leaves_out_only_the_term() {
     let tab = Tab::at_start("raft-lock", "intro");
-    assert_eq!(cluster_label(tab.session().run(), "Leader, term 12"), "Leader");
+    assert_eq!(
+        cluster_label(tab.session().run(), "Leader, term 12"),
+        "Leader"
+    );
     for words in ["Holds x, term and z", "Holds x, waits for y"] {
         assert_eq!(cluster_label(tab.session().run(), words), words);
     }

@@ -10,7 +10,10 @@ fn start_load(count: u64) -> Tab {
     let scenario = json!({"format": "lightcone/1", "lab": "mesi", "network": {"delay_ms": 2}, "until_ms": 100});
     let mut tab = Tab::with_scenario(&scenario);
     let workload = json!({"workload": {"op": "access", "nodes": ["C1", "C2", "C3"], "count": count, "every_ms": 5}});
-    tab.run(Command::LoadTest(LoadTestCommand::Start { actions: vec![workload.to_string()], at_full_speed: true }));
+    tab.run(Command::LoadTest(LoadTestCommand::Start {
+        actions: vec![workload.to_string()],
+        at_full_speed: true,
+    }));
     tab
 }
 

@@ -1,8 +1,8 @@
 //! Opening links, and the browser's Back and Forward buttons.
 
 use crate::helpers::{
-    CRASH_BRANCH, assert_contains, branch_names, branched, choose_scenario, crash, current_branch, shown_ms, textbook,
-    user_actions,
+    CRASH_BRANCH, assert_contains, branch_names, branched, choose_scenario, crash, current_branch,
+    shown_ms, textbook, user_actions,
 };
 use crate::tab::Tab;
 
@@ -13,7 +13,10 @@ fn a_link_names_a_lab_or_a_scenario_also_in_an_open_page() {
     let mut tab = Tab::open("#lab=vector-clocks&scenario=partition");
     assert_eq!(tab.session().title(), "Two sides of a partition");
     tab.follow_link("#lab=vector-clocks&scenario=crash");
-    assert_eq!(tab.browser.output.borrow().title, "A crash and a restart · Lightcone");
+    assert_eq!(
+        tab.browser.output.borrow().title,
+        "A crash and a restart · Lightcone"
+    );
     tab.follow_link("#lab=causal-multicast");
     assert_eq!(tab.scenario()["lab"], "causal-multicast");
 }
@@ -28,18 +31,34 @@ fn an_invalid_link_shows_a_short_error_and_plays_the_first_scenario() {
         "#section-3",
     ] {
         let tab = Tab::open(link);
-        let reason = tab.notice().strip_prefix("The link cannot be opened").expect(link);
-        assert!((7..=202).contains(&reason.chars().count()), "{link}: {reason}");
+        let reason = tab
+            .notice()
+            .strip_prefix("The link cannot be opened")
+            .expect(link);
+        assert!(
+            (7..=202).contains(&reason.chars().count()),
+            "{link}: {reason}"
+        );
         assert!(tab.page.notices.is_error(), "{link}");
         assert_eq!(tab.session().title(), "The textbook example", "{link}");
-        assert!(tab.session().is_playing() && !tab.page.on_start_screen, "{link}");
+        assert!(
+            tab.session().is_playing() && !tab.page.on_start_screen,
+            "{link}"
+        );
     }
 }
 
 #[test]
 fn a_link_to_an_unknown_scenario_lists_the_others_and_opens_its_lab() {
     let tab = Tab::open("#lab=vector-clocks&scenario=nope");
-    let ids: Vec<&str> = tab.session().lab().spec().scenarios.iter().map(|builtin| builtin.id).collect();
+    let ids: Vec<&str> = tab
+        .session()
+        .lab()
+        .spec()
+        .scenarios
+        .iter()
+        .map(|builtin| builtin.id)
+        .collect();
     let expected = format!(
         "The link cannot be opened: there is no scenario “nope” in vector-clocks. \
          Available scenarios: {}. Opened the Vector clocks lab instead.",
@@ -53,7 +72,10 @@ fn a_link_to_an_unknown_scenario_lists_the_others_and_opens_its_lab() {
 fn a_truncated_link_shows_an_error_and_opens_as_much_as_possible() {
     let link = textbook().share();
     let tab = Tab::open(&link[..link.len() - 1]);
-    assert_eq!(tab.notice(), "The link is damaged. Its last characters are missing.");
+    assert_eq!(
+        tab.notice(),
+        "The link is damaged. Its last characters are missing."
+    );
     assert_eq!(shown_ms(&tab), 175.0);
 
     let tab = Tab::open(&link[..link.find('#').unwrap() + 80]);
@@ -76,7 +98,10 @@ fn a_link_selects_a_moment_by_text_id_or_number_and_reports_unknown_ones() {
 
 #[test]
 fn an_old_link_to_a_part_of_figure_8_opens_it() {
-    assert_eq!(shown_ms(&Tab::open("#lab=raft-lock&scenario=figure-8&moment=3")), 260.0);
+    assert_eq!(
+        shown_ms(&Tab::open("#lab=raft-lock&scenario=figure-8&moment=3")),
+        260.0
+    );
 }
 
 #[test]

@@ -1,5 +1,5 @@
-//! Simulates the split build at its laziest: a part arrives only when the page asks for it. So every test also checks
-//! that the page runs no code that it has not downloaded.
+//! Simulates the split build at its laziest: a part arrives only when the page asks for it. So
+//! every test also checks that the page runs no code that it has not downloaded.
 
 use lightcone_model::parts::Part;
 use lightcone_model::platform::Callback;
@@ -33,18 +33,25 @@ impl Network {
 
     pub(crate) fn finish_downloads(&self, succeeded: bool) {
         for (part, on_done) in self.pending.take() {
-            self.downloaded.borrow_mut().extend(succeeded.then_some(part));
+            self.downloaded
+                .borrow_mut()
+                .extend(succeeded.then_some(part));
             on_done(succeeded);
         }
     }
 
     /// Runs code of the page, and fails if that passes a split point whose part is missing.
     pub(crate) fn checked<T>(&self, code: impl FnOnce() -> T) -> T {
-        lightcone_split::set_loader(Some(|name| _ = USED_PARTS.with_borrow_mut(|parts| parts.insert(name))));
+        lightcone_split::set_loader(Some(|name| {
+            _ = USED_PARTS.with_borrow_mut(|parts| parts.insert(name))
+        }));
         let result = code();
         lightcone_split::set_loader(None);
         for name in USED_PARTS.take() {
-            assert!(self.has_part(Part::Named(name)), "the page used the part `{name}` without waiting for it");
+            assert!(
+                self.has_part(Part::Named(name)),
+                "the page used the part `{name}` without waiting for it"
+            );
         }
         result
     }

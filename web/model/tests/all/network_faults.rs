@@ -13,13 +13,20 @@ use serde_json::json;
 
 #[track_caller]
 fn choose(tab: &mut Tab, menu: fn(&Session) -> Vec<FaultOption>, label: &str) {
-    let option = menu(&tab.session()).into_iter().find(|option| option.label == label).expect(label);
+    let option = menu(&tab.session())
+        .into_iter()
+        .find(|option| option.label == label)
+        .expect(label);
     tab.run(option.command);
 }
 
 fn leaders(tab: &Tab) -> Vec<String> {
     let session = tab.session();
-    let leaders = session.frame().processes.iter().filter(|p| p.band.is_some_and(|band| band.word == "leader"));
+    let leaders = session
+        .frame()
+        .processes
+        .iter()
+        .filter(|p| p.band.is_some_and(|band| band.word == "leader"));
     leaders.map(|process| process.name.clone()).collect()
 }
 
@@ -35,33 +42,58 @@ fn after_election() -> Tab {
 fn transits_us(tab: &Tab) -> Vec<(u64, u64)> {
     let session = tab.session();
     let trace = session.run().trace();
-    let receives = (0..trace.len()).map(|id| trace.record(id)).filter(|record| record.kind == RecordKind::Receive);
+    let receives = (0..trace.len())
+        .map(|id| trace.record(id))
+        .filter(|record| record.kind == RecordKind::Receive);
     let times = receives.map(|receive| (trace.record(receive.cause).at_us, receive.at_us));
-    times.map(|(sent_us, arrived_us)| (sent_us, arrived_us - sent_us)).collect()
+    times
+        .map(|(sent_us, arrived_us)| (sent_us, arrived_us - sent_us))
+        .collect()
 }
 
 fn longer_delay() -> LinkChange {
-    LinkChange { delay: Some(Delay::Uniform { min_us: 23_000, max_us: 50_000 }), ..LinkChange::default() }
+    LinkChange {
+        delay: Some(Delay::Uniform {
+            min_us: 23_000,
+            max_us: 50_000,
+        }),
+        ..LinkChange::default()
+    }
 }
 
 fn total_loss() -> LinkChange {
-    LinkChange { loss_ppm: Some(1_000_000), ..LinkChange::default() }
+    LinkChange {
+        loss_ppm: Some(1_000_000),
+        ..LinkChange::default()
+    }
 }
 
 #[test]
 fn at_the_end_a_network_setting_replays_the_run_as_a_branch() {
-    for (change, name, arrivals) in [(longer_delay(), "delay 23–50 ms", 5), (total_loss(), "100% loss", 0)] {
+    for (change, name, arrivals) in [
+        (longer_delay(), "delay 23–50 ms", 5),
+        (total_loss(), "100% loss", 0),
+    ] {
         let mut tab = textbook();
         let original = tab.hash();
         tab.run(Command::SetNetwork(change, name.into()));
-        assert_eq!((tab.session().view_us(), tab.session().is_playing()), (0.0, true));
+        assert_eq!(
+            (tab.session().view_us(), tab.session().is_playing()),
+            (0.0, true)
+        );
         let effect = format!("No message was left to send, so the run plays again with {name}.");
-        assert_eq!(tab.notice(), format!("{effect} The original run is kept as “main”."));
+        assert_eq!(
+            tab.notice(),
+            format!("{effect} The original run is kept as “main”.")
+        );
         assert_eq!(tab.session().tree().current().name, name);
         tab.go_to_end();
         let transits = transits_us(&tab);
         assert_eq!(transits.len(), arrivals);
-        assert!(transits.iter().all(|(_, took_us)| *took_us >= 23_000), "{transits:?}");
+        assert!(
+            transits.iter().all(|(_, took_us)| *took_us >= 23_000),
+            "{transits:?}"
+        );
 
         tab.run(Command::Branch(BranchCommand::Enter(0)));
         pause_at_ms(&mut tab, 175);
@@ -82,8 +114,15 @@ fn in_the_middle_a_network_setting_applies_from_then_on() {
         assert_eq!(fields(&tab, "network", "at_us"), [60_000]);
         assert_eq!(transits_us(&tab).len(), arrivals);
         for (sent_us, took_us) in transits_us(&tab) {
-            let range_us = if sent_us < 60_000 { 12_000..=26_000 } else { 23_000..=50_000 };
-            assert!(range_us.contains(&took_us), "sent at {sent_us} µs, took {took_us} µs");
+            let range_us = if sent_us < 60_000 {
+                12_000..=26_000
+            } else {
+                23_000..=50_000
+            };
+            assert!(
+                range_us.contains(&took_us),
+                "sent at {sent_us} µs, took {took_us} µs"
+            );
         }
     }
 }
@@ -91,8 +130,14 @@ fn in_the_middle_a_network_setting_applies_from_then_on() {
 #[test]
 fn a_lost_message_appears_in_the_legend_and_the_event_table() {
     let mut tab = empty_run();
-    let legend_has_loss =
-        |tab: &Tab| tab.page.canvases.footer().symbols.iter().any(|(_, name)| name.eq_ignore_ascii_case("lost"));
+    let legend_has_loss = |tab: &Tab| {
+        tab.page
+            .canvases
+            .footer()
+            .symbols
+            .iter()
+            .any(|(_, name)| name.eq_ignore_ascii_case("lost"))
+    };
     tab.run(Command::SetNetwork(total_loss(), "100% loss".into()));
     assert!(!legend_has_loss(&tab));
     request(&mut tab, "P1", "send", &json!({"to": "P2"}));
@@ -101,7 +146,11 @@ fn a_lost_message_appears_in_the_legend_and_the_event_table() {
     assert_eq!(transits_us(&tab), []);
     assert!(legend_has_loss(&tab));
     let rows = event_table(&tab.session()).rows;
-    let kinds: Vec<&String> = rows.iter().filter(|row| row[2] == "network").map(|row| &row[3]).collect();
+    let kinds: Vec<&String> = rows
+        .iter()
+        .filter(|row| row[2] == "network")
+        .map(|row| &row[3])
+        .collect();
     assert_eq!(kinds, ["network", "drop"]);
 }
 
@@ -146,7 +195,15 @@ fn cutting_off_a_minority_leaves_the_leader_with_a_client() {
     let mut tab = after_election();
     choose(&mut tab, partition_options, "Cut off a minority");
     let scenario = tab.scenario();
-    let last = scenario["acts"].as_array().and_then(|actions| actions.last()).expect("an action");
-    let groups = last["act"]["partition"]["groups"].as_array().expect("a partition");
-    assert_eq!((groups.len(), &groups[0]), (2, &json!(["S1", "S2", "client_A"])));
+    let last = scenario["acts"]
+        .as_array()
+        .and_then(|actions| actions.last())
+        .expect("an action");
+    let groups = last["act"]["partition"]["groups"]
+        .as_array()
+        .expect("a partition");
+    assert_eq!(
+        (groups.len(), &groups[0]),
+        (2, &json!(["S1", "S2", "client_A"]))
+    );
 }

@@ -14,7 +14,8 @@ fn the_text_is_the_same_however_it_is_opened() {
     picked.go_to_end();
     picked.reload();
     let shared = Tab::open(&picked.share());
-    let [long, short] = ["script", "s"].map(|key| Tab::open(&format!("#{key}={}", percent_encode(SCRIPT))));
+    let [long, short] =
+        ["script", "s"].map(|key| Tab::open(&format!("#{key}={}", percent_encode(SCRIPT))));
     for tab in [pasted, picked, shared, long, short] {
         assert_eq!(tab.scenario()["script"], SCRIPT);
     }
@@ -24,16 +25,31 @@ fn the_text_is_the_same_however_it_is_opened() {
 fn errors_and_notes_are_shown() {
     let mut tab = Tab::open("");
     tab.open_file("a.lightcone", "P1 local\nP1 sned P2\n");
-    assert!(tab.notice().contains("line 2, column 4"), "{}", tab.notice());
+    assert!(
+        tab.notice().contains("line 2, column 4"),
+        "{}",
+        tab.notice()
+    );
     tab.paste("sequenceDiagram\nA->>B: hi\nNote over A: waits");
     assert!(tab.notice().contains("note"), "{}", tab.notice());
-    assert!(Tab::open("#script=P1%20sned").notice().contains("line 1, column 4"));
-    assert!(Tab::open("#script=P1%20local%20&%20P2%20local").notice().contains("%26"));
+    assert!(
+        Tab::open("#script=P1%20sned")
+            .notice()
+            .contains("line 1, column 4")
+    );
+    assert!(
+        Tab::open("#script=P1%20local%20&%20P2%20local")
+            .notice()
+            .contains("%26")
+    );
 }
 
 #[test]
 fn a_link_to_a_gallery_script_waits_for_the_interpreter() {
     assert!(Link::parse(BUILT_IN, "script=lab%20program/paxos").has_program(BUILT_IN));
     assert!(!Link::parse(BUILT_IN, "script=lab%20mesi").has_program(BUILT_IN));
-    assert_eq!(Tab::open("#script=lab%20program/paxos").scenario()["lab"], "program");
+    assert_eq!(
+        Tab::open("#script=lab%20program/paxos").scenario()["lab"],
+        "program"
+    );
 }

@@ -12,7 +12,13 @@ use lightcone_model::view_state::ViewCommand;
 
 fn after_five_actions() -> Tab {
     let mut tab = Tab::at_end("raft-lock", "intro");
-    for line in ["crash S1", "client_A acquire a", "restart S1", "partition S2", "heal"] {
+    for line in [
+        "crash S1",
+        "client_A acquire a",
+        "restart S1",
+        "partition S2",
+        "heal",
+    ] {
         tab.perform(line);
         tab.go_to_end();
     }
@@ -22,8 +28,15 @@ fn after_five_actions() -> Tab {
 /// The title, the steps and the subtitle.
 fn story(tab: &Tab) -> Vec<String> {
     let session = tab.session();
-    let steps = session.steps().iter().map(|step| step.event.step.says.clone());
-    [session.title()].into_iter().chain(steps).chain([session.subtitle().into()]).collect()
+    let steps = session
+        .steps()
+        .iter()
+        .map(|step| step.event.step.says.clone());
+    [session.title()]
+        .into_iter()
+        .chain(steps)
+        .chain([session.subtitle().into()])
+        .collect()
 }
 
 fn assert_same_everywhere(tab: &mut Tab) {
@@ -31,13 +44,25 @@ fn assert_same_everywhere(tab: &mut Tab) {
     assert_eq!(story(&Tab::open(&link)), told);
     tab.reload();
     assert_eq!(story(tab), told);
-    let figure = lay_out_picture(&tab.session(), &ExportOptions::figure(), (800.0, 400.0), None).scene;
-    let lines = figure
-        .items
-        .iter()
-        .filter_map(|item| if let Shape::Text { text, .. } = &item.shape { Some(text.as_str()) } else { None });
+    let figure = lay_out_picture(
+        &tab.session(),
+        &ExportOptions::figure(),
+        (800.0, 400.0),
+        None,
+    )
+    .scene;
+    let lines = figure.items.iter().filter_map(|item| {
+        if let Shape::Text { text, .. } = &item.shape {
+            Some(text.as_str())
+        } else {
+            None
+        }
+    });
     let caption = lines.collect::<Vec<_>>().join(" ");
-    assert!(told.iter().all(|text| caption.contains(text)), "{told:?} in {caption}");
+    assert!(
+        told.iter().all(|text| caption.contains(text)),
+        "{told:?} in {caption}"
+    );
 }
 
 #[test]
@@ -45,12 +70,25 @@ fn the_story_is_the_same_after_a_reload_through_a_link_and_in_the_figure() {
     let mut tab = after_five_actions();
     let told = story(&tab);
     assert_eq!(told[0], "A crash and a partition");
-    assert!(told[told.len() - 1].ends_with("client_A holds lock a."), "{told:?}");
+    assert!(
+        told[told.len() - 1].ends_with("client_A holds lock a."),
+        "{told:?}"
+    );
     assert_same_everywhere(&mut tab);
 
     tab.run(Command::EditSteps(StepEdit::SetTitle("Task <3>".into())));
-    tab.run(Command::EditSteps(StepEdit::SetSubtitle("The lock survives.".into())));
-    assert_eq!(story(&tab), [&["Task <3>".into()], &told[1..told.len() - 1], &["The lock survives.".into()]].concat());
+    tab.run(Command::EditSteps(StepEdit::SetSubtitle(
+        "The lock survives.".into(),
+    )));
+    assert_eq!(
+        story(&tab),
+        [
+            &["Task <3>".into()],
+            &told[1..told.len() - 1],
+            &["The lock survives.".into()]
+        ]
+        .concat()
+    );
     assert_same_everywhere(&mut tab);
 
     tab.run(Command::EditSteps(StepEdit::SetTitle(String::new())));
@@ -62,7 +100,12 @@ fn the_story_is_the_same_after_a_reload_through_a_link_and_in_the_figure() {
 fn a_step_opens_from_the_list_its_bar_its_heading_and_the_keyboard() {
     let mut tab = after_five_actions();
     let first_request = tab.session().run().trace().message(0).send;
-    let is_open = |tab: &Tab| tab.scene().arrows.iter().any(|arrow| arrow.origin == first_request);
+    let is_open = |tab: &Tab| {
+        tab.scene()
+            .arrows
+            .iter()
+            .any(|arrow| arrow.origin == first_request)
+    };
     let slider = |tab: &Tab| tab.session().slider_fraction(500_000.0);
     let fraction = slider(&tab);
     assert!(tab.session().is_overview() && !is_open(&tab));
@@ -94,11 +137,21 @@ fn playback_shows_messages_in_flight_and_changes_the_layout_only_between_steps()
     while tab.session().is_playing() {
         let step = tab.session().current_step();
         layouts.push((step, tab.session().diagram_view(800.0, 400.0).scale));
-        steps_with_flights.extend(step.filter(|_| tab.scene().arrows.iter().any(|arrow| arrow.in_flight)));
+        steps_with_flights
+            .extend(step.filter(|_| tab.scene().arrows.iter().any(|arrow| arrow.in_flight)));
         tab.next_frame(100.0);
     }
-    assert!(layouts.windows(2).all(|pair| pair[0].0 != pair[1].0 || pair[0].1 == pair[1].1));
-    assert!([0, 1, 2, 4].iter().all(|step| steps_with_flights.contains(step)), "{steps_with_flights:?}");
+    assert!(
+        layouts
+            .windows(2)
+            .all(|pair| pair[0].0 != pair[1].0 || pair[0].1 == pair[1].1)
+    );
+    assert!(
+        [0, 1, 2, 4]
+            .iter()
+            .all(|step| steps_with_flights.contains(step)),
+        "{steps_with_flights:?}"
+    );
 }
 
 #[test]
@@ -117,14 +170,27 @@ fn faults_in_a_quiet_run_each_get_their_own_step() {
         tab.go_to_end();
     }
     let told = story(&tab);
-    let openings: Vec<&str> =
-        told[told.len() - 5..told.len() - 1].iter().filter_map(|text| text.split('.').next()).collect();
-    assert_eq!(openings, ["C1 crashes", "C1 restarts", "C2 is cut off from the others", "The partition heals"]);
+    let openings: Vec<&str> = told[told.len() - 5..told.len() - 1]
+        .iter()
+        .filter_map(|text| text.split('.').next())
+        .collect();
+    assert_eq!(
+        openings,
+        [
+            "C1 crashes",
+            "C1 restarts",
+            "C2 is cut off from the others",
+            "The partition heals"
+        ]
+    );
 }
 
 /// Sends the picker's first request, and returns its label.
 fn send_first_request(tab: &mut Tab) -> String {
-    let option = options_by_node(&tab.session()).swap_remove(0).1.swap_remove(0);
+    let option = options_by_node(&tab.session())
+        .swap_remove(0)
+        .1
+        .swap_remove(0);
     tab.run(Command::Action(option.action));
     tab.go_to_end();
     option.label
@@ -132,20 +198,38 @@ fn send_first_request(tab: &mut Tab) -> String {
 
 #[test]
 fn why_has_an_answer_for_the_step_of_a_request_in_every_lab() {
-    for lab in LABS.iter().map(|lab| lab.spec()).filter(|spec| spec.program.is_none()) {
+    for lab in LABS
+        .iter()
+        .map(|lab| lab.spec())
+        .filter(|spec| spec.program.is_none())
+    {
         let mut tab = Tab::at_end(lab.id, "intro");
         send_first_request(&mut tab);
         let session = tab.session();
         let id = session.explained_event().expect("the run has steps");
-        let has_reason = session.reason_for_step(id).is_some() || !session.run().reasons(id).is_empty();
-        assert!(has_reason || session.explanation(id).is_some(), "{}", lab.id);
+        let has_reason =
+            session.reason_for_step(id).is_some() || !session.run().reasons(id).is_empty();
+        assert!(
+            has_reason || session.explanation(id).is_some(),
+            "{}",
+            lab.id
+        );
     }
 }
 
 #[test]
 fn messages_can_be_told_apart_even_if_the_user_repeats_a_payload() {
     let mut tab = Tab::at_end("total-order", "intro");
-    assert_eq!([(); 2].map(|()| send_first_request(&mut tab)), ["multicast hello", "multicast hello2"]);
+    assert_eq!(
+        [(); 2].map(|()| send_first_request(&mut tab)),
+        ["multicast hello", "multicast hello2"]
+    );
     tab.perform("P2 multicast hello");
-    assert!(story(&tab).iter().any(|text| text.starts_with("P2 multicasts “hello” (#2)")), "{:?}", story(&tab));
+    assert!(
+        story(&tab)
+            .iter()
+            .any(|text| text.starts_with("P2 multicasts “hello” (#2)")),
+        "{:?}",
+        story(&tab)
+    );
 }

@@ -2,8 +2,8 @@
 
 use crate::browser::{Browser, Device, SITE};
 use crate::helpers::{
-    CRASH_BRANCH, assert_contains, branch_names, branched, current_branch, pause_at_ms, shown_ms, textbook,
-    user_actions,
+    CRASH_BRANCH, assert_contains, branch_names, branched, current_branch, pause_at_ms, shown_ms,
+    textbook, user_actions,
 };
 use crate::tab::Tab;
 use lightcone_core::diagram::Axis;
@@ -24,8 +24,7 @@ fn open_long_run(tab: &mut Tab, title: &str) {
         json!({"at_ms": at_ms, "act": {"request": {"node": "P1", "op": "send", "args": args}}})
     };
     let acts: Vec<Value> = (0..LONG_RUN_ACTIONS).map(action).collect();
-    let scenario =
-        json!({"format": "lightcone/1", "lab": "vector-clocks", "title": title, "acts": acts, "until_ms": 5});
+    let scenario = json!({"format": "lightcone/1", "lab": "vector-clocks", "title": title, "acts": acts, "until_ms": 5});
     tab.run(Command::OpenText(scenario.to_string()));
     tab.press("Home");
     assert_eq!(tab.browser.url_fragment(), "s=stored", "{}", tab.notice());
@@ -34,7 +33,9 @@ fn open_long_run(tab: &mut Tab, title: &str) {
 #[test]
 fn a_reload_restores_all_branches_the_cursor_and_the_view() {
     let mut tab = branched();
-    tab.run(Command::Session(SessionCommand::SetClockLabels(ClockLabels::Lamport)));
+    tab.run(Command::Session(SessionCommand::SetClockLabels(
+        ClockLabels::Lamport,
+    )));
     pause_at_ms(&mut tab, 90.0);
     let state = |tab: &Tab| (tab.scenario(), tab.hash(), tab.session().frame().clone());
     let before = state(&tab);
@@ -55,13 +56,18 @@ fn a_reload_restores_all_branches_the_cursor_and_the_view() {
 #[test]
 fn the_address_restores_the_branch_time_and_view_in_another_browser() {
     let mut tab = branched();
-    tab.run(Command::Session(SessionCommand::SetClockLabels(ClockLabels::Both)));
+    tab.run(Command::Session(SessionCommand::SetClockLabels(
+        ClockLabels::Both,
+    )));
     tab.run(Command::Session(SessionCommand::SetAxis(Axis::Logical)));
     pause_at_ms(&mut tab, 90.0);
     tab.press("+");
     tab.wait_ms(500.0);
     let link = tab.browser.current_url();
-    assert!(link.starts_with(&format!("{SITE}#v=2&lab=vector-clocks&z=")), "{link}");
+    assert!(
+        link.starts_with(&format!("{SITE}#v=2&lab=vector-clocks&z=")),
+        "{link}"
+    );
     for field in ["&t=90000&", "&l=both&", "&a=order&", "&f=0&"] {
         assert_contains(&link, field);
     }
@@ -88,7 +94,8 @@ fn truncated_storage_leaves_the_branch_that_is_in_the_address() {
         let half: String = stored.chars().take(stored.len() / 2).collect();
         tab.browser.write(area, "lightcone.run", &half);
     }
-    tab.browser.write(StorageArea::Local, "lightcone.recent", "[{");
+    tab.browser
+        .write(StorageArea::Local, "lightcone.recent", "[{");
     tab.reload();
     assert_eq!(branch_names(&tab), [CRASH_BRANCH]);
 }
@@ -98,7 +105,10 @@ fn a_run_too_long_for_a_link_is_offered_as_a_file() {
     let mut tab = Tab::open("");
     open_long_run(&mut tab, "Long");
     tab.run(Command::CopyLink);
-    assert_eq!(tab.notice(), "This run is too long for a link. Save it and share the file instead.");
+    assert_eq!(
+        tab.notice(),
+        "This run is too long for a link. Save it and share the file instead."
+    );
     tab.click_notice_button("Save file");
     let saved: Value = serde_json::from_str(&tab.take_download().1).unwrap();
     assert_eq!(saved["acts"].as_array().unwrap().len(), LONG_RUN_ACTIONS);
@@ -119,10 +129,19 @@ fn two_tabs_each_keep_their_own_long_run() {
 
 #[test]
 fn without_storage_a_long_run_gets_one_warning() {
-    let mut tab = Tab::open_in(Browser::on(Device { storage_bytes_max: 0, ..Device::DESKTOP }), "");
+    let mut tab = Tab::open_in(
+        Browser::on(Device {
+            storage_bytes_max: 0,
+            ..Device::DESKTOP
+        }),
+        "",
+    );
     open_long_run(&mut tab, "Long");
     tab.wait_ms(500.0);
-    assert_eq!(tab.notice(), "This run is too long for browser storage and will be lost on reload. Save it as a file.");
+    assert_eq!(
+        tab.notice(),
+        "This run is too long for browser storage and will be lost on reload. Save it as a file."
+    );
     tab.run(Command::DismissNotice);
     tab.wait_ms(500.0);
     assert_eq!(tab.notice(), "");

@@ -9,11 +9,19 @@ use lightcone_model::screen::Section;
 const FASTEST: Command = Command::Session(SessionCommand::SetPace(f64::INFINITY));
 
 fn step_texts(tab: &Tab) -> Vec<String> {
-    tab.session().steps().iter().map(|step| step.event.step.says.clone()).collect()
+    tab.session()
+        .steps()
+        .iter()
+        .map(|step| step.event.step.says.clone())
+        .collect()
 }
 
 fn current_step_text(tab: &Tab) -> String {
-    step_texts(tab).remove(tab.session().current_step().expect("the cursor has reached a step"))
+    step_texts(tab).remove(
+        tab.session()
+            .current_step()
+            .expect("the cursor has reached a step"),
+    )
 }
 
 #[test]
@@ -22,7 +30,13 @@ fn space_pauses_and_plays_unless_a_button_takes_it() {
     tab.wait_until(|tab| shown_ms(tab) > 3.0);
     tab.press(" ");
     let paused_ms = shown_ms(&tab);
-    tab.press_in(KeyTarget { is_keyboard_focused_button: true, ..KeyTarget::default() }, " ");
+    tab.press_in(
+        KeyTarget {
+            is_keyboard_focused_button: true,
+            ..KeyTarget::default()
+        },
+        " ",
+    );
     tab.wait_ms(2_000.0);
     assert_eq!(shown_ms(&tab), paused_ms);
     tab.press(" ");
@@ -77,7 +91,12 @@ fn stepping_moves_by_one_event_and_stops_at_the_boot_events() {
 #[test]
 fn keys_seek_by_edge_by_fraction_and_by_step() {
     let mut tab = Tab::at_start("vector-clocks", "textbook");
-    for (key, ms) in [("End", 175.0), ("ArrowLeft", 171.5), ("ArrowRight", 175.0), ("Home", 0.0)] {
+    for (key, ms) in [
+        ("End", 175.0),
+        ("ArrowLeft", 171.5),
+        ("ArrowRight", 175.0),
+        ("Home", 0.0),
+    ] {
         tab.press(key);
         assert_eq!(shown_ms(&tab), ms, "{key}");
     }
@@ -96,13 +115,19 @@ fn the_speed_goes_from_a_tenth_to_as_fast_as_possible() {
         tab.session().pace()
     };
     assert_eq!(["<"; 4].map(&mut pace_after), [0.5, 0.25, 0.1, 0.1]);
-    assert_eq!([">"; 8].map(pace_after), [0.25, 0.5, 1.0, 2.0, 4.0, 10.0, f64::INFINITY, f64::INFINITY]);
+    assert_eq!(
+        [">"; 8].map(pace_after),
+        [0.25, 0.5, 1.0, 2.0, 4.0, 10.0, f64::INFINITY, f64::INFINITY]
+    );
 }
 
 #[test]
 fn a_focused_slider_takes_only_its_own_keys() {
     let mut tab = textbook();
-    let slider = KeyTarget { is_form_field: true, ..KeyTarget::default() };
+    let slider = KeyTarget {
+        is_form_field: true,
+        ..KeyTarget::default()
+    };
     tab.press_in(slider, "Home");
     assert_eq!(shown_ms(&tab), 175.0);
     assert!(!tab.session().is_zoomed());
@@ -119,10 +144,20 @@ fn playback_stops_at_the_first_violation_and_can_continue() {
         let violation = records(&tab, "violation").remove(0);
         assert_eq!(tab.session().frame().event, Some(record_id(&violation)));
         assert_eq!(shown_ms(&tab), record_ms(&violation));
-        assert_eq!(tab.notice(), "Stopped: the rule “clock matches causality” is violated.");
+        assert_eq!(
+            tab.notice(),
+            "Stopped: the rule “clock matches causality” is violated."
+        );
         assert!(tab.page.screen.is_expanded(Section::Rules));
-        let offender = violation["data"]["events"].as_array().unwrap().last().unwrap();
-        assert_eq!(tab.session().selected()[0].map(u64::from), offender.as_u64());
+        let offender = violation["data"]["events"]
+            .as_array()
+            .unwrap()
+            .last()
+            .unwrap();
+        assert_eq!(
+            tab.session().selected()[0].map(u64::from),
+            offender.as_u64()
+        );
 
         tab.press(" ");
         assert!(shown_ms(&tab) > record_ms(&violation), "{scenario}");
@@ -134,9 +169,15 @@ fn future_steps_are_listed_and_lead_to_their_events() {
     let mut tab = Tab::at_start("raft-lock", "leader-crash");
     let texts = step_texts(&tab);
     assert_eq!(texts.len(), 4);
-    let crash_step = texts.iter().position(|text| text.contains("S1, crashes")).unwrap();
+    let crash_step = texts
+        .iter()
+        .position(|text| text.contains("S1, crashes"))
+        .unwrap();
     tab.run(Command::Session(SessionCommand::GoToStep(crash_step)));
-    assert_eq!((shown_ms(&tab), tab.session().current_step()), (400.0, Some(crash_step)));
+    assert_eq!(
+        (shown_ms(&tab), tab.session().current_step()),
+        (400.0, Some(crash_step))
+    );
     tab.press("PageDown");
     assert_contains(&current_step_text(&tab), "S2 times out");
 }
@@ -148,8 +189,12 @@ fn figure_8_can_be_followed_step_by_step() {
     tab.run(Command::Session(SessionCommand::GoToStep(2)));
     assert_contains(&current_step_text(&tab), "(c)");
     assert_contains(&current_step_text(&tab), "is not committed");
-    let mut writes = records(&tab, "persist").into_iter().filter(|record| record["node"] == "S3");
-    let copied = writes.find(|record| record["label"].to_string().contains("entry 1")).unwrap();
+    let mut writes = records(&tab, "persist")
+        .into_iter()
+        .filter(|record| record["node"] == "S3");
+    let copied = writes
+        .find(|record| record["label"].to_string().contains("entry 1"))
+        .unwrap();
     assert_eq!(shown_ms(&tab), record_ms(&copied));
     tab.press("PageDown");
     assert_contains(&current_step_text(&tab), "(d)");

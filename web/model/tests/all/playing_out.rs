@@ -7,7 +7,9 @@ use lightcone_model::program::ProgramCommand;
 use serde_json::{Value, json};
 
 fn started(lab: &str, setup: &Value) -> Tab {
-    let mut tab = Tab::with_scenario(&json!({"format": "lightcone/1", "lab": lab, "setup": setup, "until_ms": 600}));
+    let mut tab = Tab::with_scenario(
+        &json!({"format": "lightcone/1", "lab": lab, "setup": setup, "until_ms": 600}),
+    );
     tab.go_to_end();
     tab
 }
@@ -19,14 +21,22 @@ fn play(tab: &mut Tab, line: &str) {
 
 /// The times of a process's records whose label contains `text`.
 fn times_ms(tab: &Tab, kind: &str, node: &str, text: &str) -> Vec<f64> {
-    let matches = |record: &&Value| record["node"] == node && record["label"].to_string().contains(text);
-    records(tab, kind).iter().filter(matches).map(record_ms).collect()
+    let matches =
+        |record: &&Value| record["node"] == node && record["label"].to_string().contains(text);
+    records(tab, kind)
+        .iter()
+        .filter(matches)
+        .map(record_ms)
+        .collect()
 }
 
 #[track_caller]
 fn assert_ends_soon_after(tab: &Tab, times_ms: &[f64]) {
     let end_ms = shown_ms(tab);
-    assert!(matches!(times_ms, [ms] if end_ms - ms < 250.0), "{times_ms:?}, but the run ends at {end_ms} ms");
+    assert!(
+        matches!(times_ms, [ms] if end_ms - ms < 250.0),
+        "{times_ms:?}, but the run ends at {end_ms} ms"
+    );
 }
 
 #[test]
@@ -56,7 +66,10 @@ fn an_isolated_server_tries_three_times_and_can_keep_running() {
     let before = elections(&tab);
     play(&mut tab, "partition S4");
     assert_eq!(elections(&tab), before + 3);
-    assert!(tab.session().can_keep_running(), "even with messages in transit");
+    assert!(
+        tab.session().can_keep_running(),
+        "even with messages in transit"
+    );
 
     play(&mut tab, "client_A acquire a");
     assert_ends_soon_after(&tab, &times_ms(&tab, "reply", "client_A", "granted"));
@@ -95,7 +108,9 @@ def scenario_waits():
 ";
     for (ending, deliveries, unchecked) in [("", 2, 0), ("    until(1000)\n", 0, 1)] {
         let mut tab = Tab::open("");
-        tab.run(Command::Program(ProgramCommand::Open(format!("{program}{ending}"))));
+        tab.run(Command::Program(ProgramCommand::Open(format!(
+            "{program}{ending}"
+        ))));
         tab.go_to_end();
         assert_eq!(records(&tab, "deliver").len(), deliveries);
         assert_eq!(tab.session().run().unchecked_rules().len(), unchecked);
@@ -104,14 +119,17 @@ def scenario_waits():
         saved.until_us = 1_000_000;
         tab.open_file("saved.lightcone.json", saved.to_json());
         tab.go_to_end();
-        assert_eq!(records(&tab, "deliver").len(), 0, "a saved run keeps its end");
+        assert_eq!(
+            records(&tab, "deliver").len(),
+            0,
+            "a saved run keeps its end"
+        );
     }
 }
 
 #[test]
 fn later_random_losses_are_not_waited_for() {
-    let scenario =
-        json!({"format": "lightcone/1", "lab": "raft-lock", "setup": {"servers": 3}, "network": {"loss": 0.2}});
+    let scenario = json!({"format": "lightcone/1", "lab": "raft-lock", "setup": {"servers": 3}, "network": {"loss": 0.2}});
     let mut tab = Tab::with_scenario(&scenario);
     tab.go_to_end();
     play(&mut tab, "client_A acquire a");

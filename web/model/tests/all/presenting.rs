@@ -17,12 +17,23 @@ fn event_after(tab: &mut Tab, key: &str) -> Option<RecordId> {
 
 #[test]
 fn a_presentation_starts_paused_and_the_left_arrow_undoes_one_space() {
-    for link in ["raft-lock&scenario=split-vote", "zk-lock", "mesi", "total-order&scenario=concurrent"] {
+    for link in [
+        "raft-lock&scenario=split-vote",
+        "zk-lock",
+        "mesi",
+        "total-order&scenario=concurrent",
+    ] {
         let mut tab = Tab::open(&format!("?present#lab={link}"));
         // A real page first writes its address when it has been laid out.
         tab.send(Message::Resized);
         tab.wait_ms(500.0);
-        assert!(tab.browser.url_fragment().split('&').any(|field| field == "t=0"), "{link}");
+        assert!(
+            tab.browser
+                .url_fragment()
+                .split('&')
+                .any(|field| field == "t=0"),
+            "{link}"
+        );
         let start = tab.session().frame().event;
         let record_count = tab.trace().len();
         let [first, second] = [" ", " "].map(|key| event_after(&mut tab, key));
@@ -31,7 +42,11 @@ fn a_presentation_starts_paused_and_the_left_arrow_undoes_one_space() {
         assert_eq!(event_after(&mut tab, "ArrowLeft"), start);
         assert!(event_after(&mut tab, "End") > second);
         assert_eq!(event_after(&mut tab, "Home"), start);
-        assert_eq!(tab.trace().len(), record_count, "the diagram gives nothing away after a rehearsal");
+        assert_eq!(
+            tab.trace().len(),
+            record_count,
+            "the diagram gives nothing away after a rehearsal"
+        );
     }
 }
 
@@ -47,10 +62,19 @@ fn escape_ends_a_presentation_and_removes_it_from_the_address() {
 #[test]
 fn the_left_arrow_hides_an_answer_again_and_home_goes_to_the_first_step() {
     let mut tab = Tab::open("?present#guide=raft-lock.2");
-    assert_eq!(player(&tab).correct_answer, Some(Answer::Choice(vec!["S2".into(), "S3".into()], 0)));
-    for (key, status) in [(" ", AnswerStatus::Revealed), ("ArrowLeft", AnswerStatus::Unanswered)] {
+    assert_eq!(
+        player(&tab).correct_answer,
+        Some(Answer::Choice(vec!["S2".into(), "S3".into()], 0))
+    );
+    for (key, status) in [
+        (" ", AnswerStatus::Revealed),
+        ("ArrowLeft", AnswerStatus::Unanswered),
+    ] {
         tab.press(key);
-        assert_eq!((player(&tab).current_step, player(&tab).progress[1].status), (1, status));
+        assert_eq!(
+            (player(&tab).current_step, player(&tab).progress[1].status),
+            (1, status)
+        );
     }
     tab.press("Home");
     assert_eq!(player(&tab).current_step, 0);
@@ -60,7 +84,11 @@ fn the_left_arrow_hides_an_answer_again_and_home_goes_to_the_first_step() {
 fn the_raft_guide_explains_half_filled_votes_only_if_it_shows_them() {
     let tab = Tab::open("?present#guide=raft-lock.2");
     let session = tab.session();
-    let mut badges = session.frame().processes.iter().flat_map(|process| &process.badges);
+    let mut badges = session
+        .frame()
+        .processes
+        .iter()
+        .flat_map(|process| &process.badges);
     assert_eq!(
         player(&tab).guide.steps[1].html.contains("half"),
         badges.any(|badge| badge.sign == BadgeStatus::Coming)
@@ -73,6 +101,10 @@ fn the_current_event_stays_visible_when_the_diagram_narrows() {
     tab.browser.device.borrow_mut().canvas_size.0 = 800.0;
     tab.run(Command::Guide(GuideCommand::Present { enabled: true }));
     tab.wait_ms(500.0);
-    let event = tab.session().frame().event.expect("the cursor is after an event");
+    let event = tab
+        .session()
+        .frame()
+        .event
+        .expect("the cursor is after an event");
     assert!(tab.scene().position_of(event).is_some());
 }

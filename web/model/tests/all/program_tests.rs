@@ -28,8 +28,19 @@ fn tab_with_lock() -> Tab {
 
 fn run_tests(tab: &mut Tab) -> String {
     tab.run(Command::Program(ProgramCommand::Test));
-    tab.wait_until(|tab| tab.page.program.tests.as_ref().is_some_and(|tests| !tests.is_running));
-    tab.page.program.tests.as_ref().expect("the tests have run").summary()
+    tab.wait_until(|tab| {
+        tab.page
+            .program
+            .tests
+            .as_ref()
+            .is_some_and(|tests| !tests.is_running)
+    });
+    tab.page
+        .program
+        .tests
+        .as_ref()
+        .expect("the tests have run")
+        .summary()
 }
 
 fn sources(tab: &Tab) -> (&'static str, Option<&'static str>) {
@@ -42,7 +53,10 @@ fn a_program_without_rules_is_not_checked_until_a_tests_file_is_opened() {
     let mut tab = tab_with_lock();
     assert_eq!(run_tests(&mut tab), "2 tests not checked.");
     tab.open_file("tests.py", TESTS);
-    assert_eq!(tab.notice(), "The tests file is attached to the program. Press Test to run its 1 test.");
+    assert_eq!(
+        tab.notice(),
+        "The tests file is attached to the program. Press Test to run its 1 test."
+    );
     assert_eq!(run_tests(&mut tab), "0 of 1 test passed.");
     tab.reload();
     assert_eq!(sources(&tab), (LOCK, Some(TESTS)));
@@ -51,11 +65,19 @@ fn a_program_without_rules_is_not_checked_until_a_tests_file_is_opened() {
 #[test]
 fn feedback_is_not_checked_until_its_tests_file_is_opened() {
     let mut tab = tab_with_lock();
-    let report = TestRunner::new(LOCK, None, Some(TESTS)).expect("both load").with_shrink_budget(0).finish();
-    let TestStatus::Failed { run: Some(run), .. } = &report.tests[0].status else { panic!("{report:?}") };
+    let report = TestRunner::new(LOCK, None, Some(TESTS))
+        .expect("both load")
+        .with_shrink_budget(0)
+        .finish();
+    let TestStatus::Failed { run: Some(run), .. } = &report.tests[0].status else {
+        panic!("{report:?}")
+    };
     tab.open_file("race.lightcone.json", &run.public_scenario);
     let summary = run_tests(&mut tab);
-    assert!(summary.contains("not checked") && !summary.contains("passed"), "{summary}");
+    assert!(
+        summary.contains("not checked") && !summary.contains("passed"),
+        "{summary}"
+    );
     tab.open_file("tests.py", TESTS);
     assert!(tab.session().run().is_violated());
     assert_eq!(run_tests(&mut tab), "0 of 1 test passed.");
@@ -65,20 +87,36 @@ fn feedback_is_not_checked_until_its_tests_file_is_opened() {
 fn opening_a_tests_file_loses_no_code() {
     let mut tab = tab_with_lock();
     tab.open_file("tests.py", TESTS.replace("race():", "race()"));
-    assert!(tab.notice().starts_with("The tests file has an error on line 3: SyntaxError"), "{}", tab.notice());
+    assert!(
+        tab.notice()
+            .starts_with("The tests file has an error on line 3: SyntaxError"),
+        "{}",
+        tab.notice()
+    );
     assert_eq!(sources(&tab), (LOCK, None));
-    tab.run(Command::Program(ProgramCommand::Edit("class Unfinished".into())));
+    tab.run(Command::Program(ProgramCommand::Edit(
+        "class Unfinished".into(),
+    )));
     tab.open_file("tests.py", format!("class Helper:\n    pass\n{TESTS}"));
     assert!(sources(&tab).1.is_some());
-    assert_eq!(current_rejected_edit(&tab.page).expect("the editor keeps its text").text, "class Unfinished");
+    assert_eq!(
+        current_rejected_edit(&tab.page)
+            .expect("the editor keeps its text")
+            .text,
+        "class Unfinished"
+    );
 }
 
 #[test]
 fn a_tests_file_needs_a_program_which_may_come_with_it() {
     let mut tab = Tab::open("");
     tab.open_file("tests.py", TESTS);
-    assert_eq!(tab.notice(), "This is a tests file, so open the program to test first.");
-    let files = [("a.py", TESTS), ("b.py", LOCK)].map(|(name, text)| tab.browser.pick_file(name, text.as_bytes()));
+    assert_eq!(
+        tab.notice(),
+        "This is a tests file, so open the program to test first."
+    );
+    let files = [("a.py", TESTS), ("b.py", LOCK)]
+        .map(|(name, text)| tab.browser.pick_file(name, text.as_bytes()));
     tab.run(Command::OpenFiles(files.into()));
     assert_eq!(sources(&tab), (LOCK, Some(TESTS)));
 }
@@ -86,10 +124,16 @@ fn a_tests_file_needs_a_program_which_may_come_with_it() {
 #[test]
 fn each_example_assignment_opens_its_starter_code_with_its_tests() {
     for name in ["causal-broadcast", "lock", "raft-election"] {
-        let folder = format!("{}/../../examples/assignments/{name}", env!("CARGO_MANIFEST_DIR"));
+        let folder = format!(
+            "{}/../../examples/assignments/{name}",
+            env!("CARGO_MANIFEST_DIR")
+        );
         let read = |file: &str| std::fs::read_to_string(format!("{folder}/{file}")).expect(file);
         let mut tab = Tab::open("");
         tab.open_file("assignment.md", read("assignment.md"));
-        assert_eq!(sources(&tab), (read("starter.py").as_str(), Some(read("tests.py").as_str())));
+        assert_eq!(
+            sources(&tab),
+            (read("starter.py").as_str(), Some(read("tests.py").as_str()))
+        );
     }
 }

@@ -37,7 +37,10 @@ fn source(tab: &Tab) -> &'static str {
 }
 
 fn prints(tab: &Tab) -> Vec<Value> {
-    records(tab, "local").iter().map(|record| record["label"].clone()).collect()
+    records(tab, "local")
+        .iter()
+        .map(|record| record["label"].clone())
+        .collect()
 }
 
 #[test]
@@ -46,7 +49,10 @@ fn an_edit_reruns_the_same_actions_travels_in_the_link_and_keeps_the_old_run() {
     pause_at_ms(&mut tab, 110);
     tab.act(&json!({"crash": {"node": "P2"}}));
     edit(&mut tab, FIRST.replace("thanks,", "got it from"));
-    assert_eq!(prints(&tab), ["got it from P1", "got it from P2", "got it from P3"]);
+    assert_eq!(
+        prints(&tab),
+        ["got it from P1", "got it from P2", "got it from P3"]
+    );
     assert_eq!(records(&tab, "crash").len(), 1);
     let link = tab.share();
     assert!(link.contains("n=edit"));
@@ -60,12 +66,18 @@ fn a_syntax_error_keeps_the_run_and_survives_a_reload() {
     let mut tab = Tab::open("#lab=program");
     tab.go_to_end();
     let hash = tab.hash();
-    edit(&mut tab, FIRST.replace("def start(self):", "def start(self)"));
+    edit(
+        &mut tab,
+        FIRST.replace("def start(self):", "def start(self)"),
+    );
     assert_eq!(tab.hash(), hash);
     tab.reload();
     let rejected = current_rejected_edit(&tab.page).expect("the editor keeps the text");
     assert!(rejected.error.message.contains("SyntaxError"));
-    assert_eq!(rejected.text.lines().nth(rejected.error.line as usize - 1), Some("    def start(self)"));
+    assert_eq!(
+        rejected.text.lines().nth(rejected.error.line as usize - 1),
+        Some("    def start(self)")
+    );
 }
 
 #[test]
@@ -76,7 +88,15 @@ fn a_line_number_goes_to_the_next_event_that_runs_the_line() {
     for (line, at_us) in [(11, 50_000.0), (9, 20_000.0)] {
         tab.run(Command::Program(ProgramCommand::GoToLine(line)));
         assert_eq!(tab.session().view_us(), at_us);
-        assert_eq!(tab.session().debugged_handler().expect("an event is selected").trace.ran.last(), Some(&line));
+        assert_eq!(
+            tab.session()
+                .debugged_handler()
+                .expect("an event is selected")
+                .trace
+                .ran
+                .last(),
+            Some(&line)
+        );
     }
     tab.run(Command::Program(ProgramCommand::GoToLine(1)));
     assert_eq!(tab.notice(), "No handler runs line 1 in this run.");
@@ -85,14 +105,19 @@ fn a_line_number_goes_to_the_next_event_that_runs_the_line() {
 #[test]
 fn each_step_of_the_guide_fails_until_it_is_solved() {
     let mut tab = Tab::open("");
-    tab.run(Command::Program(ProgramCommand::Open(guide::initial_program())));
+    tab.run(Command::Program(ProgramCommand::Open(
+        guide::initial_program(),
+    )));
     for step in 1..=guide::STEPS {
         let unsolved = guide::with_checks_for_step(source(&tab), step);
         edit(&mut tab, unsolved);
         assert!(tab.session().run().is_violated(), "step {step}");
         edit(&mut tab, guide::solution(step));
         let session = tab.session();
-        assert!(session.is_at_end() && !session.run().is_violated(), "step {step}");
+        assert!(
+            session.is_at_end() && !session.run().is_violated(),
+            "step {step}"
+        );
         assert!(session.run().unchecked_rules().is_empty(), "step {step}");
     }
 }
@@ -102,11 +127,19 @@ fn open(tab: &mut Tab, text: &str) {
 }
 
 fn example(id: &str) -> &'static str {
-    examples::ALL.iter().find(|example| example.id == id).expect("the gallery has the program").source
+    examples::ALL
+        .iter()
+        .find(|example| example.id == id)
+        .expect("the gallery has the program")
+        .source
 }
 
 fn view_titles(tab: &Tab) -> Vec<String> {
-    tab.page.shown_views().into_iter().map(|(_, title)| title).collect()
+    tab.page
+        .shown_views()
+        .into_iter()
+        .map(|(_, title)| title)
+        .collect()
 }
 
 #[test]
@@ -125,14 +158,28 @@ fn an_algorithm_opens_with_its_steps_and_its_code_stays_open_once_asked_for() {
     assert!(!shows_editor(&Tab::open(&tab.share()).page));
     tab.follow_link("#lab=program/flood-set");
     assert!(!shows_editor(&tab.page));
-    assert!(!tab.page.shows_section(Section::Request), "it has no operations");
+    assert!(
+        !tab.page.shows_section(Section::Request),
+        "it has no operations"
+    );
 }
 
 #[test]
 fn only_the_editions_of_algorithms_open_without_the_editor() {
     let mut tab = Tab::open("");
-    let edition = |id| Edition::find(id).and_then(|edition| edition.lab()?.spec().program).expect(id).source;
-    for text in [FIRST, edition("program/first@1"), examples::STARTER_PROGRAM, VOTERS, "class Process"] {
+    let edition = |id| {
+        Edition::find(id)
+            .and_then(|edition| edition.lab()?.spec().program)
+            .expect(id)
+            .source
+    };
+    for text in [
+        FIRST,
+        edition("program/first@1"),
+        examples::STARTER_PROGRAM,
+        VOTERS,
+        "class Process",
+    ] {
         open(&mut tab, text);
         assert!(shows_editor(&tab.page), "{text}");
         tab.run(Command::Program(ProgramCommand::ToggleCode));
@@ -145,7 +192,10 @@ fn only_the_editions_of_algorithms_open_without_the_editor() {
 #[test]
 fn a_program_opens_with_its_textbook_scenario() {
     let mut tab = Tab::open("");
-    open(&mut tab, &format!("{VOTERS}def scenario_textbook():\n    until(5)\n"));
+    open(
+        &mut tab,
+        &format!("{VOTERS}def scenario_textbook():\n    until(5)\n"),
+    );
     assert_eq!(tab.session().builtin_id(), Some("textbook"));
 }
 
@@ -155,10 +205,19 @@ fn a_view_has_a_pane_only_if_the_run_fills_it_or_the_user_chooses_it() {
     open(&mut tab, VOTERS);
     tab.press("Home");
     assert_eq!(view_titles(&tab), ["Variables", "Output"]);
-    open(&mut tab, "class Process:\n    def start(self):\n        pass\n");
+    open(
+        &mut tab,
+        "class Process:\n    def start(self):\n        pass\n",
+    );
     assert_eq!(tab.page.pane_height(), PaneHeight::Empty);
-    open(&mut tab, &VOTERS.replace(r#""P3", "ask", 2"#, r#""P3", "ask", 3"#));
-    assert_eq!((view_titles(&tab), tab.page.pane_height()), (vec!["Variables".into()], PaneHeight::Table));
+    open(
+        &mut tab,
+        &VOTERS.replace(r#""P3", "ask", 2"#, r#""P3", "ask", 3"#),
+    );
+    assert_eq!(
+        (view_titles(&tab), tab.page.pane_height()),
+        (vec!["Variables".into()], PaneHeight::Table)
+    );
     tab.run(Command::Screen(ScreenCommand::SetPane(0, "Output".into())));
     assert_eq!(view_titles(&tab), ["Output", "Variables"]);
 }
@@ -171,7 +230,17 @@ fn the_process_at_fault_keeps_its_handler_and_variables_after_it_crashes() {
     tab.go_to_end();
     assert_eq!(records(&tab, "crash").len(), 1);
     let columns = tab.session().process_variables();
-    assert_eq!(Vec::from_iter(columns.iter().map(|column| column.is_at_fault)), [false, true, false]);
+    assert_eq!(
+        Vec::from_iter(columns.iter().map(|column| column.is_at_fault)),
+        [false, true, false]
+    );
     assert_eq!(columns[1].variables[0].text, "2");
-    assert_eq!(tab.session().debugged_handler().expect("a rule is violated").trace.function, "on_request");
+    assert_eq!(
+        tab.session()
+            .debugged_handler()
+            .expect("a rule is violated")
+            .trace
+            .function,
+        "on_request"
+    );
 }

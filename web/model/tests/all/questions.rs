@@ -10,7 +10,10 @@ use lightcone_model::command::Command;
 use lightcone_model::guide::GuideCommand;
 
 pub(crate) fn draws_text(tab: &Tab, wanted: &str) -> bool {
-    tab.scene().items.iter().any(|item| matches!(&item.shape, Shape::Text { text, .. } if text == wanted))
+    tab.scene()
+        .items
+        .iter()
+        .any(|item| matches!(&item.shape, Shape::Text { text, .. } if text == wanted))
 }
 
 fn solved(link: &str) -> Tab {
@@ -22,11 +25,19 @@ fn solved(link: &str) -> Tab {
 
 #[test]
 fn the_next_state_is_drawn_only_after_the_answer() {
-    for (link, state) in [("#guide=mesi.2", "E"), ("#guide=mesi.4", "S"), ("#guide=mesi.8", "O")] {
+    for (link, state) in [
+        ("#guide=mesi.2", "E"),
+        ("#guide=mesi.4", "S"),
+        ("#guide=mesi.8", "O"),
+    ] {
         let drawn = |tab: &Tab| [state, "?"].map(|text| draws_text(tab, text));
         let mut tab = Tab::open(link);
         assert_eq!(drawn(&tab), [false, true], "{link}");
-        assert_eq!(drawn(&Tab::open(&tab.share())), [false, true], "{link}, shared");
+        assert_eq!(
+            drawn(&Tab::open(&tab.share())),
+            [false, true],
+            "{link}, shared"
+        );
         tab.reload();
         assert_eq!(drawn(&tab), [false, true], "{link}, reloaded");
         assert_eq!(drawn(&solved(link)), [true, false], "{link}, answered");
@@ -46,8 +57,17 @@ fn going_back_hides_the_future_again() {
 fn a_cache_does_not_yet_wait_for_the_transaction_in_question() {
     let tab = Tab::open("#guide=mesi.6");
     let session = tab.session();
-    let caches = format!("{:?}", session.panels().iter().find(|panel| panel.title() == "Caches"));
-    assert!(caches.contains("BusUpgr") && !caches.contains("BusRdX"), "{caches}");
+    let caches = format!(
+        "{:?}",
+        session
+            .panels()
+            .iter()
+            .find(|panel| panel.title() == "Caches")
+    );
+    assert!(
+        caches.contains("BusUpgr") && !caches.contains("BusRdX"),
+        "{caches}"
+    );
 }
 
 #[test]
@@ -56,7 +76,10 @@ fn wrong_clocks_look_concurrent_as_the_tour_says() {
     let (a, b, relation) = related_events(&tab.session()).expect("there are two events");
     let comparison = tab.session().view_source().compare_clocks(a, b, relation);
     assert_eq!(comparison.clocks, [[2, 0, 0], [0, 1, 0]]);
-    assert_eq!(comparison.reason, "But these wrong clocks make them look concurrent.");
+    assert_eq!(
+        comparison.reason,
+        "But these wrong clocks make them look concurrent."
+    );
 }
 
 #[test]
@@ -65,13 +88,20 @@ fn the_tour_stops_where_its_violations_can_be_seen() {
         let tab = solved(&format!("#guide=tour.{step}"));
         let session = tab.session();
         let violation = session.run().violations()[0].id;
-        assert_eq!(session.view_us() as u64, session.run().trace().record(violation).at_us, "step {step}");
+        assert_eq!(
+            session.view_us() as u64,
+            session.run().trace().record(violation).at_us,
+            "step {step}"
+        );
     }
 }
 
 #[test]
 fn a_concurrent_write_is_not_called_outdated() {
-    assert_contains(&view_table(&Tab::open("#guide=causal-kv.6"), "Stores").rows[0].join(" "), "will lose");
+    assert_contains(
+        &view_table(&Tab::open("#guide=causal-kv.6"), "Stores").rows[0].join(" "),
+        "will lose",
+    );
 }
 
 #[test]

@@ -1,4 +1,5 @@
-//! Opens the links, files and stored work that users have from the releases. See the fixtures' READMEs.
+//! Opens the links, files and stored work that users have from the releases. See the fixtures'
+//! READMEs.
 
 use crate::browser::Browser;
 use crate::tab::Tab;
@@ -29,7 +30,8 @@ fn locate(name: &str) -> (&str, &str) {
 
 fn fixture(name: &str) -> String {
     let (release, file) = locate(name);
-    std::fs::read_to_string(format!("{FIXTURES}/{release}/{file}")).unwrap_or_else(|error| panic!("{name}: {error}"))
+    std::fs::read_to_string(format!("{FIXTURES}/{release}/{file}"))
+        .unwrap_or_else(|error| panic!("{name}: {error}"))
 }
 
 fn parse(json: &str) -> Value {
@@ -47,7 +49,11 @@ fn expected(name: &str) -> Value {
 }
 
 fn fill_storage(browser: &Browser, area: StorageArea, stored: &Value) {
-    let area_name = if area == StorageArea::Local { "local" } else { "session" };
+    let area_name = if area == StorageArea::Local {
+        "local"
+    } else {
+        "session"
+    };
     for group in ["both", area_name] {
         for (key, value) in stored[group].as_object().expect("a group is an object") {
             assert!(browser.write(area, key, text(value)));
@@ -68,7 +74,10 @@ fn open(name: &str) -> Tab {
     let mut tab = match name.split_once('.').expect("the name has an extension").1 {
         "link" => Tab::open(contents.trim()),
         "embed.html" => {
-            let source = contents.split('"').nth(1).expect("the first attribute is src");
+            let source = contents
+                .split('"')
+                .nth(1)
+                .expect("the first attribute is src");
             Tab::open(&source.replace("&amp;", "&"))
         }
         "storage.json" => {
@@ -104,11 +113,19 @@ fn hash_at_end(tab: &mut Tab) -> String {
 fn hash_of_released_edition(tab: &mut Tab) -> String {
     tab.go_to_end();
     let latest = tab.session().run().fork();
-    let edition = Edition::of(latest.scenario()).and_then(Edition::previous).expect("the program has been rewritten");
-    let released = lightcone_core::engine::run(edition.counterpart(latest.scenario()).expect("it had this scenario"));
+    let edition = Edition::of(latest.scenario())
+        .and_then(Edition::previous)
+        .expect("the program has been rewritten");
+    let released = lightcone_core::engine::run(
+        edition
+            .counterpart(latest.scenario())
+            .expect("it had this scenario"),
+    );
     let [old, new] = [&released, &latest].map(|run| {
         let mut records = Vec::from_iter((0..run.position()).map(|id| parse(&run.json_line(id))));
-        records.iter_mut().for_each(|record| record["data"]["line"] = Value::Null);
+        records
+            .iter_mut()
+            .for_each(|record| record["data"]["line"] = Value::Null);
         records
     });
     assert_eq!(old, new);
@@ -129,14 +146,27 @@ fn assert_same_run(tab: &mut Tab, name: &str) {
     }
     let view = BTreeMap::from_iter(tab.session().view_settings());
     for (key, value) in expected["view"].as_object().into_iter().flatten() {
-        assert_eq!(view.get(key).map(String::as_str), value.as_str(), "{name}: view setting {key}");
+        assert_eq!(
+            view.get(key).map(String::as_str),
+            value.as_str(),
+            "{name}: view setting {key}"
+        );
     }
     let names_its_program = ["gallery-by-name.link", "assignment.link"].contains(&name);
-    let hash = if names_its_program { hash_of_released_edition(tab) } else { hash_at_end(tab) };
+    let hash = if names_its_program {
+        hash_of_released_edition(tab)
+    } else {
+        hash_at_end(tab)
+    };
     assert_eq!(hash, expected["hash"], "{name}");
     assert_eq!(tab.session().step_problems(), [""; 0], "{name}");
-    let violations = tab.trace().into_iter().filter(|record| record["kind"] == "violation");
-    let rules: Value = violations.map(|record| record["data"]["rule"].clone()).collect();
+    let violations = tab
+        .trace()
+        .into_iter()
+        .filter(|record| record["kind"] == "violation");
+    let rules: Value = violations
+        .map(|record| record["data"]["rule"].clone())
+        .collect();
     assert_eq!(rules, expected["violations"], "{name}");
     if let Some(branches) = expected.get("branches") {
         assert_eq!(visit_branches(tab), *branches, "{name}");
@@ -160,7 +190,13 @@ fn open_same_run(name: &str) -> Tab {
 }
 
 fn player(tab: &Tab) -> Ref<'_, GuidePlayer> {
-    tab.page.guide.player.as_ref().expect("a guide is open").0.borrow()
+    tab.page
+        .guide
+        .player
+        .as_ref()
+        .expect("a guide is open")
+        .0
+        .borrow()
 }
 
 fn assert_has_edited_step(tab: &Tab) {
@@ -171,7 +207,10 @@ fn assert_has_edited_step(tab: &Tab) {
 /// The fifth task is a program, which is kept apart from the runs. The sixth was not solved.
 fn assert_has_answer(tab: &Tab) {
     let results = &player(tab).results;
-    let submission = results.submission.as_ref().expect("the guide is an assignment");
+    let submission = results
+        .submission
+        .as_ref()
+        .expect("the guide is an assignment");
     assert_eq!(submission.name, "Zoë King");
     let has_run: Vec<bool> = submission.solutions.iter().map(Option::is_some).collect();
     assert_eq!(has_run, [true, true, true, true, false, false]);
@@ -186,10 +225,16 @@ fn an_own_run_keeps_its_actions_steps_and_view() {
         let session = tab.session();
         assert_eq!(session.title(), "Zoë’s lecture & lab");
         let steps = session.steps().iter().map(|step| &step.event.step);
-        let steps: Vec<_> = steps.map(|step| (step.says.as_str(), step.notes.as_str(), step.figure)).collect();
+        let steps: Vec<_> = steps
+            .map(|step| (step.says.as_str(), step.notes.as_str(), step.figure))
+            .collect();
         assert_eq!(
             steps,
-            [("S1 wins.", "Count the votes.", true), ("S1 fails.", "", false), ("S2 is alone.", "", true)]
+            [
+                ("S1 wins.", "Count the votes.", true),
+                ("S1 fails.", "", false),
+                ("S2 is alone.", "", true)
+            ]
         );
     }
 }
@@ -224,25 +269,49 @@ fn exported_figures_open_their_runs() {
 
 #[test]
 fn embeds_show_the_same_parts_and_moment() {
-    for name in ["own-run.embed.html", "built-in.embed.html", "gallery.embed.html"] {
-        assert_eq!(open_same_run(name).page.mode, PageMode::Embed(vec!["transport"]), "{name}");
+    for name in [
+        "own-run.embed.html",
+        "built-in.embed.html",
+        "gallery.embed.html",
+    ] {
+        assert_eq!(
+            open_same_run(name).page.mode,
+            PageMode::Embed(vec!["transport"]),
+            "{name}"
+        );
     }
 }
 
 #[test]
 fn exercise_links_have_the_same_answers() {
-    for name in ["exercise.link", "first-edition-exercise.link", "gallery-exercise.link"] {
+    for name in [
+        "exercise.link",
+        "first-edition-exercise.link",
+        "gallery-exercise.link",
+    ] {
         let tab = open(name);
-        let id = tab.page.documents.exercise_id.expect("the exercise is open");
+        let id = tab
+            .page
+            .documents
+            .exercise_id
+            .expect("the exercise is open");
         let exercise = documents::build(id, &tab.session()).expect("the exercise can be generated");
-        let answers: Value = exercise.questions.iter().map(|question| question.accept[0].as_str()).collect();
+        let answers: Value = exercise
+            .questions
+            .iter()
+            .map(|question| question.accept[0].as_str())
+            .collect();
         assert_eq!(answers, expected(name)["answers"], "{name}");
     }
 }
 
 #[test]
 fn a_guide_resumes_at_its_step() {
-    for (name, step) in [("guide.link", 3), ("guide.storage.json", 3), ("long-guide.storage.json", 1)] {
+    for (name, step) in [
+        ("guide.link", 3),
+        ("guide.storage.json", 3),
+        ("long-guide.storage.json", 1),
+    ] {
         let mut tab = open(name);
         assert_eq!(player(&tab).current_step, step, "{name}");
         assert!(!player(&tab).has_deviated(&tab.session()), "{name}");
@@ -253,15 +322,25 @@ fn a_guide_resumes_at_its_step() {
 #[test]
 fn a_guide_keeps_its_results() {
     use StepOutcome::{Missed, Read, Right, Unseen};
-    let mut tab = Tab::open_in(restarted_browser("guide.storage.json"), "#guide=vector-clocks");
+    let mut tab = Tab::open_in(
+        restarted_browser("guide.storage.json"),
+        "#guide=vector-clocks",
+    );
     finish_loading(&mut tab);
-    assert_eq!(player(&tab).results.outcomes[..5], [Read, Read, Right, Missed, Unseen]);
+    assert_eq!(
+        player(&tab).results.outcomes[..5],
+        [Read, Read, Right, Missed, Unseen]
+    );
 }
 
 #[test]
 fn an_assignment_keeps_its_tasks_and_an_answer_its_solutions() {
     let tab = open_same_run("assignment.link");
-    let points: Vec<_> = player(&tab).guide.tasks().map(|task| task.check.points).collect();
+    let points: Vec<_> = player(&tab)
+        .guide
+        .tasks()
+        .map(|task| task.check.points)
+        .collect();
     assert_eq!(points, [1, 2, 4, 8, 16, 32]);
     for name in ["answer.json", "answer.link"] {
         assert_has_answer(&open_same_run(name));
@@ -275,20 +354,33 @@ fn an_assignment_keeps_its_solutions_passed_tests_and_attempts() {
     let player = player(&tab);
     let (program, task) = player.task_program(4).expect("the fifth task is a program");
     assert!(program.has_passed(task));
-    let attempt = player.results.attempts[5].as_ref().expect("the last task was attempted");
-    assert_eq!(parse(&attempt.scenario.to_json())["acts"][0]["act"], json!({"crash": {"node": "P2"}}));
+    let attempt = player.results.attempts[5]
+        .as_ref()
+        .expect("the last task was attempted");
+    assert_eq!(
+        parse(&attempt.scenario.to_json())["acts"][0]["act"],
+        json!({"crash": {"node": "P2"}})
+    );
 
     // A corrected text finds the solutions by its title.
     let answer = parse(&fixture("answer.json"));
     let mut tab = Tab::open_in(restarted_browser("assignment.storage.json"), "");
-    tab.open_file("corrected.md", text(&answer["assignment"]).replace("Crash P3.", "Make P3 crash."));
+    tab.open_file(
+        "corrected.md",
+        text(&answer["assignment"]).replace("Crash P3.", "Make P3 crash."),
+    );
     assert_has_answer(&tab);
 }
 
 #[test]
 fn a_reload_keeps_branches_steps_and_the_comparison() {
     let mut tab = open("branches.storage.json");
-    assert_eq!(tab.session().compared_names().expect("two branches are compared"), ["P2 returns", "original"]);
+    assert_eq!(
+        tab.session()
+            .compared_names()
+            .expect("two branches are compared"),
+        ["P2 returns", "original"]
+    );
     assert_has_edited_step(&tab);
     assert_same_run(&mut tab, "branches.storage.json");
 }
@@ -305,36 +397,62 @@ fn a_later_visit_continues_with_all_branches() {
 #[test]
 fn the_layout_theme_tool_and_console_history_are_kept() {
     let mut page = open("branches.storage.json").page;
-    assert_eq!([SplitterEdge::Right, SplitterEdge::Below].map(|edge| page.layout.size_px(edge)), [356, 307]);
+    assert_eq!(
+        [SplitterEdge::Right, SplitterEdge::Below].map(|edge| page.layout.size_px(edge)),
+        [356, 307]
+    );
     assert!(!page.layout.is_open(PanelSlot::Section(Section::Rules)));
     assert_eq!(page.layout.main_area, MainArea::Views);
     assert_eq!(page.theme, Theme::Dark);
     assert_eq!(page.screen.tool, Some(Tool::Branches));
-    page.handle_command(lightcone_model::command::Command::Script(lightcone_model::script::ScriptCommand::Show {
-        open: true,
-    }));
-    assert_eq!(*lightcone_model::controllers::script::view(&page).unwrap().history, ["pause P3", "resume P3"]);
+    page.handle_command(lightcone_model::command::Command::Script(
+        lightcone_model::script::ScriptCommand::Show { open: true },
+    ));
+    assert_eq!(
+        *lightcone_model::controllers::script::view(&page)
+            .unwrap()
+            .history,
+        ["pause P3", "resume P3"]
+    );
 }
 
 #[test]
 fn a_solved_challenge_and_the_previous_run_are_kept() {
     let mut tab = open_same_run("challenge.storage.json");
-    assert!(tab.page.challenge.model().get().is_solved("vector-clocks", "no-tick-on-receive"));
+    assert!(
+        tab.page
+            .challenge
+            .model()
+            .get()
+            .is_solved("vector-clocks", "no-tick-on-receive")
+    );
 
     let stored = parse(&fixture("challenge.storage.json"));
     let previous_run = parse(text(&stored["session"]["lightcone.left"]));
     tab.follow_link(&format!("#{}", text(&previous_run["hash"])));
-    let variant = tab.session().comparison().expect("two runs are compared").variant.clone();
+    let variant = tab
+        .session()
+        .comparison()
+        .expect("two runs are compared")
+        .variant
+        .clone();
     assert_eq!(variant, Some(CompareTarget::CorrectProtocol));
 }
 
 #[test]
 fn program_drafts_are_kept_even_if_they_do_not_load() {
     let mut tab = open_same_run("drafts.storage.json");
-    let edit = current_rejected_edit(&tab.page).expect("the editor has a text that does not load").clone();
+    let edit = current_rejected_edit(&tab.page)
+        .expect("the editor has a text that does not load")
+        .clone();
     assert_eq!(edit.text, "class Unfinished");
     tab.run(Command::Program(ProgramCommand::Gallery { open: true }));
-    let drafts = tab.page.program.gallery.as_deref().expect("the gallery is open");
+    let drafts = tab
+        .page
+        .program
+        .gallery
+        .as_deref()
+        .expect("the gallery is open");
     assert_eq!(*drafts, ["class Unfinished", edit.running_source]);
 }
 
@@ -346,7 +464,10 @@ fn an_opened_history_gets_the_same_verdict() {
     let state = model.get();
     assert_eq!(state.file_name.as_deref(), Some("mine.txt"));
     let result = state.worst_result().expect("the history was checked");
-    assert_eq!((result.consistency, result.verdict), (Consistency::Linearizable, Verdict::No));
+    assert_eq!(
+        (result.consistency, result.verdict),
+        (Consistency::Linearizable, Verdict::No)
+    );
     assert_eq!(result.operations.len(), 2);
 }
 
@@ -361,7 +482,12 @@ fn an_opened_memory_trace_gets_the_same_counters() {
     tab.wait_until(|_| !model.get().is_busy());
     assert_eq!(model.get().name, "mine.trace");
     let caches = parse(&model.get().counters_json());
-    for (cache, counters) in expected(name)["counters"].as_array().expect("a list of caches").iter().enumerate() {
+    for (cache, counters) in expected(name)["counters"]
+        .as_array()
+        .expect("a list of caches")
+        .iter()
+        .enumerate()
+    {
         for (counter, value) in counters.as_object().expect("a cache has named counters") {
             assert_eq!(caches[cache][counter], *value, "{counter} of cache {cache}");
         }
@@ -374,7 +500,10 @@ fn an_opened_log_keeps_all_its_files() {
     assert!(tab.page.log_viewer.is_open());
     let model = tab.page.log_viewer.model();
     let state = model.get();
-    assert_eq!(state.files.iter().map(|(name, _)| name).collect::<Vec<_>>(), ["anna.log", "ben.log"]);
+    assert_eq!(
+        state.files.iter().map(|(name, _)| name).collect::<Vec<_>>(),
+        ["anna.log", "ben.log"]
+    );
     let execution = state.execution().expect("the log was parsed");
     assert_eq!(execution.hosts, ["anna", "ben"]);
     assert_eq!(execution.events.len(), 4);
@@ -382,7 +511,10 @@ fn an_opened_log_keeps_all_its_files() {
 
 #[test]
 fn a_log_without_clocks_keeps_the_chosen_processes_and_bands() {
-    let model = open("log-without-clocks.storage.json").page.log_viewer.model();
+    let model = open("log-without-clocks.storage.json")
+        .page
+        .log_viewer
+        .model();
     let state = model.get();
     let execution = state.execution().expect("the log was parsed");
     assert_eq!(execution.hosts, ["shard 7", "shard 8"]);
@@ -393,9 +525,15 @@ fn a_log_without_clocks_keeps_the_chosen_processes_and_bands() {
 /// Only a browser can open the draft, which is too slow with Python for every run of the tests.
 #[test]
 fn a_gallery_scenario_keeps_the_title_under_which_its_report_is_stored() {
-    let tab = Tab::open_in(restarted_browser("documents.storage.json"), "#lab=program/first");
+    let tab = Tab::open_in(
+        restarted_browser("documents.storage.json"),
+        "#lab=program/first",
+    );
     let key = format!("lightcone.report.program.{}", tab.session().title());
-    let draft = tab.browser.read(StorageArea::Local, &key).expect("the release stored a draft under this key");
+    let draft = tab
+        .browser
+        .read(StorageArea::Local, &key)
+        .expect("the release stored a draft under this key");
     assert_eq!(parse(&draft)["title"], "Lab 2");
 }
 
@@ -404,20 +542,36 @@ fn an_answer_on_an_earlier_edition_of_a_gallery_program_opens_as_solved() {
     let mut tab = Tab::open("#lab=program/paxos@1");
     finish_loading(&mut tab);
     let mut scenario = parse(&tab.session().run().scenario().to_json_line());
-    let actions = scenario["acts"].as_array_mut().expect("the scenario has actions");
+    let actions = scenario["acts"]
+        .as_array_mut()
+        .expect("the scenario has actions");
     actions.push(json!({"at_ms": 80, "act": {"crash": {"node": "P2"}}}));
     let run = json!({"scenario": scenario.to_string(), "events": 100, "chosen": [], "cut": []});
     let load = "```do\nload program/paxos/one-proposer\n```";
-    let task = format!("---\ntitle: T\nkind: assignment\n---\n## A\n{load}\n```check\nuntil: crash P2\n```\n");
+    let task = format!(
+        "---\ntitle: T\nkind: assignment\n---\n## A\n{load}\n```check\nuntil: crash P2\n```\n"
+    );
     // Only the first edition has this field.
-    let question = "```ask\nquestion: Q\nanswer: field P2 n after send last\nright: R\nwrong: W\n```";
-    for (assignment, is_old) in [(format!("{task}## B\n{load}\n{question}\n"), true), (task, false)] {
+    let question =
+        "```ask\nquestion: Q\nanswer: field P2 n after send last\nright: R\nwrong: W\n```";
+    for (assignment, is_old) in [
+        (format!("{task}## B\n{load}\n{question}\n"), true),
+        (task, false),
+    ] {
         let rest = json!({"name": "A", "solutions": [run], "assignment": assignment}).to_string();
         let mut tab = Tab::open("");
-        tab.open_file("answer.json", format!(r#"{{"format":"lightcone-answer/1",{}"#, &rest[1..]));
+        tab.open_file(
+            "answer.json",
+            format!(r#"{{"format":"lightcone-answer/1",{}"#, &rest[1..]),
+        );
         finish_loading(&mut tab);
         let player = player(&tab);
-        let solutions = &player.results.submission.as_ref().expect("the guide is an assignment").solutions;
+        let solutions = &player
+            .results
+            .submission
+            .as_ref()
+            .expect("the guide is an assignment")
+            .solutions;
         let solution = solutions[0].as_ref().expect("the answer counts");
         assert_eq!(player.lab_at_step(0) == Some(solution.scenario.lab), is_old);
     }
@@ -425,9 +579,18 @@ fn an_answer_on_an_earlier_edition_of_a_gallery_program_opens_as_solved() {
 
 #[test]
 fn scripts_and_their_links_give_the_same_runs() {
-    let scripts =
-        ["arrows", "caches", "compact", "held", "lock", "rows", "timed"].map(|name| format!("{name}.lightcone"));
-    let others = ["held.link", "lock.link", "typed.link", "lock.lightcone.json", "rows.embed.html"].map(String::from);
+    let scripts = [
+        "arrows", "caches", "compact", "held", "lock", "rows", "timed",
+    ]
+    .map(|name| format!("{name}.lightcone"));
+    let others = [
+        "held.link",
+        "lock.link",
+        "typed.link",
+        "lock.lightcone.json",
+        "rows.embed.html",
+    ]
+    .map(String::from);
     for name in scripts.into_iter().chain(others) {
         open_same_run(&format!("ecc4414b/{name}"));
     }
@@ -436,7 +599,8 @@ fn scripts_and_their_links_give_the_same_runs() {
 #[test]
 fn a_script_with_an_error_is_kept_beside_its_run() {
     let name = "ecc4414b/draft.storage.json";
-    let view = lightcone_model::controllers::script::view(&open_same_run(name).page).expect("the panel is open");
+    let view = lightcone_model::controllers::script::view(&open_same_run(name).page)
+        .expect("the panel is open");
     assert_eq!(view.text, expected(name)["draft"]);
     assert_eq!(view.error.map(|error| error.line), Some(3));
 }
@@ -444,10 +608,12 @@ fn a_script_with_an_error_is_kept_beside_its_run() {
 #[test]
 fn all_recent_runs_open() {
     let name = "ecc4414b/recent.storage.json";
-    let visits = recent_runs(&restarted_browser(name)).into_iter().map(|run| {
-        let mut tab = Tab::open_in(restarted_browser(name), &format!("#{}", run.fragment));
-        finish_loading(&mut tab);
-        json!({"title": run.title, "hash": hash_at_end(&mut tab)})
-    });
+    let visits = recent_runs(&restarted_browser(name))
+        .into_iter()
+        .map(|run| {
+            let mut tab = Tab::open_in(restarted_browser(name), &format!("#{}", run.fragment));
+            finish_loading(&mut tab);
+            json!({"title": run.title, "hash": hash_at_end(&mut tab)})
+        });
     assert_eq!(visits.collect::<Value>(), expected(name));
 }

@@ -9,14 +9,25 @@ use lightcone_model::panel_layout::{MainArea, PanelSlot, SplitterEdge};
 use lightcone_model::screen::{Section, Tool};
 use lightcone_model::storage::{Storage, StorageArea};
 
-const SECTIONS_WITHOUT_WHY: [Section; 4] = [Section::Steps, Section::Network, Section::Request, Section::Rules];
+const SECTIONS_WITHOUT_WHY: [Section; 4] = [
+    Section::Steps,
+    Section::Network,
+    Section::Request,
+    Section::Rules,
+];
 
 fn shown_sections(tab: &Tab) -> Vec<Section> {
-    SECTIONS.into_iter().filter(|section| tab.page.shows_section(*section)).collect()
+    SECTIONS
+        .into_iter()
+        .filter(|section| tab.page.shows_section(*section))
+        .collect()
 }
 
 fn choose_lab(tab: &mut Tab, lab: &str) {
-    tab.run(Command::OpenBuiltin(labs::find(lab).expect("a lab").spec(), "intro"));
+    tab.run(Command::OpenBuiltin(
+        labs::find(lab).expect("a lab").spec(),
+        "intro",
+    ));
 }
 
 #[test]
@@ -30,7 +41,10 @@ fn each_lab_remembers_its_main_area() {
     tab.press("w");
     tab.reload();
     assert_eq!(tab.page.layout.main_area, MainArea::Whole);
-    for (lab, expected) in [("vector-clocks", MainArea::Diagram), ("mesi", MainArea::Whole)] {
+    for (lab, expected) in [
+        ("vector-clocks", MainArea::Diagram),
+        ("mesi", MainArea::Whole),
+    ] {
         choose_lab(&mut tab, lab);
         assert_eq!(tab.page.layout.main_area, expected, "{lab}");
     }
@@ -39,7 +53,9 @@ fn each_lab_remembers_its_main_area() {
 #[test]
 fn a_closed_section_stays_closed_after_a_reload() {
     let mut tab = textbook();
-    tab.run(Command::Layout(LayoutCommand::TogglePanel(PanelSlot::Section(Section::Why))));
+    tab.run(Command::Layout(LayoutCommand::TogglePanel(
+        PanelSlot::Section(Section::Why),
+    )));
     tab.reload();
     assert_eq!(shown_sections(&tab), SECTIONS_WITHOUT_WHY);
 }
@@ -47,8 +63,16 @@ fn a_closed_section_stays_closed_after_a_reload() {
 #[test]
 fn a_layout_that_an_older_version_has_stored_opens_without_an_error() {
     let mut tab = textbook();
-    tab.browser.write(StorageArea::Local, "lightcone.layout.vector-clocks", "- 400 260 faults,setup,inspect diagram");
-    tab.browser.write(StorageArea::Session, "lightcone.panels", "network metrics lab");
+    tab.browser.write(
+        StorageArea::Local,
+        "lightcone.layout.vector-clocks",
+        "- 400 260 faults,setup,inspect diagram",
+    );
+    tab.browser.write(
+        StorageArea::Session,
+        "lightcone.panels",
+        "network metrics lab",
+    );
     tab.reload();
     assert_eq!(tab.notice(), "");
     assert_eq!(tab.page.shown_tool(), Some(Tool::Metrics));
@@ -61,6 +85,11 @@ fn a_layout_that_an_older_version_has_stored_opens_without_an_error() {
 fn each_scenario_picker_starts_with_the_basics_and_the_introduction() {
     for spec in labs::LABS.iter().map(|lab| lab.spec()) {
         let first = &spec.screen.topics[0];
-        assert_eq!((first.title, first.scenarios[0]), ("Basics", "intro"), "{}", spec.id);
+        assert_eq!(
+            (first.title, first.scenarios[0]),
+            ("Basics", "intro"),
+            "{}",
+            spec.id
+        );
     }
 }

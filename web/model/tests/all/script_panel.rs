@@ -29,7 +29,11 @@ fn panel(tab: &Tab) -> ScriptView {
 fn assert_text_gives_the_run(tab: &Tab) {
     let (scenario, text) = (tab.session().scenario(), tab.session().script_text());
     let compiled = script::compile(&text, Some(&scenario)).unwrap().scenario;
-    assert_eq!(engine::run(compiled).hash(), engine::run(scenario).hash(), "{text}");
+    assert_eq!(
+        engine::run(compiled).hash(),
+        engine::run(scenario).hash(),
+        "{text}"
+    );
 }
 
 #[test]
@@ -42,14 +46,22 @@ fn an_error_keeps_the_last_good_run_and_survives_a_click_and_a_reload() {
     tab.run(Command::SetSetupField("processes", "4".into()));
     assert_contains(tab.notice(), "Line 2 of the script has an error");
     tab.reload();
-    assert_eq!((tab.trace(), panel(&tab).text.as_str()), (good, "P1 local\nP2 jump"));
-    assert_eq!(panel(&tab).error.map(|error| (error.line, error.column)), Some((2, 4)));
+    assert_eq!(
+        (tab.trace(), panel(&tab).text.as_str()),
+        (good, "P1 local\nP2 jump")
+    );
+    assert_eq!(
+        panel(&tab).error.map(|error| (error.line, error.column)),
+        Some((2, 4))
+    );
 }
 
 #[test]
 fn typing_is_one_undo_step() {
     let mut tab = started("P1 local");
-    ["P2 local", "P2 loc", "P3 local"].into_iter().for_each(|text| type_text(&mut tab, text));
+    ["P2 local", "P2 loc", "P3 local"]
+        .into_iter()
+        .for_each(|text| type_text(&mut tab, text));
     tab.run(Command::Branch(BranchCommand::Undo));
     assert_eq!(panel(&tab).text, "P1 local");
 }
@@ -61,7 +73,10 @@ fn clicks_edit_the_text_and_keep_its_comments() {
     tab.go_to_end();
     tab.run(Command::SetSetupField("memory_ms", "70".into()));
     tab.run(Command::EditSteps(StepEdit::SetTitle("Sharing".into())));
-    tab.run(Command::Script(ScriptCommand::Rename(NameTarget::Process(0), "Ядро".into())));
+    tab.run(Command::Script(ScriptCommand::Rename(
+        NameTarget::Process(0),
+        "Ядро".into(),
+    )));
     tab.reload();
     assert_eq!(
         panel(&tab).text,
@@ -75,20 +90,30 @@ fn a_line_and_its_event_select_each_other() {
     let mut tab = started("A: a, b send m\nB: c, d recv m");
     tab.run(Command::Script(ScriptCommand::Select(24)));
     assert_eq!(tab.session().selected()[0], Some(event_named(&tab, "d")));
-    tab.run(Command::Session(SessionCommand::Select(Some(event_named(&tab, "a")))));
+    tab.run(Command::Session(SessionCommand::Select(Some(event_named(
+        &tab, "a",
+    )))));
     assert_eq!(panel(&tab).current_line, Some(1));
 }
 
 #[test]
 fn a_sentence_replaces_only_the_step_of_its_line() {
     let says = |text: &str| {
-        started(text).session().steps().iter().map(|step| step.event.step.says.clone()).collect::<Vec<_>>()
+        started(text)
+            .session()
+            .steps()
+            .iter()
+            .map(|step| step.event.step.says.clone())
+            .collect::<Vec<_>>()
     };
     let mut expected = says("lab mesi\nC1 R x\nC2 R x\nC1 W x");
     expected[1] = "Mine.".into();
     assert_eq!(says("lab mesi\nC1 R x\nC2 R x\n> Mine.\nC1 W x"), expected);
     assert_eq!(
-        says("hold\nP1 send P2\ncontinue\n> Mine.\ncrash P1")[1..].iter().map(|text| &text[..5]).collect::<Vec<_>>(),
+        says("hold\nP1 send P2\ncontinue\n> Mine.\ncrash P1")[1..]
+            .iter()
+            .map(|text| &text[..5])
+            .collect::<Vec<_>>(),
         ["Mine.", "P1 cr"]
     );
 }
@@ -120,7 +145,11 @@ fn holding_at_the_end_of_any_introduction_keeps_its_past() {
         let mut tab = Tab::at_end(lab.spec().id, lab.spec().introduction().unwrap().id);
         let before = tab.trace();
         tab.run(Command::Script(ScriptCommand::Hold(true)));
-        assert!(tab.session().is_holding() && tab.trace().starts_with(&before), "{}", panel(&tab).text);
+        assert!(
+            tab.session().is_holding() && tab.trace().starts_with(&before),
+            "{}",
+            panel(&tab).text
+        );
     }
 }
 
@@ -144,16 +173,35 @@ fn drawing_keeps_rows_and_the_names_of_events() {
     let mut tab = started("A: a, b send m to B\n# B\nB: c, d\n");
     let [from, to] = [(0, 13_000), (1, 17_000)].map(|(node, at_us)| LanePoint { node, at_us });
     tab.run(Command::Draw(DrawCommand::Toggle));
-    tab.run(Command::Draw(DrawCommand::AddMessage { from, to, text: "new".into() }));
+    tab.run(Command::Draw(DrawCommand::AddMessage {
+        from,
+        to,
+        text: "new".into(),
+    }));
     tab.run(Command::SetSetupField("processes", "1".into()));
     assert_contains(tab.notice(), "there is no process for \"B\"");
-    assert_eq!(panel(&tab).text, "A: a, send new, b send m to B\n# B\nB: c, recv new, d\n");
+    assert_eq!(
+        panel(&tab).text,
+        "A: a, send new, b send m to B\n# B\nB: c, recv new, d\n"
+    );
 }
 
 #[test]
 fn a_delivered_message_has_a_step_that_says_why_it_waits() {
-    let tab =
-        started("lab causal-kv\nclient1 put node1 x 1, node1 recv\nclient2 put node1 y 2, node1 recv\nnode3 recv y=2");
-    let says = tab.session().steps().last().unwrap().event.step.says.clone();
-    assert!(says.starts_with("node3 receives") && says.contains("node1/1"), "{says}");
+    let tab = started(
+        "lab causal-kv\nclient1 put node1 x 1, node1 recv\nclient2 put node1 y 2, node1 recv\nnode3 recv y=2",
+    );
+    let says = tab
+        .session()
+        .steps()
+        .last()
+        .unwrap()
+        .event
+        .step
+        .says
+        .clone();
+    assert!(
+        says.starts_with("node3 receives") && says.contains("node1/1"),
+        "{says}"
+    );
 }

@@ -13,8 +13,16 @@ fn a_shared_link_has_the_actions_that_were_not_undone() {
     assert_eq!(tab.notice(), "Undone: crash P2 at 185 ms.");
 
     let recipient = Tab::open(&tab.share());
-    let crashes = recipient.trace().into_iter().filter(|record| record["kind"] == "crash");
-    assert_eq!(crashes.map(|record| record["node"].clone()).collect::<Vec<_>>(), ["P1"]);
+    let crashes = recipient
+        .trace()
+        .into_iter()
+        .filter(|record| record["kind"] == "crash");
+    assert_eq!(
+        crashes
+            .map(|record| record["node"].clone())
+            .collect::<Vec<_>>(),
+        ["P1"]
+    );
     assert_eq!(recipient.hash(), tab.hash());
 }
 
@@ -25,5 +33,8 @@ fn a_pasted_scenario_opens_and_other_text_is_ignored() {
     tab.paste("See you on Friday");
     assert_eq!((tab.page.on_start_screen, tab.notice()), (true, ""));
     tab.paste(&scenario.to_string());
-    assert_eq!((tab.page.on_start_screen, tab.scenario()), (false, scenario));
+    assert_eq!(
+        (tab.page.on_start_screen, tab.scenario()),
+        (false, scenario)
+    );
 }

@@ -18,22 +18,40 @@ fn assert_keys<T: PartialEq + Debug>(tab: &mut Tab, steps: &[(&str, T)], read: i
 #[test]
 fn keys_control_playback() {
     let tab = &mut textbook();
-    assert_keys(tab, &[("End", 175_000.0), ("Home", 0.0)], |tab| tab.session().view_us());
-    assert_keys(tab, &[(".", 4), (",", 3)], |tab| tab.session().frame().position);
+    assert_keys(tab, &[("End", 175_000.0), ("Home", 0.0)], |tab| {
+        tab.session().view_us()
+    });
+    assert_keys(tab, &[(".", 4), (",", 3)], |tab| {
+        tab.session().frame().position
+    });
     assert_keys(tab, &[(">", 2.0), ("<", 1.0)], |tab| tab.session().pace());
-    assert_keys(tab, &[("k", true), ("k", false)], |tab| tab.session().is_playing());
+    assert_keys(tab, &[("k", true), ("k", false)], |tab| {
+        tab.session().is_playing()
+    });
 }
 
 #[test]
 fn keys_show_and_hide_parts_of_the_page() {
     let tab = &mut textbook();
-    assert_keys(tab, &[("t", Theme::Dark), ("t", Theme::Light)], |tab| tab.page.theme);
-    assert_keys(tab, &[("r", false), ("r", true)], |tab| tab.session().is_summary());
-    assert_keys(tab, &[("c", true), ("c", false)], |tab| tab.session().view_state().cut.is_some());
-    assert_keys(tab, &[("d", true), ("Escape", false)], |tab| tab.page.diagram_only);
-    assert_keys(tab, &[("?", true), ("Escape", false)], |tab| tab.page.dialogs.help_open);
+    assert_keys(tab, &[("t", Theme::Dark), ("t", Theme::Light)], |tab| {
+        tab.page.theme
+    });
+    assert_keys(tab, &[("r", false), ("r", true)], |tab| {
+        tab.session().is_summary()
+    });
+    assert_keys(tab, &[("c", true), ("c", false)], |tab| {
+        tab.session().view_state().cut.is_some()
+    });
+    assert_keys(tab, &[("d", true), ("Escape", false)], |tab| {
+        tab.page.diagram_only
+    });
+    assert_keys(tab, &[("?", true), ("Escape", false)], |tab| {
+        tab.page.dialogs.help_open
+    });
     assert_keys(tab, &[("/", true)], |tab| tab.page.screen.is_search_open);
-    assert_keys(tab, &[("`", true)], |tab| lightcone_model::controllers::script::is_shown(&tab.page));
+    assert_keys(tab, &[("`", true)], |tab| {
+        lightcone_model::controllers::script::is_shown(&tab.page)
+    });
 }
 
 #[test]
@@ -58,7 +76,11 @@ fn the_page_keys_go_through_the_steps() {
         tab.press(key);
         let session = tab.session();
         let step = &session.steps()[session.current_step().expect("a current step")];
-        assert!(step.event.step.says.contains(words), "{}", step.event.step.says);
+        assert!(
+            step.event.step.says.contains(words),
+            "{}",
+            step.event.step.says
+        );
         assert_eq!(session.view_us(), step.at_us as f64);
     }
 }

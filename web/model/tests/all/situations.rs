@@ -7,7 +7,12 @@ use lightcone_model::command::Command;
 fn leader(tab: &Tab) -> String {
     let session = tab.session();
     let mut processes = session.frame().processes.iter();
-    let leader = processes.find(|process| process.band.as_ref().is_some_and(|band| band.word == "leader"));
+    let leader = processes.find(|process| {
+        process
+            .band
+            .as_ref()
+            .is_some_and(|band| band.word == "leader")
+    });
     leader.expect("a leader has been elected").name.clone()
 }
 
@@ -33,7 +38,9 @@ fn one_undo_reverts_all_actions_of_a_situation() {
     (0..13).for_each(|_| tab.press("."));
     let before = action_count(&tab);
     let situations = tab.session().run().situations();
-    let index = situations.iter().position(|situation| situation.name.eq_ignore_ascii_case("align timers"));
+    let index = situations
+        .iter()
+        .position(|situation| situation.name.eq_ignore_ascii_case("align timers"));
     tab.run(Command::Situation(index.unwrap()));
     assert!(action_count(&tab) > before + 2);
     tab.press("Control+z");
@@ -48,7 +55,9 @@ fn the_page_accepts_timers_leadership_transfers_and_http_lock_requests() {
     let first_action = action_count(&tab);
     for line in [
         format!("timer {other} election in 90"),
-        format!(r#"POST {other} /acquire {{"resource_id":"x","client_id":"client_A","lock_type":"exclusive"}}"#),
+        format!(
+            r#"POST {other} /acquire {{"resource_id":"x","client_id":"client_A","lock_type":"exclusive"}}"#
+        ),
         format!("GET {other} /locks"),
         format!("GET {leader} /metrics"),
         format!("{leader} metrics"),
@@ -58,11 +67,19 @@ fn the_page_accepts_timers_leadership_transfers_and_http_lock_requests() {
         let action = tab.session().scenario().read_line(&line).unwrap();
         tab.page.handle_command(Command::Action(action));
     }
-    assert_eq!(tab.scenario()["acts"][first_action]["act"]["timer"]["node"], other);
+    assert_eq!(
+        tab.scenario()["acts"][first_action]["act"]["timer"]["node"],
+        other
+    );
     pause_at_ms(&mut tab, 4_000.0);
     let replies = records(&tab, "reply");
     let new_replies = replies.iter().filter(|reply| record_ms(reply) >= now_ms);
-    let mut operations: Vec<&str> = new_replies.filter_map(|reply| reply["data"]["op"].as_str()).collect();
+    let mut operations: Vec<&str> = new_replies
+        .filter_map(|reply| reply["data"]["op"].as_str())
+        .collect();
     operations.sort_unstable();
-    assert_eq!(operations, ["acquire", "locks", "metrics", "metrics", "transfer"]);
+    assert_eq!(
+        operations,
+        ["acquire", "locks", "metrics", "metrics", "transfer"]
+    );
 }

@@ -8,24 +8,43 @@ use lightcone_model::session::{DrawCommand, LanePoint};
 use lightcone_model::view_state::ViewCommand;
 
 fn menu(target: MenuTarget) -> Command {
-    Command::Menu(Some(MenuRequest { target, position_px: (0, 0) }))
+    Command::Menu(Some(MenuRequest {
+        target,
+        position_px: (0, 0),
+    }))
 }
 
 #[test]
 fn commands_for_another_run_change_nothing() {
-    let request = options_for_node(&Tab::open("#lab=mesi").session(), 0).remove(0).action;
+    let request = options_for_node(&Tab::open("#lab=mesi").session(), 0)
+        .remove(0)
+        .action;
     let mut tab = Tab::open("#lab=vector-clocks");
     tab.go_to_end();
     let link = tab.share();
     let missing = tab.session().run().names().len() as u16;
-    let arrow = DrawnArrow { from: missing, to: 0, arrives_us: None };
+    let arrow = DrawnArrow {
+        from: missing,
+        to: 0,
+        arrives_us: None,
+    };
     for command in [
         Command::Action(request),
         Command::Action(Action::Crash(missing)),
-        Command::Action(Action::Timeout { node: 0, timer: "election" }),
-        Command::Draw(DrawCommand::Delete(LanePoint { node: missing, at_us: 0 })),
+        Command::Action(Action::Timeout {
+            node: 0,
+            timer: "election",
+        }),
+        Command::Draw(DrawCommand::Delete(LanePoint {
+            node: missing,
+            at_us: 0,
+        })),
         Command::Action(Action::Partition(vec![vec![0, missing]])),
-        Command::RequestFromArrow { arrow, at_us: None, menu_position: (0, 0) },
+        Command::RequestFromArrow {
+            arrow,
+            at_us: None,
+            menu_position: (0, 0),
+        },
         Command::ChangeSentMessage(999, MessageChange::Drop),
         Command::ToggleSwitch("stale-reads"),
         Command::Session(SessionCommand::Hover(Some(999))),
@@ -35,7 +54,11 @@ fn commands_for_another_run_change_nothing() {
         menu(MenuTarget::Message(999, 0)),
     ] {
         tab.run(command.clone());
-        assert_eq!((tab.page.dialogs.context_menu, tab.session().selected()), (None, [None; 2]), "{command:?}");
+        assert_eq!(
+            (tab.page.dialogs.context_menu, tab.session().selected()),
+            (None, [None; 2]),
+            "{command:?}"
+        );
         assert_eq!(tab.share(), link, "{command:?}");
     }
 }

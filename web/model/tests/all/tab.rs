@@ -14,7 +14,8 @@ use std::rc::Rc;
 
 /// The time from an input to the frame that shows it.
 const INPUT_FRAME_MS: f64 = 16.0;
-/// The time between frames while a test waits. Each frame lays out the diagram, so there should be few.
+/// The time between frames while a test waits. Each frame lays out the diagram, so there should be
+/// few.
 const WAIT_FRAME_MS: f64 = 250.0;
 /// A test that waits for more frames has failed.
 const WAIT_FRAMES_MAX: u32 = 5_000;
@@ -34,7 +35,10 @@ impl Tab {
     }
 
     pub(crate) fn open_in(browser: Browser, link: &str) -> Tab {
-        program::install(Interpreter { is_available: || true, call: lightcone_python::call_natively });
+        program::install(Interpreter {
+            is_available: || true,
+            call: lightcone_python::call_natively,
+        });
         browser.push_address(link.trim_start_matches(SITE).into());
         Tab::load(Rc::new(browser))
     }
@@ -63,8 +67,14 @@ impl Tab {
     }
 
     fn load(browser: Rc<Browser>) -> Tab {
-        browser.network.downloaded.replace(parts::for_startup(&*browser));
-        let mut tab = Tab { page: browser.network.checked(|| Page::open(browser.clone())), browser };
+        browser
+            .network
+            .downloaded
+            .replace(parts::for_startup(&*browser));
+        let mut tab = Tab {
+            page: browser.network.checked(|| Page::open(browser.clone())),
+            browser,
+        };
         tab.page.after_render();
         // The page measures itself in its first two frames.
         for _ in 0..2 {
@@ -133,8 +143,17 @@ impl Tab {
     pub(crate) fn press_in(&mut self, target: KeyTarget, keys: &str) {
         let modifiers = ["Control+", "Shift+", "Alt+"];
         let [control, shift, alt] = modifiers.map(|modifier| keys.contains(modifier));
-        let key = modifiers.iter().fold(keys.to_string(), |key, modifier| key.replace(modifier, ""));
-        self.send(Message::Key(KeyPress { key, shift, control, alt, is_repeat: false, target }));
+        let key = modifiers
+            .iter()
+            .fold(keys.to_string(), |key, modifier| key.replace(modifier, ""));
+        self.send(Message::Key(KeyPress {
+            key,
+            shift,
+            control,
+            alt,
+            is_repeat: false,
+            target,
+        }));
     }
 
     pub(crate) fn go_to_end(&mut self) {
@@ -231,7 +250,9 @@ impl Tab {
     pub(crate) fn trace(&self) -> Vec<Value> {
         let session = self.session();
         let lines = (0..session.run().trace().len()).map(|id| session.run().json_line(id));
-        lines.map(|line| serde_json::from_str(&line).expect("a record is JSON")).collect()
+        lines
+            .map(|line| serde_json::from_str(&line).expect("a record is JSON"))
+            .collect()
     }
 
     pub(crate) fn scenario(&self) -> Value {
@@ -245,6 +266,11 @@ impl Tab {
     /// The name and text of the latest download.
     #[track_caller]
     pub(crate) fn take_download(&self) -> (String, String) {
-        self.browser.output.borrow_mut().downloads.pop().expect("a file was downloaded")
+        self.browser
+            .output
+            .borrow_mut()
+            .downloads
+            .pop()
+            .expect("a file was downloaded")
     }
 }

@@ -15,8 +15,15 @@ fn the_clock_table_has_each_events_clock_before_and_after() {
     for (row, id) in table.rows.iter().zip(events(&tab)) {
         let record = &trace[id as usize];
         let after = vector_of(record);
-        let before = latest.insert(record["node"].as_str(), after).unwrap_or_default();
-        assert_eq!(row[2..], [before, after].map(|[a, b, c]| format!("({a}, {b}, {c})")), "{}", row[0]);
+        let before = latest
+            .insert(record["node"].as_str(), after)
+            .unwrap_or_default();
+        assert_eq!(
+            row[2..],
+            [before, after].map(|[a, b, c]| format!("({a}, {b}, {c})")),
+            "{}",
+            row[0]
+        );
     }
 }
 
@@ -27,14 +34,20 @@ fn the_deliveries_are_listed_up_to_the_current_time() {
     let table = view_table(&tab, "Deliveries");
     let orders: Vec<String> = table.rows.iter().map(|row| row[..2].join(": ")).collect();
     assert_eq!(orders, ["P1: Nothing yet", "P2: A, B", "P3: Nothing yet"]);
-    assert_eq!(table.conclusion, "The orders agree so far. P1 and P3 are behind.");
+    assert_eq!(
+        table.conclusion,
+        "The orders agree so far. P1 and P3 are behind."
+    );
 }
 
 #[test]
 fn cache_accesses_have_their_states_their_result_and_the_hit_ratio() {
     let mut tab = Tab::at_end("mesi", "intro");
     let table = view_table(&tab, "Accesses");
-    assert_eq!(table.columns[..6], ["Access", "C1", "C2", "C3", "Result", "Bus"]);
+    assert_eq!(
+        table.columns[..6],
+        ["Access", "C1", "C2", "C3", "Result", "Bus"]
+    );
     assert_eq!(
         table.rows.iter().map(|row| &row[..6]).collect::<Vec<_>>(),
         [
@@ -49,10 +62,19 @@ fn cache_accesses_have_their_states_their_result_and_the_hit_ratio() {
         ]
     );
     let latex = table.write(TableFormat::Latex);
-    assert!(latex.contains(r"Hit ratio: 50\% (4 hits in 8 accesses)."), "{latex}");
-    assert!(latex.contains("C1 reads x & E & I & I & Miss & BusRd & memory & 1 & 1 \\\\\n"), "{latex}");
+    assert!(
+        latex.contains(r"Hit ratio: 50\% (4 hits in 8 accesses)."),
+        "{latex}"
+    );
+    assert!(
+        latex.contains("C1 reads x & E & I & I & Miss & BusRd & memory & 1 & 1 \\\\\n"),
+        "{latex}"
+    );
     pause_at_ms(&mut tab, 78);
-    assert_eq!(view_table(&tab, "Accesses").conclusion, "Hit ratio: 33% (1 hit in 3 accesses).");
+    assert_eq!(
+        view_table(&tab, "Accesses").conclusion,
+        "Hit ratio: 33% (1 hit in 3 accesses)."
+    );
 }
 
 #[test]
@@ -93,6 +115,14 @@ Every process has delivered A, then B.
 ";
     let table = view_table(&Tab::at_end("total-order", "intro"), "Deliveries");
     let copies = TableFormat::ALL.map(|(format, name)| (name, table.write(format)));
-    let expected = [("Text", text), ("CSV", csv), ("Markdown", markdown), ("LaTeX", latex)];
-    assert_eq!(copies, expected.map(|(name, copy)| (name, copy.to_string())));
+    let expected = [
+        ("Text", text),
+        ("CSV", csv),
+        ("Markdown", markdown),
+        ("LaTeX", latex),
+    ];
+    assert_eq!(
+        copies,
+        expected.map(|(name, copy)| (name, copy.to_string()))
+    );
 }

@@ -1,6 +1,8 @@
 //! Undo and redo, and the view state that must stay valid when they replace the run.
 
-use crate::helpers::{action_count, branch_names, branched, choose_scenario, current_branch, textbook};
+use crate::helpers::{
+    action_count, branch_names, branched, choose_scenario, current_branch, textbook,
+};
 use crate::tab::Tab;
 use lightcone_model::branches::BranchCommand;
 use lightcone_model::command::{Command, SessionCommand};
@@ -8,7 +10,14 @@ use lightcone_model::script::ScriptCommand;
 use lightcone_model::view_state::ViewCommand;
 
 fn search_hits(tab: &Tab) -> usize {
-    tab.session().view_state().search_state.as_ref().expect("a search is open").search.hits().len()
+    tab.session()
+        .view_state()
+        .search_state
+        .as_ref()
+        .expect("a search is open")
+        .search
+        .hits()
+        .len()
 }
 
 #[test]
@@ -47,10 +56,16 @@ fn undo_and_redo_cover_actions_edits_switches_settings_seeds_branches_and_scenar
 
 #[test]
 fn the_undo_button_of_a_notice_disappears_after_the_next_action() {
-    for action in [Command::Session(SessionCommand::Settle), Command::Script(ScriptCommand::Edit("crash P1".into()))] {
+    for action in [
+        Command::Session(SessionCommand::Settle),
+        Command::Script(ScriptCommand::Edit("crash P1".into())),
+    ] {
         let mut tab = textbook();
         tab.run(Command::SetSetupField("processes", "4".into()));
-        assert_eq!(tab.page.notices.button(), Some(("Undo", Command::Branch(BranchCommand::Undo))));
+        assert_eq!(
+            tab.page.notices.button(),
+            Some(("Undo", Command::Branch(BranchCommand::Undo)))
+        );
         tab.run(action);
         assert_eq!(tab.page.notices.button(), None);
     }

@@ -9,7 +9,11 @@ use lightcone_model::screen::{ScreenCommand, Tool};
 use serde_json::{Value, json};
 
 fn locate(tab: &Tab, record: &Value) -> (f32, f32) {
-    tab.page.canvases.scene.locate(record_id(record)).expect("the event is on the screen")
+    tab.page
+        .canvases
+        .scene
+        .locate(record_id(record))
+        .expect("the event is on the screen")
 }
 
 #[test]
@@ -25,7 +29,9 @@ fn undo_after_opening_a_memory_trace_uncovers_the_diagram() {
 #[test]
 fn starting_a_guide_uncovers_the_diagram() {
     let mut tab = Tab::open("#lab=mesi");
-    tab.run(Command::Screen(ScreenCommand::OpenTool(Some(Tool::MemoryTrace))));
+    tab.run(Command::Screen(ScreenCommand::OpenTool(Some(
+        Tool::MemoryTrace,
+    ))));
     assert!(tab.page.is_diagram_covered());
     tab.run(Command::Guide(GuideCommand::Open));
     assert_eq!(tab.page.guide.url_value().unwrap(), "mesi.1");
@@ -35,7 +41,10 @@ fn starting_a_guide_uncovers_the_diagram() {
 #[test]
 fn opening_a_scenario_closes_the_log() {
     let mut tab = textbook();
-    tab.open_file("two.log", "anna {\"anna\":1}\nasks\nben {\"ben\":1,\"anna\":1}\nis asked\n");
+    tab.open_file(
+        "two.log",
+        "anna {\"anna\":1}\nasks\nben {\"ben\":1,\"anna\":1}\nis asked\n",
+    );
     assert!(tab.page.log_viewer.is_open());
     tab.open_file("run.json", tab.scenario().to_string());
     assert!(!tab.page.log_viewer.is_open());
@@ -46,7 +55,10 @@ fn d_shows_only_the_diagram_with_a_brief_notice_until_d_or_escape() {
     let mut tab = textbook();
     for key in ["d", "Escape"] {
         tab.press("d");
-        assert_eq!(tab.notice(), "Showing only the diagram. Press d or Esc to bring back the panels.");
+        assert_eq!(
+            tab.notice(),
+            "Showing only the diagram. Press d or Esc to bring back the panels."
+        );
         tab.wait_ms(2_000.0);
         assert_eq!(tab.notice(), "");
         assert!(tab.page.diagram_only);
@@ -59,7 +71,10 @@ fn d_shows_only_the_diagram_with_a_brief_notice_until_d_or_escape() {
 fn a_presentation_disables_the_shortcuts_for_what_it_hides() {
     let [normal, presented] = ["#guide=raft-lock.2", "?present#guide=raft-lock.2"].map(Tab::open);
     for key in ["7", "1", "w", "v", "b", "c", "?", ":"] {
-        let press = KeyPress { key: key.into(), ..KeyPress::default() };
+        let press = KeyPress {
+            key: key.into(),
+            ..KeyPress::default()
+        };
         assert_ne!(normal.page.command_for_key(&press), None, "{key}");
         assert_eq!(presented.page.command_for_key(&press), None, "{key}");
     }
@@ -70,12 +85,30 @@ fn showing_a_cache_line_on_the_lanes_leaves_the_run_alone() {
     let mut tab = Tab::at_start("mesi", "what-e-saves");
     pause_at_ms(&mut tab, 180.0);
     pause_at_ms(&mut tab, 130.0);
-    let state = |tab: &Tab| (tab.session().frame().position, tab.trace().len(), tab.hash(), shown_ms(tab));
+    let state = |tab: &Tab| {
+        (
+            tab.session().frame().position,
+            tab.trace().len(),
+            tab.hash(),
+            shown_ms(tab),
+        )
+    };
     let before = state(&tab);
-    for (line, expected) in [("b", ["I", "M", "I"]), ("c", ["I", "I", "M"]), ("", ["M", "M", "M"])] {
+    for (line, expected) in [
+        ("b", ["I", "M", "I"]),
+        ("c", ["I", "I", "M"]),
+        ("", ["M", "M", "M"]),
+    ] {
         tab.run(Command::SetSetupField("show", json!(line).to_string()));
         let session = tab.session();
-        let bands = [0, 1, 2].map(|cache| session.frame().processes[cache].band.as_ref().unwrap().word.to_owned());
+        let bands = [0, 1, 2].map(|cache| {
+            session.frame().processes[cache]
+                .band
+                .as_ref()
+                .unwrap()
+                .word
+                .to_owned()
+        });
         assert_eq!(bands, expected);
         assert_eq!(state(&tab), before);
         assert_eq!(session.undo_history().undo_label(), None);
@@ -85,8 +118,16 @@ fn showing_a_cache_line_on_the_lanes_leaves_the_run_alone() {
 #[test]
 fn a_send_that_shares_the_mark_of_its_receive_can_be_located() {
     let tab = Tab::at_end("raft-lock", "intro");
-    let first_at_s3 = |kind| records(&tab, kind).into_iter().find(|record| record["node"] == "S3").unwrap();
-    assert_eq!(locate(&tab, &first_at_s3("send")), locate(&tab, &first_at_s3("receive")));
+    let first_at_s3 = |kind| {
+        records(&tab, kind)
+            .into_iter()
+            .find(|record| record["node"] == "S3")
+            .unwrap()
+    };
+    assert_eq!(
+        locate(&tab, &first_at_s3("send")),
+        locate(&tab, &first_at_s3("receive"))
+    );
 }
 
 #[test]
@@ -98,7 +139,10 @@ fn simultaneous_events_are_drawn_apart() {
     let crashes = records(&tab, "crash");
     assert_eq!(record_ms(&crashes[0]), record_ms(&crashes[1]));
     let [first, second] = [0, 1].map(|index| locate(&tab, &crashes[index]));
-    assert!((first.0 - second.0).hypot(first.1 - second.1) > 15.0, "{first:?} {second:?}");
+    assert!(
+        (first.0 - second.0).hypot(first.1 - second.1) > 15.0,
+        "{first:?} {second:?}"
+    );
 }
 
 #[test]

@@ -11,9 +11,13 @@ use lightcone_core::export::picture::pdf::{FontFiles, write_pages};
 use lightcone_model::export::text_notice;
 use wasm_bindgen::JsCast;
 
-const FONTS: [&str; 2] = ["fonts/lightcone-sans-400.ttf", "fonts/lightcone-sans-600.ttf"];
+const FONTS: [&str; 2] = [
+    "fonts/lightcone-sans-400.ttf",
+    "fonts/lightcone-sans-600.ttf",
+];
 
-/// Fetches the fonts, then downloads a PDF. `on_error` gets a message for the user, also if some text is unreadable.
+/// Fetches the fonts, then downloads a PDF. `on_error` gets a message for the user, also if some
+/// text is unreadable.
 pub(crate) fn download_pdf(
     pages: Vec<Page>,
     theme: Theme,
@@ -23,8 +27,16 @@ pub(crate) fn download_pdf(
 ) {
     fetch_files(FONTS, move |files| match files {
         Some([regular, semibold]) => {
-            let faces = FontFiles { regular: &regular, semibold: &semibold, rasterise };
-            download_bytes(&write_pages(&pages, theme, &title, faces), &name, ExportFormat::Pdf.mime());
+            let faces = FontFiles {
+                regular: &regular,
+                semibold: &semibold,
+                rasterise,
+            };
+            download_bytes(
+                &write_pages(&pages, theme, &title, faces),
+                &name,
+                ExportFormat::Pdf.mime(),
+            );
             let scenes = Vec::from_iter(pages.iter().map(|page| &page.scene));
             if let Some(notice) = text_notice(&scenes, ExportFormat::Pdf, &has_glyph) {
                 on_error(notice);
@@ -34,7 +46,8 @@ pub(crate) fn download_pdf(
     });
 }
 
-/// Browsers do not say which characters their fonts have, so this compares one with the box of a noncharacter.
+/// Browsers do not say which characters their fonts have, so this compares one with the box of a
+/// noncharacter.
 pub(crate) fn has_glyph(character: char) -> bool {
     let pixels = |character: char| {
         let shape = Shape::Text {
@@ -46,10 +59,25 @@ pub(crate) fn has_glyph(character: char) -> bool {
             halo: false,
             along: None,
         };
-        let items = vec![SceneItem { shape, ink: ColourRole::Text, alpha: 1.0, clipped: false, part: None }];
-        rasterise(&Scene { width: 24.0, height: 24.0, items, ..Scene::default() }, 1.0)
+        let items = vec![SceneItem {
+            shape,
+            ink: ColourRole::Text,
+            alpha: 1.0,
+            clipped: false,
+            part: None,
+        }];
+        rasterise(
+            &Scene {
+                width: 24.0,
+                height: 24.0,
+                items,
+                ..Scene::default()
+            },
+            1.0,
+        )
     };
-    character.is_whitespace() || pixels(character).is_none_or(|drawn| Some(drawn) != pixels(char::MAX))
+    character.is_whitespace()
+        || pixels(character).is_none_or(|drawn| Some(drawn) != pixels(char::MAX))
 }
 
 /// Paints a line of a PDF with the browser's fonts.
@@ -61,8 +89,15 @@ pub(super) fn rgba_pixels(scene: &Scene, theme: Theme, scale: f32) -> Option<Vec
     let (width, height) = ((scene.width * scale) as u32, (scene.height * scale) as u32);
     let (_canvas, context) = offscreen_canvas(width, height)?;
     paint(&context, scene, theme, scale.into());
-    let get_image_data: Function = Reflect::get(&context, &"getImageData".into()).ok()?.dyn_into().ok()?;
-    let image =
-        get_image_data.apply(&context, &Array::of4(&0.into(), &0.into(), &width.into(), &height.into())).ok()?;
+    let get_image_data: Function = Reflect::get(&context, &"getImageData".into())
+        .ok()?
+        .dyn_into()
+        .ok()?;
+    let image = get_image_data
+        .apply(
+            &context,
+            &Array::of4(&0.into(), &0.into(), &width.into(), &height.into()),
+        )
+        .ok()?;
     Some(Uint8Array::new(&Reflect::get(&image, &"data".into()).ok()?).to_vec())
 }

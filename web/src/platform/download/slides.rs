@@ -20,13 +20,27 @@ pub(crate) fn download_slides(deck: DeckFile, on_error: Callback<String>) {
             SlideFormat::Png => (png_archive(&deck).await, "zip", "application/zip"),
             SlideFormat::Gif => (animation(&deck).await, "gif", "image/gif"),
             _ => {
-                let pages = deck.slides.into_iter().map(|slide| slide.scene.into()).collect();
-                return download_pdf(pages, deck.theme, deck.title, format!("{}.pdf", deck.stem), on_error);
+                let pages = deck
+                    .slides
+                    .into_iter()
+                    .map(|slide| slide.scene.into())
+                    .collect();
+                return download_pdf(
+                    pages,
+                    deck.theme,
+                    deck.title,
+                    format!("{}.pdf", deck.stem),
+                    on_error,
+                );
             }
         };
         match bytes {
-            Some(bytes) => download_bytes(&bytes, &format!("{}.{extension}", deck.stem), media_type),
-            None => on_error("The browser could not paint the slides. Save them as a PDF instead.".into()),
+            Some(bytes) => {
+                download_bytes(&bytes, &format!("{}.{extension}", deck.stem), media_type)
+            }
+            None => on_error(
+                "The browser could not paint the slides. Save them as a PDF instead.".into(),
+            ),
         }
     });
 }
@@ -34,12 +48,21 @@ pub(crate) fn download_slides(deck: DeckFile, on_error: Callback<String>) {
 async fn png_archive(deck: &DeckFile) -> Option<Vec<u8>> {
     let mut files = Vec::new();
     for (index, slide) in deck.slides.iter().enumerate() {
-        let (canvas, context) =
-            offscreen_canvas((slide.scene.width * PNG_SCALE) as u32, (slide.scene.height * PNG_SCALE) as u32)?;
+        let (canvas, context) = offscreen_canvas(
+            (slide.scene.width * PNG_SCALE) as u32,
+            (slide.scene.height * PNG_SCALE) as u32,
+        )?;
         paint(&context, &slide.scene, deck.theme, PNG_SCALE.into());
-        let blob: Blob = JsFuture::from(png_blob_promise(&canvas)).await.ok()?.dyn_into().ok()?;
+        let blob: Blob = JsFuture::from(png_blob_promise(&canvas))
+            .await
+            .ok()?
+            .dyn_into()
+            .ok()?;
         let buffer = JsFuture::from(blob.array_buffer()).await.ok()?;
-        files.push((png_name(&deck.stem, index, deck.slides.len()), Uint8Array::new(&buffer).to_vec()));
+        files.push((
+            png_name(&deck.stem, index, deck.slides.len()),
+            Uint8Array::new(&buffer).to_vec(),
+        ));
     }
     Some(zip(&files))
 }
@@ -52,7 +75,10 @@ async fn animation(deck: &DeckFile) -> Option<Vec<u8>> {
             Timeout::new(0, move || drop(resolve.call0(&JsValue::NULL))).forget();
         });
         JsFuture::from(pause).await.ok()?;
-        gif.add(slide, rgba_pixels(&slide.scene, deck.theme, GifWriter::SCALE)?);
+        gif.add(
+            slide,
+            rgba_pixels(&slide.scene, deck.theme, GifWriter::SCALE)?,
+        );
     }
     Some(gif.finish())
 }

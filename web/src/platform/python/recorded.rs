@@ -19,11 +19,14 @@ pub(crate) async fn load_recording(target: &LinkTarget) -> bool {
 async fn download(target: &LinkTarget) -> Option<Recording> {
     let key = link_key(target)?;
     let index = String::from_utf8(fetch(INDEX_FILE).await?).ok()?;
-    let file = js_sys::Reflect::get(&js_sys::JSON::parse(&index).ok()?, &key.into()).ok()?.as_string()?;
+    let file = js_sys::Reflect::get(&js_sys::JSON::parse(&index).ok()?, &key.into())
+        .ok()?
+        .as_string()?;
     Recording::from_bytes(&fetch(&file).await?)
 }
 
-/// The folder is named after the interpreter, because another version could not continue from these answers.
+/// The folder is named after the interpreter, because another version could not continue from these
+/// answers.
 async fn fetch(file: &str) -> Option<Vec<u8>> {
     let folder = env!("LIGHTCONE_PYTHON_FILE").trim_end_matches(".wasm");
     response_bytes(window().fetch_with_str(&format!("recordings/{folder}/{file}"))).await

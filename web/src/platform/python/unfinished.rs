@@ -1,4 +1,5 @@
-//! Remembers the programs that did not finish, so that the next visit shows their code without running it.
+//! Remembers the programs that did not finish, so that the next visit shows their code without
+//! running it.
 
 use crate::platform::{WebStorage, query_param};
 use lightcone_model::storage::{Storage, StorageArea};
@@ -18,7 +19,8 @@ impl Fingerprint {
         Fingerprint(xxhash_rust::xxh64::xxh64(source.as_bytes(), 0))
     }
 
-    /// A program whose handlers did not finish is still loaded, since a stored run's branches need their programs.
+    /// A program whose handlers did not finish is still loaded, since a stored run's branches need
+    /// their programs.
     pub(super) fn for_call(self, is_load: bool) -> Fingerprint {
         Fingerprint(self.0 ^ u64::from(is_load))
     }
@@ -31,8 +33,12 @@ thread_local! {
 }
 
 fn load_fingerprints() -> Vec<Fingerprint> {
-    let text = WebStorage.read(StorageArea::Local, STORAGE_KEY).unwrap_or_default();
-    text.split(' ').filter_map(|word| word.parse().ok().map(Fingerprint)).collect()
+    let text = WebStorage
+        .read(StorageArea::Local, STORAGE_KEY)
+        .unwrap_or_default();
+    text.split(' ')
+        .filter_map(|word| word.parse().ok().map(Fingerprint))
+        .collect()
 }
 
 /// Whether a call has to wait for [`allow_unfinished_program`].
@@ -59,7 +65,10 @@ pub(super) fn set_unfinished(fingerprint: Fingerprint, is_unfinished: bool) {
     WebStorage.write(
         StorageArea::Local,
         STORAGE_KEY,
-        &newest.map(|fingerprint| fingerprint.0.to_string()).collect::<Vec<_>>().join(" "),
+        &newest
+            .map(|fingerprint| fingerprint.0.to_string())
+            .collect::<Vec<_>>()
+            .join(" "),
     );
 }
 

@@ -1,6 +1,8 @@
 //! The model's [`Platform`] in a real browser.
 
-use crate::platform::{self, FrameScheduler, NonBlockingGuard, RegexWorker, ResizeWatcher, WebStorage, WorkerHandle};
+use crate::platform::{
+    self, FrameScheduler, NonBlockingGuard, RegexWorker, ResizeWatcher, WebStorage, WorkerHandle,
+};
 use crate::ui::cluster::MessageAnimation;
 use crate::ui::controls::scroll_into_view::PendingScrolls;
 use crate::ui::presentation::{self, TextFit};
@@ -15,8 +17,8 @@ use lightcone_model::memory_trace::FileId;
 use lightcone_model::page::Message;
 use lightcone_model::parts::Part;
 use lightcone_model::platform::{
-    Callback, CanvasId, DeckFile, DecodedFiles, Guard, HistoryEntryId, Listener, Platform, PngImage, Region,
-    StoppedLoad, Worker,
+    Callback, CanvasId, DeckFile, DecodedFiles, Guard, HistoryEntryId, Listener, Platform,
+    PngImage, Region, StoppedLoad, Worker,
 };
 use lightcone_model::session::Session;
 use lightcone_model::storage::Storage;
@@ -117,7 +119,13 @@ fn paint_offscreen(image: PngImage<'_>) -> Option<HtmlCanvasElement> {
 }
 
 #[split_point("tools")]
-fn download_scene_as_pdf(scene: Scene, theme: Theme, title: String, name: String, on_error: Callback<String>) {
+fn download_scene_as_pdf(
+    scene: Scene,
+    theme: Theme,
+    title: String,
+    name: String,
+    on_error: Callback<String>,
+) {
     platform::download_pdf(vec![scene.into()], theme, title, name, on_error);
 }
 
@@ -212,7 +220,14 @@ impl Platform for Browser {
     }
 
     fn set_theme(&self, theme: Theme) {
-        platform::set_root_attribute("data-theme", if theme == Theme::Dark { "dark" } else { "light" });
+        platform::set_root_attribute(
+            "data-theme",
+            if theme == Theme::Dark {
+                "dark"
+            } else {
+                "light"
+            },
+        );
     }
 
     fn set_crash_report_scenario(&self, json: String) {
@@ -227,7 +242,11 @@ impl Platform for Browser {
 
     fn open_speaker_view(&self) -> bool {
         let features = "popup,width=1000,height=640";
-        let opened = platform::window().open_with_url_and_target_and_features("speaker.html", "speaker", features);
+        let opened = platform::window().open_with_url_and_target_and_features(
+            "speaker.html",
+            "speaker",
+            features,
+        );
         matches!(opened, Ok(Some(_)))
     }
 
@@ -238,7 +257,8 @@ impl Platform for Browser {
     fn focus(&self, region: Region) {
         platform::focus_selector(selector(region));
         if region == Region::SearchField {
-            // It may not be rendered yet. After a slow render, Yew runs effects only once waiting keys have been handled.
+            // It may not be rendered yet. After a slow render, Yew runs effects only once waiting
+            // keys have been handled.
             spawn_local(async move { platform::focus_selector(selector(region)) });
         }
     }
@@ -270,11 +290,25 @@ impl Platform for Browser {
         Some((canvas.client_width().into(), canvas.client_height().into()))
     }
 
-    fn paint(&self, canvas: CanvasId, scene: &Scene, previous: Option<&Scene>, theme: Theme, zoom: f64) {
-        let Some(surface) = self.canvas(canvas).as_ref().and_then(platform::fit_canvas) else { return };
+    fn paint(
+        &self,
+        canvas: CanvasId,
+        scene: &Scene,
+        previous: Option<&Scene>,
+        theme: Theme,
+        zoom: f64,
+    ) {
+        let Some(surface) = self.canvas(canvas).as_ref().and_then(platform::fit_canvas) else {
+            return;
+        };
         let scale = surface.scale * zoom;
-        let target = Some(PaintTarget { context: surface.context.clone(), theme, scale });
-        let is_same_target = canvas == CanvasId::Diagram && self.diagram_target.replace(target.clone()) == target;
+        let target = Some(PaintTarget {
+            context: surface.context.clone(),
+            theme,
+            scale,
+        });
+        let is_same_target =
+            canvas == CanvasId::Diagram && self.diagram_target.replace(target.clone()) == target;
         let Some(previous) = previous.filter(|_| is_same_target) else {
             return platform::paint(&surface.context, scene, theme, scale);
         };
@@ -320,7 +354,9 @@ impl Platform for Browser {
     }
 
     fn download_png(&self, image: PngImage<'_>, name: String, on_error: Callback<()>) {
-        let Some(canvas) = paint_offscreen(image) else { return on_error(()) };
+        let Some(canvas) = paint_offscreen(image) else {
+            return on_error(());
+        };
         platform::download_png(&canvas, name, |succeeded| {
             if !succeeded {
                 on_error(());
@@ -328,7 +364,14 @@ impl Platform for Browser {
         });
     }
 
-    fn download_pdf(&self, scene: Scene, theme: Theme, title: String, name: String, on_error: Callback<String>) {
+    fn download_pdf(
+        &self,
+        scene: Scene,
+        theme: Theme,
+        title: String,
+        name: String,
+        on_error: Callback<String>,
+    ) {
         download_scene_as_pdf(scene, theme, title, name, on_error);
     }
 
@@ -347,12 +390,25 @@ impl Platform for Browser {
         }
     }
 
-    fn start_worker(&self, job: &Job, on_report: Listener<WorkerMessage>) -> Option<Box<dyn Worker>> {
-        Some(Box::new(WorkerHandle::start(&job.to_json(), move |report| on_report(report))?))
+    fn start_worker(
+        &self,
+        job: &Job,
+        on_report: Listener<WorkerMessage>,
+    ) -> Option<Box<dyn Worker>> {
+        Some(Box::new(WorkerHandle::start(
+            &job.to_json(),
+            move |report| on_report(report),
+        )?))
     }
 
-    fn start_regex_worker(&self, job: &MatchJob, on_result: Listener<Result<Utf16Matches, String>>) -> Option<Guard> {
-        Some(Box::new(RegexWorker::start(job, move |result| on_result(result))?))
+    fn start_regex_worker(
+        &self,
+        job: &MatchJob,
+        on_result: Listener<Result<Utf16Matches, String>>,
+    ) -> Option<Guard> {
+        Some(Box::new(RegexWorker::start(job, move |result| {
+            on_result(result)
+        })?))
     }
 
     fn has_part(&self, part: Part) -> bool {

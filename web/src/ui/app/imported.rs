@@ -13,9 +13,15 @@ use yew::prelude::*;
 
 impl App {
     #[split_point("tools", App)]
-    pub(super) fn imported_view(&self, file: &ImportedFile, on_command: &Callback<Command>) -> Html {
+    pub(super) fn imported_view(
+        &self,
+        file: &ImportedFile,
+        on_command: &Callback<Command>,
+    ) -> Html {
         let page = &self.page;
-        let section = |(section, name)| imported::render_section(file, name, &self.section_frame(section, on_command));
+        let section = |(section, name)| {
+            imported::render_section(file, name, &self.section_frame(section, on_command))
+        };
         let sheet_button = |(section, name): (Section, &str)| {
             let text = match section {
                 Section::Rules => imported::render_headline(file),
@@ -32,8 +38,17 @@ impl App {
         };
         // The key keeps Yew from reusing the elements of a run's screen.
         html! {
-            <div key="imported" class={classes!(self.layout_class(), "imported", file.is_log().then_some("with-log"))} style={page.layout.css_style(0)}
-                ondragover={|e: DragEvent| e.prevent_default()} ondrop={open_files::drop_handler(page)}>
+            <div
+                key="imported"
+                class={classes!(
+                    self.layout_class(),
+                    "imported",
+                    file.is_log().then_some("with-log")
+                )}
+                style={page.layout.css_style(0)}
+                ondragover={|e: DragEvent| e.prevent_default()}
+                ondrop={open_files::drop_handler(page)}
+            >
                 { skip_link() }
                 { imported::render_header(file, page.theme, on_command) }
                 <main class="middle">
@@ -44,13 +59,24 @@ impl App {
                     </section>
                     { self.lower_area(page.is_diagram_covered(), panes, on_command) }
                 </main>
-                <aside class="right" aria-label="Verdict, selection and notes"><div class="sections">{ for sections.iter().copied().map(section) }</div></aside>
+                <aside class="right" aria-label="Verdict, selection and notes">
+                    <div class="sections">{ for sections.iter().copied().map(section) }</div>
+                </aside>
                 if page.is_phone() && !sections.is_empty() {
-                    <nav class="phone-bar" aria-label="Sections">{ for sections.iter().copied().map(sheet_button) }</nav>
+                    <nav class="phone-bar" aria-label="Sections">
+                        { for sections.iter().copied().map(sheet_button) }
+                    </nav>
                 }
-                if !page.is_diagram_covered() { <footer class="transport" aria-label="Position">{ imported::render_position(file, on_command) }</footer> }
-                if page.diagram_only { { self.exit_control_view(on_command) } }
-                { self.dialogs_view(on_command) }{ notice_view(page, on_command) }
+                if !page.is_diagram_covered() {
+                    <footer class="transport" aria-label="Position">
+                        { imported::render_position(file, on_command) }
+                    </footer>
+                }
+                if page.diagram_only {
+                    { self.exit_control_view(on_command) }
+                }
+                { self.dialogs_view(on_command) }
+                { notice_view(page, on_command) }
             </div>
         }
     }

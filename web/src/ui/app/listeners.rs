@@ -26,13 +26,19 @@ pub(super) fn install(app: &App, link: &Scope<App>) {
     let on_navigation = sender(|| Message::Navigated);
     platform::add_window_listener("popstate", move |_: Event| on_navigation());
     platform::when_fonts_are_ready(sender(|| Message::Resized));
-    platform::on_python_resume(sender(|| Message::Command(Command::Program(ProgramCommand::Resume))));
+    platform::on_python_resume(sender(|| {
+        Message::Command(Command::Program(ProgramCommand::Resume))
+    }));
     Interval::new(HIDDEN_TAB_INTERVAL_MS, sender(|| Message::HiddenTabTick)).forget();
     install_key_listener(link.clone());
     install_paste_listener(link.callback(|message: Message| message));
     install_print_listeners(&app.page, link.clone());
     platform::install_focus_recovery();
-    platform::install_api(&app.page.store, sender(|| Message::ChangedByScript), event_locator(app));
+    platform::install_api(
+        &app.page.store,
+        sender(|| Message::ChangedByScript),
+        event_locator(app),
+    );
 }
 
 /// Listens for keys that no element has handled.
@@ -42,8 +48,8 @@ fn install_key_listener(link: Scope<App>) {
             return;
         }
         let press = key_press(&e);
-        // Prevent the default now, because Yew may handle the message too late. Skip Escape: it has no default, and
-        // looking it up would cancel a drag.
+        // Prevent the default now, because Yew may handle the message too late. Skip Escape: it has
+        // no default, and looking it up would cancel a drag.
         let app = link.get_component().filter(|_| press.key != "Escape");
         let command = app.and_then(|app| app.page.command_for_key(&press));
         if command.is_some() {
@@ -83,7 +89,10 @@ fn install_print_listeners(page: &Page, link: Scope<App>) {
     let prepared_html = Rc::clone(&page.documents.html_to_print);
     // The browser does not wait after this event, so a component would render too late.
     platform::add_window_listener("beforeprint", move |_: Event| {
-        let figure = || match link.get_component().and_then(|app| app.page.imported_file()) {
+        let figure = || match link
+            .get_component()
+            .and_then(|app| app.page.imported_file())
+        {
             Some(file) => file.printable_html(),
             None => printable_figure_html(&store.read(), &platform::base_url()),
         };

@@ -26,13 +26,17 @@ pub(crate) async fn start() {
 /// Returns whether the app can start.
 async fn download_parts(link: &Link) -> bool {
     let browser = Browser::new(Callback::noop());
-    let may_be_recorded =
-        cfg!(feature = "split") && link.has_program(BUILT_IN) && parts::starts_with_plain_run(&browser);
+    let may_be_recorded = cfg!(feature = "split")
+        && link.has_program(BUILT_IN)
+        && parts::starts_with_plain_run(&browser);
     if may_be_recorded && platform::load_recording(&link.target).await {
         return platform::load_part(Part::PROGRAM).await;
     }
-    let downloads =
-        Vec::from_iter(parts::for_startup(&browser).into_iter().map(|part| (part, platform::load_part(part))));
+    let downloads = Vec::from_iter(
+        parts::for_startup(&browser)
+            .into_iter()
+            .map(|part| (part, platform::load_part(part))),
+    );
     for (part, download) in downloads {
         // Without the interpreter, the app starts and says why the link does not open.
         if !download.await && part != Part::Interpreter {

@@ -8,7 +8,9 @@ use crate::ui::controls::{HelpDialog, Splitter};
 use crate::ui::diagram::{CutBar, Diagram, DrawingBar, EventTooltip, Legend};
 use crate::ui::explore::ExplorePanel;
 use crate::ui::export::ExportDialog;
-use crate::ui::forms::{CompareDialog, NetworkSection, NewRunDialog, RequestSection, SettingsSection};
+use crate::ui::forms::{
+    CompareDialog, NetworkSection, NewRunDialog, RequestSection, SettingsSection,
+};
 use crate::ui::history_check::HistoryPanel;
 use crate::ui::memory_trace::MemoryTracePanel;
 use crate::ui::panels::{EventTable, MetricsPanel, RulesSection, WhySection, rules_summary};
@@ -38,15 +40,25 @@ impl App {
     pub(super) fn layout_class(&self) -> Classes {
         let page = &self.page;
         // The other modes have no buttons that would bring the diagram back.
-        let is_arranged_by_user = !page.diagram_only && page.mode == PageMode::Normal && !page.is_phone();
+        let is_arranged_by_user =
+            !page.diagram_only && page.mode == PageMode::Normal && !page.is_phone();
         set_classes(&[
             ("page", true),
             ("no-panes", !page.shows_panes()),
             ("no-column", !page.has_column()),
-            ("no-diagram", !page.diagram_only && page.is_diagram_covered()),
+            (
+                "no-diagram",
+                !page.diagram_only && page.is_diagram_covered(),
+            ),
             ("alone", page.diagram_only),
-            ("swapped", is_arranged_by_user && page.layout.main_area == MainArea::Views),
-            ("whole", is_arranged_by_user && page.layout.main_area == MainArea::Whole),
+            (
+                "swapped",
+                is_arranged_by_user && page.layout.main_area == MainArea::Views,
+            ),
+            (
+                "whole",
+                is_arranged_by_user && page.layout.main_area == MainArea::Whole,
+            ),
         ])
     }
 
@@ -71,12 +83,21 @@ impl App {
             PageMode::Presentation => {
                 class.push("present");
                 let views = page.screen.presented_views(&page.store.read());
-                class
-                    .push(views.iter().any(|title| ENLARGED_VIEWS.contains(&title.as_str())).then_some("with-picture"));
+                class.push(
+                    views
+                        .iter()
+                        .any(|title| ENLARGED_VIEWS.contains(&title.as_str()))
+                        .then_some("with-picture"),
+                );
             }
             PageMode::Embed(parts) => {
                 class.push("embed");
-                class.extend(parts.iter().map(|part| format!("with-{part}")).collect::<Vec<_>>());
+                class.extend(
+                    parts
+                        .iter()
+                        .map(|part| format!("with-{part}"))
+                        .collect::<Vec<_>>(),
+                );
             }
         }
         class
@@ -85,64 +106,145 @@ impl App {
     /// The title, the diagram and the panes.
     pub(super) fn main_view(&self, model: &Model, on_command: &Callback<Command>) -> Html {
         let (page, canvases) = (&self.page, &self.page.canvases);
-        let tools: Vec<Tool> =
-            Tool::ALL.into_iter().map(|(tool, ..)| tool).filter(|tool| page.has_tool(*tool)).collect();
-        let has_step_card = (page.is_phone() || page.mode.is_embedded()) && page.guide.player.is_none();
+        let tools: Vec<Tool> = Tool::ALL
+            .into_iter()
+            .map(|(tool, ..)| tool)
+            .filter(|tool| page.has_tool(*tool))
+            .collect();
+        let has_step_card =
+            (page.is_phone() || page.mode.is_embedded()) && page.guide.player.is_none();
         html! {
             <main class="middle">
-                <TitleBar model={model.clone()} mode={page.mode.clone()} layout={page.layout.clone()} {tools}
-                    is_search_open={page.screen.is_search_open} shows_description={page.guide.player.is_none()} {on_command} />
+                <TitleBar
+                    model={model.clone()}
+                    mode={page.mode.clone()}
+                    layout={page.layout.clone()}
+                    {tools}
+                    is_search_open={page.screen.is_search_open}
+                    shows_description={page.guide.player.is_none()}
+                    {on_command}
+                />
                 <section class="card diagram" aria-label="Space-time diagram">
                     <DrawingBar model={model.clone()} {on_command} />
                     <CutBar model={model.clone()} {on_command} />
-                    <Diagram model={model.clone()} canvas={self.browser.diagram.clone()} scene={canvases.scene.clone()} {on_command} />
+                    <Diagram
+                        model={model.clone()}
+                        canvas={self.browser.diagram.clone()}
+                        scene={canvases.scene.clone()}
+                        {on_command}
+                    />
                     <Legend footer={canvases.footer()} theme={page.theme} {on_command} />
-                    <EventTooltip model={model.clone()} canvas={self.browser.diagram.clone()} scene={canvases.scene.clone()} for_compared_run={false} />
-                    if model.get().comparison().is_some() { { self.comparison_view(model, on_command) } }
+                    <EventTooltip
+                        model={model.clone()}
+                        canvas={self.browser.diagram.clone()}
+                        scene={canvases.scene.clone()}
+                        for_compared_run=false
+                    />
+                    if model.get().comparison().is_some() {
+                        { self.comparison_view(model, on_command) }
+                    }
                 </section>
-                if has_step_card { <CurrentStep model={model.clone()} has_why_link={page.is_phone()} {on_command} /> }
-                { self.lower_area(page.screen.tool.is_some(), self.panes_view(model, on_command), on_command) }
-                if let Some(menu) = page.dialogs.context_menu { <ContextMenu model={model.clone()} {menu} {on_command} /> }
+                if has_step_card {
+                    <CurrentStep model={model.clone()} has_why_link={page.is_phone()} {on_command} />
+                }
+                { self.lower_area(
+                    page.screen.tool.is_some(),
+                    self.panes_view(model, on_command),
+                    on_command,
+                ) }
+                if let Some(menu) = page.dialogs.context_menu {
+                    <ContextMenu model={model.clone()} {menu} {on_command} />
+                }
             </main>
         }
     }
 
     /// The area for the panes or a tool, with the splitters around it.
-    pub(super) fn lower_area(&self, has_tool: bool, content: Html, on_command: &Callback<Command>) -> Html {
+    pub(super) fn lower_area(
+        &self,
+        has_tool: bool,
+        content: Html,
+        on_command: &Callback<Command>,
+    ) -> Html {
         let page = &self.page;
-        let splitter = |edge: SplitterEdge| html! { <Splitter {edge} size={page.layout.size_px(edge)} {on_command} /> };
-        html! { <>
-            { splitter(SplitterEdge::Below) }
-            <div class={classes!("views", has_tool.then_some("with-tool"))} hidden={!page.shows_panes()}>{ content }</div>
-            { splitter(SplitterEdge::Right) }
-        </> }
+        let splitter = |edge: SplitterEdge| {
+            html! {
+                <Splitter {edge} size={page.layout.size_px(edge)} {on_command} />
+            }
+        };
+        html! {
+            <>
+                { splitter(SplitterEdge::Below) }
+                <div
+                    class={classes!("views", has_tool.then_some("with-tool"))}
+                    hidden={!page.shows_panes()}
+                >
+                    { content }
+                </div>
+                { splitter(SplitterEdge::Right) }
+            </>
+        }
     }
 
     fn panes_view(&self, model: &Model, on_command: &Callback<Command>) -> Html {
         let page = &self.page;
-        html! { <>
-            <Panes model={model.clone()} views={page.shown_views()} animation={self.browser.cluster_animation.clone()} {on_command} />
-            if let Some(tool) = page.shown_tool() {
-                <ToolPane model={model.clone()} {tool} is_maximised={page.layout.main_area == MainArea::Whole} {on_command}>
-                    { self.tool_view(tool, model.clone(), on_command) }
-                </ToolPane>
-            }
-        </> }
+        html! {
+            <>
+                <Panes
+                    model={model.clone()}
+                    views={page.shown_views()}
+                    animation={self.browser.cluster_animation.clone()}
+                    {on_command}
+                />
+                if let Some(tool) = page.shown_tool() {
+                    <ToolPane
+                        model={model.clone()}
+                        {tool}
+                        is_maximised={page.layout.main_area == MainArea::Whole}
+                        {on_command}
+                    >
+                        { self.tool_view(tool, model.clone(), on_command) }
+                    </ToolPane>
+                }
+            </>
+        }
     }
 
     #[split_point("tools", App)]
     fn tool_view(&self, tool: Tool, model: Model, on_command: &Callback<Command>) -> Html {
         match tool {
-            Tool::Events => html! { <EventTable {model} {on_command} /> },
-            Tool::Metrics => html! { <MetricsPanel {model} {on_command} /> },
-            Tool::Branches => html! { <BranchesPanel {model} {on_command} /> },
+            Tool::Events => html! {
+                <EventTable {model} {on_command} />
+            },
+            Tool::Metrics => html! {
+                <MetricsPanel {model} {on_command} />
+            },
+            Tool::Branches => html! {
+                <BranchesPanel {model} {on_command} />
+            },
             Tool::Explore => {
-                html! { <ExplorePanel {model} explorer={self.page.explore.model()} challenge={self.page.challenge.model()} {on_command} /> }
+                html! {
+                    <ExplorePanel
+                        {model}
+                        explorer={self.page.explore.model()}
+                        challenge={self.page.challenge.model()}
+                        {on_command}
+                    />
+                }
             }
             Tool::History => html! {
-                <HistoryPanel {model} file={self.page.file_of_kind(ImportedKind::History)} canvas={self.browser.history.clone()} {on_command} />
+                <HistoryPanel
+                    {model}
+                    file={self.page.file_of_kind(ImportedKind::History)}
+                    canvas={self.browser.history.clone()}
+                    {on_command}
+                />
             },
-            Tool::MemoryTrace => html! { <MemoryTracePanel viewer={self.page.memory_trace.model()} {on_command} /> },
+            Tool::MemoryTrace => {
+                html! {
+                    <MemoryTracePanel viewer={self.page.memory_trace.model()} {on_command} />
+                }
+            }
         }
     }
 
@@ -150,29 +252,57 @@ impl App {
     pub(super) fn column_view(&self, model: &Model, on_command: &Callback<Command>) -> Html {
         let highlighted = highlighted_parts(&self.page).unwrap_or_default();
         let section = |section: Section| {
-            let is_highlighted = highlighted.split(' ').any(|part| Section::of_part(part) == Some(section));
-            let frame = SectionFrame { is_highlighted, ..self.section_frame(section, on_command) };
-            let props = SectionProps { model: model.clone(), frame };
+            let is_highlighted = highlighted
+                .split(' ')
+                .any(|part| Section::of_part(part) == Some(section));
+            let frame = SectionFrame {
+                is_highlighted,
+                ..self.section_frame(section, on_command)
+            };
+            let props = SectionProps {
+                model: model.clone(),
+                frame,
+            };
             match section {
-                Section::Settings => html! { <SettingsSection ..props /> },
-                Section::Steps => html! { <StepsSection ..props /> },
-                Section::Network => html! { <NetworkSection ..props /> },
-                Section::Request => html! { <RequestSection ..props /> },
-                Section::Why => html! { <WhySection ..props /> },
-                Section::Rules => html! { <RulesSection ..props /> },
+                Section::Settings => html! {
+                    <SettingsSection ..props />
+                },
+                Section::Steps => html! {
+                    <StepsSection ..props />
+                },
+                Section::Network => html! {
+                    <NetworkSection ..props />
+                },
+                Section::Request => html! {
+                    <RequestSection ..props />
+                },
+                Section::Why => html! {
+                    <WhySection ..props />
+                },
+                Section::Rules => html! {
+                    <RulesSection ..props />
+                },
             }
         };
         html! {
             <aside class="right" aria-label="Steps, actions and explanations">
-                if self.page.guide.player.is_some() || self.page.mode == PageMode::Presentation { { guide::view(&self.page, model, on_command) } }
+                if self.page.guide.player.is_some() || self.page.mode == PageMode::Presentation {
+                    { guide::view(&self.page, model, on_command) }
+                }
                 if self.page.mode != PageMode::Presentation {
-                    <div class="sections" key={model.get().lab().spec().id}>{ for SECTIONS.map(section) }</div>
+                    <div class="sections" key={model.get().lab().spec().id}>
+                        { for SECTIONS.map(section) }
+                    </div>
                 }
             </aside>
         }
     }
 
-    pub(super) fn section_frame(&self, section: Section, on_command: &Callback<Command>) -> SectionFrame {
+    pub(super) fn section_frame(
+        &self,
+        section: Section,
+        on_command: &Callback<Command>,
+    ) -> SectionFrame {
         SectionFrame {
             section,
             is_expanded: self.page.screen.is_expanded(section),
@@ -183,7 +313,12 @@ impl App {
         }
     }
 
-    pub(super) fn sheet_button(&self, sheet: Sheet, text: Html, on_command: &Callback<Command>) -> Html {
+    pub(super) fn sheet_button(
+        &self,
+        sheet: Sheet,
+        text: Html,
+        on_command: &Callback<Command>,
+    ) -> Html {
         let is_open = self.page.screen.sheet == sheet;
         let command = match sheet {
             _ if is_open => ScreenCommand::ShowSheet(Sheet::Pane),
@@ -191,7 +326,9 @@ impl App {
             _ => ScreenCommand::ShowSheet(sheet),
         };
         let onclick = on_command.reform(move |_| Command::Screen(command.clone()));
-        html! { <button aria-expanded={is_open.to_string()} {onclick}>{ text }</button> }
+        html! {
+            <button aria-expanded={is_open.to_string()} {onclick}>{ text }</button>
+        }
     }
 
     /// The buttons that put a section into the place of a phone's pane.
@@ -203,10 +340,19 @@ impl App {
         let (sign, _) = rules_summary(self.page.store.read().run());
         html! {
             <nav class="phone-bar" aria-label="Sections">
-                if self.page.store.read().program().is_some() { { button(Sheet::Code, "Code".into()) } } else if self.page.store.read().has_script() { { button(Sheet::Script, "Script".into()) } }
+                if self.page.store.read().program().is_some() {
+                    { button(Sheet::Code, "Code".into()) }
+                } else if self.page.store.read().has_script() {
+                    { button(Sheet::Script, "Script".into()) }
+                }
                 { button(Sheet::Section(Section::Network), "Delays and failures".into()) }
-                if !self.page.hides_requests() { { button(Sheet::Section(Section::Request), "Request".into()) } }
-                { button(Sheet::Section(Section::Rules), html! { <><span class={sign} aria-hidden="true" />{ "Rules" }</> }) }
+                if !self.page.hides_requests() {
+                    { button(Sheet::Section(Section::Request), "Request".into()) }
+                }
+                { button(
+                    Sheet::Section(Section::Rules),
+                    html! { <><span class={sign} aria-hidden="true" />{ "Rules" }</> },
+                ) }
             </nav>
         }
     }
@@ -214,7 +360,11 @@ impl App {
     /// The control that leads from a reduced page to the whole one.
     pub(super) fn exit_control_view(&self, on_command: &Callback<Command>) -> Html {
         if self.page.diagram_only {
-            return html! { <button class="alone-end" onclick={on_command.reform(|_| Command::DiagramOnly)}>{ "Show all panels" }</button> };
+            return html! {
+                <button class="alone-end" onclick={on_command.reform(|_| Command::DiagramOnly)}>
+                    { "Show all panels" }
+                </button>
+            };
         }
         if self.page.mode == PageMode::Presentation {
             return presentation::speaker_controls(&self.page, on_command);
@@ -224,28 +374,54 @@ impl App {
 
     /// Whichever dialog is open.
     pub(super) fn dialogs_view(&self, on_command: &Callback<Command>) -> Html {
-        if self.page.has_dialog() { self.open_dialogs_view(on_command) } else { Html::default() }
+        if self.page.has_dialog() {
+            self.open_dialogs_view(on_command)
+        } else {
+            Html::default()
+        }
     }
 
     #[split_point("tools", App)]
     fn open_dialogs_view(&self, on_command: &Callback<Command>) -> Html {
-        html! { <>
-            { program::gallery_view(&self.page, on_command) }{ self.run_dialog_view(on_command) }{ self.help_view(on_command) }
-            { self.export_view(on_command) }{ documents::view(&self.page, on_command) }
-        </> }
+        html! {
+            <>
+                { program::gallery_view(&self.page, on_command) }
+                { self.run_dialog_view(on_command) }
+                { self.help_view(on_command) }
+                { self.export_view(on_command) }
+                { documents::view(&self.page, on_command) }
+            </>
+        }
     }
 
     #[split_point("tools", App)]
     fn comparison_view(&self, model: &Model, on_command: &Callback<Command>) -> Html {
         let scene = self.page.canvases.compared_scene.clone();
-        html! { <CompareBar model={model.clone()} canvas={self.browser.compared.clone()} {scene} {on_command} /> }
+        html! {
+            <CompareBar
+                model={model.clone()}
+                canvas={self.browser.compared.clone()}
+                {scene}
+                {on_command}
+            />
+        }
     }
 
     fn export_view(&self, on_command: &Callback<Command>) -> Html {
         let page = &self.page;
-        let Some(initial_options) = page.export.dialog_options else { return html! {} };
+        let Some(initial_options) = page.export.dialog_options else {
+            return html! {};
+        };
         let file = page.export.file_kind.map(|kind| page.file_of_kind(kind));
-        html! { <ExportDialog model={page.store.model()} {file} {initial_options} screen_size={page.canvases.diagram_size()} {on_command} /> }
+        html! {
+            <ExportDialog
+                model={page.store.model()}
+                {file}
+                {initial_options}
+                screen_size={page.canvases.diagram_size()}
+                {on_command}
+            />
+        }
     }
 
     fn help_view(&self, on_command: &Callback<Command>) -> Html {
@@ -254,24 +430,45 @@ impl App {
             return html! {};
         }
         let is_for_file = page.imported_kind().is_some();
-        let symbols =
-            if is_for_file { page.canvases.footer().symbols } else { LegendSymbol::all(page.store.read().index()) };
-        html! { <HelpDialog {symbols} {is_for_file} theme={page.theme} {on_command} /> }
+        let symbols = if is_for_file {
+            page.canvases.footer().symbols
+        } else {
+            LegendSymbol::all(page.store.read().index())
+        };
+        html! {
+            <HelpDialog {symbols} {is_for_file} theme={page.theme} {on_command} />
+        }
     }
 
     fn run_dialog_view(&self, on_command: &Callback<Command>) -> Html {
         match self.page.dialogs.run_dialog {
-            Some(RunDialog::New) => html! { <NewRunDialog model={self.page.store.model()} {on_command} /> },
-            Some(RunDialog::Compare) => html! { <CompareDialog model={self.page.store.model()} {on_command} /> },
+            Some(RunDialog::New) => {
+                html! {
+                    <NewRunDialog model={self.page.store.model()} {on_command} />
+                }
+            }
+            Some(RunDialog::Compare) => {
+                html! {
+                    <CompareDialog model={self.page.store.model()} {on_command} />
+                }
+            }
             None => Html::default(),
         }
     }
 }
 
 pub(super) fn skip_link() -> Html {
-    html! { <button class="skip sr" onclick={|_: MouseEvent| platform::focus_selector("#diagram")}>{ "Skip to the diagram" }</button> }
+    html! {
+        <button class="skip sr" onclick={|_: MouseEvent| platform::focus_selector("#diagram")}>
+            { "Skip to the diagram" }
+        </button>
+    }
 }
 
 fn set_classes(flags: &[(&'static str, bool)]) -> Classes {
-    flags.iter().filter(|(_, is_set)| *is_set).map(|(name, _)| *name).collect()
+    flags
+        .iter()
+        .filter(|(_, is_set)| *is_set)
+        .map(|(name, _)| *name)
+        .collect()
 }

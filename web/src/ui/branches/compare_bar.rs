@@ -33,9 +33,14 @@ pub(crate) fn CompareBar(props: &Props) -> Html {
     let last_position = use_mut_ref(Point::default);
     let press_position = use_mut_ref(Point::default);
     let s = props.model.get();
-    let (Some(compare), Some([shown, other])) = (s.comparison(), s.compared_names()) else { return html! {} };
-    let command =
-        |command: BranchCommand| props.on_command.reform(move |_: MouseEvent| Command::Branch(command.clone()));
+    let (Some(compare), Some([shown, other])) = (s.comparison(), s.compared_names()) else {
+        return html! {};
+    };
+    let command = |command: BranchCommand| {
+        props
+            .on_command
+            .reform(move |_: MouseEvent| Command::Branch(command.clone()))
+    };
     let label = format!(
         "Space-time diagram of “{other}”: {} so far, at {} milliseconds.",
         pluralize(compare.frame.position, "event", "events"),
@@ -43,32 +48,85 @@ pub(crate) fn CompareBar(props: &Props) -> Html {
     );
     let (swap, on_command) = (compare.branch, props.on_command.clone());
     let show_outcome = move |_| {
-        [Command::Session(SessionCommand::SeekEdge { end: true }), Command::Session(SessionCommand::Fit)]
-            .into_iter()
-            .for_each(|step| on_command.emit(step))
+        [
+            Command::Session(SessionCommand::SeekEdge { end: true }),
+            Command::Session(SessionCommand::Fit),
+        ]
+        .into_iter()
+        .for_each(|step| on_command.emit(step))
     };
-    let (wheel, on_pointer_down, on_pointer_move) = pointer_handlers(props, &last_position, &press_position);
+    let (wheel, on_pointer_down, on_pointer_move) =
+        pointer_handlers(props, &last_position, &press_position);
     let click = click_handler(props, &press_position);
-    let leave = props.on_command.reform(|_: PointerEvent| Command::View(view_state::ViewCommand::HoverCompared(None)));
+    let leave = props
+        .on_command
+        .reform(|_: PointerEvent| Command::View(view_state::ViewCommand::HoverCompared(None)));
     html! {
         <>
             <div class="compare">
                 <p role="status">{ describe_first_difference(&shown, compare, &other) }</p>
                 { render_separate_time_controls(props, compare, s.view_us()) }
                 <div class="group wrap">
-                    <button class="quiet" onclick={command(BranchCommand::GoToFirstDifference)} disabled={compare.first_difference.is_none()}
-                        title={if compare.first_difference.is_none() { "The two runs are identical." } else { "Go to the point where the runs diverge" }}>
-                        { "Go to first difference" }</button>
-                    <button class="quiet" onclick={show_outcome} title="Show both runs whole, with the tables as they are at the end">{ "Show outcome" }</button>
-                    <button class="quiet" onclick={command(BranchCommand::Enter(swap))} title="Make the other run the current one, so that you can change it">{ "Swap sides" }</button>
-                    <button class="quiet" onclick={command(BranchCommand::Compare(None))} title="Close the comparison (Esc)">{ "Close" }</button>
+                    <button
+                        class="quiet"
+                        onclick={command(BranchCommand::GoToFirstDifference)}
+                        disabled={compare.first_difference.is_none()}
+                        title={if compare.first_difference.is_none() {
+                            "The two runs are identical."
+                        } else {
+                            "Go to the point where the runs diverge"
+                        }}
+                    >
+                        { "Go to first difference" }
+                    </button>
+                    <button
+                        class="quiet"
+                        onclick={show_outcome}
+                        title="Show both runs whole, with the tables as they are at the end"
+                    >
+                        { "Show outcome" }
+                    </button>
+                    <button
+                        class="quiet"
+                        onclick={command(BranchCommand::Enter(swap))}
+                        title="Make the other run the current one, so that you can change it"
+                    >
+                        { "Swap sides" }
+                    </button>
+                    <button
+                        class="quiet"
+                        onclick={command(BranchCommand::Compare(None))}
+                        title="Close the comparison (Esc)"
+                    >
+                        { "Close" }
+                    </button>
                 </div>
             </div>
-            <div class="which shown-name"><b>{ &shown }</b></div>
-            <div class="which other-name"><b>{ &other }</b><span>{ "Boxed events happen in only one run." }</span></div>
-            <canvas id="other" class="other" ref={props.canvas.clone()} role="img" aria-label={label}
-                onwheel={wheel} onpointerdown={on_pointer_down} onpointermove={on_pointer_move} onpointerleave={leave} onclick={click} />
-            <EventTooltip model={props.model.clone()} canvas={props.canvas.clone()} scene={props.scene.clone()} for_compared_run={true} />
+            <div class="which shown-name">
+                <b>{ &shown }</b>
+            </div>
+            <div class="which other-name">
+                <b>{ &other }</b>
+                <span>{ "Boxed events happen in only one run." }</span>
+            </div>
+            <canvas
+                id="other"
+                class="other"
+                ref={props.canvas.clone()}
+                role="img"
+                aria-label={label}
+                onwheel={wheel}
+                onpointerdown={on_pointer_down}
+                onpointermove={on_pointer_move}
+                onpointerleave={leave}
+                onclick={click}
+            />
+            <EventTooltip
+                model={props.model.clone()}
+                canvas={props.canvas.clone()}
+                scene={props.scene.clone()}
+                for_compared_run=true
+            />
         </>
     }
 }
@@ -76,23 +134,52 @@ pub(crate) fn CompareBar(props: &Props) -> Html {
 /// Controls for the compared run's separate time.
 fn render_separate_time_controls(props: &Props, compare: &Comparison, shown_us: f64) -> Html {
     let command = |clock: ComparedClockCommand| {
-        props.on_command.reform(move |_: MouseEvent| Command::Branch(BranchCommand::ComparedClock(clock)))
+        props
+            .on_command
+            .reform(move |_: MouseEvent| Command::Branch(BranchCommand::ComparedClock(clock)))
     };
     let has_separate_time = compare.unlinked_time_us.is_some();
     let now_us = compare.now_us(shown_us) as u64;
     let slide = props.on_command.reform(|e: InputEvent| {
         let to_us = input_number(&e).max(0.0) as u64;
-        Command::Branch(BranchCommand::ComparedClock(ComparedClockCommand::Seek(to_us)))
+        Command::Branch(BranchCommand::ComparedClock(ComparedClockCommand::Seek(
+            to_us,
+        )))
     });
     html! {
         <div class="group wrap other-clock">
-            <button class="quiet" onclick={command(ComparedClockCommand::Unlink { enabled: !has_separate_time })} aria-pressed={has_separate_time.to_string()}
-                title="Give the other run its own time slider">{ "Separate time" }</button>
+            <button
+                class="quiet"
+                onclick={command(ComparedClockCommand::Unlink { enabled: !has_separate_time })}
+                aria-pressed={has_separate_time.to_string()}
+                title="Give the other run its own time slider"
+            >
+                { "Separate time" }
+            </button>
             if has_separate_time {
-                <button class="quiet" onclick={command(ComparedClockCommand::Step { forward: false })} aria-label="One event back in the other run">{ "‹" }</button>
-                <input type="range" min="0" max={compare.until_us.to_string()} value={now_us.to_string()} oninput={slide}
-                    aria-label="Time in the other run" aria-valuetext={format!("{} milliseconds", millis_text(now_us))} />
-                <button class="quiet" onclick={command(ComparedClockCommand::Step { forward: true })} aria-label="One event forward in the other run">{ "›" }</button>
+                <button
+                    class="quiet"
+                    onclick={command(ComparedClockCommand::Step { forward: false })}
+                    aria-label="One event back in the other run"
+                >
+                    { "‹" }
+                </button>
+                <input
+                    type="range"
+                    min="0"
+                    max={compare.until_us.to_string()}
+                    value={now_us.to_string()}
+                    oninput={slide}
+                    aria-label="Time in the other run"
+                    aria-valuetext={format!("{} milliseconds", millis_text(now_us))}
+                />
+                <button
+                    class="quiet"
+                    onclick={command(ComparedClockCommand::Step { forward: true })}
+                    aria-label="One event forward in the other run"
+                >
+                    { "›" }
+                </button>
                 <output>{ format!("{} ms", millis_text(now_us)) }</output>
             }
         </div>
@@ -104,7 +191,11 @@ fn pointer_handlers(
     props: &Props,
     last_position: &Rc<RefCell<Point>>,
     press_position: &Rc<RefCell<Point>>,
-) -> (Callback<WheelEvent>, Callback<PointerEvent>, Callback<PointerEvent>) {
+) -> (
+    Callback<WheelEvent>,
+    Callback<PointerEvent>,
+    Callback<PointerEvent>,
+) {
     let scene = props.scene.clone();
     let wheel = props.on_command.reform(move |e: WheelEvent| {
         e.prevent_default();
@@ -113,15 +204,23 @@ fn pointer_handlers(
     let on_pointer_down = {
         let (last_position, press_position) = (Rc::clone(last_position), Rc::clone(press_position));
         Callback::from(move |e: PointerEvent| {
-            (*last_position.borrow_mut(), *press_position.borrow_mut()) = (pointer_position(&e), pointer_position(&e));
-            if let Some(canvas) = e.target().and_then(|t| t.dyn_into::<HtmlCanvasElement>().ok()) {
+            (*last_position.borrow_mut(), *press_position.borrow_mut()) =
+                (pointer_position(&e), pointer_position(&e));
+            if let Some(canvas) = e
+                .target()
+                .and_then(|t| t.dyn_into::<HtmlCanvasElement>().ok())
+            {
                 let _ = canvas.set_pointer_capture(e.pointer_id());
             }
         })
     };
     let on_pointer_move = {
-        let (on_command, last_position, scene, model) =
-            (props.on_command.clone(), Rc::clone(last_position), props.scene.clone(), props.model.clone());
+        let (on_command, last_position, scene, model) = (
+            props.on_command.clone(),
+            Rc::clone(last_position),
+            props.scene.clone(),
+            props.model.clone(),
+        );
         Callback::from(move |e: PointerEvent| {
             if e.buttons() == 0 {
                 let event = scene.painted.borrow().event_at(pointer_position(&e));
@@ -139,11 +238,15 @@ fn pointer_handlers(
     (wheel, on_pointer_down, on_pointer_move)
 }
 
-/// Clicking an event seeks to it, in both runs unless their times are separate. It also hovers the event, for touch
-/// screens.
+/// Clicking an event seeks to it, in both runs unless their times are separate. It also hovers the
+/// event, for touch screens.
 fn click_handler(props: &Props, press_position: &Rc<RefCell<Point>>) -> Callback<MouseEvent> {
-    let (on_command, press_position, scene, model) =
-        (props.on_command.clone(), Rc::clone(press_position), props.scene.clone(), props.model.clone());
+    let (on_command, press_position, scene, model) = (
+        props.on_command.clone(),
+        Rc::clone(press_position),
+        props.scene.clone(),
+        props.model.clone(),
+    );
     Callback::from(move |e: MouseEvent| {
         let (at, from) = (pointer_position(&e), *press_position.borrow());
         if (at.0 - from.0).abs().max((at.1 - from.1).abs()) > DRAG_THRESHOLD_PX {
@@ -152,15 +255,20 @@ fn click_handler(props: &Props, press_position: &Rc<RefCell<Point>>) -> Callback
         let event = scene.painted.borrow().event_at(at);
         let moment = {
             let s = model.get();
-            event
-                .zip(s.comparison())
-                .map(|(event, c)| (c.run.trace().record(event).at_us, c.unlinked_time_us.is_some()))
+            event.zip(s.comparison()).map(|(event, c)| {
+                (
+                    c.run.trace().record(event).at_us,
+                    c.unlinked_time_us.is_some(),
+                )
+            })
         };
         match moment {
-            Some((at_us, true)) => {
-                on_command.emit(Command::Branch(BranchCommand::ComparedClock(ComparedClockCommand::Seek(at_us))))
+            Some((at_us, true)) => on_command.emit(Command::Branch(BranchCommand::ComparedClock(
+                ComparedClockCommand::Seek(at_us),
+            ))),
+            Some((at_us, false)) => {
+                on_command.emit(Command::Session(SessionCommand::Seek(at_us as f64)))
             }
-            Some((at_us, false)) => on_command.emit(Command::Session(SessionCommand::Seek(at_us as f64))),
             None => {}
         }
         on_command.emit(Command::View(view_state::ViewCommand::HoverCompared(event)));
@@ -170,10 +278,18 @@ fn click_handler(props: &Props, press_position: &Rc<RefCell<Point>>) -> Callback
 /// Describes the first difference.
 fn describe_first_difference(name: &str, compare: &Comparison, other: &str) -> String {
     let Some(first) = compare.first_difference else {
-        return format!("“{name}” and “{other}” are identical up to {} ms.", millis_text(compare.until_us));
+        return format!(
+            "“{name}” and “{other}” are identical up to {} ms.",
+            millis_text(compare.until_us)
+        );
     };
-    let side =
-        |(name, departure): (&str, &Option<String>)| Some(format!(" Only in “{name}”: {}.", departure.as_ref()?));
-    let sides: String = [name, other].into_iter().zip(&compare.first_unique_labels).filter_map(side).collect();
+    let side = |(name, departure): (&str, &Option<String>)| {
+        Some(format!(" Only in “{name}”: {}.", departure.as_ref()?))
+    };
+    let sides: String = [name, other]
+        .into_iter()
+        .zip(&compare.first_unique_labels)
+        .filter_map(side)
+        .collect();
     format!("Identical until {} ms.{sides}", millis_text(first.at_us))
 }

@@ -16,24 +16,55 @@ pub(crate) struct Props {
 #[component]
 pub(crate) fn ComparedView(props: &Props) -> Html {
     let s = props.model.get();
-    let (Some(compare), Some(names)) = (s.comparison(), s.compared_names()) else { return html! {} };
+    let (Some(compare), Some(names)) = (s.comparison(), s.compared_names()) else {
+        return html! {};
+    };
     let tables = TableComparison::new(&props.title, [s.panels(), &compare.run.views()]);
     let cell = |side: usize, row: usize, column: usize| {
         let text = tables.cell_texts(row, column)[side];
-        let Some(details) = tables.differing_details(row, column) else { return html! { <td>{ text }</td> } };
+        let Some(details) = tables.differing_details(row, column) else {
+            return html! {
+                <td>{ text }</td>
+            };
+        };
         let title = (!details[side].is_empty()).then(|| details[side].to_string());
-        html! { <td><mark {title}>{ if text.is_empty() { "–" } else { text } }</mark></td> }
+        html! {
+            <td>
+                <mark {title}>{ if text.is_empty() { "–" } else { text } }</mark>
+            </td>
+        }
     };
     html! {
-        <div class={classes!("compared", (tables.rows.len() <= STACKED_ROWS_MAX).then_some("stacked"))}>
+        <div
+            class={classes!(
+                "compared",
+                (tables.rows.len() <= STACKED_ROWS_MAX).then_some("stacked")
+            )}
+        >
             for (side, name) in names.iter().enumerate() {
-                <div class="scroll" tabindex="0" role="region" aria-label={format!("{}, {name}", props.title)}>
+                <div
+                    class="scroll"
+                    tabindex="0"
+                    role="region"
+                    aria-label={format!("{}, {name}", props.title)}
+                >
                     <table class="plain-table dense tight matrix">
                         <caption>{ name }</caption>
-                        <thead><tr><td></td>for column in &tables.columns { <th scope="col">{ column }</th> }</tr></thead>
+                        <thead>
+                            <tr>
+                                <td />
+                                for column in &tables.columns {
+                                    <th scope="col">{ column }</th>
+                                }
+                            </tr>
+                        </thead>
                         <tbody>
                             for (row, (head, _)) in tables.rows.iter().enumerate() {
-                                <tr><th scope="row">{ head }</th>{ for (0..tables.columns.len()).map(|column| cell(side, row, column)) }</tr>
+                                <tr>
+                                    <th scope="row">{ head }</th>
+                                    { for (0..tables.columns.len())
+                                        .map(|column| cell(side, row, column)) }
+                                </tr>
                             }
                         </tbody>
                     </table>

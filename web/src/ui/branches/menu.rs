@@ -23,16 +23,30 @@ pub(crate) fn BranchMenu(props: &ControlProps) -> Html {
             None => "from the start".into(),
         };
         let style = format!("padding-left:{}px", 9 + 12 * depth.min(6));
-        html! { <button aria-current={is_current} {style} {onclick}><b>{ &branch.name }</b><span>{ origin_text }</span></button> }
+        html! {
+            <button aria-current={is_current} {style} {onclick}>
+                <b>{ &branch.name }</b>
+                <span>{ origin_text }</span>
+            </button>
+        }
     };
     let show_all = props.on_command.reform(|e: MouseEvent| {
         close_dropdown(&e);
         Command::Screen(ScreenCommand::OpenTool(Some(Tool::Branches)))
     });
     html! {
-            <Dropdown class="branch-menu" name="Current branch (press [ or ] to change)" label={format!("Branch: {}", current.name)} text={current.name.clone()}>
-                { for s.tree().rows().into_iter().map(item) }
-                <hr /><button onclick={show_all}><b>{ "All branches…" }</b><span>{ "Rename, compare, delete" }</span></button>
-            </Dropdown>
+        <Dropdown
+            class="branch-menu"
+            name="Current branch (press [ or ] to change)"
+            label={format!("Branch: {}", current.name)}
+            text={current.name.clone()}
+        >
+            { for s.tree().rows().into_iter().map(item) }
+            <hr />
+            <button onclick={show_all}>
+                <b>{ "All branches…" }</b>
+                <span>{ "Rename, compare, delete" }</span>
+            </button>
+        </Dropdown>
     }
 }

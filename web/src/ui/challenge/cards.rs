@@ -5,7 +5,8 @@ use lightcone_core::base::format::{identifier_to_words, pluralize};
 use lightcone_core::labs;
 use lightcone_model::Model;
 use lightcone_model::challenge::{
-    ActiveChallenge, ChallengeCommand, ChallengeState, HINTS_MAX, ReferenceSolution, challenge_switches,
+    ActiveChallenge, ChallengeCommand, ChallengeState, HINTS_MAX, ReferenceSolution,
+    challenge_switches,
 };
 use lightcone_model::command::Command;
 use yew::prelude::*;
@@ -22,7 +23,10 @@ pub(crate) fn ChallengeCards(props: &Props) -> Html {
     let (s, c) = (props.model.get(), props.challenge.get());
     let (lab, on_command) = (s.lab(), props.on_command.reform(Command::Challenge));
     let all: Vec<_> = challenge_switches(lab).collect();
-    let done = all.iter().filter(|card| c.is_solved(lab.spec().id, card.name)).count();
+    let done = all
+        .iter()
+        .filter(|card| c.is_solved(lab.spec().id, card.name))
+        .count();
     let active = c.active.as_ref().filter(|t| t.lab == lab.spec().id);
     let card = |switch: &&'static lightcone_core::spec::Switch| {
         let name = switch.name;
@@ -31,17 +35,39 @@ pub(crate) fn ChallengeCards(props: &Props) -> Html {
         let active = active.filter(|t| t.switch.name == name);
         html! {
             <li key={name} class={classes!("task-card", solved.then_some("solved"))}>
-                <p><b>{ if solved { "✓ " } else { "" } }{ identifier_to_words(name) }</b>
-                    if solved { <span class="sr">{ " solved" }</span> }
-                    if needed { <span class="needed">{ " ✓ needed" }</span> }
+                <p>
+                    <b>{ if solved { "✓ " } else { "" } }{ identifier_to_words(name) }</b>
+                    if solved {
+                        <span class="sr">{ " solved" }</span>
+                    }
+                    if needed {
+                        <span class="needed">{ " ✓ needed" }</span>
+                    }
                 </p>
                 <p>{ with_glossary_terms(switch.says) }</p>
                 { active.map(render_status_and_hints).unwrap_or_default() }
                 <div class="group wrap">
-                    <button onclick={on_command.reform(move |_: MouseEvent| ChallengeCommand::Start(name))}>{ if active.is_some_and(|t| !t.is_reverse) { "Restart" } else { "Try it" } }</button>
-                    <button title="Keep the rule in force, and find a run that passes with it but fails without it."
-                        onclick={on_command.reform(move |_: MouseEvent| ChallengeCommand::StartReverse(name))}>{ if active.is_some_and(|t| t.is_reverse) { "Restart" } else { "Show the rule is needed" } }</button>
-                    if let Some(t) = active { { render_challenge_buttons(t, &on_command) } }
+                    <button
+                        onclick={on_command
+                            .reform(move |_: MouseEvent| ChallengeCommand::Start(name))}
+                    >
+                        { if active.is_some_and(|t| !t.is_reverse) { "Restart" } else { "Try it" } }
+                    </button>
+                    <button
+                        title="Keep the rule in force, and find a run that passes with it but fails without it."
+                        onclick={on_command.reform(move |_: MouseEvent| {
+                            ChallengeCommand::StartReverse(name)
+                        })}
+                    >
+                        { if active.is_some_and(|t| t.is_reverse) {
+                            "Restart"
+                        } else {
+                            "Show the rule is needed"
+                        } }
+                    </button>
+                    if let Some(t) = active {
+                        { render_challenge_buttons(t, &on_command) }
+                    }
                 </div>
             </li>
         }
@@ -49,25 +75,51 @@ pub(crate) fn ChallengeCards(props: &Props) -> Html {
     html! {
         <section class="cards" hidden={all.is_empty()} aria-label="Challenges">
             <h3>{ "Challenges" }</h3>
-            <p class="says">{ format!("Each card turns off one rule of the protocol. Use requests, crashes, delays and partitions to cause a failure, and the checks will report it. Or leave the rule in force and show that it is needed. {done} of {} done.", all.len()) }</p>
+            <p class="says">
+                { format!(
+                    "Each card turns off one rule of the protocol. Use requests, crashes, \
+                     delays and partitions to cause a failure, and the checks will report it. \
+                     Or leave the rule in force and show that it is needed. {done} of {} done.",
+                    all.len()
+                ) }
+            </p>
             <ul>{ for all.iter().map(card) }</ul>
         </section>
     }
 }
 
-fn render_challenge_buttons(active: &ActiveChallenge, on_command: &Callback<ChallengeCommand>) -> Html {
+fn render_challenge_buttons(
+    active: &ActiveChallenge,
+    on_command: &Callback<ChallengeCommand>,
+) -> Html {
     html! {
         <>
             if active.is_reverse {
-                <button class="primary" onclick={on_command.reform(|_: MouseEvent| ChallengeCommand::ReplayWithoutRule)}>{ "Replay without the rule" }</button>
+                <button
+                    class="primary"
+                    onclick={on_command.reform(|_: MouseEvent| ChallengeCommand::ReplayWithoutRule)}
+                >
+                    { "Replay without the rule" }
+                </button>
             }
             if active.hints_given < HINTS_MAX {
-                <button onclick={on_command.reform(|_: MouseEvent| ChallengeCommand::Hint)}>{ if active.hints_given == 0 { "Show hint" } else { "Next hint" } }</button>
+                <button onclick={on_command.reform(|_: MouseEvent| ChallengeCommand::Hint)}>
+                    { if active.hints_given == 0 { "Show hint" } else { "Next hint" } }
+                </button>
             }
             if matches!(active.reference_solution, ReferenceSolution::Ready(..)) {
-                <button onclick={on_command.reform(|_: MouseEvent| ChallengeCommand::OpenReferenceSolution)}>{ "Open the computer’s solution" }</button>
+                <button
+                    onclick={on_command
+                        .reform(|_: MouseEvent| ChallengeCommand::OpenReferenceSolution)}
+                >
+                    { "Open the computer’s solution" }
+                </button>
             }
-            <button onclick={on_command.reform(|_: MouseEvent| ChallengeCommand::Leave)}>{ "Close" }</button>
+            <button
+                onclick={on_command.reform(|_: MouseEvent| ChallengeCommand::Leave)}
+            >
+                { "Close" }
+            </button>
         </>
     }
 }
@@ -78,25 +130,45 @@ fn render_status_and_hints(active: &ActiveChallenge) -> Html {
     html! {
         <>
             if let Some((rule, actions)) = &active.violation {
-                <p class="done" role="status">{ if active.is_reverse {
+                <p class="done" role="status">
+                    { if active.is_reverse {
                     format!("Your run passes with the rule but violates “{}” without it, so the rule is needed.", identifier_to_words(rule))
                 } else {
                     format!("You violated “{}” with {}.", identifier_to_words(rule), pluralize(*actions as u64, "action", "actions"))
-                } }</p>
+                } }
+                </p>
             } else if active.is_reverse {
-                <p class="open">{ "The rule is in force in this run. Add actions that would cause a violation without it." }</p>
+                <p class="open">
+                    { "The rule is in force in this run. Add actions that would cause a \
+                     violation without it." }
+                </p>
             } else {
                 <p class="open">{ "In progress" }</p>
             }
             if active.hints_given > 0 {
-                if let Some(rule) = rule { <p class="clue"><b>{ format!("The rule to violate is “{}”. ", identifier_to_words(rule.name)) }</b>{ with_glossary_terms(rule.says) }</p> }
+                if let Some(rule) = rule {
+                    <p class="clue">
+                        <b>
+                            { format!(
+                                "The rule to violate is “{}”. ",
+                                identifier_to_words(rule.name)
+                            ) }
+                        </b>
+                        { with_glossary_terms(rule.says) }
+                    </p>
+                }
             }
             if active.hints_given > 1 {
                 if let Some((hint, kinds)) = active.demo_hint() {
-                    <p class="clue"><b>{ format!("Actions to try: {}. ", kinds.join(", ")) }</b>{ with_glossary_terms(hint) }</p>
+                    <p class="clue">
+                        <b>{ format!("Actions to try: {}. ", kinds.join(", ")) }</b>
+                        { with_glossary_terms(hint) }
+                    </p>
                 }
             }
-            if active.hints_given >= HINTS_MAX { { render_reference_solution(&active.reference_solution) } }
+            if active.hints_given >= HINTS_MAX {
+                { render_reference_solution(&active.reference_solution) }
+            }
         </>
     }
 }
@@ -104,13 +176,24 @@ fn render_status_and_hints(active: &ActiveChallenge) -> Html {
 fn render_reference_solution(solution: &ReferenceSolution) -> Html {
     match solution {
         ReferenceSolution::NotRequested => html! {},
-        ReferenceSolution::Shrinking => html! { <p class="clue">{ "The computer is minimising its solution…" }</p> },
+        ReferenceSolution::Shrinking => {
+            html! {
+                <p class="clue">{ "The computer is minimising its solution…" }</p>
+            }
+        }
         ReferenceSolution::Failed(error) => {
-            html! { <p class="clue">{ format!("The computer found no solution. {error}") }</p> }
+            html! {
+                <p class="clue">{ format!("The computer found no solution. {error}") }</p>
+            }
         }
         ReferenceSolution::Ready(failing_run, actions) => html! {
             <div class="clue">
-                <b>{ format!("The computer’s minimal example violates “{}” like this:", identifier_to_words(&failing_run.rule)) }</b>
+                <b>
+                    { format!(
+                        "The computer’s minimal example violates “{}” like this:",
+                        identifier_to_words(&failing_run.rule)
+                    ) }
+                </b>
                 <ol>{ for actions.iter().map(|action| html! { <li>{ action.clone() }</li> }) }</ol>
             </div>
         },

@@ -25,8 +25,16 @@ pub(super) fn render_process(
     let (description, rect) = (drawing.alternative.concat(), node.rect());
     let [x, y, width, height] = [rect.x, rect.y, rect.w, rect.h].map(format_number);
     html! {
-        <g key={process.name.clone()} class={classes!("node", process.status.name())} tabindex="0" role="button" aria-haspopup="menu"
-            aria-label={description.clone()} data-node={process.name.clone()} onkeydown={on_key}>
+        <g
+            key={process.name.clone()}
+            class={classes!("node", process.status.name())}
+            tabindex="0"
+            role="button"
+            aria-haspopup="menu"
+            aria-label={description.clone()}
+            data-node={process.name.clone()}
+            onkeydown={on_key}
+        >
             <title>{ description }</title>
             { render_shapes(drawing) }
             <rect class="hit" {x} {y} {width} {height} />
@@ -34,7 +42,8 @@ pub(super) fn render_process(
     }
 }
 
-/// The animation gives it its position. `start` is where its path begins, as fractions of the picture's size.
+/// The animation gives it its position. `start` is where its path begins, as fractions of the
+/// picture's size.
 pub(super) fn render_message(
     s: &Session,
     marker: &MessageMarker,
@@ -45,38 +54,88 @@ pub(super) fn render_message(
     let flight = &marker.flight;
     let key = format!("{:?} {} {}", flight.message, flight.copy, flight.origin);
     let Some(message) = flight.message.filter(|_| !flight.link) else {
-        return html! { <g {key} class="token layer">{ render_shapes(&marker.symbol()) }</g> };
+        return html! {
+            <g {key} class="token layer">{ render_shapes(&marker.symbol()) }</g>
+        };
     };
-    let [from, to] = [flight.from, flight.to].map(|node| &s.run().display_names()[usize::from(node)]);
-    let copy = if flight.copy > 1 { format!(", copy {}", flight.copy) } else { String::new() };
+    let [from, to] =
+        [flight.from, flight.to].map(|node| &s.run().display_names()[usize::from(node)]);
+    let copy = if flight.copy > 1 {
+        format!(", copy {}", flight.copy)
+    } else {
+        String::new()
+    };
     let label = s.run().quoted_message_label(message);
-    let description = format!("{label} from {from} to {to}{copy}, arrives at {} ms", millis_text(flight.arrive_us));
+    let description = format!(
+        "{label} from {from} to {to}{copy}, arrives at {} ms",
+        millis_text(flight.arrive_us)
+    );
     let anchor = ["start", "middle", "end"][((start.0 * 3.0) as usize).min(2)];
     html! {
-        <g {key} class="token" tabindex={if is_tab_stop { "0" } else { "-1" }} role="button" aria-haspopup="menu" aria-label={description}
-            data-message={message.to_string()} data-copy={flight.copy.to_string()} onkeydown={on_key}>
+        <g
+            {key}
+            class="token"
+            tabindex={if is_tab_stop { "0" } else { "-1" }}
+            role="button"
+            aria-haspopup="menu"
+            aria-label={description}
+            data-message={message.to_string()}
+            data-copy={flight.copy.to_string()}
+            onkeydown={on_key}
+        >
             { render_shapes(&marker.symbol()) }
             <circle class="hit" r="11" />
-            <@{"text"} class="says-what" y={if start.1 < 0.5 { "19" } else { "-10" }} text-anchor={anchor}>{ shorten(&flight.label, LABEL_CHARS_MAX) }</@>
+            <@{"text"}
+                class="says-what"
+                y={if start.1 < 0.5 { "19" } else { "-10" }}
+                text-anchor={anchor}
+            >
+                { shorten(&flight.label, LABEL_CHARS_MAX) }
+            </@>
         </g>
     }
 }
 
 /// Explains the gestures, shapes and badges.
 pub(crate) fn cluster_help(s: &Session) -> Html {
-    let kinds = s.index().kinds().iter().filter(|kind| !s.hidden_kinds().contains(kind));
+    let kinds = s
+        .index()
+        .kinds()
+        .iter()
+        .filter(|kind| !s.hidden_kinds().contains(kind));
     let style = |kind| (kind != LINK_LAYER).then(|| message_style_index(s.run(), s.index(), kind));
     let messages = kinds.map(|&kind| (message_symbol(style(kind), Hue::Grey, false), kind));
-    let is_shown =
-        |status: &BadgeStatus| s.frame().processes.iter().flat_map(|p| &p.badges).any(|badge| badge.sign == *status);
-    let statuses = [BadgeStatus::Have, BadgeStatus::Coming, BadgeStatus::Refused, BadgeStatus::Open];
-    let badges = statuses.into_iter().filter(is_shown).map(|status| (badge_symbol(status), status.name()));
-    html! { <>
-        { "Click a process, message or link for its options. Drag a process to move it, or Shift-drag a line to partition the network." }
-        <span class="legend">
-            for (symbol, meaning) in messages.chain(badges) {
-                <span><svg viewBox="-8 -8 16 16" aria-hidden="true">{ render_shapes(&symbol) }</svg>{ with_glossary_terms(meaning) }</span>
-            }
-        </span>
-    </> }
+    let is_shown = |status: &BadgeStatus| {
+        s.frame()
+            .processes
+            .iter()
+            .flat_map(|p| &p.badges)
+            .any(|badge| badge.sign == *status)
+    };
+    let statuses = [
+        BadgeStatus::Have,
+        BadgeStatus::Coming,
+        BadgeStatus::Refused,
+        BadgeStatus::Open,
+    ];
+    let badges = statuses
+        .into_iter()
+        .filter(is_shown)
+        .map(|status| (badge_symbol(status), status.name()));
+    html! {
+        <>
+            { "Click a process, message or link for its options. Drag a process to move it, or \
+         Shift-drag a line to partition the network." }
+            <span class="legend">
+                for (symbol, meaning) in messages.chain(badges) {
+                    <span>
+                        <svg viewBox="-8 -8 16 16" aria-hidden="true">
+                            { render_shapes(&symbol) }
+                        </svg>
+                        { with_glossary_terms(meaning) }
+                    </span>
+                }
+            </span>
+        </>
+    }
 }

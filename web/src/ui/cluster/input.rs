@@ -3,7 +3,9 @@
 //! A large component: the meaning of a press depends on all other pointers and keys.
 
 use super::elements::{render_message, render_process};
-use super::message_animation::{FlightKey, MessageAnimation, flight_key, message_markers, visible_flights};
+use super::message_animation::{
+    FlightKey, MessageAnimation, flight_key, message_markers, visible_flights,
+};
 use crate::platform;
 use crate::ui::controls::render_shapes;
 use gloo_timers::callback::Timeout;
@@ -96,14 +98,24 @@ impl Component for Cluster {
     fn create(ctx: &Context<Self>) -> Self {
         ctx.props().animation.set_cluster_scope(ctx.link().clone());
         let scope = ctx.link().clone();
-        platform::add_window_listener("resize", move |_: web_sys::Event| scope.send_message(Msg::Redraw));
-        Cluster { positions_key: positions_key(&ctx.props().model.get()), ..Cluster::default() }
+        platform::add_window_listener("resize", move |_: web_sys::Event| {
+            scope.send_message(Msg::Redraw)
+        });
+        Cluster {
+            positions_key: positions_key(&ctx.props().model.get()),
+            ..Cluster::default()
+        }
     }
 
     fn changed(&mut self, ctx: &Context<Self>, _old: &Props) -> bool {
         let key = positions_key(&ctx.props().model.get());
         if key != self.positions_key {
-            (self.positions_key, self.user_positions, self.drag, self.partition_line) = (key, Vec::new(), None, None);
+            (
+                self.positions_key,
+                self.user_positions,
+                self.drag,
+                self.partition_line,
+            ) = (key, Vec::new(), None, None);
         }
         true
     }
@@ -116,12 +128,22 @@ impl Component for Cluster {
             Msg::PointerUp(e) => return self.on_pointer_up(ctx, &e),
             Msg::Click(e) => {
                 if !std::mem::take(&mut self.suppress_click) {
-                    self.open_menu_at(ctx, self.pointer_position(&e), (e.client_x(), e.client_y()), true);
+                    self.open_menu_at(
+                        ctx,
+                        self.pointer_position(&e),
+                        (e.client_x(), e.client_y()),
+                        true,
+                    );
                 }
                 return false;
             }
             Msg::ContextMenu(e) => {
-                self.open_menu_at(ctx, self.pointer_position(&e), (e.client_x(), e.client_y()), false);
+                self.open_menu_at(
+                    ctx,
+                    self.pointer_position(&e),
+                    (e.client_x(), e.client_y()),
+                    false,
+                );
                 return false;
             }
             Msg::LongPress(at, client) => {
@@ -142,14 +164,34 @@ impl Component for Cluster {
         html! {
             <div class="pane-body cluster">
                 if !self.user_positions.is_empty() {
-                    <button class="quiet more tidy" onclick={link.callback(|_| Msg::ResetPositions)} title="Move every process back to its default position">{ "Tidy up" }</button>
+                    <button
+                        class="quiet more tidy"
+                        onclick={link.callback(|_| Msg::ResetPositions)}
+                        title="Move every process back to its default position"
+                    >
+                        { "Tidy up" }
+                    </button>
                 }
-                <svg ref={self.svg.clone()} id="cluster" height={format_number(self.size.1)}
-                    role="group" aria-label="Processes and messages in transit" tabindex="-1"
-                    onpointerdown={link.callback(Msg::PointerDown)} onpointermove={link.callback(Msg::PointerMove)}
-                    onpointerup={link.callback(Msg::PointerUp)} onpointercancel={link.callback(Msg::PointerUp)}
-                    onclick={link.callback(Msg::Click)} oncontextmenu={link.callback(|e: MouseEvent| { e.prevent_default(); Msg::ContextMenu(e) })}>
-                    if self.size.0 > 0.0 { { self.render_picture(ctx, &s) } }
+                <svg
+                    ref={self.svg.clone()}
+                    id="cluster"
+                    height={format_number(self.size.1)}
+                    role="group"
+                    aria-label="Processes and messages in transit"
+                    tabindex="-1"
+                    onpointerdown={link.callback(Msg::PointerDown)}
+                    onpointermove={link.callback(Msg::PointerMove)}
+                    onpointerup={link.callback(Msg::PointerUp)}
+                    onpointercancel={link.callback(Msg::PointerUp)}
+                    onclick={link.callback(Msg::Click)}
+                    oncontextmenu={link.callback(|e: MouseEvent| {
+                        e.prevent_default();
+                        Msg::ContextMenu(e)
+                    })}
+                >
+                    if self.size.0 > 0.0 {
+                        { self.render_picture(ctx, &s) }
+                    }
                 </svg>
                 { self.render_footer(&s) }
             </div>
@@ -165,8 +207,15 @@ impl Component for Cluster {
             ctx.link().send_message(Msg::Redraw);
         }
         let boxes = self.node_boxes(&s);
-        let markers = if width > 0.0 { message_markers(&s) } else { Vec::new() };
-        if self.tab_stop.is_some_and(|tab_stop| markers.iter().all(|t| flight_key(&t.flight) != tab_stop)) {
+        let markers = if width > 0.0 {
+            message_markers(&s)
+        } else {
+            Vec::new()
+        };
+        if self
+            .tab_stop
+            .is_some_and(|tab_stop| markers.iter().all(|t| flight_key(&t.flight) != tab_stop))
+        {
             self.tab_stop = None;
             // The message that had the focus has arrived.
             if platform::nothing_has_focus() && !platform::is_tab_hidden() {
@@ -174,8 +223,14 @@ impl Component for Cluster {
             }
         }
         let is_static = width <= 0.0 || platform::matches_media("(prefers-reduced-motion: reduce)");
-        let arcs = if width > 0.0 { TimerArc::all(&s.frame().processes) } else { Vec::new() };
-        ctx.props().animation.set_rendered(boxes, markers, arcs, is_static, s.view_us());
+        let arcs = if width > 0.0 {
+            TimerArc::all(&s.frame().processes)
+        } else {
+            Vec::new()
+        };
+        ctx.props()
+            .animation
+            .set_rendered(boxes, markers, arcs, is_static, s.view_us());
     }
 }
 
@@ -194,31 +249,60 @@ impl Cluster {
 
     /// The height available without scrolling.
     fn pane_height(&self) -> f32 {
-        let pane = self.svg.cast::<Element>().and_then(|svg| svg.parent_element());
+        let pane = self
+            .svg
+            .cast::<Element>()
+            .and_then(|svg| svg.parent_element());
         pane.map_or(0.0, |pane| pane.client_height() as f32 - 1.0)
     }
 
     fn pointer_position(&self, e: &MouseEvent) -> Point {
-        let Some(rect) = self.svg.cast::<Element>().map(|e| e.get_bounding_client_rect()) else { return (0.0, 0.0) };
-        (e.client_x() as f32 - rect.left() as f32, e.client_y() as f32 - rect.top() as f32)
+        let Some(rect) = self
+            .svg
+            .cast::<Element>()
+            .map(|e| e.get_bounding_client_rect())
+        else {
+            return (0.0, 0.0);
+        };
+        (
+            e.client_x() as f32 - rect.left() as f32,
+            e.client_y() as f32 - rect.top() as f32,
+        )
     }
 
     fn render_footer(&self, s: &Session) -> Html {
-        let more = visible_flights(s).count().saturating_sub(MESSAGES_SHOWN_MAX);
-        html! { <>
-            <p class="cluster-note" role="status">{ self.note }if more > 0 { { format!(" {more} more in transit") } }</p>
-            <p class="sr">{ describe_network(&s.frame().network, s.run().display_names()) }</p>
-        </> }
+        let more = visible_flights(s)
+            .count()
+            .saturating_sub(MESSAGES_SHOWN_MAX);
+        html! {
+            <>
+                <p class="cluster-note" role="status">
+                    { self.note }
+                    if more > 0 {
+                        { format!(" {more} more in transit") }
+                    }
+                </p>
+                <p class="sr">{ describe_network(&s.frame().network, s.run().display_names()) }</p>
+            </>
+        }
     }
 
     fn render_picture(&self, ctx: &Context<Self>, s: &Session) -> Html {
         let (boxes, link, processes) = (self.node_boxes(s), ctx.link(), &s.frame().processes);
         let (network, nodes) = picture(s).draw_parts(&boxes, self.size);
         let node = |(i, drawing): (usize, _)| {
-            render_process(&processes[i], &boxes[i], &drawing, link.callback(move |e| Msg::NodeKey(i, e)))
+            render_process(
+                &processes[i],
+                &boxes[i],
+                &drawing,
+                link.callback(move |e| Msg::NodeKey(i, e)),
+            )
         };
         let markers = message_markers(s);
-        let tab_stop = self.tab_stop.or(markers.iter().find(|t| !t.flight.link).map(|t| flight_key(&t.flight)));
+        let tab_stop = self.tab_stop.or(markers
+            .iter()
+            .find(|t| !t.flight.link)
+            .map(|t| flight_key(&t.flight)));
         let message = |marker: &MessageMarker| {
             let (key, ((x, y), _)) = (flight_key(&marker.flight), marker.path(&boxes));
             render_message(
@@ -230,14 +314,24 @@ impl Cluster {
             )
         };
         // Each rim is drawn whole, and the animation shortens it.
-        let timers = TimerArc::all(processes).into_iter().map(|arc| render_shapes(&arc.draw(&boxes[arc.process], 0.0)));
-        html! { <>
-            <g class="links" aria-hidden="true">{ render_shapes(&network) }</g>
-            <g ref={ctx.props().animation.timers_element()} class="timers" aria-hidden="true">{ for timers }</g>
-            <g>{ for nodes.into_iter().map(node) }</g>
-            <g ref={ctx.props().animation.messages_element()}>{ for markers.iter().map(message) }</g>
-            if let Some((a, b)) = self.partition_line { { render_partition_line(a, b) } }
-        </> }
+        let timers = TimerArc::all(processes)
+            .into_iter()
+            .map(|arc| render_shapes(&arc.draw(&boxes[arc.process], 0.0)));
+        html! {
+            <>
+                <g class="links" aria-hidden="true">{ render_shapes(&network) }</g>
+                <g ref={ctx.props().animation.timers_element()} class="timers" aria-hidden="true">
+                    { for timers }
+                </g>
+                <g>{ for nodes.into_iter().map(node) }</g>
+                <g ref={ctx.props().animation.messages_element()}>
+                    { for markers.iter().map(message) }
+                </g>
+                if let Some((a, b)) = self.partition_line {
+                    { render_partition_line(a, b) }
+                }
+            </>
+        }
     }
 
     fn on_pointer_down(&mut self, ctx: &Context<Self>, e: &PointerEvent) -> bool {
@@ -249,21 +343,34 @@ impl Cluster {
         let svg = self.svg.cast::<Element>();
         let s = ctx.props().model.get();
         let node = process_at(&s, &self.node_boxes(&s), at);
-        let message = ctx.props().animation.marker_at(at, s.view_us(), MESSAGE_HIT_RADIUS_PX);
+        let message = ctx
+            .props()
+            .animation
+            .marker_at(at, s.view_us(), MESSAGE_HIT_RADIUS_PX);
         if e.shift_key() {
             self.partition_line = Some((at, at));
         } else if let Some(node) = node.filter(|_| message.is_none()) {
             let middle = self.node_boxes(&s)[node].centre;
             let grab_offset = (middle.0 - at.0, middle.1 - at.1);
-            self.drag = Some(NodeDrag { node, pointer_id: e.pointer_id(), start: at, grab_offset, has_moved: false });
+            self.drag = Some(NodeDrag {
+                node,
+                pointer_id: e.pointer_id(),
+                start: at,
+                grab_offset,
+                has_moved: false,
+            });
         }
         if self.partition_line.is_some() || self.drag.is_some() {
             let _ = svg.map(|svg| svg.set_pointer_capture(e.pointer_id()));
         }
-        if e.pointer_type() == "touch" && self.partition_line.is_none() && (node.is_some() || message.is_some()) {
+        if e.pointer_type() == "touch"
+            && self.partition_line.is_none()
+            && (node.is_some() || message.is_some())
+        {
             let (link, client) = (ctx.link().clone(), (e.client_x(), e.client_y()));
-            self.long_press_timer =
-                Some(Timeout::new(LONG_PRESS_MS, move || link.send_message(Msg::LongPress(at, client))));
+            self.long_press_timer = Some(Timeout::new(LONG_PRESS_MS, move || {
+                link.send_message(Msg::LongPress(at, client))
+            }));
         }
         false
     }
@@ -274,21 +381,32 @@ impl Cluster {
             *end = at;
             return true;
         }
-        let Some(drag) = self.drag.as_mut().filter(|d| d.pointer_id == e.pointer_id()) else { return false };
+        let Some(drag) = self
+            .drag
+            .as_mut()
+            .filter(|d| d.pointer_id == e.pointer_id())
+        else {
+            return false;
+        };
         if !drag.has_moved && distance(at, drag.start) < DRAG_THRESHOLD_PX {
             return false;
         }
         drag.has_moved = true;
         self.long_press_timer = None;
-        let (node, to) = (drag.node, (at.0 + drag.grab_offset.0, at.1 + drag.grab_offset.1));
+        let (node, to) = (
+            drag.node,
+            (at.0 + drag.grab_offset.0, at.1 + drag.grab_offset.1),
+        );
         self.set_node_position(node, to);
         true
     }
 
     fn set_node_position(&mut self, node: usize, to: Point) {
-        self.user_positions.resize(self.positions_key.1.max(node + 1), None);
+        self.user_positions
+            .resize(self.positions_key.1.max(node + 1), None);
         let fraction = |v: f32, total: f32| (v / total.max(1.0)).clamp(0.0, 1.0);
-        self.user_positions[node] = Some((fraction(to.0, self.size.0), fraction(to.1, self.size.1)));
+        self.user_positions[node] =
+            Some((fraction(to.0, self.size.0), fraction(to.1, self.size.1)));
     }
 
     fn on_pointer_up(&mut self, ctx: &Context<Self>, e: &PointerEvent) -> bool {
@@ -301,11 +419,16 @@ impl Cluster {
             }
             return true;
         }
-        let Some(drag) = self.drag.take() else { return false };
+        let Some(drag) = self.drag.take() else {
+            return false;
+        };
         self.suppress_click = drag.has_moved;
         if drag.has_moved {
             let boxes = self.node_boxes(&ctx.props().model.get());
-            self.set_node_position(drag.node, nearest_free_position(&boxes, drag.node, self.size));
+            self.set_node_position(
+                drag.node,
+                nearest_free_position(&boxes, drag.node, self.size),
+            );
         }
         drag.has_moved
     }
@@ -313,43 +436,88 @@ impl Cluster {
     /// Partitions along a line, subdividing any existing groups.
     fn partition_along_line(&mut self, ctx: &Context<Self>, a: Point, b: Point) {
         let s = ctx.props().model.get();
-        let old_group = |i: usize| s.frame().network.groups.as_ref().map_or(0, |g| usize::from(g[i]));
+        let old_group = |i: usize| {
+            s.frame()
+                .network
+                .groups
+                .as_ref()
+                .map_or(0, |g| usize::from(g[i]))
+        };
         let groups: Vec<usize> = (self.node_boxes(&s).iter().enumerate())
-            .map(|(i, node_box)| 2 * old_group(i) + usize::from(is_left_of_line(node_box.centre, a, b)))
+            .map(|(i, node_box)| {
+                2 * old_group(i) + usize::from(is_left_of_line(node_box.centre, a, b))
+            })
             .collect();
-        if groups.iter().all(|&g| groups.iter().filter(|&&o| o / 2 == g / 2).all(|&o| o == g)) {
-            self.note = Some("No partition was created: all processes are on the same side of the line.");
+        if groups
+            .iter()
+            .all(|&g| groups.iter().filter(|&&o| o / 2 == g / 2).all(|&o| o == g))
+        {
+            self.note =
+                Some("No partition was created: all processes are on the same side of the line.");
             return;
         }
         drop(s);
-        ctx.props().on_command.emit(Command::Action(partition_action(&groups)));
+        ctx.props()
+            .on_command
+            .emit(Command::Action(partition_action(&groups)));
     }
 
     /// Opens the menu for the item at a point. Links respond only to a plain click.
-    fn open_menu_at(&self, ctx: &Context<Self>, at: Point, client: (i32, i32), is_plain_click: bool) {
+    fn open_menu_at(
+        &self,
+        ctx: &Context<Self>,
+        at: Point,
+        client: (i32, i32),
+        is_plain_click: bool,
+    ) {
         let s = ctx.props().model.get();
-        let message = ctx.props().animation.marker_at(at, s.view_us(), MESSAGE_HIT_RADIUS_PX);
+        let message = ctx
+            .props()
+            .animation
+            .marker_at(at, s.view_us(), MESSAGE_HIT_RADIUS_PX);
         let boxes = self.node_boxes(&s);
         let node = process_at(&s, &boxes, at).map(|i| MenuTarget::Node(i as u16));
-        let target = message.and_then(|t| Some(MenuTarget::Message(t.flight.message?, t.flight.copy))).or(node);
-        let target = target.or_else(|| if is_plain_click { self.link_at(&s, &boxes, at) } else { None });
+        let target = message
+            .and_then(|t| Some(MenuTarget::Message(t.flight.message?, t.flight.copy)))
+            .or(node);
+        let target = target.or_else(|| {
+            if is_plain_click {
+                self.link_at(&s, &boxes, at)
+            } else {
+                None
+            }
+        });
         drop(s);
         if let Some(target) = target {
-            ctx.props().on_command.emit(Command::Menu(Some(MenuRequest { target, position_px: client })));
+            ctx.props().on_command.emit(Command::Menu(Some(MenuRequest {
+                target,
+                position_px: client,
+            })));
         }
     }
 
     /// The link at a point. The side of the line determines the direction.
     fn link_at(&self, s: &Session, boxes: &[NodeBox], at: Point) -> Option<MenuTarget> {
         let network = &s.frame().network;
-        let custom = network.links.iter().map(|l| (l.from, l.to)).chain(network.blocked.iter().copied());
-        let drawn =
-            picture(s).connected_pairs().into_iter().chain(custom.map(|(a, b)| (usize::from(a), usize::from(b))));
-        let distance_to = |&(a, b): &(usize, usize)| distance_to_segment(at, boxes[a].centre, boxes[b].centre);
+        let custom = network
+            .links
+            .iter()
+            .map(|l| (l.from, l.to))
+            .chain(network.blocked.iter().copied());
+        let drawn = picture(s)
+            .connected_pairs()
+            .into_iter()
+            .chain(custom.map(|(a, b)| (usize::from(a), usize::from(b))));
+        let distance_to =
+            |&(a, b): &(usize, usize)| distance_to_segment(at, boxes[a].centre, boxes[b].centre);
         let (a, b) = drawn
             .min_by(|x, y| distance_to(x).total_cmp(&distance_to(y)))
             .filter(|pair| distance_to(pair) <= LINK_HIT_DISTANCE_PX)?;
-        let (a, b) = if is_left_of_line(at, boxes[a].centre, boxes[b].centre) { (b, a) } else { (a, b) };
+        let (a, b) = if is_left_of_line(at, boxes[a].centre, boxes[b].centre) {
+            (b, a)
+        } else {
+            (a, b)
+        };
         Some(MenuTarget::Link(a as u16, b as u16))
     }
 
@@ -390,38 +558,65 @@ impl Cluster {
             .filter(|t| !t.flight.link)
             .map(|t| flight_key(&t.flight))
             .collect();
-        let Some(i) = all.iter().position(|k| *k == key) else { return false };
+        let Some(i) = all.iter().position(|k| *k == key) else {
+            return false;
+        };
         let next = all[(i + if forward { 1 } else { all.len() - 1 }) % all.len()];
         self.tab_stop = Some(next);
-        let message = next.message.map_or(String::new(), |message| message.to_string());
+        let message = next
+            .message
+            .map_or(String::new(), |message| message.to_string());
         let selector = format!("[data-message='{message}'][data-copy='{}']", next.copy);
         let svg = self.svg.cast::<Element>();
-        platform::focus_element(svg.and_then(|svg| svg.query_selector(&selector).ok().flatten()).as_ref());
+        platform::focus_element(
+            svg.and_then(|svg| svg.query_selector(&selector).ok().flatten())
+                .as_ref(),
+        );
         true
     }
 
     /// Opens the focused item's menu on Enter, Space or the menu key.
     fn open_menu_on_key(&self, ctx: &Context<Self>, target: MenuTarget, e: &KeyboardEvent) {
-        let is_menu_key =
-            matches!(e.key().as_str(), "Enter" | " " | "ContextMenu") || (e.key() == "F10" && e.shift_key());
+        let is_menu_key = matches!(e.key().as_str(), "Enter" | " " | "ContextMenu")
+            || (e.key() == "F10" && e.shift_key());
         if !is_menu_key || e.ctrl_key() || e.meta_key() || e.alt_key() {
             return;
         }
         e.prevent_default();
         e.stop_propagation();
-        let rect = e.target_dyn_into::<Element>().map(|e| e.get_bounding_client_rect());
+        let rect = e
+            .target_dyn_into::<Element>()
+            .map(|e| e.get_bounding_client_rect());
         let at = rect.map_or((0, 0), |r| (r.left() as i32 + 12, r.bottom() as i32));
-        ctx.props().on_command.emit(Command::Menu(Some(MenuRequest { target, position_px: at })));
+        ctx.props().on_command.emit(Command::Menu(Some(MenuRequest {
+            target,
+            position_px: at,
+        })));
     }
 }
 
 /// The partition line being drawn, with its extension.
 fn render_partition_line(a: Point, b: Point) -> Html {
-    let (dx, dy) = ((b.0 - a.0) * LINE_EXTENSION_FACTOR, (b.1 - a.1) * LINE_EXTENSION_FACTOR);
-    let (x1, y1, x2, y2) =
-        (format_number(a.0 - dx), format_number(a.1 - dy), format_number(b.0 + dx), format_number(b.1 + dy));
+    let (dx, dy) = (
+        (b.0 - a.0) * LINE_EXTENSION_FACTOR,
+        (b.1 - a.1) * LINE_EXTENSION_FACTOR,
+    );
+    let (x1, y1, x2, y2) = (
+        format_number(a.0 - dx),
+        format_number(a.1 - dy),
+        format_number(b.0 + dx),
+        format_number(b.1 + dy),
+    );
     html! {
-        <><line class="scissors-far" {x1} {y1} {x2} {y2} />
-        <line class="scissors" x1={format_number(a.0)} y1={format_number(a.1)} x2={format_number(b.0)} y2={format_number(b.1)} /></>
+        <>
+            <line class="scissors-far" {x1} {y1} {x2} {y2} />
+            <line
+                class="scissors"
+                x1={format_number(a.0)}
+                y1={format_number(a.1)}
+                x2={format_number(b.0)}
+                y2={format_number(b.1)}
+            />
+        </>
     }
 }

@@ -37,7 +37,8 @@ struct LinkFormValues {
 }
 
 fn format_percent(ppm: Option<u32>) -> String {
-    ppm.map(|ppm| format_number(ppm as f32 / 10_000.0)).unwrap_or_default()
+    ppm.map(|ppm| format_number(ppm as f32 / 10_000.0))
+        .unwrap_or_default()
 }
 
 /// Converts input to JSON, accepting a decimal comma. Empty input gives `default`.
@@ -57,12 +58,18 @@ impl LinkFormValues {
     /// A link's current settings.
     fn from_network(network: &NetworkFrame, link: (u16, u16)) -> LinkFormValues {
         let settings = find_link_settings(network, link);
-        let delay = settings.and_then(|l| l.delay.as_ref()).and_then(|d| Delay::read(&JsonValue::parse(d).ok()?).ok());
+        let delay = settings
+            .and_then(|l| l.delay.as_ref())
+            .and_then(|d| Delay::read(&JsonValue::parse(d).ok()?).ok());
         let (model, low, high) = match delay {
             None => ("", String::new(), String::new()),
             Some(Delay::Constant(us)) => ("constant", String::new(), millis_text(us)),
-            Some(Delay::Uniform { min_us, max_us }) => ("uniform", millis_text(min_us), millis_text(max_us)),
-            Some(Delay::Exponential { min_us, mean_us }) => ("exponential", millis_text(min_us), millis_text(mean_us)),
+            Some(Delay::Uniform { min_us, max_us }) => {
+                ("uniform", millis_text(min_us), millis_text(max_us))
+            }
+            Some(Delay::Exponential { min_us, mean_us }) => {
+                ("exponential", millis_text(min_us), millis_text(mean_us))
+            }
         };
         LinkFormValues {
             link,
@@ -71,7 +78,10 @@ impl LinkFormValues {
             high_delay: high,
             loss: format_percent(settings.and_then(|l| l.loss_ppm)),
             duplication: format_percent(settings.and_then(|l| l.duplicate_ppm)),
-            fifo: settings.and_then(|l| l.fifo).map(|fifo| fifo.to_string()).unwrap_or_default(),
+            fifo: settings
+                .and_then(|l| l.fifo)
+                .map(|fifo| fifo.to_string())
+                .unwrap_or_default(),
             blocked: network.blocked.contains(&link),
         }
     }
@@ -80,7 +90,9 @@ impl LinkFormValues {
     fn to_action_json(&self, names: &[String]) -> String {
         let name = |i: u16| quote(&names[usize::from(i)]);
         let mut link = JsonObject::new();
-        link.raw("from", &name(self.link.0)).raw("to", &name(self.link.1)).bool("reset", true);
+        link.raw("from", &name(self.link.0))
+            .raw("to", &name(self.link.1))
+            .bool("reset", true);
         let (low, high) = (
             number_to_json(&self.low_delay, DEFAULT_LOW_DELAY_MS),
             number_to_json(&self.high_delay, DEFAULT_HIGH_DELAY_MS),
@@ -121,7 +133,10 @@ struct LinkFormFields<'a> {
 }
 
 impl LinkFormFields<'_> {
-    fn update_callback<T: 'static>(&self, change: impl Fn(&mut LinkFormValues, T) + 'static) -> Callback<T> {
+    fn update_callback<T: 'static>(
+        &self,
+        change: impl Fn(&mut LinkFormValues, T) + 'static,
+    ) -> Callback<T> {
         let values = self.values.clone();
         Callback::from(move |value| {
             let mut next = (*values).clone();
@@ -138,11 +153,26 @@ impl LinkFormFields<'_> {
         let onchange = self.update_callback(move |values, e: Event| {
             let value = event_value(&e).parse().unwrap_or(0);
             let other = if value == other { selected } else { other };
-            *values = LinkFormValues::from_network(&network, if is_sender { (value, other) } else { (other, value) });
+            *values = LinkFormValues::from_network(
+                &network,
+                if is_sender {
+                    (value, other)
+                } else {
+                    (other, value)
+                },
+            );
         });
-        let options =
-            self.names.iter().enumerate().map(|(i, n)| select_option(i.to_string(), i == usize::from(selected), n));
-        html! { <label class="row"><span>{ name }</span><select aria-label={name} {onchange}>{ for options }</select></label> }
+        let options = self
+            .names
+            .iter()
+            .enumerate()
+            .map(|(i, n)| select_option(i.to_string(), i == usize::from(selected), n));
+        html! {
+            <label class="row">
+                <span>{ name }</span>
+                <select aria-label={name} {onchange}>{ for options }</select>
+            </label>
+        }
     }
 
     fn select(
@@ -153,8 +183,12 @@ impl LinkFormFields<'_> {
         set: fn(&mut LinkFormValues, String),
     ) -> Html {
         let onchange = self.update_callback(move |values, e: Event| set(values, event_value(&e)));
-        let options = options.iter().map(|(value, text)| select_option(*value, *value == current, text));
-        html! { <select aria-label={name} {onchange}>{ for options }</select> }
+        let options = options
+            .iter()
+            .map(|(value, text)| select_option(*value, *value == current, text));
+        html! {
+            <select aria-label={name} {onchange}>{ for options }</select>
+        }
     }
 
     fn text_field(
@@ -164,9 +198,17 @@ impl LinkFormFields<'_> {
         placeholder: String,
         set: fn(&mut LinkFormValues, String),
     ) -> Html {
-        let oninput = self.update_callback(move |values, e: InputEvent| set(values, input_value(&e)));
+        let oninput =
+            self.update_callback(move |values, e: InputEvent| set(values, input_value(&e)));
         html! {
-            <input type="text" inputmode="decimal" aria-label={name} value={value.to_string()} placeholder={placeholder} {oninput} />
+            <input
+                type="text"
+                inputmode="decimal"
+                aria-label={name}
+                value={value.to_string()}
+                placeholder={placeholder}
+                {oninput}
+            />
         }
     }
 
@@ -178,21 +220,45 @@ impl LinkFormFields<'_> {
             _ => "",
         };
         let options = [
-            ("", format!("Default: {}", parse_delay(&self.network.delay).map(format_delay).unwrap_or_default())),
+            (
+                "",
+                format!(
+                    "Default: {}",
+                    parse_delay(&self.network.delay)
+                        .map(format_delay)
+                        .unwrap_or_default()
+                ),
+            ),
             ("constant", "Constant".into()),
             ("uniform", "Uniform".into()),
             ("exponential", "Exponential".into()),
         ];
         html! {
             <>
-                <label class="row"><span>{ "Delay" }</span>
-                    { self.select("Delay model", &values.delay_model, &options, |t, v| t.delay_model = v) }
+                <label class="row">
+                    <span>{ "Delay" }</span>
+                    { self.select("Delay model", &values.delay_model, &options, |t, v| {
+                        t.delay_model = v
+                    }) }
                 </label>
                 if !values.delay_model.is_empty() {
-                    <div class="row with-unit"><span>{ label }</span>
+                    <div class="row with-unit">
+                        <span>{ label }</span>
                         <span class="pair">
-                            if !label.is_empty() { { self.text_field("Minimum delay", &values.low_delay, DEFAULT_LOW_DELAY_MS.into(), |t, v| t.low_delay = v) } }
-                            { self.text_field("Delay", &values.high_delay, DEFAULT_HIGH_DELAY_MS.into(), |t, v| t.high_delay = v) }
+                            if !label.is_empty() {
+                                { self.text_field(
+                                    "Minimum delay",
+                                    &values.low_delay,
+                                    DEFAULT_LOW_DELAY_MS.into(),
+                                    |t, v| t.low_delay = v,
+                                ) }
+                            }
+                            { self.text_field(
+                                "Delay",
+                                &values.high_delay,
+                                DEFAULT_HIGH_DELAY_MS.into(),
+                                |t, v| t.high_delay = v,
+                            ) }
                         </span>
                         <span>{ "ms" }</span>
                     </div>
@@ -204,19 +270,39 @@ impl LinkFormFields<'_> {
     fn reliability_fields(&self) -> Html {
         let (values, network) = (&**self.values, self.network);
         let order = if network.fifo { "FIFO" } else { "unordered" };
-        let orders = [("", format!("Default: {order}")), ("false", "Unordered".into()), ("true", "FIFO".into())];
+        let orders = [
+            ("", format!("Default: {order}")),
+            ("false", "Unordered".into()),
+            ("true", "FIFO".into()),
+        ];
         let onchange = self.update_callback(|values, e: Event| values.blocked = is_checked(&e));
-        let percent_row = |name: &'static str, value: &str, ppm: u32, set: fn(&mut LinkFormValues, String)| {
-            html! {
-                <label class="row with-unit"><span>{ name }</span>{ self.text_field(name, value, format_percent(Some(ppm)), set) }<span>{ "%" }</span></label>
-            }
-        };
+        let percent_row =
+            |name: &'static str, value: &str, ppm: u32, set: fn(&mut LinkFormValues, String)| {
+                html! {
+                    <label class="row with-unit">
+                        <span>{ name }</span>
+                        { self.text_field(name, value, format_percent(Some(ppm)), set) }
+                        <span>{ "%" }</span>
+                    </label>
+                }
+            };
         html! {
             <>
                 { percent_row("Loss", &values.loss, network.loss_ppm, |t, v| t.loss = v) }
-                { percent_row("Duplication", &values.duplication, network.duplicate_ppm, |t, v| t.duplication = v) }
-                <label class="row"><span>{ "Order" }</span>{ self.select("Order", &values.fifo, &orders, |t, v| t.fifo = v) }</label>
-                <label class="switch"><input type="checkbox" checked={values.blocked} {onchange} />{ "Block this link" }</label>
+                { percent_row(
+                    "Duplication",
+                    &values.duplication,
+                    network.duplicate_ppm,
+                    |t, v| t.duplication = v,
+                ) }
+                <label class="row">
+                    <span>{ "Order" }</span>
+                    { self.select("Order", &values.fifo, &orders, |t, v| t.fifo = v) }
+                </label>
+                <label class="switch">
+                    <input type="checkbox" checked={values.blocked} {onchange} />
+                    { "Block this link" }
+                </label>
             </>
         }
     }
@@ -227,7 +313,11 @@ pub(crate) fn LinkForm(props: &Props) -> Html {
     let s = props.model.get();
     let (names, network) = (s.run().names(), &s.frame().network);
     let values = use_state(|| LinkFormValues::from_network(network, props.link));
-    let form = LinkFormFields { values: &values, names: s.run().display_names(), network };
+    let form = LinkFormFields {
+        values: &values,
+        names: s.run().display_names(),
+        network,
+    };
     let apply = {
         let (on_command, json) = (props.on_command.clone(), values.to_action_json(names));
         Callback::from(move |e: SubmitEvent| {
@@ -235,9 +325,16 @@ pub(crate) fn LinkForm(props: &Props) -> Html {
             on_command.emit(Command::ActionJson(json.clone()));
         })
     };
-    let reset_json = LinkFormValues { link: values.link, ..LinkFormValues::default() }.to_action_json(names);
-    let reset = props.on_command.reform(move |_: MouseEvent| Command::ActionJson(reset_json.clone()));
-    let differs = find_link_settings(network, values.link).is_some() || network.blocked.contains(&values.link);
+    let reset_json = LinkFormValues {
+        link: values.link,
+        ..LinkFormValues::default()
+    }
+    .to_action_json(names);
+    let reset = props
+        .on_command
+        .reform(move |_: MouseEvent| Command::ActionJson(reset_json.clone()));
+    let differs = find_link_settings(network, values.link).is_some()
+        || network.blocked.contains(&values.link);
     let reset_title = if differs {
         "Use the network's settings for this link"
     } else {
@@ -245,10 +342,15 @@ pub(crate) fn LinkForm(props: &Props) -> Html {
     };
     html! {
         <form onsubmit={apply}>
-            { form.endpoint_select("From", true) }{ form.endpoint_select("To", false) }{ form.delay_fields() }{ form.reliability_fields() }
+            { form.endpoint_select("From", true) }
+            { form.endpoint_select("To", false) }
+            { form.delay_fields() }
+            { form.reliability_fields() }
             <div class="group wrap">
                 <button type="submit" class="primary">{ "Apply" }</button>
-                <button type="button" onclick={reset} disabled={!differs} title={reset_title}>{ "Reset link" }</button>
+                <button type="button" onclick={reset} disabled={!differs} title={reset_title}>
+                    { "Reset link" }
+                </button>
             </div>
         </form>
     }

@@ -1,7 +1,7 @@
 //! Animates the messages in the cluster.
 //!
-//! Panels render about five times per second, but messages move in every frame. So each frame sets positions directly on
-//! the rendered elements.
+//! Panels render about five times per second, but messages move in every frame. So each frame sets
+//! positions directly on the rendered elements.
 
 use super::input::Cluster;
 use lightcone_core::diagram::kind_of_message;
@@ -49,19 +49,32 @@ impl PartialEq for MessageAnimation {
 }
 
 pub(super) fn flight_key(flight: &InFlightFrame) -> FlightKey {
-    FlightKey { message: flight.message, copy: flight.copy, origin: flight.origin }
+    FlightKey {
+        message: flight.message,
+        copy: flight.copy,
+        origin: flight.origin,
+    }
 }
 
 /// The flights whose kind is not hidden.
 pub(super) fn visible_flights(s: &Session) -> impl Iterator<Item = &InFlightFrame> {
-    let shows = |f: &&InFlightFrame| !s.hidden_kinds().contains(&kind_of_message(s.run(), f.message, f.link));
-    s.frame().in_flight.iter().filter(move |f| s.hidden_kinds().is_empty() || shows(f))
+    let shows = |f: &&InFlightFrame| {
+        !s.hidden_kinds()
+            .contains(&kind_of_message(s.run(), f.message, f.link))
+    };
+    s.frame()
+        .in_flight
+        .iter()
+        .filter(move |f| s.hidden_kinds().is_empty() || shows(f))
 }
 
 /// Tokens for the first [`MESSAGES_SHOWN_MAX`] visible flights.
 pub(super) fn message_markers(s: &Session) -> Vec<MessageMarker> {
     let marker = |flight| MessageMarker::new(s.run(), s.index(), flight);
-    visible_flights(s).take(MESSAGES_SHOWN_MAX).map(marker).collect()
+    visible_flights(s)
+        .take(MESSAGES_SHOWN_MAX)
+        .map(marker)
+        .collect()
 }
 
 impl MessageAnimation {
@@ -100,10 +113,16 @@ impl MessageAnimation {
     /// The nearest token within `reach`.
     pub(super) fn marker_at(&self, p: Point, now_us: f64, reach: f32) -> Option<MessageMarker> {
         let markers = self.0.markers.borrow();
-        let distance_to = |(t, (a, b)): &(MessageMarker, (Point, Point))| distance(p, lerp(*a, *b, t.progress(now_us)));
-        let near =
-            markers.iter().filter(|(t, _)| !t.flight.link).map(|s| (distance_to(s), s)).filter(|(d, _)| *d <= reach);
-        near.min_by(|a, b| a.0.total_cmp(&b.0)).map(|(_, (t, _))| t.clone())
+        let distance_to = |(t, (a, b)): &(MessageMarker, (Point, Point))| {
+            distance(p, lerp(*a, *b, t.progress(now_us)))
+        };
+        let near = markers
+            .iter()
+            .filter(|(t, _)| !t.flight.link)
+            .map(|s| (distance_to(s), s))
+            .filter(|(d, _)| *d <= reach);
+        near.min_by(|a, b| a.0.total_cmp(&b.0))
+            .map(|(_, (t, _))| t.clone())
     }
 
     /// Updates the tokens for an animation frame.
@@ -113,13 +132,17 @@ impl MessageAnimation {
         }
         let same = {
             let markers = self.0.markers.borrow();
-            let now = visible_flights(s).take(MESSAGES_SHOWN_MAX).map(|f| (flight_key(f), f.arrive_us));
+            let now = visible_flights(s)
+                .take(MESSAGES_SHOWN_MAX)
+                .map(|f| (flight_key(f), f.arrive_us));
             let arcs = TimerArc::all(&s.frame().processes);
             let owners = |arcs: &[TimerArc]| arcs.iter().map(|arc| arc.process).collect::<Vec<_>>();
             let same = owners(&arcs) == owners(&self.0.timer_arcs.borrow());
             // A restarted timer reuses its element.
             *self.0.timer_arcs.borrow_mut() = if same { arcs } else { Vec::new() };
-            same && now.eq(markers.iter().map(|(t, _)| (flight_key(&t.flight), t.flight.arrive_us)))
+            same && now.eq(markers
+                .iter()
+                .map(|(t, _)| (flight_key(&t.flight), t.flight.arrive_us)))
         };
         if same {
             self.update_positions(s.view_us());
@@ -129,19 +152,33 @@ impl MessageAnimation {
     }
 
     fn update_positions(&self, now_us: f64) {
-        let mut element = self.0.messages_element.cast::<Element>().and_then(|l| l.first_element_child());
+        let mut element = self
+            .0
+            .messages_element
+            .cast::<Element>()
+            .and_then(|l| l.first_element_child());
         for (marker, (a, b)) in &*self.0.markers.borrow() {
             let Some(e) = element else { break };
             let (x, y) = lerp(*a, *b, marker.progress(now_us));
-            let _ = e.set_attribute("transform", &format!("translate({} {})", format_number(x), format_number(y)));
+            let _ = e.set_attribute(
+                "transform",
+                &format!("translate({} {})", format_number(x), format_number(y)),
+            );
             element = e.next_element_sibling();
         }
-        let mut element = self.0.timers_element.cast::<Element>().and_then(|l| l.first_element_child());
+        let mut element = self
+            .0
+            .timers_element
+            .cast::<Element>()
+            .and_then(|l| l.first_element_child());
         for arc in &*self.0.timer_arcs.borrow() {
             let Some(e) = element else { return };
             let _ = e.set_attribute(
                 "stroke-dasharray",
-                &format!("{} 9999", format_number(arc.remaining_px(&self.0.boxes.borrow()[arc.process], now_us))),
+                &format!(
+                    "{} 9999",
+                    format_number(arc.remaining_px(&self.0.boxes.borrow()[arc.process], now_us))
+                ),
             );
             element = e.next_element_sibling();
         }

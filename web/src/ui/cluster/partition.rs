@@ -14,9 +14,22 @@ pub(crate) fn CustomPartitionForm(props: &ControlProps) -> Html {
     let names = s.run().display_names();
     let selected = use_state(Vec::<usize>::new);
     // Defaults to the current partition.
-    let current_group = |i: usize| s.frame().network.groups.as_ref().map_or(0, |g| usize::from(g[i]));
+    let current_group = |i: usize| {
+        s.frame()
+            .network
+            .groups
+            .as_ref()
+            .map_or(0, |g| usize::from(g[i]))
+    };
     let groups: Vec<usize> = (0..names.len())
-        .map(|i| if selected.len() == names.len() { selected[i] } else { current_group(i) }.min(GROUPS_MAX - 1))
+        .map(|i| {
+            if selected.len() == names.len() {
+                selected[i]
+            } else {
+                current_group(i)
+            }
+            .min(GROUPS_MAX - 1)
+        })
         .collect();
     let row = |(i, name): (usize, &String)| {
         let onchange = {
@@ -32,12 +45,18 @@ pub(crate) fn CustomPartitionForm(props: &ControlProps) -> Html {
             select_option(g.to_string(), g == groups[i], letter)
         };
         html! {
-            <label class="row"><span>{ name }</span>
-                <select aria-label={format!("Group of {name}")} {onchange}>{ for (0..GROUPS_MAX.min(names.len())).map(option) }</select>
+            <label class="row">
+                <span>{ name }</span>
+                <select aria-label={format!("Group of {name}")} {onchange}>
+                    { for (0..GROUPS_MAX.min(names.len())).map(option) }
+                </select>
             </label>
         }
     };
-    let disabled_reason = groups.iter().all(|g| *g == groups[0]).then_some("All processes are in the same group.");
+    let disabled_reason = groups
+        .iter()
+        .all(|g| *g == groups[0])
+        .then_some("All processes are in the same group.");
     let action = partition_action(&groups);
     let onclick = {
         let (selected, on_command) = (selected.clone(), props.on_command.clone());
@@ -50,7 +69,12 @@ pub(crate) fn CustomPartitionForm(props: &ControlProps) -> Html {
         <details class="fold groups">
             <summary>{ "Custom partition" }</summary>
             { for names.iter().enumerate().map(row) }
-            <button class="go" {onclick} disabled={disabled_reason.is_some()} title={disabled_reason.unwrap_or("Partition the network into these groups")}>
+            <button
+                class="go"
+                {onclick}
+                disabled={disabled_reason.is_some()}
+                title={disabled_reason.unwrap_or("Partition the network into these groups")}
+            >
                 { "Apply partition" }
             </button>
         </details>

@@ -10,7 +10,9 @@ use yew::prelude::*;
 /// The shapes alone, for use inside an `<svg>` element.
 pub(crate) fn render_shapes(drawing: &Drawing) -> Html {
     // The writer escapes all text.
-    html! { <g class="shapes">{ Html::from_html_unchecked(write_inline(&drawing.items).into()) }</g> }
+    html! {
+        <g class="shapes">{ Html::from_html_unchecked(write_inline(&drawing.items).into()) }</g>
+    }
 }
 
 #[derive(Properties, PartialEq)]
@@ -42,19 +44,50 @@ pub(crate) fn FittedDrawing(props: &Props) -> Html {
     });
     let drawing = (room.0 > 0).then(|| props.draw.emit((room.0 as f32 - 1.0, room.1 as f32 - 1.0)));
     let hotspot = |hotspot: &Hotspot| {
-        let [x, y, w, h] = [hotspot.rect.x, hotspot.rect.y, hotspot.rect.w, hotspot.rect.h].map(format_number);
-        let button = props.button.as_ref().map(|button| button.emit(hotspot.clone()));
-        html! { <span style={format!("left:{x}px;top:{y}px;width:{w}px;height:{h}px")} title={hotspot.label.clone()}>{ button }</span> }
+        let [x, y, w, h] = [
+            hotspot.rect.x,
+            hotspot.rect.y,
+            hotspot.rect.w,
+            hotspot.rect.h,
+        ]
+        .map(format_number);
+        let button = props
+            .button
+            .as_ref()
+            .map(|button| button.emit(hotspot.clone()));
+        html! {
+            <span
+                style={format!("left:{x}px;top:{y}px;width:{w}px;height:{h}px")}
+                title={hotspot.label.clone()}
+            >
+                { button }
+            </span>
+        }
     };
     html! {
-        <div class="fitted scroll" ref={area} tabindex="0" role="group" aria-label={format!("Content of {}", props.title)}>
+        <div
+            class="fitted scroll"
+            ref={area}
+            tabindex="0"
+            role="group"
+            aria-label={format!("Content of {}", props.title)}
+        >
             if let Some(drawing) = drawing {
                 <div>
-                    <svg width={format_number(drawing.width)} height={format_number(drawing.height)} role="img" aria-label={props.title.clone()}>
+                    <svg
+                        width={format_number(drawing.width)}
+                        height={format_number(drawing.height)}
+                        role="img"
+                        aria-label={props.title.clone()}
+                    >
                         { render_shapes(&drawing) }
                     </svg>
                     { for drawing.hotspots.iter().map(hotspot) }
-                    <ul class="sr">for line in &drawing.alternative { <li>{ line }</li> }</ul>
+                    <ul class="sr">
+                        for line in &drawing.alternative {
+                            <li>{ line }</li>
+                        }
+                    </ul>
                 </div>
             }
         </div>

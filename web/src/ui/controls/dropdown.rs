@@ -30,45 +30,88 @@ pub(crate) struct Props {
 
 #[component]
 pub(crate) fn Dropdown(props: &Props) -> Html {
-    let id = use_memo((), |()| AttrValue::from(format!("menu-{}", NEXT_ID.fetch_add(1, Ordering::Relaxed))));
+    let id = use_memo((), |()| {
+        AttrValue::from(format!("menu-{}", NEXT_ID.fetch_add(1, Ordering::Relaxed)))
+    });
     let (wrapper, menu) = (use_node_ref(), use_node_ref());
     let onclick = {
         let (wrapper, menu) = (wrapper.clone(), menu.clone());
         move |_: MouseEvent| {
-            wrapper.cast().zip(menu.cast()).into_iter().for_each(|(button, menu)| place(&menu, &button))
+            wrapper
+                .cast()
+                .zip(menu.cast())
+                .into_iter()
+                .for_each(|(button, menu)| place(&menu, &button))
         }
     };
     let onfocusout = {
         let (wrapper, menu) = (wrapper.clone(), menu.clone());
         move |e: FocusEvent| {
-            let next = e.related_target().and_then(|target| target.dyn_into::<Node>().ok());
-            if next.is_some() && wrapper.get().is_some_and(|wrapper| !wrapper.contains(next.as_ref())) {
+            let next = e
+                .related_target()
+                .and_then(|target| target.dyn_into::<Node>().ok());
+            if next.is_some()
+                && wrapper
+                    .get()
+                    .is_some_and(|wrapper| !wrapper.contains(next.as_ref()))
+            {
                 menu.cast::<HtmlElement>().iter().for_each(hide);
             }
         }
     };
     let onkeydown = {
         let menu = menu.clone();
-        move |e: KeyboardEvent| menu.cast::<HtmlElement>().iter().for_each(|menu| handle_key(menu, &e))
+        move |e: KeyboardEvent| {
+            menu.cast::<HtmlElement>()
+                .iter()
+                .for_each(|menu| handle_key(menu, &e))
+        }
     };
     html! {
         <div class={classes!("menu", props.class.clone())} ref={wrapper} {onfocusout} {onkeydown}>
-            <button type="button" popovertarget={&*id} title={props.name.clone()} aria-label={props.label.clone()} {onclick}><span>{ &props.text }</span></button>
-            <div class="drop" popover="auto" id={&*id} ref={menu} role="group" aria-label={props.label.clone().unwrap_or_else(|| props.text.clone())}>{ props.children.clone() }</div>
+            <button
+                type="button"
+                popovertarget={&*id}
+                title={props.name.clone()}
+                aria-label={props.label.clone()}
+                {onclick}
+            >
+                <span>{ &props.text }</span>
+            </button>
+            <div
+                class="drop"
+                popover="auto"
+                id={&*id}
+                ref={menu}
+                role="group"
+                aria-label={props.label.clone().unwrap_or_else(|| props.text.clone())}
+            >
+                { props.children.clone() }
+            </div>
         </div>
     }
 }
 
 /// Puts a menu next to its button, on the side with more room.
 fn place(menu: &Element, button: &Element) {
-    let (rect, width, height) =
-        (button.get_bounding_client_rect(), platform::window_width(), platform::window_height());
-    let (side, across) =
-        if rect.left() + rect.right() > width { ("right", width - rect.right()) } else { ("left", rect.left()) };
-    let (edge, along) =
-        if rect.top() > height * UPWARDS_FRACTION { ("bottom", height - rect.top()) } else { ("top", rect.bottom()) };
+    let (rect, width, height) = (
+        button.get_bounding_client_rect(),
+        platform::window_width(),
+        platform::window_height(),
+    );
+    let (side, across) = if rect.left() + rect.right() > width {
+        ("right", width - rect.right())
+    } else {
+        ("left", rect.left())
+    };
+    let (edge, along) = if rect.top() > height * UPWARDS_FRACTION {
+        ("bottom", height - rect.top())
+    } else {
+        ("top", rect.bottom())
+    };
     let (along, room_px) = (along + GAP_PX, height - along - 3.0 * GAP_PX);
-    let style = format!("--across:{across}px;{side}:var(--inset);{edge}:{along}px;max-height:{room_px}px");
+    let style =
+        format!("--across:{across}px;{side}:var(--inset);{edge}:{along}px;max-height:{room_px}px");
     let _ = menu.set_attribute("style", &style);
 }
 
@@ -93,15 +136,24 @@ fn handle_key(menu: &HtmlElement, e: &KeyboardEvent) {
         platform::focus_element(menu.previous_element_sibling().as_ref());
         return hide(menu);
     }
-    if platform::is_text_input(e.target()) || e.target_dyn_into::<web_sys::HtmlSelectElement>().is_some() {
+    if platform::is_text_input(e.target())
+        || e.target_dyn_into::<web_sys::HtmlSelectElement>().is_some()
+    {
         return;
     }
     e.prevent_default();
-    let Ok(all) = menu.query_selector_all("button:enabled, a, input, summary") else { return };
+    let Ok(all) = menu.query_selector_all("button:enabled, a, input, summary") else {
+        return;
+    };
     let entries = (0..all.length()).filter_map(|i| all.item(i)?.dyn_into::<HtmlElement>().ok());
-    let entries: Vec<HtmlElement> = entries.filter(|entry| entry.offset_parent().is_some()).collect();
+    let entries: Vec<HtmlElement> = entries
+        .filter(|entry| entry.offset_parent().is_some())
+        .collect();
     let focused = platform::document().active_element();
-    let next = match entries.iter().position(|entry| focused.as_ref() == Some(&**entry)) {
+    let next = match entries
+        .iter()
+        .position(|entry| focused.as_ref() == Some(&**entry))
+    {
         Some(index) if key == "ArrowUp" => index.checked_sub(1).unwrap_or(entries.len() - 1),
         Some(index) => (index + 1) % entries.len(),
         None => 0,
@@ -111,7 +163,9 @@ fn handle_key(menu: &HtmlElement, e: &KeyboardEvent) {
 
 /// Closes the menu around an event's target and focuses its button.
 pub(crate) fn close_dropdown(e: &Event) {
-    let menu = e.target_dyn_into::<Element>().and_then(|target| target.closest("[popover]").ok().flatten());
+    let menu = e
+        .target_dyn_into::<Element>()
+        .and_then(|target| target.closest("[popover]").ok().flatten());
     if let Some(menu) = menu.and_then(|menu| menu.dyn_into::<HtmlElement>().ok()) {
         platform::focus_element(menu.previous_element_sibling().as_ref());
         hide(&menu);
@@ -119,7 +173,10 @@ pub(crate) fn close_dropdown(e: &Event) {
 }
 
 /// A click handler that closes the menu and sends a command.
-pub(crate) fn close_and_send(on_command: &Callback<Command>, command: Command) -> Callback<MouseEvent> {
+pub(crate) fn close_and_send(
+    on_command: &Callback<Command>,
+    command: Command,
+) -> Callback<MouseEvent> {
     on_command.reform(move |e: MouseEvent| {
         close_dropdown(&e);
         command.clone()
@@ -127,13 +184,35 @@ pub(crate) fn close_and_send(on_command: &Callback<Command>, command: Command) -
 }
 
 /// An entry of a menu. `note` is small text beside it, such as its key.
-pub(crate) fn menu_item(text: &str, note: &str, command: Command, on_command: &Callback<Command>) -> Html {
+pub(crate) fn menu_item(
+    text: &str,
+    note: &str,
+    command: Command,
+    on_command: &Callback<Command>,
+) -> Html {
     html! {
-        <button onclick={close_and_send(on_command, command)}>{ text }if !note.is_empty() { <span aria-hidden="true">{ note }</span> }</button>
+        <button onclick={close_and_send(on_command, command)}>
+            { text }
+            if !note.is_empty() {
+                <span aria-hidden="true">{ note }</span>
+            }
+        </button>
     }
 }
 
 /// An entry that is one of several alternatives.
-pub(crate) fn menu_choice(text: &str, is_current: bool, command: Command, on_command: &Callback<Command>) -> Html {
-    html! { <button aria-current={is_current.then_some("true")} onclick={close_and_send(on_command, command)}>{ text }</button> }
+pub(crate) fn menu_choice(
+    text: &str,
+    is_current: bool,
+    command: Command,
+    on_command: &Callback<Command>,
+) -> Html {
+    html! {
+        <button
+            aria-current={is_current.then_some("true")}
+            onclick={close_and_send(on_command, command)}
+        >
+            { text }
+        </button>
+    }
 }

@@ -24,91 +24,178 @@ pub(crate) struct Props {
 const SHORTCUTS: [(&str, &str); 30] = [
     ("Space", "play or pause"),
     (", .", "go one event back or forward"),
-    ("← →", "move back or forward in time; with Shift, scroll a zoomed diagram"),
+    (
+        "← →",
+        "move back or forward in time; with Shift, scroll a zoomed diagram",
+    ),
     ("Home End", "go to the start or the end"),
     ("PgUp PgDn", "go to the previous or next step"),
-    ("1 to 9", "trigger one of the lab's situations, if it has any"),
+    (
+        "1 to 9",
+        "trigger one of the lab's situations, if it has any",
+    ),
     ("< >", "play slower or faster"),
-    ("n p", "select the next or previous event; with Shift, select a second event"),
+    (
+        "n p",
+        "select the next or previous event; with Shift, select a second event",
+    ),
     ("Esc", "clear the selection, close dialogs"),
     ("+ − 0", "zoom in, zoom out, show everything"),
     ("f", "follow the current time"),
-    ("/", "search; Enter and Shift+Enter go to the next and previous match"),
+    (
+        "/",
+        "search; Enter and Shift+Enter go to the next and previous match",
+    ),
     ("r", "switch between the summary and every event"),
-    ("o", "open or close the current step, or the nearest gap in the time axis"),
+    (
+        "o",
+        "open or close the current step, or the nearest gap in the time axis",
+    ),
     ("v", "swap the diagram and the panes"),
     ("w", "maximise the panes"),
-    ("c", "draw a cut; drag it, or move the selected lane's handle with the arrow keys; Tab selects the next lane"),
-    ("b", "after acting at an earlier time, compare the new branch with the original run"),
-    ("Delete", "while editing the diagram, delete the selected event or message"),
+    (
+        "c",
+        "draw a cut; drag it, or move the selected lane's handle with the arrow keys; Tab selects \
+         the next lane",
+    ),
+    (
+        "b",
+        "after acting at an earlier time, compare the new branch with the original run",
+    ),
+    (
+        "Delete",
+        "while editing the diagram, delete the selected event or message",
+    ),
     ("Ctrl Z", "undo; Ctrl Shift Z or Ctrl Y to redo"),
     ("[ ]", "go to the previous or next branch"),
-    ("d", "show only the diagram, for a screenshot; d or Esc brings back the panels"),
+    (
+        "d",
+        "show only the diagram, for a screenshot; d or Esc brings back the panels",
+    ),
     ("t", "toggle light or dark theme"),
     ("` :", "open the script (Tab or Ctrl+Space completes)"),
     ("wheel", "zoom; with Shift, scroll sideways"),
-    ("right-click", "open the menu of a process, lane or message in transit; on a touch screen, press and hold"),
-    ("↑ ↓ Enter", "in the diagram, move between lanes and messages; Enter opens the menu"),
+    (
+        "right-click",
+        "open the menu of a process, lane or message in transit; on a touch screen, press and hold",
+    ),
+    (
+        "↑ ↓ Enter",
+        "in the diagram, move between lanes and messages; Enter opens the menu",
+    ),
     ("Alt ↑ ↓", "move the focused lane"),
     (
         "drag",
-        "drag an arrowhead to change when the message arrives; drag a lane's name to reorder the lanes; in the \
-         cluster, drag a process to move it, or Shift-drag to partition the network",
+        "drag an arrowhead to change when the message arrives; drag a lane's name to reorder the \
+         lanes; in the cluster, drag a process to move it, or Shift-drag to partition the network",
     ),
     ("?", "show this help"),
 ];
 
 const FILE_SHORTCUTS: [(&str, &str); 13] = [
     (", .", "select the previous or next event or operation"),
-    ("n p", "select the next or previous event in the same lane of a log"),
+    (
+        "n p",
+        "select the next or previous event in the same lane of a log",
+    ),
     ("← → ↑ ↓", "scroll the diagram; you can also drag it"),
     ("Home End", "go to the start or the end"),
     ("Esc", "clear the selection, close dialogs"),
     ("+ − 0", "zoom a log in or out, or show all of it"),
-    ("/", "search a log; Enter and Shift+Enter go to the next and previous match"),
+    (
+        "/",
+        "search a log; Enter and Shift+Enter go to the next and previous match",
+    ),
     ("c", "draw a cut through a log"),
     ("v", "swap the diagram and the panes"),
     ("w", "maximise the panes"),
-    ("d", "show only the diagram, for a screenshot; d or Esc brings back the panels"),
+    (
+        "d",
+        "show only the diagram, for a screenshot; d or Esc brings back the panels",
+    ),
     ("t", "toggle light or dark theme"),
     ("?", "show this help"),
 ];
 
 const TIPS: [&str; 3] = [
-    "Click a step under “What happens”, or drag the time slider, to see every message, clock and process at that moment.",
-    "Click an event to see its light cone: its possible causes and effects. Shift-click a second event, or press and \
-     hold it, to see how the two are related.",
-    "Break something under “Delays and failures”, or click an arrow to delay or drop its message. The original run is \
-     kept as a branch.",
+    "Click a step under “What happens”, or drag the time slider, to see every message, clock and \
+     process at that moment.",
+    "Click an event to see its light cone: its possible causes and effects. Shift-click a second \
+     event, or press and hold it, to see how the two are related.",
+    "Break something under “Delays and failures”, or click an arrow to delay or drop its message. \
+     The original run is kept as a branch.",
 ];
 
 const FILE_TIPS: [&str; 3] = [
     "Check the marked words of a log under “Reading”. If one is wrong, click the right word.",
-    "Click an event to see its possible causes and effects. Click a second event to see how the two are related.",
-    "In a history, each bar runs from an operation's call to its return. Click a bar to see its lines in the file.",
+    "Click an event to see its possible causes and effects. Click a second event to see how the \
+     two are related.",
+    "In a history, each bar runs from an operation's call to its return. Click a bar to see its \
+     lines in the file.",
 ];
 
 #[component]
 pub(crate) fn HelpDialog(props: &Props) -> Html {
     let dialog_ref = use_node_ref();
     platform::use_focus(dialog_ref.clone(), ".close");
-    let row = |(key, text): &(&str, &str)| html! { <><dt>{ *key }</dt><dd>{ *text }</dd></> };
-    let (tips, shortcuts) = if props.is_for_file { (FILE_TIPS, &FILE_SHORTCUTS[..]) } else { (TIPS, &SHORTCUTS[..]) };
-    let symbol_row = |(symbol, meaning): (LegendSymbol, &str)| html! { <><dt><SymbolIcon {symbol} theme={props.theme} /></dt><dd>{ meaning }</dd></> };
+    let row = |(key, text): &(&str, &str)| {
+        html! {
+            <>
+                <dt>{ *key }</dt>
+                <dd>{ *text }</dd>
+            </>
+        }
+    };
+    let (tips, shortcuts) = if props.is_for_file {
+        (FILE_TIPS, &FILE_SHORTCUTS[..])
+    } else {
+        (TIPS, &SHORTCUTS[..])
+    };
+    let symbol_row = |(symbol, meaning): (LegendSymbol, &str)| {
+        html! {
+            <>
+                <dt>
+                    <SymbolIcon {symbol} theme={props.theme} />
+                </dt>
+                <dd>{ meaning }</dd>
+            </>
+        }
+    };
     let glossary = use_context::<GlossaryContext>();
-    let glossary_row = |entry: &GlossaryEntry| html! { <><dt>{ &entry.term }</dt><dd>{ &entry.text }</dd></> };
-    let mut entries: Vec<&GlossaryEntry> = glossary.iter().flat_map(GlossaryContext::entries).collect();
+    let glossary_row = |entry: &GlossaryEntry| {
+        html! {
+            <>
+                <dt>{ &entry.term }</dt>
+                <dd>{ &entry.text }</dd>
+            </>
+        }
+    };
+    let mut entries: Vec<&GlossaryEntry> =
+        glossary.iter().flat_map(GlossaryContext::entries).collect();
     entries.sort_by_key(|entry| entry.term.to_lowercase());
     let glossary_rows: Vec<Html> = entries.into_iter().map(glossary_row).collect();
     let section_button = |selector: &'static str, name: &'static str| {
-        html! { <button onclick={move |_: MouseEvent| scroll_into_view::scroll_to_top(selector)}>{ name }</button> }
+        html! {
+            <button onclick={move |_: MouseEvent| scroll_into_view::scroll_to_top(selector)}>
+                { name }
+            </button>
+        }
     };
-    let close = props.on_command.reform(|_: MouseEvent| Command::Help { open: false });
+    let close = props
+        .on_command
+        .reform(|_: MouseEvent| Command::Help { open: false });
     // Tab wraps around, so that the focus stays in the dialog.
     let trap_focus = |e: KeyboardEvent| {
         let [first, last] = [".veil .dialog .close", ".veil .licences a"];
-        let (edge, other_edge) = if e.shift_key() { (first, last) } else { (last, first) };
-        let is_at_edge = e.target_unchecked_into::<web_sys::Element>().matches(&format!("{edge}, .dialog")) == Ok(true);
+        let (edge, other_edge) = if e.shift_key() {
+            (first, last)
+        } else {
+            (last, first)
+        };
+        let is_at_edge = e
+            .target_unchecked_into::<web_sys::Element>()
+            .matches(&format!("{edge}, .dialog"))
+            == Ok(true);
         if e.key() == "Tab" && is_at_edge {
             e.prevent_default();
             platform::focus_selector(other_edge);
@@ -116,25 +203,50 @@ pub(crate) fn HelpDialog(props: &Props) -> Html {
     };
     html! {
         <div class="veil dim" onclick={close.clone()}>
-            <div class="dialog" role="dialog" aria-modal="true" aria-label="Help and shortcuts" tabindex="-1" ref={dialog_ref}
+            <div
+                class="dialog"
+                role="dialog"
+                aria-modal="true"
+                aria-label="Help and shortcuts"
+                tabindex="-1"
+                ref={dialog_ref}
                 onkeydown={trap_focus}
-                onclick={|e: MouseEvent| e.stop_propagation()}>
+                onclick={|e: MouseEvent| e.stop_propagation()}
+            >
                 <button class="plain close" onclick={close} aria-label="Close">{ "×" }</button>
                 <h2>{ "Quick start" }</h2>
                 <ol class="first">{ for tips.map(|tip| html! { <li>{ tip }</li> }) }</ol>
                 <nav class="parts" aria-label="Help sections">
-                    if !glossary_rows.is_empty() { { section_button(".dialog .of-words", "Glossary") } }{ section_button(".dialog .of-keys", "Shortcuts") }{ section_button(".dialog .of-marks", "Symbols") }
+                    if !glossary_rows.is_empty() {
+                        { section_button(".dialog .of-words", "Glossary") }
+                    }
+                    { section_button(".dialog .of-keys", "Shortcuts") }
+                    { section_button(".dialog .of-marks", "Symbols") }
                     { manual_link(if props.is_for_file { "logs.html" } else { "using.html" }) }
                 </nav>
                 <div class="columns">
-                    <div><h3 class="of-keys">{ "Shortcuts" }</h3><dl>{ for shortcuts.iter().map(row) }</dl></div>
-                    <div><h3 class="of-marks">{ "Symbols" }</h3><dl class="symbols">{ for props.symbols.iter().copied().map(symbol_row) }</dl></div>
+                    <div>
+                        <h3 class="of-keys">{ "Shortcuts" }</h3>
+                        <dl>{ for shortcuts.iter().map(row) }</dl>
+                    </div>
+                    <div>
+                        <h3 class="of-marks">{ "Symbols" }</h3>
+                        <dl class="symbols">
+                            { for props.symbols.iter().copied().map(symbol_row) }
+                        </dl>
+                    </div>
                 </div>
                 if !glossary_rows.is_empty() {
                     <h3 class="of-words">{ "Glossary for this lab" }</h3>
                     <dl class="glossary">{ for glossary_rows }</dl>
                 }
-                <p class="licences"><a href="licences.txt" target="_blank" rel="noopener">{ "Licences and source code" }</a></p>
+                <p
+                    class="licences"
+                >
+                    <a href="licences.txt" target="_blank" rel="noopener">
+                        { "Licences and source code" }
+                    </a>
+                </p>
             </div>
         </div>
     }

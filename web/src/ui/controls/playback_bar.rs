@@ -22,7 +22,13 @@ pub(crate) struct Props {
 }
 
 #[component]
-pub(crate) fn PlaybackBar(Props { model, shows_steps, on_command }: &Props) -> Html {
+pub(crate) fn PlaybackBar(
+    Props {
+        model,
+        shows_steps,
+        on_command,
+    }: &Props,
+) -> Html {
     let s = model.get();
     let play = match (s.is_playing(), s.is_at_end()) {
         (true, _) => "Pause",
@@ -30,54 +36,119 @@ pub(crate) fn PlaybackBar(Props { model, shows_steps, on_command }: &Props) -> H
         (false, false) => "Play",
     };
     // Decimals would flicker during playback.
-    let now = if s.is_playing() { (s.view_us() as u64 / 1000).to_string() } else { millis_text(s.view_us() as u64) };
+    let now = if s.is_playing() {
+        (s.view_us() as u64 / 1000).to_string()
+    } else {
+        millis_text(s.view_us() as u64)
+    };
     html! {
         <footer class="transport" aria-label="Playback">
-            <button class="quiet back" onclick={on_command.reform(|_| Command::Session(SessionCommand::SeekStep { forward: false }))} aria-label="Previous step" title="Previous step (Page Up)">{ icon(BACK_ICON) }</button>
-            <button class="primary play" onclick={on_command.reform(|_| Command::Session(SessionCommand::TogglePlay))} title={format!("{play} (Space)")}>
-                { icon(if s.is_playing() { "M7 5v10M13 5v10" } else { "M6 4.5 15 10l-9 5.5z" }) }{ play }
+            <button
+                class="quiet back"
+                onclick={on_command.reform(|_| {
+                    Command::Session(SessionCommand::SeekStep { forward: false })
+                })}
+                aria-label="Previous step"
+                title="Previous step (Page Up)"
+            >
+                { icon(BACK_ICON) }
+            </button>
+            <button
+                class="primary play"
+                onclick={on_command.reform(|_| Command::Session(SessionCommand::TogglePlay))}
+                title={format!("{play} (Space)")}
+            >
+                { icon(if s.is_playing() { "M7 5v10M13 5v10" } else { "M6 4.5 15 10l-9 5.5z" }) }
+                { play }
             </button>
             { forward_button(&s, on_command) }
             <Scrubber model={model.clone()} shows_steps={*shows_steps} {on_command} />
             <b class="now">{ format!("{now} ms") }</b>
             { speed_menu(&s, on_command) }
-            if s.tree().branches().len() > 1 { <BranchMenu model={model.clone()} {on_command} /> }
+            if s.tree().branches().len() > 1 {
+                <BranchMenu model={model.clone()} {on_command} />
+            }
         </footer>
     }
 }
 
 /// At the end there is no next step, so the same button lets more time pass.
 fn forward_button(s: &Session, on_command: &Callback<Command>) -> Html {
-    let send = |command: SessionCommand| on_command.reform(move |_: MouseEvent| Command::Session(command));
+    let send =
+        |command: SessionCommand| on_command.reform(move |_: MouseEvent| Command::Session(command));
     if s.can_keep_running() {
-        html! { <button class="forward keep-running" onclick={send(SessionCommand::KeepRunning)} title="Let more time pass">{ "Keep running" }</button> }
+        html! {
+            <button
+                class="forward keep-running"
+                onclick={send(SessionCommand::KeepRunning)}
+                title="Let more time pass"
+            >
+                { "Keep running" }
+            </button>
+        }
     } else {
-        html! { <button class="quiet forward" onclick={send(SessionCommand::SeekStep { forward: true })} aria-label="Next step" title="Next step (Page Down)">{ icon(FORWARD_ICON) }</button> }
+        html! {
+            <button
+                class="quiet forward"
+                onclick={send(SessionCommand::SeekStep { forward: true })}
+                aria-label="Next step"
+                title="Next step (Page Down)"
+            >
+                { icon(FORWARD_ICON) }
+            </button>
+        }
     }
 }
 
 fn format_pace(pace: f64) -> String {
-    if pace.is_finite() { format!("{}×", format_number(pace as f32)) } else { "Fastest".into() }
+    if pace.is_finite() {
+        format!("{}×", format_number(pace as f32))
+    } else {
+        "Fastest".into()
+    }
 }
 
 fn speed_menu(s: &Session, on_command: &Callback<Command>) -> Html {
     let choice = |pace: f64| {
-        menu_choice(&format_pace(pace), pace == s.pace(), Command::Session(SessionCommand::SetPace(pace)), on_command)
+        menu_choice(
+            &format_pace(pace),
+            pace == s.pace(),
+            Command::Session(SessionCommand::SetPace(pace)),
+            on_command,
+        )
     };
     // These leave the menu open, since they are pressed many times in a row.
     let step = |forward: bool, text: &'static str, key: &'static str| {
         let disabled = !forward && s.frame().position <= s.first_position();
-        html! { <button {disabled} onclick={on_command.reform(move |_| Command::Session(SessionCommand::Step { forward }))}>{ text }<span aria-hidden="true">{ key }</span></button> }
+        html! {
+            <button
+                {disabled}
+                onclick={on_command
+                    .reform(move |_| Command::Session(SessionCommand::Step { forward }))}
+            >
+                { text }
+                <span aria-hidden="true">{ key }</span>
+            </button>
+        }
     };
     html! {
-        <Dropdown class="quiet speed" label={format!("Speed: {}", format_pace(s.pace()))} text={format_pace(s.pace())}>
+        <Dropdown
+            class="quiet speed"
+            label={format!("Speed: {}", format_pace(s.pace()))}
+            text={format_pace(s.pace())}
+        >
             { for PACES.map(choice) }
             <hr />
-            { step(false, "One event back", ",") }{ step(true, "One event forward", ".") }
+            { step(false, "One event back", ",") }
+            { step(true, "One event forward", ".") }
         </Dropdown>
     }
 }
 
 pub(crate) fn icon(path: &'static str) -> Html {
-    html! { <svg viewBox="0 0 20 20" aria-hidden="true"><path d={path} /></svg> }
+    html! {
+        <svg viewBox="0 0 20 20" aria-hidden="true">
+            <path d={path} />
+        </svg>
+    }
 }

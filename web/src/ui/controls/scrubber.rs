@@ -27,33 +27,74 @@ pub(super) struct Props {
 }
 
 #[component]
-pub(super) fn Scrubber(Props { model, shows_steps, on_command }: &Props) -> Html {
+pub(super) fn Scrubber(
+    Props {
+        model,
+        shows_steps,
+        on_command,
+    }: &Props,
+) -> Html {
     let s = model.get();
     let oninput = {
         let (model, on_command) = (model.clone(), on_command.clone());
         move |e: InputEvent| {
-            let at_us = model.get().time_at_slider_fraction(input_number(&e) / RANGE);
+            let at_us = model
+                .get()
+                .time_at_slider_fraction(input_number(&e) / RANGE);
             on_command.emit(Command::Session(SessionCommand::Seek(at_us)));
         }
     };
     let steps = if *shows_steps { s.steps() } else { &[] };
     // Where the numbers would cover each other, the list of steps has to do.
-    let steps = if steps.len() as f64 * number_distance() <= CROWDING_MAX { steps } else { &[] };
+    let steps = if steps.len() as f64 * number_distance() <= CROWDING_MAX {
+        steps
+    } else {
+        &[]
+    };
     let (fractions, current) = (step_fractions(&s, steps), s.current_step());
-    let at_step = current.filter(|index| steps.get(*index).is_some_and(|step| step.at_us == s.view_us() as u64));
+    let at_step = current.filter(|index| {
+        steps
+            .get(*index)
+            .is_some_and(|step| step.at_us == s.view_us() as u64)
+    });
     let fraction = at_step.map_or_else(|| s.slider_fraction(s.view_us()), |index| fractions[index]);
     let number = |(index, step): (usize, &StoryStep)| {
         let class = classes!("number", (at_step == Some(index)).then_some("current"));
         let onclick = on_command.reform(move |_| Command::Session(SessionCommand::GoToStep(index)));
-        html! { <i {class} style={left(fractions[index])} title={step.event.step.says.clone()} {onclick}>{ index + 1 }</i> }
+        html! {
+            <i
+                {class}
+                style={left(fractions[index])}
+                title={step.event.step.says.clone()}
+                {onclick}
+            >
+                { index + 1 }
+            </i>
+        }
     };
-    let text = format!("{} of {} milliseconds", millis_text(s.view_us() as u64), millis_text(s.end_us() as u64));
+    let text = format!(
+        "{} of {} milliseconds",
+        millis_text(s.view_us() as u64),
+        millis_text(s.end_us() as u64)
+    );
     html! {
         <div class="scrubber" style={format!("--done:{:.2}%", fraction * 100.0)}>
-            <input type="range" id="scrubber" min="0" max={RANGE.to_string()} step="any" value={format!("{:.2}", fraction * RANGE)}
-                aria-label="Time" aria-valuetext={text} {oninput} />
+            <input
+                type="range"
+                id="scrubber"
+                min="0"
+                max={RANGE.to_string()}
+                step="any"
+                value={format!("{:.2}", fraction * RANGE)}
+                aria-label="Time"
+                aria-valuetext={text}
+                {oninput}
+            />
             // The list of steps and Page Down do the same for keyboard users.
-            <div class="marks" aria-hidden="true">{ fault_marks(&s, steps) }{ for steps.iter().enumerate().map(number) }</div>
+            <div class="marks" aria-hidden="true">
+                { fault_marks(&s, steps) }
+                { for steps.iter().enumerate().map(number) }
+            </div>
         </div>
     }
 }
@@ -64,14 +105,21 @@ fn left(fraction: f64) -> String {
 
 /// The share of the slider that a number needs.
 fn number_distance() -> f64 {
-    let beside_px = if crate::platform::is_narrow_screen() { BESIDE_SLIDER_PX.1 } else { BESIDE_SLIDER_PX.0 };
+    let beside_px = if crate::platform::is_narrow_screen() {
+        BESIDE_SLIDER_PX.1
+    } else {
+        BESIDE_SLIDER_PX.0
+    };
     NUMBER_DISTANCE_PX / (crate::platform::window_width() - beside_px).max(1.0)
 }
 
 /// Where the numbers go: at their times, as far as they do not overlap.
 fn step_fractions(s: &Session, steps: &[StoryStep]) -> Vec<f64> {
     let distance = number_distance().min(1.0 / steps.len().max(1) as f64);
-    let mut fractions: Vec<f64> = steps.iter().map(|step| s.slider_fraction(step.at_us as f64)).collect();
+    let mut fractions: Vec<f64> = steps
+        .iter()
+        .map(|step| s.slider_fraction(step.at_us as f64))
+        .collect();
     for i in 1..fractions.len() {
         fractions[i] = fractions[i].max(fractions[i - 1] + distance);
     }
@@ -85,12 +133,29 @@ fn step_fractions(s: &Session, steps: &[StoryStep]) -> Vec<f64> {
 fn fault_marks(s: &Session, steps: &[StoryStep]) -> Html {
     let trace = s.run().trace();
     // The index may lag behind the trace until the next paint.
-    let has_mark = |id: &&RecordId| **id < trace.len() && steps.iter().all(|step| step.event.id != **id);
-    let faults = s.index().changes().iter().step_by(s.index().changes().len().div_ceil(MARKS_MAX).max(1));
+    let has_mark =
+        |id: &&RecordId| **id < trace.len() && steps.iter().all(|step| step.event.id != **id);
+    let faults = s
+        .index()
+        .changes()
+        .iter()
+        .step_by(s.index().changes().len().div_ceil(MARKS_MAX).max(1));
     let mark = |id: &RecordId| {
         let record = trace.record(*id);
         let is_bad = matches!(record.kind, RecordKind::Crash | RecordKind::Violation);
-        html! { <i class={classes!("fault", is_bad.then_some("bad"))} style={left(s.slider_fraction(record.at_us as f64))} /> }
+        html! {
+            <i
+                class={classes!("fault", is_bad.then_some("bad"))}
+                style={left(s.slider_fraction(record.at_us as f64))}
+            />
+        }
     };
-    html! { <>{ for faults.chain(s.index().violations().iter().take(MARKS_MAX)).filter(has_mark).map(mark) }</> }
+    html! {
+        <>
+            { for faults
+                .chain(s.index().violations().iter().take(MARKS_MAX))
+                .filter(has_mark)
+                .map(mark) }
+        </>
+    }
 }

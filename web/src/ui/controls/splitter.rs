@@ -22,8 +22,13 @@ pub(crate) fn Splitter(props: &Props) -> Html {
     let Props { edge, size, .. } = *props;
     // Pointer position and area size at the start of the drag.
     let drag_start = use_mut_ref(|| None::<(f64, f64)>);
-    let coordinate =
-        move |e: &PointerEvent| f64::from(if edge == SplitterEdge::Below { e.client_y() } else { e.client_x() });
+    let coordinate = move |e: &PointerEvent| {
+        f64::from(if edge == SplitterEdge::Below {
+            e.client_y()
+        } else {
+            e.client_x()
+        })
+    };
     let on_pointer_down = {
         let drag_start = drag_start.clone();
         Callback::from(move |e: PointerEvent| {
@@ -39,7 +44,10 @@ pub(crate) fn Splitter(props: &Props) -> Html {
         let (drag_start, on_command) = (drag_start.clone(), props.on_command.clone());
         Callback::from(move |e: PointerEvent| {
             if let Some((start, before)) = *drag_start.borrow() {
-                on_command.emit(Command::Layout(LayoutCommand::MoveSplitter(edge, before - (coordinate(&e) - start))));
+                on_command.emit(Command::Layout(LayoutCommand::MoveSplitter(
+                    edge,
+                    before - (coordinate(&e) - start),
+                )));
             }
         })
     };
@@ -58,25 +66,54 @@ pub(crate) fn Splitter(props: &Props) -> Html {
             e.prevent_default();
             e.stop_propagation();
             let size = measure_bottom_panel(&e, edge).unwrap_or(f64::from(size));
-            on_command.emit(Command::Layout(LayoutCommand::MoveSplitter(edge, size - direction * ARROW_KEY_STEP_PX)));
+            on_command.emit(Command::Layout(LayoutCommand::MoveSplitter(
+                edge,
+                size - direction * ARROW_KEY_STEP_PX,
+            )));
         })
     };
-    let on_reset = props.on_command.reform(move |_: MouseEvent| Command::Layout(LayoutCommand::ResetSplitter(edge)));
+    let on_reset = props
+        .on_command
+        .reform(move |_: MouseEvent| Command::Layout(LayoutCommand::ResetSplitter(edge)));
     let (class, name, direction) = match edge {
         SplitterEdge::Right => ("right-edge", "Width of the right column", "vertical"),
-        SplitterEdge::Below => ("below-edge", "Height of the panes below the diagram", "horizontal"),
+        SplitterEdge::Below => (
+            "below-edge",
+            "Height of the panes below the diagram",
+            "horizontal",
+        ),
     };
     let range = edge.size_limits();
     html! {
-        <div class={classes!("splitter", class)} role="separator" tabindex="0" aria-label={name} aria-orientation={direction}
-            aria-valuemin={range.min.to_string()} aria-valuemax={range.max.to_string()} aria-valuenow={size.to_string()}
-            onpointerdown={on_pointer_down} onpointermove={on_pointer_move} onpointerup={on_pointer_up.clone()} onpointercancel={on_pointer_up}
-            onkeydown={on_key} ondblclick={on_reset} />
+        <div
+            class={classes!("splitter", class)}
+            role="separator"
+            tabindex="0"
+            aria-label={name}
+            aria-orientation={direction}
+            aria-valuemin={range.min.to_string()}
+            aria-valuemax={range.max.to_string()}
+            aria-valuenow={size.to_string()}
+            onpointerdown={on_pointer_down}
+            onpointermove={on_pointer_move}
+            onpointerup={on_pointer_up.clone()}
+            onpointercancel={on_pointer_up}
+            onkeydown={on_key}
+            ondblclick={on_reset}
+        />
     }
 }
 
 /// Measures the views below the diagram, which by default have no fixed height.
 fn measure_bottom_panel(e: &web_sys::Event, edge: SplitterEdge) -> Option<f64> {
-    let line = e.target()?.dyn_into::<Element>().ok().filter(|_| edge == SplitterEdge::Below)?;
-    Some(line.next_element_sibling()?.get_bounding_client_rect().height())
+    let line = e
+        .target()?
+        .dyn_into::<Element>()
+        .ok()
+        .filter(|_| edge == SplitterEdge::Below)?;
+    Some(
+        line.next_element_sibling()?
+            .get_bounding_client_rect()
+            .height(),
+    )
 }

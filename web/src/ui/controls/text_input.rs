@@ -44,8 +44,19 @@ pub(crate) fn TextInput(props: &Props) -> Html {
     };
     let step = (props.input_type == "number").then_some("any");
     html! {
-        <input type={props.input_type.clone()} {step} min={props.min.clone()} max={props.max.clone()} inputmode={props.inputmode.clone()}
-            maxlength={props.maxlength.clone()} class={props.class.clone()} title={props.title.clone()} {value}
-            aria-label={props.name.clone()} {oninput} {onchange} />
+        <input
+            type={props.input_type.clone()}
+            {step}
+            min={props.min.clone()}
+            max={props.max.clone()}
+            inputmode={props.inputmode.clone()}
+            maxlength={props.maxlength.clone()}
+            class={props.class.clone()}
+            title={props.title.clone()}
+            {value}
+            aria-label={props.name.clone()}
+            {oninput}
+            {onchange}
+        />
     }
 }

@@ -14,12 +14,24 @@ pub(crate) fn UndoButtons(props: &ControlProps) -> Html {
                   step_label: Option<&str>,
                   empty_title: &str,
                   path: &'static str| {
-        let title =
-            step_label.map_or_else(|| empty_title.to_string(), |step_label| format!("{name}: {step_label} ({key})"));
-        let onclick = props.on_command.reform(move |_: MouseEvent| Command::Branch(command.clone()));
+        let title = step_label.map_or_else(
+            || empty_title.to_string(),
+            |step_label| format!("{name}: {step_label} ({key})"),
+        );
+        let onclick = props
+            .on_command
+            .reform(move |_: MouseEvent| Command::Branch(command.clone()));
         html! {
-            <button class="icon" aria-label={name} {title} disabled={step_label.is_none()} {onclick}>
-                <svg viewBox="0 0 20 20" aria-hidden="true"><path d={path} /></svg>
+            <button
+                class="icon"
+                aria-label={name}
+                {title}
+                disabled={step_label.is_none()}
+                {onclick}
+            >
+                <svg viewBox="0 0 20 20" aria-hidden="true">
+                    <path d={path} />
+                </svg>
             </button>
         }
     };
@@ -39,5 +51,7 @@ pub(crate) fn UndoButtons(props: &ControlProps) -> Html {
         "Nothing to redo.",
         "M12 5l4 4-4 4M16 9H8a4 4 0 0 0 0 8h3",
     );
-    html! { <div class="group undo" role="group" aria-label="Undo and redo">{ back }{ forward }</div> }
+    html! {
+        <div class="group undo" role="group" aria-label="Undo and redo">{ back }{ forward }</div>
+    }
 }

@@ -1,7 +1,7 @@
 //! Pointer and keyboard handling of the diagram: hover, select, pan, zoom, drag and menus.
 //!
-//! A large component: the meaning of a press depends on all other pointers and keys. The neighbouring files implement
-//! the gestures.
+//! A large component: the meaning of a press depends on all other pointers and keys. The
+//! neighbouring files implement the gestures.
 
 use super::drawing::DrawingSurface;
 use super::retime::{self, InFlightArrow};
@@ -16,13 +16,17 @@ use lightcone_core::diagram::scene::{NameHitbox, Point, Scene};
 use lightcone_core::trace::{NodeId, RecordId};
 use lightcone_model::Model;
 use lightcone_model::command::{Command, MenuRequest, MenuTarget, SessionCommand};
-use lightcone_model::cut_placement::{move_cut_on_crossed_lanes, move_cut_on_lane, straight_cut_through};
+use lightcone_model::cut_placement::{
+    move_cut_on_crossed_lanes, move_cut_on_lane, straight_cut_through,
+};
 use lightcone_model::gestures::flick::PointerVelocity;
 use lightcone_model::script::NameTarget;
 use lightcone_model::session::Session;
 use lightcone_model::view_state::ViewCommand;
 use wasm_bindgen::JsCast;
-use web_sys::{HtmlCanvasElement, HtmlElement, KeyboardEvent, MouseEvent, PointerEvent, WheelEvent};
+use web_sys::{
+    HtmlCanvasElement, HtmlElement, KeyboardEvent, MouseEvent, PointerEvent, WheelEvent,
+};
 use yew::html::Scope;
 use yew::prelude::*;
 
@@ -98,7 +102,9 @@ impl Component for Diagram {
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         match msg {
             Msg::PointerDown(e) => self.on_pointer_down(ctx, &e),
-            Msg::PointerMove(e) if self.arrowhead_drag.is_some() => return self.drag_arrowhead(ctx, &e),
+            Msg::PointerMove(e) if self.arrowhead_drag.is_some() => {
+                return self.drag_arrowhead(ctx, &e);
+            }
             Msg::PointerMove(e) => {
                 self.on_pointer_move(ctx, &e);
                 return self.update_hovered_message(ctx, position_on_canvas(&e))
@@ -108,14 +114,22 @@ impl Component for Diagram {
             Msg::PointerUp(e) => return self.on_pointer_up(ctx, &e),
             Msg::PointerLeave => {
                 ctx.props().scene.set_pointer_position(None);
-                ctx.props().on_command.emit(Command::Session(SessionCommand::Hover(None)));
+                ctx.props()
+                    .on_command
+                    .emit(Command::Session(SessionCommand::Hover(None)));
                 return self.hovered_message.take().is_some();
             }
-            Msg::Wheel(e) => ctx.props().on_command.emit(wheel_command(&ctx.props().scene, &e, position_on_canvas(&e))),
+            Msg::Wheel(e) => ctx.props().on_command.emit(wheel_command(
+                &ctx.props().scene,
+                &e,
+                position_on_canvas(&e),
+            )),
             Msg::ContextMenu(e) => {
                 let at = position_on_canvas(&e);
                 // Some browsers report a long press in this way too.
-                let is_touch = e.dyn_ref::<PointerEvent>().is_some_and(|e| e.pointer_type() == "touch");
+                let is_touch = e
+                    .dyn_ref::<PointerEvent>()
+                    .is_some_and(|e| e.pointer_type() == "touch");
                 if !is_touch || ctx.props().scene.painted.borrow().event_at(at).is_none() {
                     self.open_menu_at(ctx, at, (e.client_x(), e.client_y()));
                 }
@@ -128,7 +142,10 @@ impl Component for Diagram {
                 self.cancel_gestures();
                 let event = ctx.props().scene.painted.borrow().event_at(at);
                 match event {
-                    Some(id) => ctx.props().on_command.emit(Command::Session(SessionCommand::CompareWith(id))),
+                    Some(id) => ctx
+                        .props()
+                        .on_command
+                        .emit(Command::Session(SessionCommand::CompareWith(id))),
                     None => self.open_menu_at(ctx, at, client),
                 }
             }
@@ -146,15 +163,22 @@ impl Component for Diagram {
     fn view(&self, ctx: &Context<Self>) -> Html {
         let session = ctx.props().model.get();
         let label = format!(
-            "Space-time diagram: {}, {} so far, at {} milliseconds. The event table has the same information as text.",
-            pluralize(session.frame().processes.len() as u64, "process", "processes"),
+            "Space-time diagram: {}, {} so far, at {} milliseconds. The event table has the same \
+             information as text.",
+            pluralize(
+                session.frame().processes.len() as u64,
+                "process",
+                "processes"
+            ),
             pluralize(session.frame().position, "event", "events"),
             lightcone_core::base::json::millis_text(session.view_us() as u64),
         );
         let link = ctx.link();
-        let vertical_class = (session.view_state().orientation == Orientation::Down).then_some("down");
+        let vertical_class =
+            (session.view_state().orientation == Orientation::Down).then_some("down");
         let cutting = session.view_state().cut.is_some().then_some("cutting");
-        let graspable = (self.hovered_message.is_some() || self.arrowhead_drag.is_some()).then_some("graspable");
+        let graspable = (self.hovered_message.is_some() || self.arrowhead_drag.is_some())
+            .then_some("graspable");
         let model = ctx.props().model.clone();
         let pressed = link.callback(move |e: KeyboardEvent| {
             if cut_command_for_key(&model.get(), &e).is_some() {
@@ -164,18 +188,35 @@ impl Component for Diagram {
         });
         html! {
             <div class={classes!("stage", session.lists_held_messages().then_some("holding"))}>
-            <canvas
-                ref={ctx.props().canvas.clone()} id="diagram" tabindex="0" role="img" aria-label={label}
-                class={classes!(vertical_class, cutting, graspable)}
-                onpointerdown={link.callback(Msg::PointerDown)} onpointermove={link.callback(Msg::PointerMove)}
-                onpointerup={link.callback(Msg::PointerUp)} onpointercancel={link.callback(Msg::PointerUp)}
-                onpointerleave={link.callback(|_| Msg::PointerLeave)} onwheel={wheel_callback(link)}
-                oncontextmenu={context_menu_callback(link)} ondblclick={link.callback(Msg::DoubleClick)} onkeydown={pressed}
-                onblur={link.callback(|_| Msg::Blur)}
-            />
-            { self.render_overlay(ctx, &session) }
-                            if session.lists_held_messages() { <HeldMessages model={ctx.props().model.clone()} scene={ctx.props().scene.clone()} on_command={&ctx.props().on_command} /> }
-                if session.is_drawing() { <DrawingSurface ..ctx.props().clone() /> }
+                <canvas
+                    ref={ctx.props().canvas.clone()}
+                    id="diagram"
+                    tabindex="0"
+                    role="img"
+                    aria-label={label}
+                    class={classes!(vertical_class, cutting, graspable)}
+                    onpointerdown={link.callback(Msg::PointerDown)}
+                    onpointermove={link.callback(Msg::PointerMove)}
+                    onpointerup={link.callback(Msg::PointerUp)}
+                    onpointercancel={link.callback(Msg::PointerUp)}
+                    onpointerleave={link.callback(|_| Msg::PointerLeave)}
+                    onwheel={wheel_callback(link)}
+                    oncontextmenu={context_menu_callback(link)}
+                    ondblclick={link.callback(Msg::DoubleClick)}
+                    onkeydown={pressed}
+                    onblur={link.callback(|_| Msg::Blur)}
+                />
+                { self.render_overlay(ctx, &session) }
+                if session.lists_held_messages() {
+                    <HeldMessages
+                        model={ctx.props().model.clone()}
+                        scene={ctx.props().scene.clone()}
+                        on_command={&ctx.props().on_command}
+                    />
+                }
+                if session.is_drawing() {
+                    <DrawingSurface ..ctx.props().clone() />
+                }
             </div>
         }
     }
@@ -212,20 +253,26 @@ fn event_near(scene: &Scene, at: Point) -> Option<RecordId> {
 fn ask_for_event_name(props: &Props, event: Option<RecordId>, position_px: (i32, i32)) {
     let event = event.filter(|id| props.model.get().run().trace().record(*id).kind.ticks());
     if let Some(id) = event {
-        props
-            .on_command
-            .emit(Command::Menu(Some(MenuRequest { target: MenuTarget::Name(NameTarget::Event(id)), position_px })));
+        props.on_command.emit(Command::Menu(Some(MenuRequest {
+            target: MenuTarget::Name(NameTarget::Event(id)),
+            position_px,
+        })));
     }
 }
 
 /// Sets the tooltip of a lane's name.
 fn update_lane_name_tooltip(props: &Props, e: &PointerEvent, at: Point) {
-    let Some(element) = e.target().and_then(|t| t.dyn_into::<HtmlElement>().ok()) else { return };
+    let Some(element) = e.target().and_then(|t| t.dyn_into::<HtmlElement>().ok()) else {
+        return;
+    };
     let name = props.scene.painted.borrow().name_at(at);
     let tip = name.map_or(String::new(), |name| {
         let s = props.model.get();
         let effect = name_command(&s, &name).map_or("for options", |(_, effect)| effect);
-        format!("{}: click {effect}, drag to move it", s.run().display_names()[usize::from(name.node)])
+        format!(
+            "{}: click {effect}, drag to move it",
+            s.run().display_names()[usize::from(name.node)]
+        )
     });
     if element.title() != tip {
         element.set_title(&tip);
@@ -237,7 +284,10 @@ fn name_command(s: &Session, name: &NameHitbox) -> Option<(ViewCommand, &'static
     if s.view_state().collapsed.contains(&name.node) {
         Some((ViewCommand::ToggleLane(name.node), "to expand this lane"))
     } else {
-        name.toggles_group.then_some((ViewCommand::ToggleGroup(name.node), "to expand or join its group"))
+        name.toggles_group.then_some((
+            ViewCommand::ToggleGroup(name.node),
+            "to expand or join its group",
+        ))
     }
 }
 
@@ -268,15 +318,26 @@ impl Diagram {
     /// Starts a drag and clears the hover.
     fn begin_drag(ctx: &Context<Self>) {
         let link = ctx.link().clone();
-        if ctx.props().scene.begin_drag(move || link.send_message(Msg::CancelDrag)) {
-            ctx.props().on_command.emit(Command::Session(SessionCommand::Hover(None)));
+        if ctx
+            .props()
+            .scene
+            .begin_drag(move || link.send_message(Msg::CancelDrag))
+        {
+            ctx.props()
+                .on_command
+                .emit(Command::Session(SessionCommand::Hover(None)));
         }
     }
 
     /// Cancels all gestures.
     fn cancel_gestures(&mut self) {
         self.pointers.clear();
-        (self.long_press_timer, self.arrowhead_drag, self.lane_drag, self.arrow_drag) = (None, None, None, None);
+        (
+            self.long_press_timer,
+            self.arrowhead_drag,
+            self.lane_drag,
+            self.arrow_drag,
+        ) = (None, None, None, None);
     }
 
     fn axis_extent(ctx: &Context<Self>) -> (f32, f32) {
@@ -285,17 +346,26 @@ impl Diagram {
 
     /// Moves the cut as a pointer goes from `before` to `at`.
     fn drag_cut(&mut self, ctx: &Context<Self>, pointer_id: i32, before: Point, at: Point) {
-        let Some(pointer) = self.pointers.iter_mut().find(|d| d.id == pointer_id) else { return };
+        let Some(pointer) = self.pointers.iter_mut().find(|d| d.id == pointer_id) else {
+            return;
+        };
         let commands = {
             let (s, scene) = (ctx.props().model.get(), ctx.props().scene.painted.borrow());
             match pointer.cut_drag {
                 Some(Some(node)) => vec![move_cut_on_lane(&s, &scene, node, at)],
                 // Dragging across lanes draws the cut freehand.
                 _ => {
-                    let freehand =
-                        if pointer.has_moved { move_cut_on_crossed_lanes(&s, &scene, before, at) } else { Vec::new() };
+                    let freehand = if pointer.has_moved {
+                        move_cut_on_crossed_lanes(&s, &scene, before, at)
+                    } else {
+                        Vec::new()
+                    };
                     pointer.has_crossed_lane |= !freehand.is_empty();
-                    if pointer.has_crossed_lane { freehand } else { vec![straight_cut_through(&s, &scene, at)] }
+                    if pointer.has_crossed_lane {
+                        freehand
+                    } else {
+                        vec![straight_cut_through(&s, &scene, at)]
+                    }
                 }
             }
         };
@@ -314,10 +384,17 @@ impl Diagram {
         }
         let cut_drag = {
             let (s, scene) = (ctx.props().model.get(), ctx.props().scene.painted.borrow());
-            let on_plot = self.pointers.is_empty() && scene.plot.is_some_and(|plot| plot.contains(at));
+            let on_plot =
+                self.pointers.is_empty() && scene.plot.is_some_and(|plot| plot.contains(at));
             (s.view_state().cut.is_some() && on_plot).then(|| scene.handle_at(at))
         };
-        let lane = ctx.props().scene.painted.borrow().name_at(at).map(|name| name.node);
+        let lane = ctx
+            .props()
+            .scene
+            .painted
+            .borrow()
+            .name_at(at)
+            .map(|name| name.node);
         let start_lane = drag_request::start_lane_at(&ctx.props().scene.painted.borrow(), at)
             .filter(|_| lane.is_none() && self.pointers.is_empty());
         let (id, velocity) = (e.pointer_id(), PointerVelocity::default());
@@ -337,13 +414,21 @@ impl Diagram {
             return;
         }
         let arrows = Self::in_flight_arrows(ctx);
-        let found = retime::arrowhead_at(&arrows, self.hovered_message, at, e.pointer_type() == "touch");
-        self.arrowhead_drag = found.filter(|_| self.pointers.len() == 1 && lane.is_none()).map(|arrow| (arrow, None));
+        let found = retime::arrowhead_at(
+            &arrows,
+            self.hovered_message,
+            at,
+            e.pointer_type() == "touch",
+        );
+        self.arrowhead_drag = found
+            .filter(|_| self.pointers.len() == 1 && lane.is_none())
+            .map(|arrow| (arrow, None));
         if e.pointer_type() == "touch" {
             let link = ctx.link().clone();
             let client = (e.client_x(), e.client_y());
-            self.long_press_timer =
-                Some(Timeout::new(LONG_PRESS_MS, move || link.send_message(Msg::LongPress(at, client))));
+            self.long_press_timer = Some(Timeout::new(LONG_PRESS_MS, move || {
+                link.send_message(Msg::LongPress(at, client))
+            }));
         }
     }
 
@@ -351,7 +436,12 @@ impl Diagram {
         let at = position_on_canvas(e);
         let on_command = &ctx.props().on_command;
         ctx.props().scene.set_pointer_position(Some(at));
-        let others: Vec<ActivePointer> = self.pointers.iter().filter(|d| d.id != e.pointer_id()).copied().collect();
+        let others: Vec<ActivePointer> = self
+            .pointers
+            .iter()
+            .filter(|d| d.id != e.pointer_id())
+            .copied()
+            .collect();
         let Some(pointer) = self.pointers.iter_mut().find(|d| d.id == e.pointer_id()) else {
             let event = ctx.props().scene.painted.borrow().event_at(at);
             update_lane_name_tooltip(ctx.props(), e, at);
@@ -363,7 +453,11 @@ impl Diagram {
         };
         let before = std::mem::replace(&mut pointer.last, at);
         pointer.velocity.record_move(before, at, e.time_stamp());
-        if !pointer.has_moved && (at.0 - pointer.start.0).abs().max((at.1 - pointer.start.1).abs()) < DRAG_THRESHOLD_PX
+        if !pointer.has_moved
+            && (at.0 - pointer.start.0)
+                .abs()
+                .max((at.1 - pointer.start.1).abs())
+                < DRAG_THRESHOLD_PX
         {
             return;
         }
@@ -372,7 +466,14 @@ impl Diagram {
         if pointer.cut_drag.is_none() && others.is_empty() && self.try_drag_arrow(ctx, e, at) {
             return;
         }
-        let Some(pointer) = self.pointers.iter().find(|d| d.id == e.pointer_id()).copied() else { return };
+        let Some(pointer) = self
+            .pointers
+            .iter()
+            .find(|d| d.id == e.pointer_id())
+            .copied()
+        else {
+            return;
+        };
         if pointer.cut_drag.is_some() && others.is_empty() {
             self.drag_cut(ctx, e.pointer_id(), before, at);
             return;
@@ -383,7 +484,9 @@ impl Diagram {
             return;
         }
         (self.lane_drag, self.arrow_drag) = (None, None);
-        self.pointers.iter_mut().for_each(|pointer| pointer.start_lane = None);
+        self.pointers
+            .iter_mut()
+            .for_each(|pointer| pointer.start_lane = None);
         match others.first() {
             None => on_command.emit(ctx.props().scene.pan_command(before, at)),
             Some(other) => {
@@ -404,13 +507,19 @@ impl Diagram {
     fn on_pointer_up(&mut self, ctx: &Context<Self>, e: &PointerEvent) -> bool {
         self.long_press_timer = None;
         ctx.props().scene.end_drag();
-        let Some(i) = self.pointers.iter().position(|d| d.id == e.pointer_id()) else { return false };
+        let Some(i) = self.pointers.iter().position(|d| d.id == e.pointer_id()) else {
+            return false;
+        };
         let pointer = self.pointers.remove(i);
         if let Some((arrow, Some(along))) = self.arrowhead_drag.take() {
             if e.type_() == "pointerup" {
                 let command = {
                     let s = ctx.props().model.get();
-                    retime::retime_command(&s, &arrow, retime::arrival_time_at(&s, Self::axis_extent(ctx), along))
+                    retime::retime_command(
+                        &s,
+                        &arrow,
+                        retime::arrival_time_at(&s, Self::axis_extent(ctx), along),
+                    )
                 };
                 ctx.props().on_command.emit(command);
             }
@@ -424,13 +533,15 @@ impl Diagram {
         {
             // It never left its lane, so it was a pan after all.
             self.arrow_drag = None;
-            ctx.props().on_command.emit(ctx.props().scene.pan_command(pointer.start, pointer.last));
+            ctx.props()
+                .on_command
+                .emit(ctx.props().scene.pan_command(pointer.start, pointer.last));
             return true;
         }
         if let Some(line) = self.arrow_drag.take() {
             let client = (e.client_x(), e.client_y());
-            let is_drop =
-                e.type_() == "pointerup" && !(e.pointer_type() == "touch" && pointer.velocity.is_flick(e.time_stamp()));
+            let is_drop = e.type_() == "pointerup"
+                && !(e.pointer_type() == "touch" && pointer.velocity.is_flick(e.time_stamp()));
             let command = drag_request::drop_command(
                 &ctx.props().model.get(),
                 &ctx.props().scene.painted.borrow(),
@@ -444,82 +555,138 @@ impl Diagram {
         }
         if let Some((node, at)) = self.lane_drag.take() {
             if e.type_() == "pointerup" {
-                let command =
-                    lane_reorder::drop_command(&ctx.props().model.get(), &ctx.props().scene.painted.borrow(), node, at);
+                let command = lane_reorder::drop_command(
+                    &ctx.props().model.get(),
+                    &ctx.props().scene.painted.borrow(),
+                    node,
+                    at,
+                );
                 ctx.props().on_command.emit(Command::View(command));
             }
             return true;
         }
-        if !pointer.has_moved && pointer.cut_drag.is_none() && self.pointers.is_empty() && e.type_() == "pointerup" {
+        if !pointer.has_moved
+            && pointer.cut_drag.is_none()
+            && self.pointers.is_empty()
+            && e.type_() == "pointerup"
+        {
             Self::on_click(ctx, e, &pointer);
         }
         false
     }
 
-    /// A press and release without movement: opens a menu, toggles a lane or gap, or selects an event.
+    /// A press and release without movement: opens a menu, toggles a lane or gap, or selects an
+    /// event.
     fn on_click(ctx: &Context<Self>, e: &PointerEvent, pointer: &ActivePointer) {
         let name = ctx.props().scene.painted.borrow().name_at(pointer.start);
         let client = (e.client_x(), e.client_y());
         if let Some(name) = name {
-            let command = name_command(&ctx.props().model.get(), &name).map(|(command, _)| Command::View(command));
-            let menu = Command::Menu(Some(MenuRequest { target: MenuTarget::Node(name.node), position_px: client }));
+            let command = name_command(&ctx.props().model.get(), &name)
+                .map(|(command, _)| Command::View(command));
+            let menu = Command::Menu(Some(MenuRequest {
+                target: MenuTarget::Node(name.node),
+                position_px: client,
+            }));
             ctx.props().on_command.emit(command.unwrap_or(menu));
             return;
         }
         let event = ctx.props().scene.painted.borrow().event_at(pointer.start);
         let fold = ctx.props().scene.painted.borrow().gap_at(pointer.start);
         if fold.is_some() && event.is_none() {
-            ctx.props().on_command.emit(Command::View(ViewCommand::ToggleGap(fold)));
+            ctx.props()
+                .on_command
+                .emit(Command::View(ViewCommand::ToggleGap(fold)));
             return;
         }
         let message = Self::message_at(ctx, pointer.start).filter(|_| event.is_none());
-        let ring = drag_request::ring_at(&ctx.props().model.get(), &ctx.props().scene.painted.borrow(), pointer.start);
+        let ring = drag_request::ring_at(
+            &ctx.props().model.get(),
+            &ctx.props().scene.painted.borrow(),
+            pointer.start,
+        );
         let node = ring.filter(|_| event.is_none()).map(MenuTarget::Node);
         ctx.props().on_command.emit(match message.or(node) {
-            Some(target) => Command::Menu(Some(MenuRequest { target, position_px: client })),
-            None => event.map_or(Command::Session(SessionCommand::Select(None)), |id| select_command(id, e)),
+            Some(target) => Command::Menu(Some(MenuRequest {
+                target,
+                position_px: client,
+            })),
+            None => event.map_or(Command::Session(SessionCommand::Select(None)), |id| {
+                select_command(id, e)
+            }),
         });
     }
 
     /// Handles a drag that started on a lane and may become a message. False for any other drag.
     fn try_drag_arrow(&mut self, ctx: &Context<Self>, e: &PointerEvent, at: Point) -> bool {
-        let Some(pointer) = self.pointers.iter_mut().find(|d| d.id == e.pointer_id()) else { return false };
-        let Some(from) = pointer.start_lane else { return false };
+        let Some(pointer) = self.pointers.iter_mut().find(|d| d.id == e.pointer_id()) else {
+            return false;
+        };
+        let Some(from) = pointer.start_lane else {
+            return false;
+        };
         if let Some(line) = &mut self.arrow_drag {
             line.pointer = at;
             return true;
         }
         let (s, scene) = (ctx.props().model.get(), ctx.props().scene.painted.borrow());
-        let Some(gesture) = drag_request::classify_drag(&s, &scene, (pointer.start, at), &e.pointer_type()) else {
+        let Some(gesture) =
+            drag_request::classify_drag(&s, &scene, (pointer.start, at), &e.pointer_type())
+        else {
             return true;
         };
         if gesture == drag_request::DragKind::Pan {
             pointer.start_lane = None;
-            ctx.props().on_command.emit(ctx.props().scene.pan_command(pointer.start, at));
+            ctx.props()
+                .on_command
+                .emit(ctx.props().scene.pan_command(pointer.start, at));
             return true;
         }
-        self.arrow_drag = Some(drag_request::begin_arrow(&s, &scene, from, pointer.start, at));
+        self.arrow_drag = Some(drag_request::begin_arrow(
+            &s,
+            &scene,
+            from,
+            pointer.start,
+            at,
+        ));
         let is_playing = s.is_playing();
         drop((s, scene));
         Self::begin_drag(ctx);
         if is_playing {
-            ctx.props().on_command.emit(Command::Session(SessionCommand::TogglePlay));
+            ctx.props()
+                .on_command
+                .emit(Command::Session(SessionCommand::TogglePlay));
         }
         true
     }
 
     /// The message whose line is at a point.
     fn message_at(ctx: &Context<Self>, at: Point) -> Option<MenuTarget> {
-        let arrow = ctx.props().scene.painted.borrow().arrow_at(at).filter(|a| !a.link)?;
+        let arrow = ctx
+            .props()
+            .scene
+            .painted
+            .borrow()
+            .arrow_at(at)
+            .filter(|a| !a.link)?;
         Some(MenuTarget::Message(arrow.message, arrow.copy))
     }
 
     fn open_menu_at(&self, ctx: &Context<Self>, at: Point, client: (i32, i32)) {
         let on_event = ctx.props().scene.painted.borrow().event_at(at).is_some();
         let message = Self::message_at(ctx, at).filter(|_| !on_event);
-        let target = message.or_else(|| ctx.props().scene.painted.borrow().lane_at(at).map(MenuTarget::Node));
+        let target = message.or_else(|| {
+            ctx.props()
+                .scene
+                .painted
+                .borrow()
+                .lane_at(at)
+                .map(MenuTarget::Node)
+        });
         if let Some(target) = target {
-            ctx.props().on_command.emit(Command::Menu(Some(MenuRequest { target, position_px: client })));
+            ctx.props().on_command.emit(Command::Menu(Some(MenuRequest {
+                target,
+                position_px: client,
+            })));
         }
     }
 }
@@ -527,24 +694,37 @@ impl Diagram {
 /// Arrowheads and keyboard handling.
 impl Diagram {
     fn in_flight_arrows(ctx: &Context<Self>) -> Vec<InFlightArrow> {
-        retime::in_flight_arrows(&ctx.props().model.get(), &ctx.props().scene.painted.borrow())
+        retime::in_flight_arrows(
+            &ctx.props().model.get(),
+            &ctx.props().scene.painted.borrow(),
+        )
     }
 
     /// Updates the hovered message, including its remaining path. Returns whether it changed.
     fn update_hovered_message(&mut self, ctx: &Context<Self>, at: Point) -> bool {
-        let arrow = ctx.props().scene.painted.borrow().arrow_at(at).filter(|a| a.in_flight && !a.link);
+        let arrow = ctx
+            .props()
+            .scene
+            .painted
+            .borrow()
+            .arrow_at(at)
+            .filter(|a| a.in_flight && !a.link);
         let still_hovered = || {
             Self::in_flight_arrows(ctx)
                 .into_iter()
                 .find(|h| self.hovered_message == Some((h.message, h.copy)) && h.is_near(at))
         };
-        let hovered = arrow.map(|a| (a.message, a.copy)).or_else(|| still_hovered().map(|h| (h.message, h.copy)));
+        let hovered = arrow
+            .map(|a| (a.message, a.copy))
+            .or_else(|| still_hovered().map(|h| (h.message, h.copy)));
         std::mem::replace(&mut self.hovered_message, hovered) != hovered
     }
 
     /// Moves the dragged arrowhead.
     fn drag_arrowhead(&mut self, ctx: &Context<Self>, e: &PointerEvent) -> bool {
-        let Some(pointer) = self.pointers.iter_mut().find(|d| d.id == e.pointer_id()) else { return false };
+        let Some(pointer) = self.pointers.iter_mut().find(|d| d.id == e.pointer_id()) else {
+            return false;
+        };
         let along = |p: Point| ctx.props().scene.painted.borrow().along(p).0;
         let to = along(position_on_canvas(e));
         if !pointer.has_moved && (to - along(pointer.start)).abs() < DRAG_THRESHOLD_PX {
@@ -557,7 +737,9 @@ impl Diagram {
         }
         Self::begin_drag(ctx);
         if ctx.props().model.get().is_playing() {
-            ctx.props().on_command.emit(Command::Session(SessionCommand::TogglePlay));
+            ctx.props()
+                .on_command
+                .emit(Command::Session(SessionCommand::TogglePlay));
         }
         true
     }
@@ -570,23 +752,52 @@ impl Diagram {
         } else {
             Vec::new()
         };
-        let lane = self.lane_drag.map(|(node, at)| lane_reorder::render_drop_preview(s, &scene, node, at));
+        let lane = self
+            .lane_drag
+            .map(|(node, at)| lane_reorder::render_drop_preview(s, &scene, node, at));
         let (moved, focus_ring) = match self.arrowhead_drag {
-            Some((arrow, Some(along))) => (retime::render_remaining_path(s, &scene, &arrow, Some(along)), None),
+            Some((arrow, Some(along))) => (
+                retime::render_remaining_path(s, &scene, &arrow, Some(along)),
+                None,
+            ),
             _ => {
-                let hovered = arrows.iter().find(|h| Some((h.message, h.copy)) == self.hovered_message);
-                let handle = hovered.map(|h| retime::render_remaining_path(s, &scene, h, None)).unwrap_or_default();
-                (handle, self.keyboard_focus.map(|t| retime::focus_ring_and_label(s, &scene, &arrows, t)))
+                let hovered = arrows
+                    .iter()
+                    .find(|h| Some((h.message, h.copy)) == self.hovered_message);
+                let handle = hovered
+                    .map(|h| retime::render_remaining_path(s, &scene, h, None))
+                    .unwrap_or_default();
+                (
+                    handle,
+                    self.keyboard_focus
+                        .map(|t| retime::focus_ring_and_label(s, &scene, &arrows, t)),
+                )
             }
         };
         let (mark, announcement) = focus_ring.unwrap_or_default();
-        let line = self.arrow_drag.map(|line| drag_request::render_arrow_preview(s, &scene, &line));
-        html! { <>{ Self::render_lane_name_overlay(ctx, &scene) }{ Self::drag_handles(ctx, s, &scene) }<svg class="overlay" aria-hidden="true">{ moved }{ mark }{ lane.unwrap_or_default() }{ line.unwrap_or_default() }</svg><p class="sr" role="status">{ announcement }</p></> }
+        let line = self
+            .arrow_drag
+            .map(|line| drag_request::render_arrow_preview(s, &scene, &line));
+        html! {
+            <>
+                { Self::render_lane_name_overlay(ctx, &scene) }
+                { Self::drag_handles(ctx, s, &scene) }
+                <svg class="overlay" aria-hidden="true">
+                    { moved }
+                    { mark }
+                    { lane.unwrap_or_default() }
+                    { line.unwrap_or_default() }
+                </svg>
+                <p class="sr" role="status">{ announcement }</p>
+            </>
+        }
     }
 
     /// An overlay on the names, so that a finger drags a lane instead of scrolling the page.
     fn render_lane_name_overlay(ctx: &Context<Self>, scene: &Scene) -> Html {
-        let Some(plot) = scene.plot else { return html! {} };
+        let Some(plot) = scene.plot else {
+            return html! {};
+        };
         let (w, h) = match scene.orientation {
             Orientation::Right => (plot.x - 4.0, scene.height),
             Orientation::Down => (scene.width, plot.y - 4.0),
@@ -594,10 +805,18 @@ impl Diagram {
         let style = format!("width:{}px;height:{}px", w as i32, h as i32);
         let link = ctx.link();
         html! {
-            <div class="grip" {style} aria-hidden="true"
-                onpointerdown={link.callback(Msg::PointerDown)} onpointermove={link.callback(Msg::PointerMove)}
-                onpointerup={link.callback(Msg::PointerUp)} onpointercancel={link.callback(Msg::PointerUp)}
-                onpointerleave={link.callback(|_| Msg::PointerLeave)} onwheel={wheel_callback(link)} oncontextmenu={context_menu_callback(link)} />
+            <div
+                class="grip"
+                {style}
+                aria-hidden="true"
+                onpointerdown={link.callback(Msg::PointerDown)}
+                onpointermove={link.callback(Msg::PointerMove)}
+                onpointerup={link.callback(Msg::PointerUp)}
+                onpointercancel={link.callback(Msg::PointerUp)}
+                onpointerleave={link.callback(|_| Msg::PointerLeave)}
+                onwheel={wheel_callback(link)}
+                oncontextmenu={context_menu_callback(link)}
+            />
         }
     }
 
@@ -608,14 +827,24 @@ impl Diagram {
             let (left, top) = ((x - size / 2.0).round(), (y - size / 2.0).round());
             let style = format!("left:{left}px;top:{top}px;width:{size}px;height:{size}px");
             html! {
-                <div class="hand" {style} aria-hidden="true" title="Drag to another lane to send a message, or click for options"
-                    onpointerdown={link.callback(Msg::PointerDown)} onpointermove={link.callback(Msg::PointerMove)}
+                <div
+                    class="hand"
+                    {style}
+                    aria-hidden="true"
+                    title="Drag to another lane to send a message, or click for options"
+                    onpointerdown={link.callback(Msg::PointerDown)}
+                    onpointermove={link.callback(Msg::PointerMove)}
                     onpointerleave={link.callback(|_| Msg::PointerLeave)}
-                    onpointerup={link.callback(Msg::PointerUp)} onpointercancel={link.callback(Msg::PointerUp)}
-                    onwheel={wheel_callback(link)} oncontextmenu={context_menu_callback(link)} />
+                    onpointerup={link.callback(Msg::PointerUp)}
+                    onpointercancel={link.callback(Msg::PointerUp)}
+                    onwheel={wheel_callback(link)}
+                    oncontextmenu={context_menu_callback(link)}
+                />
             }
         };
-        html! { <>{ for drag_request::cursor_rings(s, scene).into_iter().map(handle) }</> }
+        html! {
+            <>{ for drag_request::cursor_rings(s, scene).into_iter().map(handle) }</>
+        }
     }
 
     /// Up and Down move through lanes and messages. Enter or the menu key opens the menu.
@@ -639,21 +868,47 @@ impl Diagram {
             let s = ctx.props().model.get();
             s.lanes()
         };
-        let is_drawn =
-            |node: &NodeId| ctx.props().scene.painted.borrow().lanes.get(usize::from(*node)).is_none_or(|at| *at > 0.0);
-        let mut targets: Vec<MenuTarget> = lanes.into_iter().filter(is_drawn).map(MenuTarget::Node).collect();
-        targets.extend(retime::visible_past_messages(&ctx.props().scene.painted.borrow()));
+        let is_drawn = |node: &NodeId| {
+            ctx.props()
+                .scene
+                .painted
+                .borrow()
+                .lanes
+                .get(usize::from(*node))
+                .is_none_or(|at| *at > 0.0)
+        };
+        let mut targets: Vec<MenuTarget> = lanes
+            .into_iter()
+            .filter(is_drawn)
+            .map(MenuTarget::Node)
+            .collect();
+        targets.extend(retime::visible_past_messages(
+            &ctx.props().scene.painted.borrow(),
+        ));
         // Messages in flight come last, so that a single Up reaches them.
-        targets.extend(Self::in_flight_arrows(ctx).iter().map(|h| MenuTarget::Message(h.message, h.copy)));
+        targets.extend(
+            Self::in_flight_arrows(ctx)
+                .iter()
+                .map(|h| MenuTarget::Message(h.message, h.copy)),
+        );
         let index = targets.iter().position(|t| Some(*t) == self.keyboard_focus);
         match e.key().as_str() {
-            "ArrowDown" => self.keyboard_focus = Some(targets[index.map_or(0, |i| (i + 1) % targets.len())]),
-            "ArrowUp" => {
-                self.keyboard_focus =
-                    Some(targets[index.map_or(targets.len() - 1, |i| (i + targets.len() - 1) % targets.len())])
+            "ArrowDown" => {
+                self.keyboard_focus = Some(targets[index.map_or(0, |i| (i + 1) % targets.len())])
             }
-            "Enter" | "ContextMenu" => self.open_menu_for(ctx, self.keyboard_focus.unwrap_or(targets[0])),
-            "F10" if e.shift_key() => self.open_menu_for(ctx, self.keyboard_focus.unwrap_or(targets[0])),
+            "ArrowUp" => {
+                self.keyboard_focus = Some(
+                    targets[index.map_or(targets.len() - 1, |i| {
+                        (i + targets.len() - 1) % targets.len()
+                    })],
+                )
+            }
+            "Enter" | "ContextMenu" => {
+                self.open_menu_for(ctx, self.keyboard_focus.unwrap_or(targets[0]))
+            }
+            "F10" if e.shift_key() => {
+                self.open_menu_for(ctx, self.keyboard_focus.unwrap_or(targets[0]))
+            }
             _ => return false,
         }
         e.prevent_default();
@@ -662,14 +917,23 @@ impl Diagram {
     }
 
     fn open_menu_for(&self, ctx: &Context<Self>, target: MenuTarget) {
-        let Some(canvas) = ctx.props().canvas.cast::<HtmlCanvasElement>() else { return };
+        let Some(canvas) = ctx.props().canvas.cast::<HtmlCanvasElement>() else {
+            return;
+        };
         let arrows = Self::in_flight_arrows(ctx);
         let (x, y) = {
             let scene = ctx.props().scene.painted.borrow();
-            retime::target_position(&scene, &arrows, target).unwrap_or((scene.width / 2.0, scene.height / 2.0))
+            retime::target_position(&scene, &arrows, target)
+                .unwrap_or((scene.width / 2.0, scene.height / 2.0))
         };
         let rect = canvas.get_bounding_client_rect();
-        let at = ((rect.left() as f32 + x) as i32, (rect.top() as f32 + y) as i32 + 12);
-        ctx.props().on_command.emit(Command::Menu(Some(MenuRequest { target, position_px: at })));
+        let at = (
+            (rect.left() as f32 + x) as i32,
+            (rect.top() as f32 + y) as i32 + 12,
+        );
+        ctx.props().on_command.emit(Command::Menu(Some(MenuRequest {
+            target,
+            position_px: at,
+        })));
     }
 }

@@ -2,7 +2,9 @@
 
 use crate::ui::controls::{ControlProps, Dropdown};
 use lightcone_model::command::Command;
-use lightcone_model::view_state::{ViewCommand, describe_cut, describe_selected_handle, message_label};
+use lightcone_model::view_state::{
+    ViewCommand, describe_cut, describe_selected_handle, message_label,
+};
 use yew::prelude::*;
 
 /// Maximum number of messages listed.
@@ -12,23 +14,43 @@ const LISTED_MAX: usize = 40;
 #[component]
 pub(crate) fn CutBar(props: &ControlProps) -> Html {
     let s = props.model.get();
-    let Some(cut) = &s.view_state().cut else { return html! {} };
+    let Some(cut) = &s.view_state().cut else {
+        return html! {};
+    };
     let consistent = cut.report.is_consistent();
     let in_flight = &cut.report.in_flight;
-    let close = props.on_command.reform(|_: MouseEvent| Command::View(ViewCommand::RemoveCut));
+    let close = props
+        .on_command
+        .reform(|_: MouseEvent| Command::View(ViewCommand::RemoveCut));
     html! {
         <div class={classes!("cut-bar", (!consistent).then_some("torn"))}>
-            <p role="status"><b>{ if consistent { "✓ " } else { "✕ " } }{ describe_cut(&s, cut) }</b>
-                if let Some(text) = describe_selected_handle(&s, cut) { <span>{ text }</span> }</p>
+            <p role="status">
+                <b>{ if consistent { "✓ " } else { "✕ " } }{ describe_cut(&s, cut) }</b>
+                if let Some(text) = describe_selected_handle(&s, cut) {
+                    <span>{ text }</span>
+                }
+            </p>
             if in_flight.is_empty() {
                 <span class="flying">{ "Nothing in transit" }</span>
             } else {
-                <Dropdown name="Messages in transit across the cut" text={format!("{} in transit", in_flight.len())}>
-                    <ul>{ for in_flight.iter().take(LISTED_MAX).map(|id| html! { <li>{ message_label(&s, *id) }</li> }) }
-                    if in_flight.len() > LISTED_MAX { <li>{ format!("and {} more", in_flight.len() - LISTED_MAX) }</li> }</ul>
+                <Dropdown
+                    name="Messages in transit across the cut"
+                    text={format!("{} in transit", in_flight.len())}
+                >
+                    <ul>
+                        { for in_flight
+                            .iter()
+                            .take(LISTED_MAX)
+                            .map(|id| html! { <li>{ message_label(&s, *id) }</li> }) }
+                        if in_flight.len() > LISTED_MAX {
+                            <li>{ format!("and {} more", in_flight.len() - LISTED_MAX) }</li>
+                        }
+                    </ul>
                 </Dropdown>
             }
-            <button class="plain" onclick={close} aria-label="Remove cut" title="Remove cut (c)">{ "×" }</button>
+            <button class="plain" onclick={close} aria-label="Remove cut" title="Remove cut (c)">
+                { "×" }
+            </button>
         </div>
     }
 }

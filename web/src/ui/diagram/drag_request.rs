@@ -12,29 +12,59 @@ use yew::prelude::*;
 
 /// The arrow with a label that previews its effect.
 pub(super) fn render_arrow_preview(s: &Session, scene: &Scene, drag: &ArrowDrag) -> Html {
-    let name = |node: NodeId| s.run().display_names().get(usize::from(node)).map_or("", String::as_str);
+    let name = |node: NodeId| {
+        s.run()
+            .display_names()
+            .get(usize::from(node))
+            .map_or("", String::as_str)
+    };
     let to = target_lane(scene, drag);
-    let end = to.map_or(drag.pointer, |to| scene.along((scene.along(drag.pointer).0, scene.lanes[usize::from(to)])));
-    let sent_text = drag.start_us.map(|us| format!(", sent at {} ms", millis_text(us as u64))).unwrap_or_default();
+    let end = to.map_or(drag.pointer, |to| {
+        scene.along((scene.along(drag.pointer).0, scene.lanes[usize::from(to)]))
+    });
+    let sent_text = drag
+        .start_us
+        .map(|us| format!(", sent at {} ms", millis_text(us as u64)))
+        .unwrap_or_default();
     let caption = match to {
         Some(to) => {
             // Name the request if only one fits; otherwise a menu follows.
             let offers = requests::options_between(s, drag.from, to);
-            let request_text = if let [only] = &*offers { format!(": {}", only.label) } else { String::new() };
-            let arrives =
-                arrival_us(s, scene, drag).map(|us| format!(", arrives at {} ms", millis_text(us))).unwrap_or_default();
-            format!("{} → {}{request_text}{sent_text}{arrives}", name(drag.from), name(to))
+            let request_text = if let [only] = &*offers {
+                format!(": {}", only.label)
+            } else {
+                String::new()
+            };
+            let arrives = arrival_us(s, scene, drag)
+                .map(|us| format!(", arrives at {} ms", millis_text(us)))
+                .unwrap_or_default();
+            format!(
+                "{} → {}{request_text}{sent_text}{arrives}",
+                name(drag.from),
+                name(to)
+            )
         }
         None => format!("from {} to another lane{sent_text}", name(drag.from)),
     };
     let right = scene.plot.map_or(scene.width, |p| p.x + p.w);
-    let (anchor, x) =
-        if end.0 > (right - 380.0).max(right / 2.0) { ("end", end.0 - 12.0) } else { ("start", end.0 + 12.0) };
+    let (anchor, x) = if end.0 > (right - 380.0).max(right / 2.0) {
+        ("end", end.0 - 12.0)
+    } else {
+        ("start", end.0 + 12.0)
+    };
     html! {
         <>
-            <line class="moved" x1={format_number(drag.start.0)} y1={format_number(drag.start.1)} x2={format_number(end.0)} y2={format_number(end.1)} />
+            <line
+                class="moved"
+                x1={format_number(drag.start.0)}
+                y1={format_number(drag.start.1)}
+                x2={format_number(end.0)}
+                y2={format_number(end.1)}
+            />
             <circle class="handle" cx={format_number(end.0)} cy={format_number(end.1)} r="6" />
-            <@{"text"} x={format_number(x)} y={format_number(end.1 - 10.0)} text-anchor={anchor}>{ caption }</@>
+            <@{"text"} x={format_number(x)} y={format_number(end.1 - 10.0)} text-anchor={anchor}>
+                { caption }
+            </@>
         </>
     }
 }

@@ -17,21 +17,43 @@ use yew::prelude::*;
 
 /// Says what the gestures do.
 #[component]
-pub(crate) fn DrawingBar(controls::ControlProps { model, on_command }: &controls::ControlProps) -> Html {
+pub(crate) fn DrawingBar(
+    controls::ControlProps { model, on_command }: &controls::ControlProps,
+) -> Html {
     let s = model.get();
     if !s.is_drawing() {
         return html! {};
     }
-    let delete = s.delete_selected_command().map(|delete| on_command.reform(move |_| Command::Draw(delete.clone())));
-    let click = if platform::matches_media("(pointer: coarse)") { "tap" } else { "click" };
+    let delete = s
+        .delete_selected_command()
+        .map(|delete| on_command.reform(move |_| Command::Draw(delete.clone())));
+    let click = if platform::matches_media("(pointer: coarse)") {
+        "tap"
+    } else {
+        "click"
+    };
     html! {
         <div class="drawing-bar">
             <p>
-                <b>{ "Message:" }</b>{ " drag from lane to lane. " }<b>{ "Local event:" }</b>{ format!(" {click} a lane. ") }
-                <b>{ "Move:" }</b>{ " drag an event. " }<b>{ "Rename:" }</b>{ format!(" {click} an arrow.") }
+                <b>{ "Message:" }</b>
+                { " drag from lane to lane. " }
+                <b>{ "Local event:" }</b>
+                { format!(" {click} a lane. ") }
+                <b>{ "Move:" }</b>
+                { " drag an event. " }
+                <b>{ "Rename:" }</b>
+                { format!(" {click} an arrow.") }
             </p>
-            <button disabled={delete.is_none()} onclick={delete} title="Delete the selected event (Delete)">{ "Delete" }</button>
-            <button onclick={on_command.reform(|_| Command::Draw(DrawCommand::Toggle))}>{ "Done" }</button>
+            <button
+                disabled={delete.is_none()}
+                onclick={delete}
+                title="Delete the selected event (Delete)"
+            >
+                { "Delete" }
+            </button>
+            <button onclick={on_command.reform(|_| Command::Draw(DrawCommand::Toggle))}>
+                { "Done" }
+            </button>
         </div>
     }
 }
@@ -39,14 +61,22 @@ pub(crate) fn DrawingBar(controls::ControlProps { model, on_command }: &controls
 #[component]
 pub(super) fn DrawingSurface(props: &Props) -> Html {
     // Pointer events may arrive faster than renders, so the drag is not in a state handle.
-    let (drag, render, label) =
-        (use_mut_ref(|| None::<DrawGesture>), use_force_update(), use_state(|| None::<MessageLabel>));
+    let (drag, render, label) = (
+        use_mut_ref(|| None::<DrawGesture>),
+        use_force_update(),
+        use_state(|| None::<MessageLabel>),
+    );
     let onpointerdown = {
         let (drag, props) = (drag.clone(), props.clone());
         move |e: PointerEvent| {
             if e.button() == 0 && e.is_primary() {
-                let _ = e.target_unchecked_into::<Element>().set_pointer_capture(e.pointer_id());
-                drag.replace(Some(DrawGesture::new(&props.scene.painted.borrow(), pointer_position(&e))));
+                let _ = e
+                    .target_unchecked_into::<Element>()
+                    .set_pointer_capture(e.pointer_id());
+                drag.replace(Some(DrawGesture::new(
+                    &props.scene.painted.borrow(),
+                    pointer_position(&e),
+                )));
                 // Keys go to the diagram, and an open label is saved.
                 e.prevent_default();
                 platform::focus_selector("#diagram");
@@ -56,8 +86,11 @@ pub(super) fn DrawingSurface(props: &Props) -> Html {
     let onpointermove = {
         let (drag, render) = (drag.clone(), render.clone());
         move |e: PointerEvent| {
-            let moved =
-                drag.borrow_mut().as_mut().filter(|_| e.is_primary()).map(|drag| drag.current = pointer_position(&e));
+            let moved = drag
+                .borrow_mut()
+                .as_mut()
+                .filter(|_| e.is_primary())
+                .map(|drag| drag.current = pointer_position(&e));
             if moved.is_some() {
                 render.force_update();
             }
@@ -67,11 +100,17 @@ pub(super) fn DrawingSurface(props: &Props) -> Html {
         let (drag, props, label) = (drag.clone(), props.clone(), label.setter());
         Callback::from(move |e: PointerEvent| {
             let finished = drag.take().filter(|_| e.type_() == "pointerup");
-            let GestureOutcome { command, label: new_label } =
-                finished.map(|drag| drag.outcome(&props.model.get())).unwrap_or_default();
+            let GestureOutcome {
+                command,
+                label: new_label,
+            } = finished
+                .map(|drag| drag.outcome(&props.model.get()))
+                .unwrap_or_default();
             // A phone's keyboard would cover the diagram after every arrow.
             label.set(new_label.filter(|_| command.is_none() || e.pointer_type() != "touch"));
-            command.into_iter().for_each(|command| props.on_command.emit(command));
+            command
+                .into_iter()
+                .for_each(|command| props.on_command.emit(command));
             render.force_update();
         })
     };
@@ -82,12 +121,30 @@ pub(super) fn DrawingSurface(props: &Props) -> Html {
             on_command.emit(wheel_command(&scene, &e, pointer_position(&e)));
         }
     };
-    let (preview, close) = (drag.borrow().as_ref().map(|drag| drag.render_preview(&props.model.get())), label.setter());
-    html! { <>
-        <div class="drawing" {onpointerdown} {onpointermove} onpointerup={&on_release} onpointercancel={on_release} {onwheel} />
-        <svg class="overlay" aria-hidden="true">{ preview }</svg>
-        if let Some(label) = (*label).clone() {
-            <MessageLabelField {label} on_command={&props.on_command} on_close={move |()| close.set(None)} />
-        }
-    </> }
+    let (preview, close) = (
+        drag.borrow()
+            .as_ref()
+            .map(|drag| drag.render_preview(&props.model.get())),
+        label.setter(),
+    );
+    html! {
+        <>
+            <div
+                class="drawing"
+                {onpointerdown}
+                {onpointermove}
+                onpointerup={&on_release}
+                onpointercancel={on_release}
+                {onwheel}
+            />
+            <svg class="overlay" aria-hidden="true">{ preview }</svg>
+            if let Some(label) = (*label).clone() {
+                <MessageLabelField
+                    {label}
+                    on_command={&props.on_command}
+                    on_close={move |()| close.set(None)}
+                />
+            }
+        </>
+    }
 }

@@ -15,9 +15,18 @@ use yew::prelude::*;
 /// Previews where the lane would be dropped.
 pub(super) fn render_drop_preview(s: &Session, scene: &Scene, node: NodeId, at: Point) -> Html {
     let (positions, before) = other_lane_positions(s, scene, node, at);
-    let (Some(plot), Some(own)) = (scene.plot, scene.lanes.get(usize::from(node))) else { return html! {} };
-    let half = positions.iter().map(|position| (position - own).abs()).fold(f32::MAX, f32::min) / 2.0;
-    let drop_position = match (before.checked_sub(1).and_then(|i| positions.get(i)), positions.get(before)) {
+    let (Some(plot), Some(own)) = (scene.plot, scene.lanes.get(usize::from(node))) else {
+        return html! {};
+    };
+    let half = positions
+        .iter()
+        .map(|position| (position - own).abs())
+        .fold(f32::MAX, f32::min)
+        / 2.0;
+    let drop_position = match (
+        before.checked_sub(1).and_then(|i| positions.get(i)),
+        positions.get(before),
+    ) {
         (Some(a), Some(b)) => (a + b) / 2.0,
         (Some(a), None) => a + half,
         (None, Some(b)) => b - half,
@@ -27,20 +36,37 @@ pub(super) fn render_drop_preview(s: &Session, scene: &Scene, node: NodeId, at: 
         Orientation::Right => plot.x + plot.w,
         Orientation::Down => plot.y + plot.h,
     };
-    let (from, to) = (scene.along((0.0, drop_position)), scene.along((end, drop_position)));
+    let (from, to) = (
+        scene.along((0.0, drop_position)),
+        scene.along((end, drop_position)),
+    );
     let label_position = (plot.x.max(from.0) + 8.0, plot.y.max(from.1 - 6.0));
     let name = &s.run().display_names()[usize::from(node)];
     html! {
         <>
-            <line class="lane-goal" x1={format_number(from.0)} y1={format_number(from.1)} x2={format_number(to.0)} y2={format_number(to.1)} />
-            <@{"text"} x={format_number(label_position.0)} y={format_number(label_position.1)}>{ name }</@>
+            <line
+                class="lane-goal"
+                x1={format_number(from.0)}
+                y1={format_number(from.1)}
+                x2={format_number(to.0)}
+                y2={format_number(to.1)}
+            />
+            <@{"text"} x={format_number(label_position.0)} y={format_number(label_position.1)}>
+                { name }
+            </@>
         </>
     }
 }
 
 /// Alt with an arrow key moves the focused lane.
-pub(super) fn command_for_key(s: &Session, target: Option<MenuTarget>, e: &KeyboardEvent) -> Option<ViewCommand> {
-    let Some(MenuTarget::Node(node)) = target.filter(|_| e.alt_key() && !e.ctrl_key() && !e.meta_key()) else {
+pub(super) fn command_for_key(
+    s: &Session,
+    target: Option<MenuTarget>,
+    e: &KeyboardEvent,
+) -> Option<ViewCommand> {
+    let Some(MenuTarget::Node(node)) =
+        target.filter(|_| e.alt_key() && !e.ctrl_key() && !e.meta_key())
+    else {
         return None;
     };
     let forward = match e.key().as_str() {

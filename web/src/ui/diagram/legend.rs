@@ -1,4 +1,5 @@
-//! The row under the diagram: the legend, and the note on what is hidden. A click on the note shows every event.
+//! The row under the diagram: the legend, and the note on what is hidden. A click on the note shows
+//! every event.
 
 use crate::platform;
 use lightcone_core::diagram::legend::LegendSymbol;
@@ -16,9 +17,20 @@ pub(crate) struct Props {
 }
 
 #[component]
-pub(crate) fn Legend(Props { footer, theme, on_command }: &Props) -> Html {
+pub(crate) fn Legend(
+    Props {
+        footer,
+        theme,
+        on_command,
+    }: &Props,
+) -> Html {
     let entry = |&(symbol, label): &(LegendSymbol, &'static str)| {
-        html! { <span key={label} class="key"><SymbolIcon {symbol} theme={*theme} />{ label }</span> }
+        html! {
+            <span key={label} class="key">
+                <SymbolIcon {symbol} theme={*theme} />
+                { label }
+            </span>
+        }
     };
     html! {
         <div class="diagram-legend">
@@ -26,8 +38,15 @@ pub(crate) fn Legend(Props { footer, theme, on_command }: &Props) -> Html {
             <p>
                 <span>{ footer.note.remarks.join(" ") }</span>
                 if let Some(hidden) = footer.note.hidden_text() {
-                    <button title={format!("{hidden}. Click to switch between the summary and every event.")}
-                        onclick={on_command.reform(|_| Command::View(ViewCommand::ToggleRoutine))}>{ hidden }</button>
+                    <button
+                        title={format!(
+                            "{hidden}. Click to switch between the summary and every \
+                             event."
+                        )}
+                        onclick={on_command.reform(|_| Command::View(ViewCommand::ToggleRoutine))}
+                    >
+                        { hidden }
+                    </button>
                 }
             </p>
         </div>
@@ -43,13 +62,23 @@ pub(crate) struct SymbolIconProps {
 #[component]
 pub(crate) fn SymbolIcon(props: &SymbolIconProps) -> Html {
     let canvas = use_node_ref();
-    use_effect_with((props.symbol, props.theme, canvas.clone()), |(symbol, theme, canvas)| {
-        let icon = symbol.icon();
-        let sized =
-            canvas.cast().and_then(|canvas| platform::size_canvas(&canvas, icon.width.into(), icon.height.into()));
-        if let Some((context, scale)) = sized {
-            platform::paint(&context, &icon, *theme, scale);
-        }
-    });
-    html! { <canvas ref={canvas} style={format!("width:{}px", props.symbol.icon().width)} aria-hidden="true" /> }
+    use_effect_with(
+        (props.symbol, props.theme, canvas.clone()),
+        |(symbol, theme, canvas)| {
+            let icon = symbol.icon();
+            let sized = canvas.cast().and_then(|canvas| {
+                platform::size_canvas(&canvas, icon.width.into(), icon.height.into())
+            });
+            if let Some((context, scale)) = sized {
+                platform::paint(&context, &icon, *theme, scale);
+            }
+        },
+    );
+    html! {
+        <canvas
+            ref={canvas}
+            style={format!("width:{}px", props.symbol.icon().width)}
+            aria-hidden="true"
+        />
+    }
 }

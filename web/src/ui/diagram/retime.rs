@@ -18,21 +18,45 @@ pub(super) fn focus_ring_and_label(
     arrows: &[InFlightArrow],
     target: MenuTarget,
 ) -> (Html, String) {
-    let Some((x, y)) = target_position(scene, arrows, target) else { return Default::default() };
+    let Some((x, y)) = target_position(scene, arrows, target) else {
+        return Default::default();
+    };
     let (mark, name) = match target {
         MenuTarget::Node(node) => (
             if scene.orientation == Orientation::Right {
-                html! { <rect class="key-mark" x="2" y={format_number(y - 13.0)} width={format_number(x - 6.0)} height="26" rx="6" /> }
+                html! {
+                    <rect
+                        class="key-mark"
+                        x="2"
+                        y={format_number(y - 13.0)}
+                        width={format_number(x - 6.0)}
+                        height="26"
+                        rx="6"
+                    />
+                }
             } else {
-                html! { <rect class="key-mark" x={format_number(x - 34.0)} y="2" width="68" height={format_number((y - 6.0).max(8.0))} rx="6" /> }
+                html! {
+                    <rect
+                        class="key-mark"
+                        x={format_number(x - 34.0)}
+                        y="2"
+                        width="68"
+                        height={format_number((y - 6.0).max(8.0))}
+                        rx="6"
+                    />
+                }
             },
             s.run().display_names()[usize::from(node)].clone(),
         ),
         MenuTarget::Message(id, _) => (
-            html! { <circle class="key-mark" cx={format_number(x)} cy={format_number(y)} r="11" /> },
+            html! {
+                <circle class="key-mark" cx={format_number(x)} cy={format_number(y)} r="11" />
+            },
             format!("message {}", s.run().quoted_message_label(id)),
         ),
-        MenuTarget::Link(..) | MenuTarget::Name(_) | MenuTarget::RequestOptions(..) => return Default::default(),
+        MenuTarget::Link(..) | MenuTarget::Name(_) | MenuTarget::RequestOptions(..) => {
+            return Default::default();
+        }
     };
     (mark, format!("{name}: Enter opens its menu"))
 }
@@ -40,11 +64,18 @@ pub(super) fn focus_ring_and_label(
 /// Describes what will happen on arrival, given the current faults.
 fn arrival_description(s: &Session, arrow: &InFlightArrow) -> &'static str {
     let frame = s.frame();
-    let flight = frame.in_flight.iter().find(|f| f.carries(arrow.message) && f.copy == arrow.copy);
+    let flight = frame
+        .in_flight
+        .iter()
+        .find(|f| f.carries(arrow.message) && f.copy == arrow.copy);
     let is_cut = flight.is_some_and(|f| {
-        let sides =
-            frame.network.groups.as_ref().map(|groups| (groups[usize::from(f.from)], groups[usize::from(f.to)]));
-        sides.is_some_and(|(one, other)| one != other) || frame.network.blocked.contains(&(f.from, f.to))
+        let sides = frame
+            .network
+            .groups
+            .as_ref()
+            .map(|groups| (groups[usize::from(f.from)], groups[usize::from(f.to)]));
+        sides.is_some_and(|(one, other)| one != other)
+            || frame.network.blocked.contains(&(f.from, f.to))
     });
     let is_down = flight.is_some_and(|f| s.process_status(usize::from(f.to)) == Status::Crashed);
     if is_cut {
@@ -57,7 +88,12 @@ fn arrival_description(s: &Session, arrow: &InFlightArrow) -> &'static str {
 }
 
 /// A message's remaining path and handle, or their preview during a drag.
-pub(super) fn render_remaining_path(s: &Session, scene: &Scene, arrow: &InFlightArrow, moved_to: Option<f32>) -> Html {
+pub(super) fn render_remaining_path(
+    s: &Session,
+    scene: &Scene,
+    arrow: &InFlightArrow,
+    moved_to: Option<f32>,
+) -> Html {
     let right = scene.plot.map_or(scene.width, |p| p.x + p.w);
     let (destination, caption) = match moved_to {
         None => (arrow.destination, None),
@@ -65,16 +101,32 @@ pub(super) fn render_remaining_path(s: &Session, scene: &Scene, arrow: &InFlight
             let us = arrival_time_at(s, scene.plot_span(), along);
             let along = time_to_px(s, scene.plot_span(), us).unwrap_or(along);
             let shift_us = us.round() as i64 - arrow.arrive_us as i64;
-            let shift = format!("{}{} ms", if shift_us < 0 { "−" } else { "+" }, millis_text(shift_us.unsigned_abs()));
+            let shift = format!(
+                "{}{} ms",
+                if shift_us < 0 { "−" } else { "+" },
+                millis_text(shift_us.unsigned_abs())
+            );
             (
                 scene.along((along, scene.along(arrow.destination).1)),
-                Some(format!("{} at {} ms ({shift})", arrival_description(s, arrow), millis_text(us.round() as u64))),
+                Some(format!(
+                    "{} at {} ms ({shift})",
+                    arrival_description(s, arrow),
+                    millis_text(us.round() as u64)
+                )),
             )
         }
     };
-    let from = if caption.is_some() { arrow.from } else { arrow.tip };
+    let from = if caption.is_some() {
+        arrow.from
+    } else {
+        arrow.tip
+    };
     // Clear of the lane, and inside the picture.
-    let side = if arrow.from.1 < destination.1 { -12.0 } else { 20.0 };
+    let side = if arrow.from.1 < destination.1 {
+        -12.0
+    } else {
+        20.0
+    };
     let (anchor, at) = if destination.0 > right - 150.0 {
         ("end", destination.0.min(right) - 8.0)
     } else {
@@ -82,11 +134,29 @@ pub(super) fn render_remaining_path(s: &Session, scene: &Scene, arrow: &InFlight
     };
     html! {
         <>
-            <line class={if caption.is_some() { "moved" } else { "still-to-go" }}
-                x1={format_number(from.0)} y1={format_number(from.1)} x2={format_number(destination.0)} y2={format_number(destination.1)} />
-            if destination.0 <= right + 6.0 { <circle class="handle" cx={format_number(destination.0)} cy={format_number(destination.1)} r="6" /> }
+            <line
+                class={if caption.is_some() { "moved" } else { "still-to-go" }}
+                x1={format_number(from.0)}
+                y1={format_number(from.1)}
+                x2={format_number(destination.0)}
+                y2={format_number(destination.1)}
+            />
+            if destination.0 <= right + 6.0 {
+                <circle
+                    class="handle"
+                    cx={format_number(destination.0)}
+                    cy={format_number(destination.1)}
+                    r="6"
+                />
+            }
             if let Some(caption) = caption {
-                <@{"text"} x={format_number(at)} y={format_number(destination.1 + side)} text-anchor={anchor}>{ caption }</@>
+                <@{"text"}
+                    x={format_number(at)}
+                    y={format_number(destination.1 + side)}
+                    text-anchor={anchor}
+                >
+                    { caption }
+                </@>
             }
         </>
     }

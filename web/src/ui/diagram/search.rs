@@ -25,31 +25,69 @@ pub(crate) fn SearchField(props: &Props) -> Html {
     let finder = s.view_state().search_state.as_ref();
     let text = finder.map(|f| f.text.clone()).unwrap_or_default();
     let glossary = use_context::<GlossaryContext>();
-    let definition = glossary.as_ref().and_then(|glossary| glossary.look_up(text.trim()));
+    let definition = glossary
+        .as_ref()
+        .and_then(|glossary| glossary.look_up(text.trim()));
     let on_search = on_command.reform(|text| Command::View(ViewCommand::Search(text)));
     let on_next = on_command.reform(|forward| Command::View(ViewCommand::NextHit { forward }));
     let record_count = u64::from(s.run().trace().len());
     let results = finder.map(|finder| {
-        html! { <>
-            <div>
-                { render_hits(describe_progress(finder), finder.search.hits().len(), finder.hit_number(), &on_next) }
-                if finder.is_searching() && record_count > 0 {
-                    <button onclick={on_command.reform(|_: MouseEvent| Command::View(ViewCommand::StopSearch))}>
-                        { format!("Stop at {}%", u64::from(finder.search.examined_count()) * 100 / record_count) }
-                    </button>
+        html! {
+            <>
+                <div>
+                    { render_hits(
+                    describe_progress(finder),
+                    finder.search.hits().len(),
+                    finder.hit_number(),
+                    &on_next,
+                ) }
+                    if finder.is_searching() && record_count > 0 {
+                        <button
+                            onclick={on_command.reform(|_: MouseEvent| {
+                                Command::View(ViewCommand::StopSearch)
+                            })}
+                        >
+                            { format!(
+                            "Stop at {}%",
+                            u64::from(finder.search.examined_count()) * 100 / record_count
+                        ) }
+                        </button>
+                    }
+                </div>
+                if let Some(error) = &finder.error {
+                    <p class="trouble" role="status">{ error }</p>
                 }
-            </div>
-            if let Some(error) = &finder.error { <p class="trouble" role="status">{ error }</p> }
-            if let Some(entry) = definition { <p class="meaning"><b>{ &entry.term }</b>{ " " }{ &entry.text }</p> }
-        </> }
+                if let Some(entry) = definition {
+                    <p class="meaning">
+                        <b>{ &entry.term }</b>
+                        { " " }
+                        { &entry.text }
+                    </p>
+                }
+            </>
+        }
     });
-    html! { <SearchBox {text} hint={SEARCH_HINT} takes_focus={props.takes_focus} {results} {on_search} {on_next} {on_command} /> }
+    html! {
+        <SearchBox
+            {text}
+            hint={SEARCH_HINT}
+            takes_focus={props.takes_focus}
+            {results}
+            {on_search}
+            {on_next}
+            {on_command}
+        />
+    }
 }
 
 /// What stands for the number of hits while there is none to give.
 fn describe_progress(finder: &SearchState) -> Option<&'static str> {
     let is_waiting = finder.is_searching() && finder.search.hits().is_empty();
-    finder.error.as_ref().map(|_| "?").or(is_waiting.then_some("…"))
+    finder
+        .error
+        .as_ref()
+        .map(|_| "?")
+        .or(is_waiting.then_some("…"))
 }
 
 #[derive(Properties, PartialEq)]
@@ -84,10 +122,28 @@ pub(crate) fn SearchBox(props: &SearchBoxProps) -> Html {
     };
     html! {
         <div class="search" role="search">
-            <input id="search" type="text" value={props.text.clone()} placeholder="Search" autocomplete="off" spellcheck="false"
-                aria-label="Search events" title={props.hint} {oninput} {onkeydown} />
-            <button class="quiet" aria-label="Close the search" onclick={props.on_command.reform(|_| CLOSE)}>{ "×" }</button>
-            if let Some(results) = props.results.clone() { <div class="found">{ results }</div> }
+            <input
+                id="search"
+                type="text"
+                value={props.text.clone()}
+                placeholder="Search"
+                autocomplete="off"
+                spellcheck="false"
+                aria-label="Search events"
+                title={props.hint}
+                {oninput}
+                {onkeydown}
+            />
+            <button
+                class="quiet"
+                aria-label="Close the search"
+                onclick={props.on_command.reform(|_| CLOSE)}
+            >
+                { "×" }
+            </button>
+            if let Some(results) = props.results.clone() {
+                <div class="found">{ results }</div>
+            }
         </div>
     }
 }
@@ -107,10 +163,24 @@ pub(crate) fn render_hits(
         _ => format!("{hits} matches"),
     };
     let step_button = |forward: bool, name: &'static str, symbol: &'static str| {
-        html! { <button onclick={on_next.reform(move |_| forward)} disabled={hits == 0} aria-label={name} title={name}>{ symbol }</button> }
+        html! {
+            <button
+                onclick={on_next.reform(move |_| forward)}
+                disabled={hits == 0}
+                aria-label={name}
+                title={name}
+            >
+                { symbol }
+            </button>
+        }
     };
-    html! { <>
-        <output class="hits" aria-live="polite">{ text }</output>
-        <span class="group">{ step_button(false, "Previous match (Shift+Enter)", "‹") }{ step_button(true, "Next match (Enter)", "›") }</span>
-    </> }
+    html! {
+        <>
+            <output class="hits" aria-live="polite">{ text }</output>
+            <span class="group">
+                { step_button(false, "Previous match (Shift+Enter)", "‹") }
+                { step_button(true, "Next match (Enter)", "›") }
+            </span>
+        </>
+    }
 }

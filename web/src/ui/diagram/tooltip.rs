@@ -32,30 +32,61 @@ pub(crate) fn EventTooltip(props: &Props) -> Html {
     };
     let hitbox = hover.filter(|&id| id < run.trace().len());
     let hitbox = hitbox.and_then(|id| scene.events.iter().find(|e| e.id == id));
-    let (Some(hitbox), Some(canvas)) = (hitbox, props.canvas.cast::<HtmlCanvasElement>()) else { return html! {} };
+    let (Some(hitbox), Some(canvas)) = (hitbox, props.canvas.cast::<HtmlCanvasElement>()) else {
+        return html! {};
+    };
     let record = run.trace().record(hitbox.id);
     let (x, y) = scene.position_of(hitbox.id).unwrap_or(hitbox.at);
     let shares_mark = |id| scene.position_of(id) == Some((x, y));
-    let step = s.step_text_at(&shares_mark).filter(|_| !props.for_compared_run && !s.hides_explanations());
+    let step = s
+        .step_text_at(&shares_mark)
+        .filter(|_| !props.for_compared_run && !s.hides_explanations());
     let opens_left = x + OFFSET_PX + WIDTH_MAX_PX > scene.width;
-    let left = if opens_left { (x - OFFSET_PX).max(WIDTH_MAX_PX + 4.0) } else { x + OFFSET_PX };
-    let side = if y > scene.height * 0.55 { "above" } else { "below" };
+    let left = if opens_left {
+        (x - OFFSET_PX).max(WIDTH_MAX_PX + 4.0)
+    } else {
+        x + OFFSET_PX
+    };
+    let side = if y > scene.height * 0.55 {
+        "above"
+    } else {
+        "below"
+    };
     let corner = |element: &web_sys::Element| {
         let rect = element.get_bounding_client_rect();
         (rect.left(), rect.top())
     };
-    let card = canvas.closest(".card").ok().flatten().map_or((0.0, 0.0), |card| corner(&card));
+    let card = canvas
+        .closest(".card")
+        .ok()
+        .flatten()
+        .map_or((0.0, 0.0), |card| corner(&card));
     let (own_left, own_top) = corner(&canvas);
     let offset = (own_left - card.0, own_top - card.1);
     let left = left + offset.0 as f32;
-    let top = offset.1 as f32 + if side == "above" { y - OFFSET_PX } else { y + OFFSET_PX };
+    let top = offset.1 as f32
+        + if side == "above" {
+            y - OFFSET_PX
+        } else {
+            y + OFFSET_PX
+        };
     html! {
-        <div class={classes!("tip", side, opens_left.then_some("before"))} style={format!("left:{}px;top:{}px", left as i32, top as i32)} aria-hidden="true">
+        <div
+            class={classes!("tip", side, opens_left.then_some("before"))}
+            style={format!("left:{}px;top:{}px", left as i32, top as i32)}
+            aria-hidden="true"
+        >
             <b>{ describe_event(run, hitbox.id) }</b>
             <span>{ format_event_time(run, hitbox.id) }</span>
-            if let Some(step) = step { <span>{ step }</span> }
-            if let Some(band) = index.band(record.node, hitbox.id) { <span class="band">{ band_label(run, band) }</span> }
-            if let Some(change) = describe_protocol_clock(&s, run, hitbox.id) { <span class="own">{ change }</span> }
+            if let Some(step) = step {
+                <span>{ step }</span>
+            }
+            if let Some(band) = index.band(record.node, hitbox.id) {
+                <span class="band">{ band_label(run, band) }</span>
+            }
+            if let Some(change) = describe_protocol_clock(&s, run, hitbox.id) {
+                <span class="own">{ change }</span>
+            }
         </div>
     }
 }

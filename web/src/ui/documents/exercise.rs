@@ -14,7 +14,10 @@ use web_sys::HtmlCanvasElement;
 use yew::prelude::*;
 
 const LEVELS: [(Level, &str); 3] = [(Level::One, "1"), (Level::Two, "2"), (Level::Three, "3")];
-const EDITIONS: [(Edition, &str); 2] = [(Edition::Second, "2 (current)"), (Edition::First, "1 (for printed keys)")];
+const EDITIONS: [(Edition, &str); 2] = [
+    (Edition::Second, "2 (current)"),
+    (Edition::First, "1 (for printed keys)"),
+];
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
@@ -31,16 +34,33 @@ pub(crate) fn ExerciseDialog(props: &Props) -> Html {
     let dialog_ref = use_node_ref();
     use_modal(dialog_ref.clone());
     let model = props.model.clone();
-    let exercise = use_memo(props.exercise_id, move |exercise_id| build(*exercise_id, &model.get()).map(Rc::new));
-    let command = |command: ExerciseCommand| props.on_command.reform(move |_: MouseEvent| Command::Exercise(command));
+    let exercise = use_memo(props.exercise_id, move |exercise_id| {
+        build(*exercise_id, &model.get()).map(Rc::new)
+    });
+    let command = |command: ExerciseCommand| {
+        props
+            .on_command
+            .reform(move |_: MouseEvent| Command::Exercise(command))
+    };
     let exercise_id = props.exercise_id;
     // The browser can also close it, for example with a phone's Back button.
-    let onclose = props.on_command.reform(|_: Event| Command::Exercise(ExerciseCommand::Close));
+    let onclose = props
+        .on_command
+        .reform(|_: Event| Command::Exercise(ExerciseCommand::Close));
     html! {
         <dialog class="dialog leaving exercise" aria-label="Exercise" ref={dialog_ref} {onclose}>
-            <button class="plain close" onclick={command(ExerciseCommand::Close)} aria-label="Close">{ "×" }</button>
+            <button
+                class="plain close"
+                onclick={command(ExerciseCommand::Close)}
+                aria-label="Close"
+            >
+                { "×" }
+            </button>
             <h2>{ (*exercise).as_ref().map_or("Exercise", |generated| generated.title()) }</h2>
-            <details class="fold" open={!props.opened_from_link}><summary>{ "Options" }</summary><div class="exercise-options">{ render_options(props) }</div></details>
+            <details class="fold" open={!props.opened_from_link}>
+                <summary>{ "Options" }</summary>
+                <div class="exercise-options">{ render_options(props) }</div>
+            </details>
             { match &*exercise {
                 Err(error) => html! { <p class="wrong" role="alert">{ error }</p> },
                 Ok(generated) => html! { <>
@@ -78,10 +98,18 @@ fn kind_title(kind: ExerciseKind) -> &'static str {
 /// Controls for the kind, level and run.
 fn render_options(props: &Props) -> Html {
     let current = props.exercise_id;
-    let on_select =
-        props.on_command.reform(|exercise_id: ExerciseId| Command::Exercise(ExerciseCommand::Select(exercise_id)));
-    let kinds: Vec<(ExerciseKind, &str)> =
-        props.model.get().lab().spec().exercises.offered().map(|kind| (kind, kind_title(kind))).collect();
+    let on_select = props
+        .on_command
+        .reform(|exercise_id: ExerciseId| Command::Exercise(ExerciseCommand::Select(exercise_id)));
+    let kinds: Vec<(ExerciseKind, &str)> = props
+        .model
+        .get()
+        .lab()
+        .spec()
+        .exercises
+        .offered()
+        .map(|kind| (kind, kind_title(kind)))
+        .collect();
     let on_number = {
         let on_select = on_select.clone();
         Callback::from(move |e: InputEvent| {
@@ -90,21 +118,73 @@ fn render_options(props: &Props) -> Html {
             }
         })
     };
-    html! { <>
-        <div class="row"><span>{ "Question type" }</span>{ segmented_buttons("Question type", &kinds, current.kind, on_select.reform(move |kind| ExerciseId { kind, ..current })) }</div>
-        <div class="row"><span>{ "Level" }</span>{ segmented_buttons("Level", &LEVELS, current.level, on_select.reform(move |level| ExerciseId { level, ..current })) }</div>
-        <div class="row"><span>{ "Sheet" }</span><div class="ticks">
-            <input type="number" min="0" aria-label="Sheet" value={current.seed.to_string()} oninput={on_number} />
-            <label class="switch"><input type="checkbox" checked={current.uses_open_run}
-                onchange={on_select.reform(move |e: Event| ExerciseId { uses_open_run: is_checked(&e), ..current })} />{ "Use the current run" }</label>
-        </div></div>
-        <div class="row"><span>{ "Edition" }</span><div class="ticks">
-            { segmented_buttons("Edition", &EDITIONS, current.edition, on_select.reform(move |edition| ExerciseId { edition, ..current })) }
-            if !props.opened_from_link {
-                <button onclick={props.on_command.reform(|_| Command::Exercise(ExerciseCommand::ClassSheets { open: true }))}>{ "Make sheets for a class…" }</button>
-            }
-        </div></div>
-    </> }
+    html! {
+        <>
+            <div class="row">
+                <span>{ "Question type" }</span>
+                { segmented_buttons(
+                    "Question type",
+                    &kinds,
+                    current.kind,
+                    on_select.reform(move |kind| ExerciseId { kind, ..current }),
+                ) }
+            </div>
+            <div class="row">
+                <span>{ "Level" }</span>
+                { segmented_buttons(
+                    "Level",
+                    &LEVELS,
+                    current.level,
+                    on_select.reform(move |level| ExerciseId { level, ..current }),
+                ) }
+            </div>
+            <div class="row">
+                <span>{ "Sheet" }</span>
+                <div class="ticks">
+                    <input
+                        type="number"
+                        min="0"
+                        aria-label="Sheet"
+                        value={current.seed.to_string()}
+                        oninput={on_number}
+                    />
+                    <label class="switch">
+                        <input
+                            type="checkbox"
+                            checked={current.uses_open_run}
+                            onchange={on_select.reform(move |e: Event| ExerciseId {
+                                uses_open_run: is_checked(&e),
+                                ..current
+                            })}
+                        />
+                        { "Use the current run" }
+                    </label>
+                </div>
+            </div>
+            <div class="row">
+                <span>{ "Edition" }</span>
+                <div class="ticks">
+                    { segmented_buttons(
+                "Edition",
+                &EDITIONS,
+                current.edition,
+                on_select.reform(move |edition| ExerciseId { edition, ..current }),
+            ) }
+                    if !props.opened_from_link {
+                        <button
+                            onclick={props.on_command.reform(|_| {
+                                Command::Exercise(ExerciseCommand::ClassSheets {
+                                    open: true,
+                                })
+                            })}
+                        >
+                            { "Make sheets for a class…" }
+                        </button>
+                    }
+                </div>
+            </div>
+        </>
+    }
 }
 
 #[derive(Properties, PartialEq)]
@@ -126,7 +206,9 @@ fn ExerciseDiagram(props: &ExerciseDiagramProps) -> Html {
         });
     }
     html! {
-        <div class="scroll sketch" tabindex="0"><canvas ref={canvas} role="img" aria-label={props.exercise.description()}></canvas></div>
+        <div class="scroll sketch" tabindex="0">
+            <canvas ref={canvas} role="img" aria-label={props.exercise.description()} />
+        </div>
     }
 }
 
@@ -146,12 +228,17 @@ struct AnswerState {
 #[component]
 fn QuestionForm(props: &QuestionFormProps) -> Html {
     let exercise = &props.exercise;
-    let state =
-        use_state(|| AnswerState { answers: vec![String::new(); exercise.questions.len()], ..AnswerState::default() });
+    let state = use_state(|| AnswerState {
+        answers: vec![String::new(); exercise.questions.len()],
+        ..AnswerState::default()
+    });
     let answer = |i: usize| {
         let state = state.clone();
         Callback::from(move |text: String| {
-            let mut next = AnswerState { is_marked: false, ..(*state).clone() };
+            let mut next = AnswerState {
+                is_marked: false,
+                ..(*state).clone()
+            };
             next.answers[i] = text;
             state.set(next);
         })
@@ -160,25 +247,46 @@ fn QuestionForm(props: &QuestionFormProps) -> Html {
         let state = state.clone();
         Callback::from(move |e: SubmitEvent| {
             e.prevent_default();
-            state.set(AnswerState { is_marked: true, ..(*state).clone() });
+            state.set(AnswerState {
+                is_marked: true,
+                ..(*state).clone()
+            });
         })
     };
     let show = {
         let state = state.clone();
         Callback::from(move |_: MouseEvent| {
-            state.set(AnswerState { is_marked: true, solutions_shown: true, ..(*state).clone() })
+            state.set(AnswerState {
+                is_marked: true,
+                solutions_shown: true,
+                ..(*state).clone()
+            })
         })
     };
     let is_right = |(question, text): (&Question, &String)| question.accepts(text, exercise.kind);
-    let correct_count = exercise.questions.iter().zip(&state.answers).filter(|pair| is_right(*pair)).count();
+    let correct_count = exercise
+        .questions
+        .iter()
+        .zip(&state.answers)
+        .filter(|pair| is_right(*pair))
+        .count();
     let questions = exercise.questions.iter().zip(&state.answers).enumerate().map(|(i, (question, text))| {
         let is_correct = is_right((question, text));
         html! {
             <li>
                 { render_answer_field(exercise, question, text, answer(i)) }
-                if state.is_marked { <b class={if is_correct { "tick" } else { "cross" }}>{ if is_correct { "correct" } else { "incorrect" } }</b> }
-                if state.solutions_shown && !is_correct { { " " }<span>{ format!("The answer is {}.", question.accept.join(" or ")) }</span> }
-                if !is_correct && (state.solutions_shown || state.is_marked && !text.trim().is_empty()) { <p>{ exercise.explain(question, text) }</p> }
+                if state.is_marked {
+                    <b class={if is_correct { "tick" } else { "cross" }}>
+                        { if is_correct { "correct" } else { "incorrect" } }
+                    </b>
+                }
+                if state.solutions_shown && !is_correct {
+                    { " " }
+                    <span>{ format!("The answer is {}.", question.accept.join(" or ")) }</span>
+                }
+                if !is_correct && (state.solutions_shown || state.is_marked && !text.trim().is_empty()) {
+                    <p>{ exercise.explain(question, text) }</p>
+                }
             </li>
         }
     });
@@ -188,24 +296,53 @@ fn QuestionForm(props: &QuestionFormProps) -> Html {
             <div class="group wrap">
                 <button class="primary" type="submit">{ "Check" }</button>
                 <button type="button" onclick={show}>{ "Show answers" }</button>
-                <p role="status">if state.is_marked { { format!("{correct_count} of {} correct.", exercise.questions.len()) } }</p>
+                <p role="status">
+                    if state.is_marked {
+                        { format!("{correct_count} of {} correct.", exercise.questions.len()) }
+                    }
+                </p>
             </div>
         </form>
     }
 }
 
 /// A question with its answer field. A relation can also be entered with buttons.
-fn render_answer_field(exercise: &Exercise, question: &Question, text: &str, on_answer: Callback<String>) -> Html {
+fn render_answer_field(
+    exercise: &Exercise,
+    question: &Question,
+    text: &str,
+    on_answer: Callback<String>,
+) -> Html {
     let oninput = on_answer.reform(|e: InputEvent| input_value(&e));
     let input = html! {
-        <label><span>{ exercise.prompt(question) }</span><input type="text" autocomplete="off" placeholder={exercise.hint()} value={text.to_string()} {oninput} /></label>
+        <label>
+            <span>{ exercise.prompt(question) }</span>
+            <input
+                type="text"
+                autocomplete="off"
+                placeholder={exercise.hint()}
+                value={text.to_string()}
+                {oninput}
+            />
+        </label>
     };
     if exercise.kind != ExerciseKind::Relation {
         return input;
     }
     let button = |symbol: &'static str| {
         let onclick = on_answer.reform(move |_: MouseEvent| symbol.to_string());
-        html! { <button type="button" aria-pressed={(text == symbol).to_string()} {onclick}>{ symbol }</button> }
+        html! {
+            <button type="button" aria-pressed={(text == symbol).to_string()} {onclick}>
+                { symbol }
+            </button>
+        }
     };
-    html! { <div class="relation-answer">{ input }<span class="segmented" role="group" aria-label={question.text.clone()}>{ for RELATIONS.map(button) }</span></div> }
+    html! {
+        <div class="relation-answer">
+            { input }
+            <span class="segmented" role="group" aria-label={question.text.clone()}>
+                { for RELATIONS.map(button) }
+            </span>
+        </div>
+    }
 }

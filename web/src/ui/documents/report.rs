@@ -1,8 +1,8 @@
 //! The report dialog.
 
 use super::{
-    DocumentEditor, NOT_SAVED_WARNING, PREVIEW_DEBOUNCE_MS, ZIP_MEDIA_TYPE, button, file_name_from_title,
-    render_preview, select_field, text_area_field, text_input_field,
+    DocumentEditor, NOT_SAVED_WARNING, PREVIEW_DEBOUNCE_MS, ZIP_MEDIA_TYPE, button,
+    file_name_from_title, render_preview, select_field, text_area_field, text_input_field,
 };
 use crate::platform::{self, WebStorage};
 use crate::ui::controls::ControlProps;
@@ -49,7 +49,8 @@ pub(crate) struct ReportDialog {
     draft: ReportInput,
     visible_only: bool,
     drawing: ReportFigures,
-    /// The pair selected in the diagram, and the one in the lists as indices into the drawing's events.
+    /// The pair selected in the diagram, and the one in the lists as indices into the drawing's
+    /// events.
     selected_pair: Option<[String; 2]>,
     picked_indices: [usize; 2],
     preview: Html,
@@ -59,7 +60,12 @@ pub(crate) struct ReportDialog {
 
 impl ReportDialog {
     fn report(&self) -> Report<'_> {
-        Report { run: &self.run, drawing: &self.drawing, draft: &self.draft, link: self.link.as_deref() }
+        Report {
+            run: &self.run,
+            drawing: &self.drawing,
+            draft: &self.draft,
+            link: self.link.as_deref(),
+        }
     }
 }
 
@@ -75,8 +81,15 @@ impl Component for ReportDialog {
             run.seek_time(run.scenario().until_us, RECORDS_AHEAD);
         }
         run.extend(run.now_us());
-        let key = format!("lightcone.report.{}.{}", s.lab().spec().id, s.run().scenario().name());
-        let draft = WebStorage.load_saved(&key).iter().find_map(|text| serde_json::from_str(text).ok());
+        let key = format!(
+            "lightcone.report.{}.{}",
+            s.lab().spec().id,
+            s.run().scenario().name()
+        );
+        let draft = WebStorage
+            .load_saved(&key)
+            .iter()
+            .find_map(|text| serde_json::from_str(text).ok());
         let [a, b] = s.selected().map(|id| event_name(&run, id?));
         let fragment = Some(short_link(&s)).filter(|fragment| fragment.len() <= WRITTEN_CHARS_MAX);
         ctx.link().send_message(Msg::UpdatePreview);
@@ -84,7 +97,9 @@ impl Component for ReportDialog {
             link: fragment.map(|fragment| format!("{}#{fragment}", platform::base_url())),
             storage_key: key,
             draft: draft.unwrap_or(ReportInput {
-                name: WebStorage.read(StorageArea::Local, NAME_STORAGE_KEY).unwrap_or_default(),
+                name: WebStorage
+                    .read(StorageArea::Local, NAME_STORAGE_KEY)
+                    .unwrap_or_default(),
                 ..ReportInput::default()
             }),
             visible_only: false,
@@ -116,14 +131,20 @@ impl Component for ReportDialog {
             Msg::AddQuestion(pair) if self.draft.questions.contains(&pair) => {}
             Msg::AddQuestion(pair) => self.draft.questions.push(pair),
             Msg::RemoveQuestion(i) => drop(self.draft.questions.remove(i)),
-            Msg::UpdatePreview => self.preview = render_preview(&self.report().pages(), Theme::Light),
+            Msg::UpdatePreview => {
+                self.preview = render_preview(&self.report().pages(), Theme::Light)
+            }
             Msg::SavePdf => {
                 let name = file_name_from_title(&title, ".pdf");
                 self.error = None;
                 let link = ctx.link().clone();
-                platform::download_pdf(self.report().pages(), Theme::Light, title, name, move |error| {
-                    link.send_message(Msg::Failed(error))
-                });
+                platform::download_pdf(
+                    self.report().pages(),
+                    Theme::Light,
+                    title,
+                    name,
+                    move |error| link.send_message(Msg::Failed(error)),
+                );
             }
             Msg::SaveMarkdown => platform::download_bytes(
                 &self.report().markdown_archive(),
@@ -133,29 +154,67 @@ impl Component for ReportDialog {
             Msg::Failed(error) => self.error = Some(error),
         }
         if before.0 != self.draft || before.1 != self.visible_only {
-            let is_saved =
-                serde_json::to_string(&self.draft).is_ok_and(|json| WebStorage.save(&self.storage_key, &json));
+            let is_saved = serde_json::to_string(&self.draft)
+                .is_ok_and(|json| WebStorage.save(&self.storage_key, &json));
             self.error = (!is_saved).then(|| NOT_SAVED_WARNING.into());
             let link = ctx.link().clone();
-            self.preview_timer = Some(Timeout::new(PREVIEW_DEBOUNCE_MS, move || link.send_message(Msg::UpdatePreview)));
+            self.preview_timer = Some(Timeout::new(PREVIEW_DEBOUNCE_MS, move || {
+                link.send_message(Msg::UpdatePreview)
+            }));
         }
         true
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
         let on_message = ctx.link().callback(|msg: Msg| msg);
-        let buttons = html! { <>
-            { button("Save PDF", true, on_message.reform(|_| Msg::SavePdf)) }
-            { button("Save Markdown (ZIP)", false, on_message.reform(|_| Msg::SaveMarkdown)) }
-        </> };
-        let ranges = ["Whole run, or its highlights if it is long", "Part visible in the diagram"].map(String::from);
-        let on_close = ctx.props().on_command.reform(|()| Command::Report { open: false });
+        let buttons = html! {
+            <>
+                { button("Save PDF", true, on_message.reform(|_| Msg::SavePdf)) }
+                { button("Save Markdown (ZIP)", false, on_message.reform(|_| Msg::SaveMarkdown)) }
+            </>
+        };
+        let ranges = [
+            "Whole run, or its highlights if it is long",
+            "Part visible in the diagram",
+        ]
+        .map(String::from);
+        let on_close = ctx
+            .props()
+            .on_command
+            .reform(|()| Command::Report { open: false });
         html! {
-            <DocumentEditor name="Report" manual_page="reports.html" preview={self.preview.clone()} error={self.error.clone()} {buttons} {on_close}>
-                { text_input_field("Title", &self.draft.title, "As in the preview", &on_message.reform(Msg::Title)) }
-                { text_input_field("Your name", &self.draft.name, "", &on_message.reform(Msg::Name)) }
-                { text_area_field("Caption", &self.draft.caption, "What the figure shows", &on_message.reform(Msg::Caption)) }
-                { select_field("Figure", &ranges, self.visible_only.into(), &on_message.reform(|i| Msg::VisibleOnly(i == 1))) }
+            <DocumentEditor
+                name="Report"
+                manual_page="reports.html"
+                preview={self.preview.clone()}
+                error={self.error.clone()}
+                {buttons}
+                {on_close}
+            >
+                { text_input_field(
+                    "Title",
+                    &self.draft.title,
+                    "As in the preview",
+                    &on_message.reform(Msg::Title),
+                ) }
+                { text_input_field(
+                    "Your name",
+                    &self.draft.name,
+                    "",
+                    &on_message.reform(Msg::Name),
+                ) }
+                { text_area_field(
+                    "Caption",
+                    &self.draft.caption,
+                    "What the figure shows",
+                    &on_message.reform(Msg::Caption),
+                ) }
+                { select_field(
+                    "Figure",
+                    &ranges,
+                    self.visible_only.into(),
+                    &on_message.reform(|i| Msg::VisibleOnly(i == 1)),
+                ) }
                 { render_questions(self, &on_message) }
             </DocumentEditor>
         }
@@ -163,8 +222,15 @@ impl Component for ReportDialog {
 }
 
 fn build_drawing(s: &Session, run: &Run, visible_only: bool) -> ReportFigures {
-    let bound = |units: f64| s.index().first_record_after(s.axis(), s.run().trace(), units);
-    let level = if s.is_overview() { DetailLevel::Overview } else { DetailLevel::Summary };
+    let bound = |units: f64| {
+        s.index()
+            .first_record_after(s.axis(), s.run().trace(), units)
+    };
+    let level = if s.is_overview() {
+        DetailLevel::Overview
+    } else {
+        DetailLevel::Summary
+    };
     // Include records exactly on the left edge.
     ReportFigures::at_detail(
         run,
@@ -177,24 +243,54 @@ fn build_drawing(s: &Session, run: &Run, visible_only: bool) -> ReportFigures {
 
 /// The controls for adding a question, and the questions so far with their answers.
 fn render_questions(
-    ReportDialog { run, draft, drawing, selected_pair: selected, picked_indices: picked, .. }: &ReportDialog,
+    ReportDialog {
+        run,
+        draft,
+        drawing,
+        selected_pair: selected,
+        picked_indices: picked,
+        ..
+    }: &ReportDialog,
     on_message: &Callback<Msg>,
 ) -> Html {
-    let names: Vec<String> = drawing.events.iter().filter_map(|id| event_name(run, *id)).collect();
+    let names: Vec<String> = drawing
+        .events
+        .iter()
+        .filter_map(|id| event_name(run, *id))
+        .collect();
     let option = |&id: &u32| {
-        Some(format!("{} · {}", display_event_name(run, id)?, shorten(&tooltips::describe_event(run, id), 48)))
+        Some(format!(
+            "{} · {}",
+            display_event_name(run, id)?,
+            shorten(&tooltips::describe_event(run, id), 48)
+        ))
     };
     let options: Vec<String> = drawing.events.iter().filter_map(option).collect();
-    let add =
-        |text: &str, pair: [String; 2]| button(text, false, on_message.reform(move |_| Msg::AddQuestion(pair.clone())));
+    let add = |text: &str, pair: [String; 2]| {
+        button(
+            text,
+            false,
+            on_message.reform(move |_| Msg::AddQuestion(pair.clone())),
+        )
+    };
     let item = |(i, pair): (usize, &[String; 2])| {
         let question = format!("Is {}?", format_question(run, pair));
-        let answer =
-            answer_happened_before(run, pair).unwrap_or("Left out: the run no longer has one of these events.".into());
+        let answer = answer_happened_before(run, pair)
+            .unwrap_or("Left out: the run no longer has one of these events.".into());
         html! {
             <li>
-                <p><b>{ &question }</b>{ " " }{ answer }</p>
-                <button class="plain" aria-label={format!("Remove: {question}")} onclick={on_message.reform(move |_| Msg::RemoveQuestion(i))}>{ "×" }</button>
+                <p>
+                    <b>{ &question }</b>
+                    { " " }
+                    { answer }
+                </p>
+                <button
+                    class="plain"
+                    aria-label={format!("Remove: {question}")}
+                    onclick={on_message.reform(move |_| Msg::RemoveQuestion(i))}
+                >
+                    { "×" }
+                </button>
             </li>
         }
     };
@@ -202,14 +298,27 @@ fn render_questions(
         <fieldset>
             <legend>{ "Questions: is a → b?" }</legend>
             if let Some(pair) = selected.as_ref().filter(|pair| !draft.questions.contains(pair)) {
-                { add(&format!("Add the selected pair: is {}?", format_question(run, pair)), pair.clone()) }
+                { add(
+                    &format!("Add the selected pair: is {}?", format_question(run, pair)),
+                    pair.clone(),
+                ) }
             }
             if names.len() < 2 {
                 <p>{ "A question needs two events in the figure." }</p>
             } else {
                 <div class="document-row">
-                    { select_field("Event a", &options, picked[0], &on_message.reform(|event| Msg::PickEvent(0, event))) }
-                    { select_field("Event b", &options, picked[1], &on_message.reform(|event| Msg::PickEvent(1, event))) }
+                    { select_field(
+                        "Event a",
+                        &options,
+                        picked[0],
+                        &on_message.reform(|event| Msg::PickEvent(0, event)),
+                    ) }
+                    { select_field(
+                        "Event b",
+                        &options,
+                        picked[1],
+                        &on_message.reform(|event| Msg::PickEvent(1, event)),
+                    ) }
                 </div>
                 { add("Add question", picked.map(|i| names[i].clone())) }
             }

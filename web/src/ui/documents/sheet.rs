@@ -3,8 +3,8 @@
 mod form;
 
 use super::{
-    DocumentEditor, NOT_SAVED_WARNING, PREVIEW_DEBOUNCE_MS, ZIP_MEDIA_TYPE, button, file_name_from_title,
-    render_preview,
+    DocumentEditor, NOT_SAVED_WARNING, PREVIEW_DEBOUNCE_MS, ZIP_MEDIA_TYPE, button,
+    file_name_from_title, render_preview,
 };
 use crate::platform::{self, WebStorage};
 use crate::ui::controls::ControlProps;
@@ -48,8 +48,14 @@ pub(crate) struct FileKind {
     apply: fn(&mut SheetSpec, String) -> Result<(), String>,
 }
 
-const SHEET_FILE: FileKind = FileKind { decode, apply: parse_spec_into };
-const CLASS_LIST: FileKind = FileKind { decode: decode_class_list, apply: form::load_names };
+const SHEET_FILE: FileKind = FileKind {
+    decode,
+    apply: parse_spec_into,
+};
+const CLASS_LIST: FileKind = FileKind {
+    decode: decode_class_list,
+    apply: form::load_names,
+};
 
 pub(crate) enum Msg {
     Edit(Box<dyn FnOnce(&mut SheetSpec)>),
@@ -86,7 +92,12 @@ impl SheetDialog {
         self.timer = Some(Timeout::new(ms, move || link.send_message(msg)));
     }
 
-    fn set_spec(&mut self, ctx: &Context<Self>, spec: SheetSpec, can_undo: bool) -> Result<(), String> {
+    fn set_spec(
+        &mut self,
+        ctx: &Context<Self>,
+        spec: SheetSpec,
+        can_undo: bool,
+    ) -> Result<(), String> {
         // Never store what could not be read back.
         let json = spec.to_json();
         SheetSpec::parse(&json).map_err(|error| error.to_string())?;
@@ -105,7 +116,8 @@ impl SheetDialog {
         let sheets = match self.sheets.take() {
             Some(sheets) => sheets,
             None => {
-                let mut sheets = ClassSheets::new(self.spec.clone(), &labs::all().collect::<Vec<_>>())?;
+                let mut sheets =
+                    ClassSheets::new(self.spec.clone(), &labs::all().collect::<Vec<_>>())?;
                 sheets.generate_next()?;
                 self.preview = render_preview(&sheets.pages(), Theme::Print);
                 sheets
@@ -121,12 +133,18 @@ impl SheetDialog {
                 edit(&mut spec);
                 self.set_spec(ctx, spec, false)?;
             }
-            Msg::ReadFiles(files, kind) => {
-                apply_picked_file(files, self.spec.clone(), kind, ctx.link().callback(|msg: Msg| msg))
-            }
+            Msg::ReadFiles(files, kind) => apply_picked_file(
+                files,
+                self.spec.clone(),
+                kind,
+                ctx.link().callback(|msg: Msg| msg),
+            ),
             Msg::FileNotes(notes) => self.file_notes = notes,
             Msg::Replace(spec) => self.set_spec(ctx, spec, true)?,
-            Msg::Undo => self.undo_spec.take().map_or(Ok(()), |spec| self.set_spec(ctx, spec, false))?,
+            Msg::Undo => self
+                .undo_spec
+                .take()
+                .map_or(Ok(()), |spec| self.set_spec(ctx, spec, false))?,
             Msg::UpdatePreview => _ = self.ensure_sheets()?,
             Msg::Save(output) => {
                 (self.is_saving, self.error) = (false, None);
@@ -157,10 +175,17 @@ impl Component for SheetDialog {
     type Properties = ControlProps;
 
     fn create(ctx: &Context<Self>) -> Self {
-        let saved = WebStorage.load_saved(SHEET_STORAGE_KEY).iter().find_map(|json| SheetSpec::parse(json).ok());
+        let saved = WebStorage
+            .load_saved(SHEET_STORAGE_KEY)
+            .iter()
+            .find_map(|json| SheetSpec::parse(json).ok());
         let spec = saved.unwrap_or_else(|| {
             let tasks = vec![form::new_task(&ctx.props().model.get(), 0)];
-            SheetSpec { tasks, seed: form::secret_seed(), ..SheetSpec::default() }
+            SheetSpec {
+                tasks,
+                seed: form::secret_seed(),
+                ..SheetSpec::default()
+            }
         });
         let mut dialog = SheetDialog::default();
         // This also stores a new seed, without which the key could not be made again.
@@ -179,20 +204,42 @@ impl Component for SheetDialog {
 
     fn view(&self, ctx: &Context<Self>) -> Html {
         let on_message = ctx.link().callback(|msg: Msg| msg);
-        let save =
-            |(output, text)| button(text, output == SheetOutput::Sheets, on_message.reform(move |_| Msg::Save(output)));
-        let buttons = html! { <>
-            { for OUTPUTS.map(save) }
-            if let Some((done, total)) = self.sheets.as_ref().filter(|_| self.is_saving).map(ClassSheets::progress) {
-                <progress aria-label="Sheets generated" value={done.to_string()} max={total.to_string()} />
-                { button("Cancel", false, on_message.reform(|_| Msg::Cancel)) }
-            }
-            if self.undo_spec.is_some() { { button("Undo", false, on_message.reform(|_| Msg::Undo)) } }
-        </> };
-        let on_close =
-            ctx.props().on_command.reform(|()| Command::Exercise(ExerciseCommand::ClassSheets { open: false }));
+        let save = |(output, text)| {
+            button(
+                text,
+                output == SheetOutput::Sheets,
+                on_message.reform(move |_| Msg::Save(output)),
+            )
+        };
+        let buttons = html! {
+            <>
+                { for OUTPUTS.map(save) }
+                if let Some((done, total)) = self.sheets.as_ref().filter(|_| self.is_saving).map(ClassSheets::progress) {
+                    <progress
+                        aria-label="Sheets generated"
+                        value={done.to_string()}
+                        max={total.to_string()}
+                    />
+                    { button("Cancel", false, on_message.reform(|_| Msg::Cancel)) }
+                }
+                if self.undo_spec.is_some() {
+                    { button("Undo", false, on_message.reform(|_| Msg::Undo)) }
+                }
+            </>
+        };
+        let on_close = ctx
+            .props()
+            .on_command
+            .reform(|()| Command::Exercise(ExerciseCommand::ClassSheets { open: false }));
         html! {
-            <DocumentEditor name="Sheets for a class" manual_page="exercises.html#sheets-for-a-class" preview={self.preview.clone()} error={self.error.clone()} {buttons} {on_close}>
+            <DocumentEditor
+                name="Sheets for a class"
+                manual_page="exercises.html#sheets-for-a-class"
+                preview={self.preview.clone()}
+                error={self.error.clone()}
+                {buttons}
+                {on_close}
+            >
                 { form::render_form(&self.spec, &self.file_notes, &ctx.props().model, &on_message) }
             </DocumentEditor>
         }
@@ -205,33 +252,50 @@ fn parse_spec_into(spec: &mut SheetSpec, text: String) -> Result<(), String> {
 }
 
 /// Applies the text of a picked file to the plan.
-fn apply_picked_file(files: Vec<FileId>, mut spec: SheetSpec, kind: FileKind, on_message: Callback<Msg>) {
-    platform::read_and_decode(files, kind.decode, move |texts| match texts.map(|mut texts| texts.pop()) {
-        Ok(Some((name, file))) => match (kind.apply)(&mut spec, file.text) {
-            Ok(()) => {
-                on_message.emit(Msg::Replace(spec));
-                // A guessed encoding may have changed someone's name.
-                on_message.emit(Msg::FileNotes(file.notes));
-            }
-            Err(error) => on_message.emit(Msg::Failed(format!("{name}: {error}"))),
-        },
-        Ok(None) => {}
-        Err(error) => on_message.emit(Msg::Failed(error)),
+fn apply_picked_file(
+    files: Vec<FileId>,
+    mut spec: SheetSpec,
+    kind: FileKind,
+    on_message: Callback<Msg>,
+) {
+    platform::read_and_decode(files, kind.decode, move |texts| {
+        match texts.map(|mut texts| texts.pop()) {
+            Ok(Some((name, file))) => match (kind.apply)(&mut spec, file.text) {
+                Ok(()) => {
+                    on_message.emit(Msg::Replace(spec));
+                    // A guessed encoding may have changed someone's name.
+                    on_message.emit(Msg::FileNotes(file.notes));
+                }
+                Err(error) => on_message.emit(Msg::Failed(format!("{name}: {error}"))),
+            },
+            Ok(None) => {}
+            Err(error) => on_message.emit(Msg::Failed(error)),
+        }
     });
 }
 
 fn save_output(sheets: &ClassSheets, output: SheetOutput, on_error: Callback<String>) {
     let name = |suffix: &str| file_name_from_title(sheets.title(), suffix);
     let pdf = |pages, suffix| {
-        platform::download_pdf(pages, Theme::Print, sheets.title().into(), name(suffix), move |error| {
-            on_error.emit(error)
-        })
+        platform::download_pdf(
+            pages,
+            Theme::Print,
+            sheets.title().into(),
+            name(suffix),
+            move |error| on_error.emit(error),
+        )
     };
     match output {
         SheetOutput::Sheets => pdf(sheets.pages(), ".pdf"),
         SheetOutput::AnswerKey => pdf(sheets.key_pages(), "-key.pdf"),
-        SheetOutput::AnswerKeyCsv => platform::download_text(&sheets.key().csv(), &name("-key.csv"), "text/csv"),
-        SheetOutput::Moodle => platform::download_text(&sheets.moodle(), &name("-moodle.xml"), "application/xml"),
-        SheetOutput::Qti => platform::download_bytes(&sheets.qti(), &name("-qti.zip"), ZIP_MEDIA_TYPE),
+        SheetOutput::AnswerKeyCsv => {
+            platform::download_text(&sheets.key().csv(), &name("-key.csv"), "text/csv")
+        }
+        SheetOutput::Moodle => {
+            platform::download_text(&sheets.moodle(), &name("-moodle.xml"), "application/xml")
+        }
+        SheetOutput::Qti => {
+            platform::download_bytes(&sheets.qti(), &name("-qti.zip"), ZIP_MEDIA_TYPE)
+        }
     }
 }

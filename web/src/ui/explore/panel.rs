@@ -35,32 +35,64 @@ pub(crate) fn ExplorePanel(props: &Props) -> Html {
     html! {
         <div class="explore">
             if explorer.status != SearchStatus::Idle {
-                <SearchResult explorer={props.explorer.clone()} other_lab_title={explorer.other_lab_title(&s)} is_out_of_date={explorer.is_out_of_date(&s)}
-                    highlighted_step={s.pinned_explanation().cloned()} on_command={command.clone()} />
+                <SearchResult
+                    explorer={props.explorer.clone()}
+                    other_lab_title={explorer.other_lab_title(&s)}
+                    is_out_of_date={explorer.is_out_of_date(&s)}
+                    highlighted_step={s.pinned_explanation().cloned()}
+                    on_command={command.clone()}
+                />
             }
-            <div class="asked">
-                <p class="says">{ "Search many runs in the background for a violation. The failing run is then reduced to a minimal example." }</p>
+            <div
+                class="asked"
+            >
+                <p class="says">
+                    { "Search many runs in the background for a violation. The failing run is \
+                     then reduced to a minimal example." }
+                </p>
                 <div class="start">
                     { render_strategy_controls(&explorer, is_running, &command) }
-                    <button class="primary" disabled={is_running} onclick={emit_on_click(&command, ExploreCommand::Start)}>{ "Start" }</button>
+                    <button
+                        class="primary"
+                        disabled={is_running}
+                        onclick={emit_on_click(&command, ExploreCommand::Start)}
+                    >
+                        { "Start" }
+                    </button>
                     if is_violated {
-                        <button disabled={is_running} title="Remove everything from this run that is not needed for the violation"
-                            onclick={emit_on_click(&command, ExploreCommand::Shrink)}>{ "Minimise this run" }</button>
+                        <button
+                            disabled={is_running}
+                            title="Remove everything from this run that is not needed for the violation"
+                            onclick={emit_on_click(&command, ExploreCommand::Shrink)}
+                        >
+                            { "Minimise this run" }
+                        </button>
                     }
                 </div>
                 { render_rule_options(&s, &explorer, is_running, &command) }
-                if !s.lab().spec().switches.is_empty() { { render_switch_options(&s, &explorer, is_running, &command) } }
+                if !s.lab().spec().switches.is_empty() {
+                    { render_switch_options(&s, &explorer, is_running, &command) }
+                }
                 if explorer.mode == SearchMode::Random {
                     { render_fault_options(&explorer, &explorer.faults(&s), is_running, &command) }
-                    for limit in describe_search_scope(s.lab().spec()) { <p class="says">{ limit }</p> }
+                    for limit in describe_search_scope(s.lab().spec()) {
+                        <p class="says">{ limit }</p>
+                    }
                 }
             </div>
-            <ChallengeCards model={props.model.clone()} challenge={props.challenge.clone()} on_command={props.on_command.clone()} />
+            <ChallengeCards
+                model={props.model.clone()}
+                challenge={props.challenge.clone()}
+                on_command={props.on_command.clone()}
+            />
         </div>
     }
 }
 
-pub(super) fn emit_on_click(on_command: &Callback<ExploreCommand>, command: ExploreCommand) -> Callback<MouseEvent> {
+pub(super) fn emit_on_click(
+    on_command: &Callback<ExploreCommand>,
+    command: ExploreCommand,
+) -> Callback<MouseEvent> {
     on_command.reform(move |_| command.clone())
 }
 
@@ -74,63 +106,111 @@ fn checkbox(
 ) -> Html {
     html! {
         <label class="switch" title={description}>
-            <input type="checkbox" checked={checked} disabled={disabled} onchange={onchange} /><span>{ identifier_to_words(name) }</span>
+            <input type="checkbox" checked={checked} disabled={disabled} onchange={onchange} />
+            <span>{ identifier_to_words(name) }</span>
         </label>
     }
 }
 
 /// Controls for the search strategy and the number of runs.
-fn render_strategy_controls(e: &Explorer, disabled: bool, on_command: &Callback<ExploreCommand>) -> Html {
+fn render_strategy_controls(
+    e: &Explorer,
+    disabled: bool,
+    on_command: &Callback<ExploreCommand>,
+) -> Html {
     let on_strategy = on_command.reform(|e: Event| {
         let index = event_value(&e).parse().unwrap_or(0_usize);
-        ExploreCommand::SetMode(SearchMode::ALL.get(index).map_or(SearchMode::Random, |(source, _)| *source))
+        ExploreCommand::SetMode(
+            SearchMode::ALL
+                .get(index)
+                .map_or(SearchMode::Random, |(source, _)| *source),
+        )
     });
     let source = |(i, (source, name)): (usize, &(SearchMode, &'static str))| {
         select_option(i.to_string(), *source == e.mode, *name)
     };
     let current = e.max_runs;
-    let runs =
-        on_command.reform(move |e: Event| ExploreCommand::SetMaxRuns(event_value(&e).parse().unwrap_or(current)));
+    let runs = on_command.reform(move |e: Event| {
+        ExploreCommand::SetMaxRuns(event_value(&e).parse().unwrap_or(current))
+    });
     let count = |n: &u64| select_option(n.to_string(), *n == e.max_runs, with_thousands(*n));
     html! {
         <div class="source">
-            <label><span>{ "Try" }</span>
-                <select disabled={disabled} onchange={on_strategy}>{ for SearchMode::ALL.iter().enumerate().map(source) }</select>
+            <label>
+                <span>{ "Try" }</span>
+                <select disabled={disabled} onchange={on_strategy}>
+                    { for SearchMode::ALL.iter().enumerate().map(source) }
+                </select>
             </label>
             if e.mode != SearchMode::Systematic {
-                <label><span>{ "Maximum runs" }</span>
-                    <select disabled={disabled} onchange={runs}>{ for MAX_RUNS_OPTIONS.iter().map(count) }</select>
+                <label>
+                    <span>{ "Maximum runs" }</span>
+                    <select disabled={disabled} onchange={runs}>
+                        { for MAX_RUNS_OPTIONS.iter().map(count) }
+                    </select>
                 </label>
             }
         </div>
     }
 }
 
-fn render_rule_options(s: &Session, e: &Explorer, disabled: bool, on_command: &Callback<ExploreCommand>) -> Html {
+fn render_rule_options(
+    s: &Session,
+    e: &Explorer,
+    disabled: bool,
+    on_command: &Callback<ExploreCommand>,
+) -> Html {
     let has_condition = !e.condition.trim().is_empty();
     let row = |rule: &'static lightcone_core::spec::Rule| {
         let command = on_command.reform(move |_: Event| ExploreCommand::ToggleRule(rule.name));
-        checkbox(rule.name, rule.says, e.checks_rule(s, rule.name), disabled || has_condition, command)
+        checkbox(
+            rule.name,
+            rule.says,
+            e.checks_rule(s, rule.name),
+            disabled || has_condition,
+            command,
+        )
     };
     // Update on every key, or a render during playback would reset the field.
-    let on_condition = on_command.reform(|e: InputEvent| ExploreCommand::SetCondition(event_value(&e)));
+    let on_condition =
+        on_command.reform(|e: InputEvent| ExploreCommand::SetCondition(event_value(&e)));
     let (current, spec) = (e.condition.clone(), s.lab().spec());
     let on_preset = on_command.reform(move |e: Event| {
-        let and = if current.trim().is_empty() { "" } else { " and " };
+        let and = if current.trim().is_empty() {
+            ""
+        } else {
+            " and "
+        };
         ExploreCommand::SetCondition(format!("{}{and}{}", current.trim(), event_value(&e)))
     });
-    let preset_option = |(text, description): (String, String)| html! { <option value={text}>{ description }</option> };
+    let preset_option = |(text, description): (String, String)| {
+        html! {
+            <option value={text}>{ description }</option>
+        }
+    };
     html! {
         <fieldset class="many">
             <legend>{ "Rules to check" }</legend>
             <div class="boxes calm">{ for spec.rules.iter().map(row) }</div>
             if e.mode != SearchMode::Systematic {
                 <div class="own">
-                    <label><span>{ "Or a condition" }</span>
-                        <input type="text" value={e.condition.clone()} disabled={disabled} oninput={on_condition} spellcheck="false"
-                            title="Combine preset conditions and rule names using “and”, “or”, “not” and parentheses. After “and”, you can add “within 300 ms”." />
+                    <label>
+                        <span>{ "Or a condition" }</span>
+                        <input
+                            type="text"
+                            value={e.condition.clone()}
+                            disabled={disabled}
+                            oninput={on_condition}
+                            spellcheck="false"
+                            title="Combine preset conditions and rule names using “and”, “or”, “not” and parentheses. After “and”, you can add “within 300 ms”."
+                        />
                     </label>
-                    <select key={e.condition.clone()} aria-label="Add a preset condition" disabled={disabled} onchange={on_preset}>
+                    <select
+                        key={e.condition.clone()}
+                        aria-label="Add a preset condition"
+                        disabled={disabled}
+                        onchange={on_preset}
+                    >
                         { select_option("", true, "Add a preset…") }
                         { for Condition::examples(spec).into_iter().map(preset_option) }
                     </select>
@@ -140,11 +220,22 @@ fn render_rule_options(s: &Session, e: &Explorer, disabled: bool, on_command: &C
     }
 }
 
-fn render_switch_options(s: &Session, e: &Explorer, disabled: bool, on_command: &Callback<ExploreCommand>) -> Html {
+fn render_switch_options(
+    s: &Session,
+    e: &Explorer,
+    disabled: bool,
+    on_command: &Callback<ExploreCommand>,
+) -> Html {
     let enabled = e.switches(s);
     let row = |switch: &'static lightcone_core::spec::Switch| {
         let command = on_command.reform(move |_: Event| ExploreCommand::ToggleSwitch(switch.name));
-        checkbox(switch.name, switch.says, enabled.contains(&switch.name), disabled, command)
+        checkbox(
+            switch.name,
+            switch.says,
+            enabled.contains(&switch.name),
+            disabled,
+            command,
+        )
     };
     html! {
         <fieldset class="many">
@@ -162,15 +253,23 @@ fn render_fault_options(
 ) -> Html {
     let row = |fault: Fault| {
         let command = on_command.reform(move |_: Event| ExploreCommand::ToggleFault(fault));
-        checkbox(fault.name(), fault.description(), allowed.contains(&fault), disabled, command)
+        checkbox(
+            fault.name(),
+            fault.description(),
+            allowed.contains(&fault),
+            disabled,
+            command,
+        )
     };
-    let on_max_faults = on_command.reform(|e: Event| ExploreCommand::SetMaxFaults(event_value(&e).parse().ok()));
+    let on_max_faults =
+        on_command.reform(|e: Event| ExploreCommand::SetMaxFaults(event_value(&e).parse().ok()));
     let count = |n: &u32| select_option(n.to_string(), Some(*n) == e.max_faults, n);
     html! {
         <fieldset class="many">
             <legend>{ "Allowed faults" }</legend>
             <div class="boxes calm">{ for Fault::ALL.into_iter().map(row) }</div>
-            <label class="most"><span>{ "Maximum per run" }</span>
+            <label class="most">
+                <span>{ "Maximum per run" }</span>
                 <select disabled={disabled} onchange={on_max_faults}>
                     { select_option("any", e.max_faults.is_none(), "Random") }
                     { for MAX_FAULTS_OPTIONS.iter().map(count) }

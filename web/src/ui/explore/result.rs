@@ -8,7 +8,9 @@ use lightcone_core::base::json::millis_text;
 use lightcone_core::engine::explore::CONDITION_RULE_NAME;
 use lightcone_core::trace::explanation::Explanation;
 use lightcone_model::Model;
-use lightcone_model::explore::{ExploreCommand, Explorer, RunVersion, RunningSearch, SearchOutcome, SearchStatus};
+use lightcone_model::explore::{
+    ExploreCommand, Explorer, RunVersion, RunningSearch, SearchOutcome, SearchStatus,
+};
 use lightcone_model::jobs::{FailingRunSummary, ShrinkProgress};
 use yew::prelude::*;
 
@@ -29,42 +31,91 @@ pub(super) fn SearchResult(props: &Props) -> Html {
     let inner = match &e.status {
         SearchStatus::Idle => html! {},
         SearchStatus::Running(search) => render_progress(search, &props.on_command),
-        SearchStatus::Finished(outcome) => render_outcome(outcome, props.highlighted_step.as_ref(), &props.on_command),
+        SearchStatus::Finished(outcome) => {
+            render_outcome(outcome, props.highlighted_step.as_ref(), &props.on_command)
+        }
     };
     html! {
         <section class="result" aria-label="Search">
-            if let Some(lab) = props.other_lab_title { <p class="of"><b>{ lab }</b>{ ", where this search was started:" }</p> }
-            else if props.is_out_of_date { <p class="of"><b>{ "Out of date" }</b>{ ": the code has changed since this search. Its runs open with the earlier code." }</p> }
+            if let Some(lab) = props.other_lab_title {
+                <p class="of">
+                    <b>{ lab }</b>
+                    { ", where this search was started:" }
+                </p>
+            } else if props.is_out_of_date {
+                <p class="of">
+                    <b>{ "Out of date" }</b>
+                    { ": the code has changed since this search. Its runs open with the earlier \
+                     code." }
+                </p>
+            }
             { inner }
         </section>
     }
 }
 
 fn render_progress(search: &RunningSearch, on_command: &Callback<ExploreCommand>) -> Html {
-    let is_shrinking = search.failing_run.is_some() || (search.max_runs == 0 && !search.is_systematic);
-    let (status, done, total) =
-        if is_shrinking { ("Minimising", 0, 0) } else { ("Searching", search.runs_tried, search.max_runs) };
+    let is_shrinking =
+        search.failing_run.is_some() || (search.max_runs == 0 && !search.is_systematic);
+    let (status, done, total) = if is_shrinking {
+        ("Minimising", 0, 0)
+    } else {
+        ("Searching", search.runs_tried, search.max_runs)
+    };
     let status = if search.paused { "Paused" } else { status };
-    let (pause, command) =
-        if search.paused { ("Resume", ExploreCommand::Resume) } else { ("Pause", ExploreCommand::Pause) };
+    let (pause, command) = if search.paused {
+        ("Resume", ExploreCommand::Resume)
+    } else {
+        ("Pause", ExploreCommand::Pause)
+    };
     html! {
         <>
             <div class="far">
                 <b>{ status }</b>
                 if !is_shrinking && !search.is_systematic {
-                    <progress max={total.max(1).to_string()} value={done.to_string()} aria-label="Runs tried"></progress>
+                    <progress
+                        max={total.max(1).to_string()}
+                        value={done.to_string()}
+                        aria-label="Runs tried"
+                    />
                 }
-                <button onclick={emit_on_click(on_command, command)}>{ pause }</button>
-                <button onclick={emit_on_click(on_command, ExploreCommand::Stop)}>{ "Stop" }</button>
+                <button
+                    onclick={emit_on_click(on_command, command)}
+                >
+                    { pause }
+                </button>
+                <button onclick={emit_on_click(on_command, ExploreCommand::Stop)}>
+                    { "Stop" }
+                </button>
             </div>
             if search.is_systematic {
-                { render_state_counts(search.runs_tried, search.coverage, search.runs_per_second()) }
+                { render_state_counts(
+                    search.runs_tried,
+                    search.coverage,
+                    search.runs_per_second(),
+                ) }
             } else if search.max_runs > 0 {
-                { render_run_counts(search.runs_tried, Some(search.max_runs), search.coverage, search.runs_per_second()) }
+                { render_run_counts(
+                    search.runs_tried,
+                    Some(search.max_runs),
+                    search.coverage,
+                    search.runs_per_second(),
+                ) }
             }
-            if let Some(failing_run) = &search.failing_run { { render_violation(failing_run) } }
+            if let Some(failing_run) = &search.failing_run {
+                { render_violation(failing_run) }
+            }
             if let Some(step) = &search.shrink_progress {
-                <p class="step"><span>{ format!("Now {}, after {}: {}.", format_run_size(step.acts, step.processes, step.events), pluralize(step.runs, "attempt", "attempts"), step.says) }</span></p>
+                <p class="step">
+                    <span>
+                        { format!(
+                            "Now {}, after {}: {}.",
+                            format_run_size(step.acts, step.processes, step.events),
+                            pluralize(step.runs, "attempt", "attempts"),
+                            step.says
+                        ) }
+                    </span>
+                </p>
             }
         </>
     }
@@ -78,9 +129,20 @@ fn render_run_counts(tried: u64, total: Option<u64>, coverage: u64, rate: Option
     );
     html! {
         <dl class="counts">
-            <div><dt>{ "runs tried" }</dt><dd>{ tried }</dd></div>
-            <div><dt>{ "runs per second" }</dt><dd>{ rate.map_or("–".into(), |r| with_thousands(r.round() as u64)) }</dd></div>
-            <div title="Distinct pairs of consecutive events at a process, plus distinct combinations of process states"><dt>{ "coverage" }</dt><dd>{ with_thousands(coverage) }</dd></div>
+            <div>
+                <dt>{ "runs tried" }</dt>
+                <dd>{ tried }</dd>
+            </div>
+            <div>
+                <dt>{ "runs per second" }</dt>
+                <dd>{ rate.map_or("–".into(), |r| with_thousands(r.round() as u64)) }</dd>
+            </div>
+            <div
+                title="Distinct pairs of consecutive events at a process, plus distinct combinations of process states"
+            >
+                <dt>{ "coverage" }</dt>
+                <dd>{ with_thousands(coverage) }</dd>
+            </div>
         </dl>
     }
 }
@@ -89,25 +151,50 @@ fn render_run_counts(tried: u64, total: Option<u64>, coverage: u64, rate: Option
 fn render_state_counts(visited: u64, revisits: u64, rate: Option<f64>) -> Html {
     html! {
         <dl class="counts">
-            <div title="A state is identified by the event history of each process"><dt>{ "states" }</dt><dd>{ with_thousands(visited) }</dd></div>
-            <div><dt>{ "states per second" }</dt><dd>{ rate.map_or("–".into(), |r| with_thousands(r.round() as u64)) }</dd></div>
-            <div title="Events that led to a state already visited, which is not explored again"><dt>{ "already visited" }</dt><dd>{ with_thousands(revisits) }</dd></div>
+            <div title="A state is identified by the event history of each process">
+                <dt>{ "states" }</dt>
+                <dd>{ with_thousands(visited) }</dd>
+            </div>
+            <div>
+                <dt>{ "states per second" }</dt>
+                <dd>{ rate.map_or("–".into(), |r| with_thousands(r.round() as u64)) }</dd>
+            </div>
+            <div title="Events that led to a state already visited, which is not explored again">
+                <dt>{ "already visited" }</dt>
+                <dd>{ with_thousands(revisits) }</dd>
+            </div>
         </dl>
     }
 }
 
 fn format_run_size(actions: u32, processes: u32, events: u32) -> String {
-    let (actions, processes) = (pluralize(actions, "action", "actions"), pluralize(processes, "process", "processes"));
-    format!("{actions}, {processes}, {}", pluralize(events, "event", "events"))
+    let (actions, processes) = (
+        pluralize(actions, "action", "actions"),
+        pluralize(processes, "process", "processes"),
+    );
+    format!(
+        "{actions}, {processes}, {}",
+        pluralize(events, "event", "events")
+    )
 }
 
 fn render_violation(failing_run: &FailingRunSummary) -> Html {
     html! {
         <div class="broke">
             if failing_run.rule != CONDITION_RULE_NAME {
-                <p><b>{ format!("✕ The rule “{}” is violated", identifier_to_words(&failing_run.rule)) }</b>{ if failing_run.settle { " once all faults have ended" } else { "" } }</p>
+                <p>
+                    <b>
+                        { format!(
+                            "✕ The rule “{}” is violated",
+                            identifier_to_words(&failing_run.rule)
+                        ) }
+                    </b>
+                    { if failing_run.settle { " once all faults have ended" } else { "" } }
+                </p>
             }
-            if failing_run.steps.is_empty() { <p>{ with_glossary_terms(failing_run.explain.clone()) }</p> }
+            if failing_run.steps.is_empty() {
+                <p>{ with_glossary_terms(failing_run.explain.clone()) }</p>
+            }
         </div>
     }
 }
@@ -118,48 +205,104 @@ fn render_outcome(
     on_command: &Callback<ExploreCommand>,
 ) -> Html {
     let searched = outcome.runs_tried > 0;
-    let failing_run = outcome.shrunk.as_ref().map(|(failing_run, _)| failing_run).or(outcome.original.as_ref());
+    let failing_run = outcome
+        .shrunk
+        .as_ref()
+        .map(|(failing_run, _)| failing_run)
+        .or(outcome.original.as_ref());
     let status = match (failing_run, &outcome.error) {
         (_, Some(error)) => format!("The search failed. {error}"),
         (Some(_), None) if outcome.is_systematic => {
-            format!("Found a violation after {}.", pluralize(outcome.runs_tried, "state", "states"))
+            format!(
+                "Found a violation after {}.",
+                pluralize(outcome.runs_tried, "state", "states")
+            )
         }
         (Some(failing_run), None) if searched => {
-            let predicate =
-                if failing_run.rule == CONDITION_RULE_NAME { "meets the condition" } else { "violates a rule" };
+            let predicate = if failing_run.rule == CONDITION_RULE_NAME {
+                "meets the condition"
+            } else {
+                "violates a rule"
+            };
             format!("Run {} {predicate}.", with_thousands(outcome.runs_tried))
         }
         (Some(_), None) => "The run was minimised.".into(),
         (None, None) if outcome.was_cancelled => "Stopped before anything was found.".into(),
         (None, None) if outcome.is_systematic => "None of the selected rules is violated.".into(),
-        (None, None) => format!("No run {} ({} tried).", outcome.goal_description, with_thousands(outcome.runs_tried)),
+        (None, None) => format!(
+            "No run {} ({} tried).",
+            outcome.goal_description,
+            with_thousands(outcome.runs_tried)
+        ),
     };
     html! {
         <>
             <div class="finding">
-                if let Some(failing_run) = failing_run { { render_violation(failing_run) } }
-                <p class="came">{ status }</p>
+                if let Some(failing_run) = failing_run {
+                    { render_violation(failing_run) }
+                }
+                <p
+                    class="came"
+                >
+                    { status }
+                </p>
                 if let Some((minimised, _)) = &outcome.shrunk {
-                    <button class="primary" onclick={emit_on_click(on_command, ExploreCommand::Open(RunVersion::Shrunk))}>{ "Open the minimal example" }</button>
+                    <button
+                        class="primary"
+                        onclick={emit_on_click(
+                            on_command,
+                            ExploreCommand::Open(RunVersion::Shrunk),
+                        )}
+                    >
+                        { "Open the minimal example" }
+                    </button>
                     if minimised.broken {
-                        <button onclick={emit_on_click(on_command, ExploreCommand::Compare)}>{ "Show beside the correct run" }</button>
+                        <button onclick={emit_on_click(on_command, ExploreCommand::Compare)}>
+                            { "Show beside the correct run" }
+                        </button>
                     }
                 }
                 if outcome.original.is_some() {
-                    <button onclick={emit_on_click(on_command, ExploreCommand::Open(RunVersion::Original))}>{ "Open the original run" }</button>
+                    <button
+                        onclick={emit_on_click(
+                            on_command,
+                            ExploreCommand::Open(RunVersion::Original),
+                        )}
+                    >
+                        { "Open the original run" }
+                    </button>
                 }
             </div>
-            if let Some((minimised, _)) = &outcome.shrunk { { steps::render_list(&minimised.steps, highlighted, &on_command.reform(ExploreCommand::HighlightStep)) } }
-            if let Some(covered) = &outcome.coverage_description { <p>{ covered.clone() }</p> }
+            if let Some((minimised, _)) = &outcome.shrunk {
+                { steps::render_list(
+                    &minimised.steps,
+                    highlighted,
+                    &on_command.reform(ExploreCommand::HighlightStep),
+                ) }
+            }
+            if let Some(covered) = &outcome.coverage_description {
+                <p>{ covered.clone() }</p>
+            }
             <details class="fold" open={failing_run.is_none()}>
                 <summary>{ "Search statistics" }</summary>
                 if outcome.is_systematic {
-                    { render_state_counts(outcome.runs_tried, outcome.coverage, outcome.runs_per_second) }
+                    { render_state_counts(
+                        outcome.runs_tried,
+                        outcome.coverage,
+                        outcome.runs_per_second,
+                    ) }
                 } else if searched {
-                    { render_run_counts(outcome.runs_tried, None, outcome.coverage, outcome.runs_per_second) }
+                    { render_run_counts(
+                        outcome.runs_tried,
+                        None,
+                        outcome.coverage,
+                        outcome.runs_per_second,
+                    ) }
                 }
                 { render_size_table(outcome) }
-                if let Some((_, steps)) = &outcome.shrunk { { render_passes(steps) } }
+                if let Some((_, steps)) = &outcome.shrunk {
+                    { render_passes(steps) }
+                }
             </details>
         </>
     }
@@ -167,21 +310,41 @@ fn render_outcome(
 
 /// The run's size before and after shrinking.
 fn render_size_table(outcome: &SearchOutcome) -> Html {
-    let Some((minimised, steps)) = &outcome.shrunk else { return html! {} };
-    let Some(first) = steps.first() else { return html! {} };
+    let Some((minimised, steps)) = &outcome.shrunk else {
+        return html! {};
+    };
+    let Some(first) = steps.first() else {
+        return html! {};
+    };
     let row = |name: &'static str, before: String, after: String| {
-        html! { <tr><th scope="row">{ name }</th><td>{ before }</td><td>{ after }</td></tr> }
+        html! {
+            <tr>
+                <th scope="row">{ name }</th>
+                <td>{ before }</td>
+                <td>{ after }</td>
+            </tr>
+        }
     };
     let number = |n: u32| with_thousands(u64::from(n));
     html! {
         <table class="sizes">
-            <thead><tr><th></th><th scope="col">{ "Before" }</th><th scope="col">{ "After" }</th></tr></thead>
+            <thead>
+                <tr>
+                    <th />
+                    <th scope="col">{ "Before" }</th>
+                    <th scope="col">{ "After" }</th>
+                </tr>
+            </thead>
             <tbody>
                 { row("Actions", number(first.acts), number(minimised.acts)) }
                 { row("Processes", number(first.processes), number(minimised.processes)) }
                 { row("Events until violation", number(first.events), number(minimised.events)) }
                 if let Some(original) = &outcome.original {
-                    { row("Time until violation", format!("{} ms", millis_text(original.at_us)), format!("{} ms", millis_text(minimised.at_us))) }
+                    { row(
+                        "Time until violation",
+                        format!("{} ms", millis_text(original.at_us)),
+                        format!("{} ms", millis_text(minimised.at_us)),
+                    ) }
                 }
             </tbody>
         </table>
@@ -191,7 +354,18 @@ fn render_size_table(outcome: &SearchOutcome) -> Html {
 /// The result of each shrinking pass.
 fn render_passes(steps: &[ShrinkProgress]) -> Html {
     let row = |step: &ShrinkProgress| {
-        html! { <li><b>{ step.says.clone() }</b>{ format!(": {} ({})", format_run_size(step.acts, step.processes, step.events), pluralize(step.runs, "attempt", "attempts")) }</li> }
+        html! {
+            <li>
+                <b>{ step.says.clone() }</b>
+                { format!(
+                    ": {} ({})",
+                    format_run_size(step.acts, step.processes, step.events),
+                    pluralize(step.runs, "attempt", "attempts")
+                ) }
+            </li>
+        }
     };
-    html! { <ol class="passes">{ for steps.iter().map(row) }</ol> }
+    html! {
+        <ol class="passes">{ for steps.iter().map(row) }</ol>
+    }
 }

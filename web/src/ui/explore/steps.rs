@@ -21,15 +21,24 @@ pub(crate) struct Props {
 pub(crate) fn FailureSteps(props: &Props) -> Html {
     let s = props.model.get();
     // The run may be replaced before the properties are.
-    let current = s.run().violations().into_iter().find(|violation| *violation == props.violation);
+    let current = s
+        .run()
+        .violations()
+        .into_iter()
+        .find(|violation| *violation == props.violation);
     let steps = use_memo((s.record_ids_cache_key(), current), |(_, current)| {
-        current.iter().flat_map(|violation| violation_summary::summary_steps(s.run(), violation)).collect::<Vec<_>>()
+        current
+            .iter()
+            .flat_map(|violation| violation_summary::summary_steps(s.run(), violation))
+            .collect::<Vec<_>>()
     });
     let all = steps.clone();
     render_list(
         &steps,
         s.pinned_explanation(),
-        &props.on_command.reform(move |i: usize| Command::View(ViewCommand::Highlight(all[i].clone()))),
+        &props
+            .on_command
+            .reform(move |i: usize| Command::View(ViewCommand::Highlight(all[i].clone()))),
     )
 }
 
@@ -41,7 +50,21 @@ pub(super) fn render_list(
 ) -> Html {
     let step = |(i, step): (usize, &Explanation)| {
         let current = (highlighted == Some(step)).then_some("step");
-        html! { <li><button aria-current={current} title="Show in the diagram" onclick={on_select.reform(move |_| i)}>{ &step.sentence }</button></li> }
+        html! {
+            <li>
+                <button
+                    aria-current={current}
+                    title="Show in the diagram"
+                    onclick={on_select.reform(move |_| i)}
+                >
+                    { &step.sentence }
+                </button>
+            </li>
+        }
     };
-    html! { <ol class="failure-steps" aria-label="How it happens">{ for steps.iter().enumerate().map(step) }</ol> }
+    html! {
+        <ol class="failure-steps" aria-label="How it happens">
+            { for steps.iter().enumerate().map(step) }
+        </ol>
+    }
 }

@@ -15,8 +15,8 @@ use lightcone_core::export::ExportFormat;
 use lightcone_model::Model;
 use lightcone_model::command::Command;
 use lightcone_model::export::{
-    CAPTION_LINK_CHARS, ExportCommand, ExportOptions, ExportRange, caption_link, is_summarised, lay_out_picture,
-    records_text, select_records, speaker_notes_status,
+    CAPTION_LINK_CHARS, ExportCommand, ExportOptions, ExportRange, caption_link, is_summarised,
+    lay_out_picture, records_text, select_records, speaker_notes_status,
 };
 use lightcone_model::imported::ImportedFile;
 use lightcone_model::session::{Session, parse_millis_as_us};
@@ -30,17 +30,31 @@ const PREVIEW_WIDTH_MAX_PX: f64 = 700.0;
 /// Lines in a text preview.
 const PREVIEW_LINES: usize = 40;
 
-pub(super) const IMAGE_FORMATS: [ExportFormat; 5] =
-    [ExportFormat::Svg, ExportFormat::Png, ExportFormat::Pdf, ExportFormat::Tex, ExportFormat::Typst];
-const TEXT_FORMATS: [ExportFormat; 5] =
-    [ExportFormat::Mermaid, ExportFormat::PlantUml, ExportFormat::Shiviz, ExportFormat::Csv, ExportFormat::JsonLines];
+pub(super) const IMAGE_FORMATS: [ExportFormat; 5] = [
+    ExportFormat::Svg,
+    ExportFormat::Png,
+    ExportFormat::Pdf,
+    ExportFormat::Tex,
+    ExportFormat::Typst,
+];
+const TEXT_FORMATS: [ExportFormat; 5] = [
+    ExportFormat::Mermaid,
+    ExportFormat::PlantUml,
+    ExportFormat::Shiviz,
+    ExportFormat::Csv,
+    ExportFormat::JsonLines,
+];
 pub(super) const SIZES: [(Option<FigurePreset>, &str); 4] = [
     (None, "As on screen"),
     (Some(FigurePreset::Column), "Column, 85 mm"),
     (Some(FigurePreset::Page), "Page, 170 mm"),
     (Some(FigurePreset::Slide), "Slide, 16:9"),
 ];
-pub(super) const THEMES: [(Theme, &str); 3] = [(Theme::Light, "Light"), (Theme::Dark, "Dark"), (Theme::Print, "Print")];
+pub(super) const THEMES: [(Theme, &str); 3] = [
+    (Theme::Light, "Light"),
+    (Theme::Dark, "Dark"),
+    (Theme::Print, "Print"),
+];
 pub(super) const SCALES: [(u8, &str); 4] = [(1, "1×"), (2, "2×"), (3, "3×"), (4, "4×")];
 
 #[derive(Clone, Copy, PartialEq)]
@@ -50,8 +64,11 @@ enum Subject {
     Slides,
 }
 
-const SUBJECTS: [(Subject, &str); 3] =
-    [(Subject::Diagram, "Diagram"), (Subject::View, "Views and charts"), (Subject::Slides, "Slides")];
+const SUBJECTS: [(Subject, &str); 3] = [
+    (Subject::Diagram, "Diagram"),
+    (Subject::View, "Views and charts"),
+    (Subject::Slides, "Slides"),
+];
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
@@ -69,11 +86,16 @@ pub(crate) struct Props {
 fn format_description(format: ExportFormat) -> &'static str {
     match format {
         ExportFormat::Svg => {
-            "Vector image with selectable text. It contains the scenario: drop the file on this page to reopen the run."
+            "Vector image with selectable text. It contains the scenario: drop the file on this \
+             page to reopen the run."
         }
         ExportFormat::Png => "Bitmap image.",
-        ExportFormat::Pdf => "One page, cropped to the figure, with embedded fonts and searchable text.",
-        ExportFormat::Tex => "LaTeX document that draws the figure with TikZ, using your paper's fonts.",
+        ExportFormat::Pdf => {
+            "One page, cropped to the figure, with embedded fonts and searchable text."
+        }
+        ExportFormat::Tex => {
+            "LaTeX document that draws the figure with TikZ, using your paper's fonts."
+        }
         ExportFormat::Typst => "Typst document.",
         ExportFormat::Mermaid => "Mermaid sequence diagram for Markdown files, wikis and chats.",
         ExportFormat::PlantUml => "PlantUML sequence diagram.",
@@ -104,42 +126,85 @@ pub(crate) fn ExportDialog(props: &Props) -> Html {
             on_change.reform(move |format| ExportOptions { format, ..options }),
         )
     };
-    let close = props.on_command.reform(|_: MouseEvent| Command::ExportDialog(ExportCommand::Close));
+    let close = props
+        .on_command
+        .reform(|_: MouseEvent| Command::ExportDialog(ExportCommand::Close));
     // The browser can also close it, for example with a phone's Back button.
-    let onclose = props.on_command.reform(|_: Event| Command::ExportDialog(ExportCommand::Close));
+    let onclose = props
+        .on_command
+        .reform(|_: Event| Command::ExportDialog(ExportCommand::Close));
     html! {
         <dialog class="dialog leaving export" aria-label="Export" ref={dialog_ref} {onclose}>
             <button class="plain close" onclick={close} aria-label="Close">{ "×" }</button>
             <div class="subjects">
                 <h2>{ "Export" }</h2>
-                if props.file.is_none() { { segmented_buttons("What to export", &SUBJECTS, *subject, subject.setter().into()) } }
-                { manual_link(if props.file.is_some() { "figures.html#logs-and-histories" } else { "figures.html" }) }
+                if props.file.is_none() {
+                    { segmented_buttons(
+                        "What to export",
+                        &SUBJECTS,
+                        *subject,
+                        subject.setter().into(),
+                    ) }
+                }
+                { manual_link(if props.file.is_some() {
+                    "figures.html#logs-and-histories"
+                } else {
+                    "figures.html"
+                }) }
             </div>
             if let Some(file) = props.file.clone() {
                 <FileExport {file} {options} {on_change} on_command={props.on_command.clone()} />
             } else if *subject == Subject::Diagram {
                 <div>
-                    { format_buttons(IMAGE_FORMATS, "Image formats") }{ format_buttons(TEXT_FORMATS, "Text formats") }
+                    { format_buttons(IMAGE_FORMATS, "Image formats") }
+                    { format_buttons(TEXT_FORMATS, "Text formats") }
                     <p class="says">{ format_description(options.format) }</p>
                     { range_controls(&s, options, &on_change) }
-                    if options.is_picture() { { appearance_controls(&s, options, &on_change) } }
+                    if options.is_picture() {
+                        { appearance_controls(&s, options, &on_change) }
+                    }
                 </div>
-                <ExportPreview model={props.model.clone()} options={options} screen_size={props.screen_size} {on_change} />
+                <ExportPreview
+                    model={props.model.clone()}
+                    options={options}
+                    screen_size={props.screen_size}
+                    {on_change}
+                />
                 { action_buttons(&s, options, &props.on_command) }
             } else if *subject == Subject::View {
-                <ViewExport model={props.model.clone()} {options} {on_change} on_command={props.on_command.clone()} />
+                <ViewExport
+                    model={props.model.clone()}
+                    {options}
+                    {on_change}
+                    on_command={props.on_command.clone()}
+                />
             } else {
-                <SlidesExport model={props.model.clone()} {options} {on_change} on_command={props.on_command.clone()} />
+                <SlidesExport
+                    model={props.model.clone()}
+                    {options}
+                    {on_change}
+                    on_command={props.on_command.clone()}
+                />
             }
-            if props.file.is_none() { <OtherFiles model={props.model.clone()} on_command={props.on_command.clone()} /> }
+            if props.file.is_none() {
+                <OtherFiles model={props.model.clone()} on_command={props.on_command.clone()} />
+            }
         </dialog>
     }
 }
 
 /// Controls for the part of the run to export.
-fn range_controls(s: &Session, options: ExportOptions, on_change: &Callback<ExportOptions>) -> Html {
+fn range_controls(
+    s: &Session,
+    options: ExportOptions,
+    on_change: &Callback<ExportOptions>,
+) -> Html {
     // Only events simulated so far can be exported.
-    let whole_run_label = if s.is_at_end() || s.is_in_the_past() { "Whole run" } else { "Everything so far" };
+    let whole_run_label = if s.is_at_end() || s.is_in_the_past() {
+        "Whole run"
+    } else {
+        "Everything so far"
+    };
     let mut ranges = vec![
         (ExportRange::Highlights, "Steps"),
         (ExportRange::Visible, "Visible part"),
@@ -158,23 +223,49 @@ fn range_controls(s: &Session, options: ExportOptions, on_change: &Callback<Expo
         });
         html! {
             <label class="row with-unit">
-                <span>{ name }</span><TextInput {name} inputmode="decimal" value={millis_text(us)} {on_commit} /><span>{ "ms" }</span>
+                <span>{ name }</span>
+                <TextInput {name} inputmode="decimal" value={millis_text(us)} {on_commit} />
+                <span>{ "ms" }</span>
             </label>
         }
     };
-    html! { <>
-        <div class="row"><span>{ "Range" }</span>{ segmented_buttons("Range", &ranges, if options.is_highlights() { ExportRange::Highlights } else { options.range }, on_change.reform(move |range| ExportOptions { range, ..options })) }</div>
-        if options.has_time_range() {
-            <div class="pair">
-                { edge("From", options.range_us.0, |c, us| ExportOptions { range_us: (us, c.range_us.1), ..c }) }
-                { edge("To", options.range_us.1, |c, us| ExportOptions { range_us: (c.range_us.0, us), ..c }) }
+    html! {
+        <>
+            <div class="row">
+                <span>{ "Range" }</span>
+                { segmented_buttons(
+                    "Range",
+                    &ranges,
+                    if options.is_highlights() {
+                        ExportRange::Highlights
+                    } else {
+                        options.range
+                    },
+                    on_change.reform(move |range| ExportOptions { range, ..options }),
+                ) }
             </div>
-        }
-    </> }
+            if options.has_time_range() {
+                <div class="pair">
+                    { edge("From", options.range_us.0, |c, us| ExportOptions {
+                    range_us: (us, c.range_us.1),
+                    ..c
+                }) }
+                    { edge("To", options.range_us.1, |c, us| ExportOptions {
+                    range_us: (c.range_us.0, us),
+                    ..c
+                }) }
+                </div>
+            }
+        </>
+    }
 }
 
 /// Controls for a picture's appearance.
-fn appearance_controls(s: &Session, options: ExportOptions, on_change: &Callback<ExportOptions>) -> Html {
+fn appearance_controls(
+    s: &Session,
+    options: ExportOptions,
+    on_change: &Callback<ExportOptions>,
+) -> Html {
     let checkbox = |name: &'static str,
                     checked: bool,
                     disabled_reason: Option<String>,
@@ -182,43 +273,115 @@ fn appearance_controls(s: &Session, options: ExportOptions, on_change: &Callback
         let onchange = on_change.reform(move |e: Event| set(options, is_checked(&e)));
         html! {
             <label class="switch" title={disabled_reason.clone()}>
-                <input type="checkbox" checked={checked && disabled_reason.is_none()} disabled={disabled_reason.is_some()} {onchange} />{ name }
+                <input
+                    type="checkbox"
+                    checked={checked && disabled_reason.is_none()}
+                    disabled={disabled_reason.is_some()}
+                    {onchange}
+                />
+                { name }
             </label>
         }
     };
     let no_link = caption_link(s, &platform::base_url()).is_none();
-    let too_long = no_link.then(|| format!("The link to this run is longer than {CAPTION_LINK_CHARS} characters."));
-    html! { <>
-        <div class="row"><span>{ "Size" }</span>{ segmented_buttons("Size", &SIZES, options.size, on_change.reform(move |size| ExportOptions { size, ..options })) }</div>
-        <div class="row"><span>{ "Colours" }</span>{ segmented_buttons("Colours", &THEMES, options.theme, on_change.reform(move |theme| ExportOptions { theme, ..options })) }</div>
-        <div class="row"><span>{ "Resolution" }</span>{ segmented_buttons("Resolution", &SCALES, options.scale, on_change.reform(move |scale| ExportOptions { scale, ..options })) }</div>
-        <div class="row"><span>{ "Caption" }</span><div class="ticks">
-            { checkbox("Title, steps and legend", options.caption, None, |c, caption| ExportOptions { caption, ..c }) }
-            if options.caption { { checkbox("Link", options.link, too_long, |c, link| ExportOptions { link, ..c }) } }
-        </div></div>
-        if options.format == ExportFormat::Svg {
-            <div class="row"><span>{ "Motion" }</span><div class="ticks">
-                { checkbox("Animated", options.animated, None, |c, animated| ExportOptions { animated, ..c }) }
-            </div></div>
-        }
-        if let Some(status) = speaker_notes_status(s, &options) {
-            <div class="row"><span>{ "Notes" }</span><div class="ticks">
-                { checkbox("Include speaker notes", options.speaker_notes, None, |c, speaker_notes| ExportOptions { speaker_notes, ..c }) }
-            </div></div>
-            <p class="says" role="status">{ status }</p>
-        }
-    </> }
+    let too_long = no_link
+        .then(|| format!("The link to this run is longer than {CAPTION_LINK_CHARS} characters."));
+    html! {
+        <>
+            <div class="row">
+                <span>{ "Size" }</span>
+                { segmented_buttons(
+                    "Size",
+                    &SIZES,
+                    options.size,
+                    on_change.reform(move |size| ExportOptions { size, ..options }),
+                ) }
+            </div>
+            <div class="row">
+                <span>{ "Colours" }</span>
+                { segmented_buttons(
+                    "Colours",
+                    &THEMES,
+                    options.theme,
+                    on_change.reform(move |theme| ExportOptions { theme, ..options }),
+                ) }
+            </div>
+            <div class="row">
+                <span>{ "Resolution" }</span>
+                { segmented_buttons(
+                    "Resolution",
+                    &SCALES,
+                    options.scale,
+                    on_change.reform(move |scale| ExportOptions { scale, ..options }),
+                ) }
+            </div>
+            <div class="row">
+                <span>{ "Caption" }</span>
+                <div class="ticks">
+                    { checkbox(
+                "Title, steps and legend",
+                options.caption,
+                None,
+                |c, caption| ExportOptions { caption, ..c },
+            ) }
+                    if options.caption {
+                        { checkbox("Link", options.link, too_long, |c, link| ExportOptions {
+                            link,
+                            ..c
+                        }) }
+                    }
+                </div>
+            </div>
+            if options.format == ExportFormat::Svg {
+                <div class="row">
+                    <span>{ "Motion" }</span>
+                    <div class="ticks">
+                        { checkbox("Animated", options.animated, None, |c, animated| {
+                    ExportOptions { animated, ..c }
+                }) }
+                    </div>
+                </div>
+            }
+            if let Some(status) = speaker_notes_status(s, &options) {
+                <div class="row">
+                    <span>{ "Notes" }</span>
+                    <div class="ticks">
+                        { checkbox(
+                    "Include speaker notes",
+                    options.speaker_notes,
+                    None,
+                    |c, speaker_notes| ExportOptions { speaker_notes, ..c },
+                ) }
+                    </div>
+                </div>
+                <p class="says" role="status">{ status }</p>
+            }
+        </>
+    }
 }
 
-fn open_step_buttons(count: u32, options: ExportOptions, on_change: &Callback<ExportOptions>) -> Html {
+fn open_step_buttons(
+    count: u32,
+    options: ExportOptions,
+    on_change: &Callback<ExportOptions>,
+) -> Html {
     let button = |step: u32| {
-        let onclick =
-            on_change.reform(move |_| ExportOptions { open_steps: options.open_steps ^ (1 << step), ..options });
-        html! { <button aria-pressed={(options.open_steps >> step & 1 == 1).to_string()} {onclick}>{ step + 1 }</button> }
+        let onclick = on_change.reform(move |_| ExportOptions {
+            open_steps: options.open_steps ^ (1 << step),
+            ..options
+        });
+        html! {
+            <button aria-pressed={(options.open_steps >> step & 1 == 1).to_string()} {onclick}>
+                { step + 1 }
+            </button>
+        }
     };
     html! {
-        <div class="row"><span>{ "Open steps" }</span>
-            <div class="segmented" role="group" aria-label="Open steps">{ for (0..count).map(button) }</div>
+        <div class="row">
+            <span>{ "Open steps" }</span>
+            <div class="segmented" role="group" aria-label="Open steps">
+                { for (0..count).map(button) }
+            </div>
         </div>
     }
 }
@@ -228,22 +391,39 @@ fn action_buttons(s: &Session, options: ExportOptions, on_command: &Callback<Com
                   text: &'static str,
                   command: ExportCommand,
                   disabled_reason: Option<&'static str>| {
-        let onclick = on_command.reform(move |_: MouseEvent| Command::ExportDialog(command.clone()));
-        html! { <button {class} {onclick} disabled={disabled_reason.is_some()} title={disabled_reason}>{ text }</button> }
+        let onclick =
+            on_command.reform(move |_: MouseEvent| Command::ExportDialog(command.clone()));
+        html! {
+            <button {class} {onclick} disabled={disabled_reason.is_some()} title={disabled_reason}>
+                { text }
+            </button>
+        }
     };
     let backwards = options.is_range_reversed();
     let disabled_reason = backwards.then_some("The range must end after it starts.");
     let is_too_long = !options.is_picture()
         && !is_summarised(s, &options)
         && select_records(s, &options).max_len() > TEXT_RECORDS_MAX;
-    let copy_text_disabled = disabled_reason
-        .or_else(|| is_too_long.then_some("This text is too long for the clipboard. Save it as a file."));
+    let copy_text_disabled = disabled_reason.or_else(|| {
+        is_too_long.then_some("This text is too long for the clipboard. Save it as a file.")
+    });
     html! {
         <div class="group wrap does">
             { button("primary", "Save file", ExportCommand::Save(options), disabled_reason) }
-            if options.is_picture() { { button("", "Copy as image", ExportCommand::CopyPicture(options), disabled_reason) } }
-            if options.is_text() { { button("", "Copy as text", ExportCommand::CopyText(options), copy_text_disabled) } }
-            if backwards { <span class="wrong" role="alert">{ disabled_reason }</span> }
+            if options.is_picture() {
+                { button(
+                    "",
+                    "Copy as image",
+                    ExportCommand::CopyPicture(options),
+                    disabled_reason,
+                ) }
+            }
+            if options.is_text() {
+                { button("", "Copy as text", ExportCommand::CopyText(options), copy_text_disabled) }
+            }
+            if backwards {
+                <span class="wrong" role="alert">{ disabled_reason }</span>
+            }
         </div>
     }
 }
@@ -288,12 +468,25 @@ fn ExportPreview(props: &ExportPreviewProps) -> Html {
         return html! {
             <figure class={classes!("preview", (closable_steps > 0).then_some("overview"))}>
                 <div class="figure-frame" tabindex="0">
-                    <canvas ref={canvas} style={format!("width:{width}px")} role="img" aria-label="Export preview"></canvas>
+                    <canvas
+                        ref={canvas}
+                        style={format!("width:{width}px")}
+                        role="img"
+                        aria-label="Export preview"
+                    />
                 </div>
                 if let Some(range_us) = range_us.filter(|_| options.range != ExportRange::CausalPast) {
-                    <RangeSlider model={props.model.clone()} {range_us} on_change={props.on_change.reform(move |edges| options.with_time_range(edges))} />
+                    <RangeSlider
+                        model={props.model.clone()}
+                        {range_us}
+                        on_change={props
+                            .on_change
+                            .reform(move |edges| options.with_time_range(edges))}
+                    />
                 }
-                if closable_steps > 0 { { open_step_buttons(closable_steps, options, &props.on_change) } }
+                if closable_steps > 0 {
+                    { open_step_buttons(closable_steps, options, &props.on_change) }
+                }
                 <figcaption>{ size }</figcaption>
             </figure>
         };
@@ -301,7 +494,14 @@ fn ExportPreview(props: &ExportPreviewProps) -> Html {
     let selection = select_records(&s, &options);
     let count = with_thousands(u64::from(selection.max_len()));
     if selection.max_len() > TEXT_RECORDS_MAX && !is_summarised(&s, &options) {
-        return html! { <p class="says">{ format!("The range has {count} events, so the file will be written in the background.") }</p> };
+        return html! {
+            <p class="says">
+                { format!(
+                    "The range has {count} events, so the file will be written in the \
+                     background."
+                ) }
+            </p>
+        };
     }
     let text = records_text(&s, &options);
     let lines: Vec<&str> = text.lines().take(PREVIEW_LINES).collect();
@@ -309,7 +509,11 @@ fn ExportPreview(props: &ExportPreviewProps) -> Html {
     html! {
         <figure class="preview">
             <pre class="scroll" tabindex="0">{ lines.join("\n") }</pre>
-            if more > 0 { <figcaption>{ format!("and {}", pluralize(more as u64, "more line", "more lines")) }</figcaption> }
+            if more > 0 {
+                <figcaption>
+                    { format!("and {}", pluralize(more as u64, "more line", "more lines")) }
+                </figcaption>
+            }
         </figure>
     }
 }
@@ -318,7 +522,11 @@ pub(super) fn format_size(scene: &Scene, options: &ExportOptions) -> String {
     let pixels = |length: f32| (f64::from(length) * options.png_scale(scene)).round() as u64;
     match (options.format, scene.millimetres) {
         (ExportFormat::Png, _) => {
-            format!("{} × {} px", with_thousands(pixels(scene.width)), with_thousands(pixels(scene.height)))
+            format!(
+                "{} × {} px",
+                with_thousands(pixels(scene.width)),
+                with_thousands(pixels(scene.height))
+            )
         }
         (_, Some(mm)) => format!("{mm:.0} × {:.0} mm", mm * scene.height / scene.width),
         (_, None) => format!("{:.0} × {:.0} px", scene.width, scene.height),
@@ -327,9 +535,17 @@ pub(super) fn format_size(scene: &Scene, options: &ExportOptions) -> String {
 
 /// Paints a scene at preview size.
 pub(crate) fn paint_preview(canvas: &HtmlCanvasElement, scene: &Scene, theme: Theme) {
-    let (width, height) = (preview_width(scene), preview_width(scene) * f64::from(scene.height / scene.width.max(1.0)));
+    let (width, height) = (
+        preview_width(scene),
+        preview_width(scene) * f64::from(scene.height / scene.width.max(1.0)),
+    );
     if let Some((context, scale)) = platform::size_canvas(canvas, width, height) {
-        paint(&context, scene, theme, scale * width / f64::from(scene.width));
+        paint(
+            &context,
+            scene,
+            theme,
+            scale * width / f64::from(scene.width),
+        );
     }
 }
 

@@ -1,7 +1,11 @@
 //! The parts of the export dialog for views, slides, logs and histories.
 
-use super::dialog::{IMAGE_FORMATS, SCALES, SIZES, THEMES, format_size, paint_preview, preview_width};
-use crate::ui::controls::{TextInput, choice_row, event_value, is_checked, segmented_buttons, select_option};
+use super::dialog::{
+    IMAGE_FORMATS, SCALES, SIZES, THEMES, format_size, paint_preview, preview_width,
+};
+use crate::ui::controls::{
+    TextInput, choice_row, event_value, is_checked, segmented_buttons, select_option,
+};
 use lightcone_core::diagram::FigurePreset;
 use lightcone_core::diagram::scene::Scene;
 use lightcone_core::diagram::theme::Theme;
@@ -11,15 +15,22 @@ use lightcone_figures::slides::SlideFormat;
 use lightcone_model::Model;
 use lightcone_model::command::Command;
 use lightcone_model::export::{
-    Destination, ExportCommand, ExportOptions, ViewChoice, ViewMoment, exportable_views, lay_out_deck, lay_out_view,
+    Destination, ExportCommand, ExportOptions, ViewChoice, ViewMoment, exportable_views,
+    lay_out_deck, lay_out_view,
 };
 use lightcone_model::imported::ImportedFile;
 use yew::prelude::*;
 
-const MOMENTS: [(ViewMoment, &str); 3] =
-    [(ViewMoment::Now, "Now"), (ViewMoment::End, "At the end"), (ViewMoment::EveryStep, "Every step")];
-const SLIDE_FORMATS: [(SlideFormat, &str); 3] =
-    [(SlideFormat::Pdf, "PDF"), (SlideFormat::Png, "PNG files"), (SlideFormat::Gif, "Animated GIF")];
+const MOMENTS: [(ViewMoment, &str); 3] = [
+    (ViewMoment::Now, "Now"),
+    (ViewMoment::End, "At the end"),
+    (ViewMoment::EveryStep, "Every step"),
+];
+const SLIDE_FORMATS: [(SlideFormat, &str); 3] = [
+    (SlideFormat::Pdf, "PDF"),
+    (SlideFormat::Png, "PNG files"),
+    (SlideFormat::Gif, "Animated GIF"),
+];
 
 #[derive(Properties, PartialEq)]
 pub(super) struct Props {
@@ -34,32 +45,76 @@ pub(super) struct Props {
 fn use_view_picker(model: &Model) -> (ViewName, Html) {
     let views = use_memo((), |()| exportable_views(&model.get()));
     let chosen = use_state(|| 0_usize);
-    let onchange = Callback::from(chosen.setter()).reform(|e: Event| event_value(&e).parse().unwrap_or(0));
-    let options = views.iter().enumerate().map(|(i, view)| select_option(i, i == *chosen, &view.title));
+    let onchange =
+        Callback::from(chosen.setter()).reform(|e: Event| event_value(&e).parse().unwrap_or(0));
+    let options = views
+        .iter()
+        .enumerate()
+        .map(|(i, view)| select_option(i, i == *chosen, &view.title));
     (
         views[*chosen].clone(),
-        html! { <label class="row"><span>{ "View" }</span><select aria-label="View" {onchange}>{ for options }</select></label> },
+        html! {
+            <label class="row">
+                <span>{ "View" }</span>
+                <select aria-label="View" {onchange}>{ for options }</select>
+            </label>
+        },
     )
 }
 
 #[component]
-pub(super) fn ViewExport(Props { model, options, on_change, on_command }: &Props) -> Html {
-    let options =
-        ExportOptions { format: if options.is_picture() { options.format } else { ExportFormat::Png }, ..*options };
+pub(super) fn ViewExport(
+    Props {
+        model,
+        options,
+        on_change,
+        on_command,
+    }: &Props,
+) -> Html {
+    let options = ExportOptions {
+        format: if options.is_picture() {
+            options.format
+        } else {
+            ExportFormat::Png
+        },
+        ..*options
+    };
     let (name, picker) = use_view_picker(model);
     let moment = use_state(|| ViewMoment::Now);
-    let choice = ViewChoice { name, moment: *moment };
+    let choice = ViewChoice {
+        name,
+        moment: *moment,
+    };
     let scene = lay_out_view(&model.get(), &options, &choice);
     let sizes = SIZES.map(|(size, text)| (size, if size.is_some() { text } else { "Fitted" }));
-    let rows = html! { <>
-        { picker }
-        { choice_row("When", &MOMENTS, *moment, moment.setter().into()) }
-        { choice_row("Size", &sizes, options.size, on_change.reform(move |size| ExportOptions { size, ..options })) }
-    </> };
-    let on_export = on_command
-        .reform(move |destination| Command::ExportDialog(ExportCommand::View(options, choice.clone(), destination)));
-    let status = scene.as_ref().map(|scene| format_size(scene, &options)).unwrap_or_default().into();
-    FigureForm { rows, has_caption: true, scene, status, on_export }.render(options, on_change)
+    let rows = html! {
+        <>
+            { picker }
+            { choice_row("When", &MOMENTS, *moment, moment.setter().into()) }
+            { choice_row(
+            "Size",
+            &sizes,
+            options.size,
+            on_change.reform(move |size| ExportOptions { size, ..options }),
+        ) }
+        </>
+    };
+    let on_export = on_command.reform(move |destination| {
+        Command::ExportDialog(ExportCommand::View(options, choice.clone(), destination))
+    });
+    let status = scene
+        .as_ref()
+        .map(|scene| format_size(scene, &options))
+        .unwrap_or_default()
+        .into();
+    FigureForm {
+        rows,
+        has_caption: true,
+        scene,
+        status,
+        on_export,
+    }
+    .render(options, on_change)
 }
 
 #[derive(Properties, PartialEq)]
@@ -71,38 +126,88 @@ pub(super) struct FileProps {
 }
 
 #[component]
-pub(super) fn FileExport(FileProps { file, options, on_change, on_command }: &FileProps) -> Html {
+pub(super) fn FileExport(
+    FileProps {
+        file,
+        options,
+        on_change,
+        on_command,
+    }: &FileProps,
+) -> Html {
     let options = *options;
     let edge = |name: &'static str, index: usize| {
         let (steps, on_change) = (<[u32; 2]>::from(options.steps), on_change.clone());
         let on_commit = Callback::from(move |text: String| {
             let mut steps = steps;
             steps[index] = text.trim().parse().unwrap_or(steps[index]);
-            on_change.emit(ExportOptions { steps: steps.into(), ..options });
+            on_change.emit(ExportOptions {
+                steps: steps.into(),
+                ..options
+            });
         });
-        html! { <label class="row"><span>{ name }</span><TextInput {name} inputmode="numeric" value={steps[index].to_string()} {on_commit} /></label> }
+        html! {
+            <label class="row">
+                <span>{ name }</span>
+                <TextInput {name} inputmode="numeric" value={steps[index].to_string()} {on_commit} />
+            </label>
+        }
     };
-    let rows = html! { <>
-        { choice_row("Range", &file.export_ranges(), options.range, on_change.reform(move |range| ExportOptions { range, ..options })) }
-        if options.has_time_range() { <div class="pair">{ edge("From step", 0) }{ edge("To step", 1) }</div> }
-        if file.has_sizes(options.range) { { choice_row("Size", &SIZES, options.size, on_change.reform(move |size| ExportOptions { size, ..options })) } }
-    </> };
+    let rows = html! {
+        <>
+            { choice_row(
+            "Range",
+            &file.export_ranges(),
+            options.range,
+            on_change.reform(move |range| ExportOptions { range, ..options }),
+        ) }
+            if options.has_time_range() {
+                <div class="pair">{ edge("From step", 0) }{ edge("To step", 1) }</div>
+            }
+            if file.has_sizes(options.range) {
+                { choice_row(
+                    "Size",
+                    &SIZES,
+                    options.size,
+                    on_change.reform(move |size| ExportOptions { size, ..options }),
+                ) }
+            }
+        </>
+    };
     // Only an SVG file may be taller than a canvas.
-    let figure = file.lay_out_figure(&ExportOptions { format: ExportFormat::Png, ..options });
-    let is_unbounded =
-        file.is_log() && options.format == ExportFormat::Svg && options.size != Some(FigurePreset::Slide);
+    let figure = file.lay_out_figure(&ExportOptions {
+        format: ExportFormat::Png,
+        ..options
+    });
+    let is_unbounded = file.is_log()
+        && options.format == ExportFormat::Svg
+        && options.size != Some(FigurePreset::Slide);
     let status = html! {
         if is_unbounded && matches!(figure, Ok((_, 1..))) {
             { "The preview shows only the start of the figure." }
         } else if let Ok((scene, omitted)) = &figure {
             { format_size(scene, &options.limited_to(scene)) }
-            if *omitted > 0 { <p class="wrong">{ format!("No room for {omitted} of the {}s. Choose another range or size.", file.item_noun()) }</p> }
+            if *omitted > 0 {
+                <p class="wrong">
+                    { format!(
+                        "No room for {omitted} of the {}s. Choose another range or size.",
+                        file.item_noun()
+                    ) }
+                </p>
+            }
         }
     };
-    let on_export =
-        on_command.reform(move |destination| Command::ExportDialog(ExportCommand::File(options, destination)));
+    let on_export = on_command.reform(move |destination| {
+        Command::ExportDialog(ExportCommand::File(options, destination))
+    });
     let scene = figure.map(|(scene, _)| scene);
-    FigureForm { rows, has_caption: file.is_fitted(&options), scene, status, on_export }.render(options, on_change)
+    FigureForm {
+        rows,
+        has_caption: file.is_fitted(&options),
+        scene,
+        status,
+        on_export,
+    }
+    .render(options, on_change)
 }
 
 /// The options, preview and buttons for one picture.
@@ -120,58 +225,126 @@ impl FigureForm {
     fn render(self, options: ExportOptions, on_change: &Callback<ExportOptions>) -> Html {
         let disabled = self.scene.is_err();
         let button = |text: &'static str, destination| {
-            html! { <button class={(destination == Destination::File).then_some("primary")} {disabled} onclick={self.on_export.reform(move |_| destination)}>{ text }</button> }
+            html! {
+                <button
+                    class={(destination == Destination::File).then_some("primary")}
+                    {disabled}
+                    onclick={self.on_export.reform(move |_| destination)}
+                >
+                    { text }
+                </button>
+            }
         };
         let formats = IMAGE_FORMATS.map(|format| (format, format.title()));
-        let toggle_title = on_change.reform(move |e: Event| ExportOptions { caption: is_checked(&e), ..options });
-        html! { <>
-            <div>
-                { segmented_buttons("Image formats", &formats, options.format, on_change.reform(move |format| ExportOptions { format, ..options })) }
-                { self.rows }
-                { choice_row("Colours", &THEMES, options.theme, on_change.reform(move |theme| ExportOptions { theme, ..options })) }
-                { choice_row("Resolution", &SCALES, options.scale, on_change.reform(move |scale| ExportOptions { scale, ..options })) }
-                if self.has_caption {
-                    <div class="row"><span>{ "Caption" }</span>
-                        <label class="switch"><input type="checkbox" checked={options.caption} onchange={toggle_title} />{ "Title" }</label>
-                    </div>
-                }
-            </div>
-            <Preview scene={self.scene} theme={options.theme}>{ self.status }</Preview>
-            <div class="group wrap does">
-                { button("Save file", Destination::File) }
-                { button("Copy as image", Destination::ClipboardImage) }
-                if options.is_text() { { button("Copy as text", Destination::ClipboardText) } }
-            </div>
-        </> }
+        let toggle_title = on_change.reform(move |e: Event| ExportOptions {
+            caption: is_checked(&e),
+            ..options
+        });
+        html! {
+            <>
+                <div>
+                    { segmented_buttons(
+                    "Image formats",
+                    &formats,
+                    options.format,
+                    on_change.reform(move |format| ExportOptions { format, ..options }),
+                ) }
+                    { self.rows }
+                    { choice_row(
+                    "Colours",
+                    &THEMES,
+                    options.theme,
+                    on_change.reform(move |theme| ExportOptions { theme, ..options }),
+                ) }
+                    { choice_row(
+                    "Resolution",
+                    &SCALES,
+                    options.scale,
+                    on_change.reform(move |scale| ExportOptions { scale, ..options }),
+                ) }
+                    if self.has_caption {
+                        <div class="row">
+                            <span>{ "Caption" }</span>
+                            <label class="switch">
+                                <input
+                                    type="checkbox"
+                                    checked={options.caption}
+                                    onchange={toggle_title}
+                                />
+                                { "Title" }
+                            </label>
+                        </div>
+                    }
+                </div>
+                <Preview scene={self.scene} theme={options.theme}>{ self.status }</Preview>
+                <div class="group wrap does">
+                    { button("Save file", Destination::File) }
+                    { button("Copy as image", Destination::ClipboardImage) }
+                    if options.is_text() {
+                        { button("Copy as text", Destination::ClipboardText) }
+                    }
+                </div>
+            </>
+        }
     }
 }
 
 #[component]
-pub(super) fn SlidesExport(Props { model, options, on_change, on_command }: &Props) -> Html {
+pub(super) fn SlidesExport(
+    Props {
+        model,
+        options,
+        on_change,
+        on_command,
+    }: &Props,
+) -> Html {
     let options = *options;
     let (view, picker) = use_view_picker(model);
     let (format, page) = (use_state(|| SlideFormat::Pdf), use_state(|| 0_usize));
     let deck = use_memo(view.clone(), |view| lay_out_deck(&model.get(), view));
     let count = deck.as_deref().map_or(1, <[_]>::len);
-    let scene = deck.as_deref().map(|slides| slides[*page % count].scene.clone()).map_err(String::clone);
+    let scene = deck
+        .as_deref()
+        .map(|slides| slides[*page % count].scene.clone())
+        .map_err(String::clone);
     let turn_to = |index: usize| Callback::from(page.setter()).reform(move |_| index % count);
     let save = Command::ExportDialog(ExportCommand::Slides(*format, options.theme, view));
-    html! { <>
-        <div>
-            { segmented_buttons("Slide formats", &SLIDE_FORMATS, *format, format.setter().into()) }
-            <p class="says">{ "One page for each step, with its sentence, the diagram so far and a view." }</p>
-            { picker }
-            { choice_row("Colours", &THEMES, options.theme, on_change.reform(move |theme| ExportOptions { theme, ..options })) }
-        </div>
-        <Preview {scene} theme={options.theme}>
-            <button onclick={turn_to(*page + count - 1)}>{ "Previous slide" }</button>
-            <span role="status">{ format!(" {} of {count} ", *page + 1) }</span>
-            <button onclick={turn_to(*page + 1)}>{ "Next slide" }</button>
-        </Preview>
-        <div class="group wrap does">
-            <button class="primary" disabled={deck.is_err()} onclick={on_command.reform(move |_| save.clone())}>{ "Save file" }</button>
-        </div>
-    </> }
+    html! {
+        <>
+            <div>
+                { segmented_buttons(
+                    "Slide formats",
+                    &SLIDE_FORMATS,
+                    *format,
+                    format.setter().into(),
+                ) }
+                <p class="says">
+                    { "One page for each step, with its sentence, the diagram so far and a view." }
+                </p>
+                { picker }
+                { choice_row(
+                "Colours",
+                &THEMES,
+                options.theme,
+                on_change.reform(move |theme| ExportOptions { theme, ..options }),
+            ) }
+            </div>
+            <Preview {scene} theme={options.theme}>
+                <button onclick={turn_to(*page + count - 1)}>{ "Previous slide" }</button>
+                <span role="status">{ format!(" {} of {count} ", *page + 1) }</span>
+                <button onclick={turn_to(*page + 1)}>{ "Next slide" }</button>
+            </Preview>
+            <div class="group wrap does">
+                <button
+                    class="primary"
+                    disabled={deck.is_err()}
+                    onclick={on_command.reform(move |_| save.clone())}
+                >
+                    { "Save file" }
+                </button>
+            </div>
+        </>
+    }
 }
 
 #[derive(Properties, PartialEq)]
@@ -183,19 +356,35 @@ struct PreviewProps {
 }
 
 #[component]
-fn Preview(PreviewProps { scene, theme, children }: &PreviewProps) -> Html {
+fn Preview(
+    PreviewProps {
+        scene,
+        theme,
+        children,
+    }: &PreviewProps,
+) -> Html {
     let canvas = use_node_ref();
-    use_effect_with((canvas.clone(), scene.clone(), *theme), |(canvas, scene, theme)| {
-        if let (Some(canvas), Ok(scene)) = (canvas.cast(), scene) {
-            paint_preview(&canvas, scene, *theme);
-        }
-    });
+    use_effect_with(
+        (canvas.clone(), scene.clone(), *theme),
+        |(canvas, scene, theme)| {
+            if let (Some(canvas), Ok(scene)) = (canvas.cast(), scene) {
+                paint_preview(&canvas, scene, *theme);
+            }
+        },
+    );
     match scene {
-        Err(problem) => html! { <p class="preview wrong" role="alert">{ problem }</p> },
+        Err(problem) => html! {
+            <p class="preview wrong" role="alert">{ problem }</p>
+        },
         Ok(scene) => html! {
             <figure class="preview">
                 <div class="figure-frame" tabindex="0">
-                    <canvas ref={canvas} style={format!("width:{}px", preview_width(scene))} role="img" aria-label="Export preview"></canvas>
+                    <canvas
+                        ref={canvas}
+                        style={format!("width:{}px", preview_width(scene))}
+                        role="img"
+                        aria-label="Export preview"
+                    />
                 </div>
                 <figcaption>{ children.clone() }</figcaption>
             </figure>

@@ -8,15 +8,29 @@ use yew::prelude::*;
 #[component]
 pub(super) fn OtherFiles(ControlProps { model, on_command }: &ControlProps) -> Html {
     let button = |text: &'static str, title: &'static str, command: Command| {
-        html! { <button {title} onclick={on_command.reform(move |_| command.clone())}>{ text }</button> }
+        html! {
+            <button {title} onclick={on_command.reform(move |_| command.clone())}>{ text }</button>
+        }
     };
     html! {
         <div class="other-files" role="group" aria-label="Other files">
             <h3>{ "Other files" }</h3>
-            { button("Report…", "Your figure, table and answers to hand in, as PDF or Markdown", Command::Report { open: true }) }
-            { button("Metrics", "The data of the charts, as CSV", Command::QuickExport(QuickExport::Metrics)) }
+            { button(
+                "Report…",
+                "Your figure, table and answers to hand in, as PDF or Markdown",
+                Command::Report { open: true },
+            ) }
+            { button(
+                "Metrics",
+                "The data of the charts, as CSV",
+                Command::QuickExport(QuickExport::Metrics),
+            ) }
             if !model.get().lab().spec().sheet.is_empty() {
-                { button("Table", "Every access so far, as CSV", Command::QuickExport(QuickExport::Table)) }
+                { button(
+                    "Table",
+                    "Every access so far, as CSV",
+                    Command::QuickExport(QuickExport::Table),
+                ) }
             }
         </div>
     }

@@ -31,13 +31,23 @@ impl SliderTrack {
         let (run, index) = source.run_and_index(s);
         let (trace, resolved) = (run.trace(), ResolvedSteps::with_story(run, &Story::of(run)));
         let at_us = |id| trace.record(id).at_us;
-        let is_stop = |id: &u32| index.is_notable(trace, *id) || resolved.events.iter().any(|event| event.id == *id);
+        let is_stop = |id: &u32| {
+            index.is_notable(trace, *id) || resolved.events.iter().any(|event| event.id == *id)
+        };
         let mut stops_us = vec![0];
         stops_us.extend((0..trace.len()).filter(is_stop).map(at_us));
         stops_us.push((s.end_us() as u64).max(trace.last_us()).max(1));
         stops_us.dedup();
-        let steps = resolved.events.into_iter().map(|event| (at_us(event.id), event.step.says)).collect();
-        SliderTrack { stops_us, steps, problems: resolved.problems }
+        let steps = resolved
+            .events
+            .into_iter()
+            .map(|event| (at_us(event.id), event.step.says))
+            .collect();
+        SliderTrack {
+            stops_us,
+            steps,
+            problems: resolved.problems,
+        }
     }
 
     /// The number of stops before a time.
@@ -67,20 +77,41 @@ pub(super) fn RangeSlider(props: &Props) -> Html {
             };
             (track.stops_us[from], track.stops_us[to])
         });
-        html! { <input type="range" aria-label={name} aria-valuetext={time(stop)} max={last.to_string()} value={stop.to_string()} {oninput} /> }
+        html! {
+            <input
+                type="range"
+                aria-label={name}
+                aria-valuetext={time(stop)}
+                max={last.to_string()}
+                value={stop.to_string()}
+                {oninput}
+            />
+        }
     };
     let step = |(at_us, description): &(u64, String)| {
-        html! { <b style={format!("left:{}%", percent(track.stops_before(*at_us)))} title={description.clone()}></b> }
+        html! {
+            <b
+                style={format!("left:{}%", percent(track.stops_before(*at_us)))}
+                title={description.clone()}
+            />
+        }
     };
-    html! { <>
-        <div class="edges">
-            <div class="track" aria-hidden="true">
-                <i style={format!("left:{}%;width:{}%", percent(from), percent(to - from))}></i>
-                { for track.steps.iter().map(step) }
+    html! {
+        <>
+            <div class="edges">
+                <div class="track" aria-hidden="true">
+                    <i style={format!("left:{}%;width:{}%", percent(from), percent(to - from))} />
+                    { for track.steps.iter().map(step) }
+                </div>
+                { slider("Left edge", from) }
+                { slider("Right edge", to) }
             </div>
-            { slider("Left edge", from) }{ slider("Right edge", to) }
-        </div>
-        <p>{ format!("{} to {}. Drag the handles to move the edges.", time(from), time(to)) }</p>
-        if let Some(problem) = track.problems.first() { <p class="wrong">{ problem }</p> }
-    </> }
+            <p>
+                { format!("{} to {}. Drag the handles to move the edges.", time(from), time(to)) }
+            </p>
+            if let Some(problem) = track.problems.first() {
+                <p class="wrong">{ problem }</p>
+            }
+        </>
+    }
 }

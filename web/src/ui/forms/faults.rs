@@ -6,7 +6,9 @@ use lightcone_core::protocol::{Situation, SituationSetup};
 use lightcone_core::trace::frame::Status;
 use lightcone_core::trace::{Action, NodeId};
 use lightcone_model::command::{Command, MenuRequest, MenuTarget, SessionCommand, disabled_reason};
-use lightcone_model::faults::{FaultOption, crash_options, partition_options, recovery_options, timeout_options};
+use lightcone_model::faults::{
+    FaultOption, crash_options, partition_options, recovery_options, timeout_options,
+};
 use lightcone_model::screen::{ScreenCommand, Section};
 use lightcone_model::session::Session;
 use yew::prelude::*;
@@ -18,29 +20,57 @@ const NUMBER_KEYS: usize = 9;
 pub(super) fn FaultButtons(ControlProps { model, on_command }: &ControlProps) -> Html {
     let s = model.get();
     let items = |options: Vec<FaultOption>, if_none: &'static str| match options.is_empty() {
-        true => html! { <p class="says">{ if_none }</p> },
-        false => options.into_iter().map(|o| menu_item(&o.label, &o.note, o.command, on_command)).collect(),
+        true => html! {
+            <p class="says">{ if_none }</p>
+        },
+        false => options
+            .into_iter()
+            .map(|o| menu_item(&o.label, &o.note, o.command, on_command))
+            .collect(),
     };
     let (recoveries, network) = (recovery_options(&s), &s.frame().network);
-    let has_crashed = s.frame().processes.iter().any(|process| process.status == Status::Crashed);
+    let has_crashed = s
+        .frame()
+        .processes
+        .iter()
+        .any(|process| process.status == Status::Crashed);
     let custom = Command::Screen(ScreenCommand::Expand(Section::Network, true));
     html! {
         <div class="fault-buttons">
-            <Dropdown text="Crash">{ items(crash_options(&s), "All processes have crashed.") }</Dropdown>
+            <Dropdown text="Crash">
+                { items(crash_options(&s), "All processes have crashed.") }
+            </Dropdown>
             <Dropdown text="Partition">
                 { items(partition_options(&s), "There is only one process.") }
-                if s.run().names().len() > 1 { <hr />{ menu_item("Other groups or one link…", "", custom, on_command) } }
+                if s.run().names().len() > 1 {
+                    <hr />
+                    { menu_item("Other groups or one link…", "", custom, on_command) }
+                }
             </Dropdown>
             if s.is_holding() && !s.lab().spec().timers.is_empty() {
-                <Dropdown text="Timeout">{ items(timeout_options(&s), "No timer is running.") }</Dropdown>
+                <Dropdown text="Timeout">
+                    { items(timeout_options(&s), "No timer is running.") }
+                </Dropdown>
             }
             if let [FaultOption { label, command, .. }] = recoveries.as_slice() {
-                <button onclick={let command = command.clone(); on_command.reform(move |_| command.clone())}>{ label }</button>
+                <button
+                    onclick={let command = command.clone();
+                    on_command.reform(move |_| command.clone())}
+                >
+                    { label }
+                </button>
             } else if !recoveries.is_empty() {
-                <Dropdown text={if has_crashed { "Restart" } else { "Resume" }}>{ items(recoveries.clone(), "") }</Dropdown>
+                <Dropdown text={if has_crashed { "Restart" } else { "Resume" }}>
+                    { items(recoveries.clone(), "") }
+                </Dropdown>
             }
             if network.groups.is_some() || !network.blocked.is_empty() {
-                <button onclick={on_command.reform(|_| Command::Action(Action::Heal))} title="End all partitions">{ "Heal" }</button>
+                <button
+                    onclick={on_command.reform(|_| Command::Action(Action::Heal))}
+                    title="End all partitions"
+                >
+                    { "Heal" }
+                </button>
             }
         </div>
     }
@@ -48,7 +78,11 @@ pub(super) fn FaultButtons(ControlProps { model, on_command }: &ControlProps) ->
 
 /// A process's name, with its status unless it is up.
 pub(super) fn process_label(name: &str, status: Status) -> String {
-    if status == Status::Up { name.to_string() } else { format!("{name} ({})", status.name()) }
+    if status == Status::Up {
+        name.to_string()
+    } else {
+        format!("{name} ({})", status.name())
+    }
 }
 
 #[component]
@@ -56,29 +90,58 @@ pub(super) fn MoreFaults(ControlProps { model, on_command }: &ControlProps) -> H
     let s = model.get();
     let pause = |(node, name): (NodeId, &String)| {
         let is_up = disabled_reason(s.process_status(node.into()), "pause").is_none();
-        is_up.then(|| menu_item(&format!("Pause {name}"), "", Command::Action(Action::Pause(node)), on_command))
+        is_up.then(|| {
+            menu_item(
+                &format!("Pause {name}"),
+                "",
+                Command::Action(Action::Pause(node)),
+                on_command,
+            )
+        })
     };
     let link_settings = on_command.reform(|e: MouseEvent| {
-        let rect = e.target_unchecked_into::<web_sys::Element>().get_bounding_client_rect();
+        let rect = e
+            .target_unchecked_into::<web_sys::Element>()
+            .get_bounding_client_rect();
         let position_px = (rect.left() as i32, rect.bottom() as i32);
-        Command::Menu(Some(MenuRequest { target: MenuTarget::Link(0, 1), position_px }))
+        Command::Menu(Some(MenuRequest {
+            target: MenuTarget::Link(0, 1),
+            position_px,
+        }))
     });
     let has_links = s.run().names().len() > 1;
-    html! { <>
-        <div class="fault-buttons">
-            <Dropdown text="Pause" label="Pause a process">{ for (0..).zip(s.run().display_names()).filter_map(pause) }</Dropdown>
-            <button onclick={link_settings} disabled={!has_links} aria-haspopup="dialog" title="Set the delay, loss and order of one link, or block it">{ "One link…" }</button>
-            { situation_buttons(&s, on_command) }
-        </div>
-        if has_links { <CustomPartitionForm model={model.clone()} {on_command} /> }
-        <button class="wide" onclick={on_command.reform(|_| Command::Session(SessionCommand::Settle))}
-            title="Heals the network, stops message loss and new requests, restarts or resumes every process, then checks liveness">
-            { "Clear all faults and run until idle" }
-        </button>
-    </> }
+    html! {
+        <>
+            <div class="fault-buttons">
+                <Dropdown text="Pause" label="Pause a process">
+                    { for (0..).zip(s.run().display_names()).filter_map(pause) }
+                </Dropdown>
+                <button
+                    onclick={link_settings}
+                    disabled={!has_links}
+                    aria-haspopup="dialog"
+                    title="Set the delay, loss and order of one link, or block it"
+                >
+                    { "One link…" }
+                </button>
+                { situation_buttons(&s, on_command) }
+            </div>
+            if has_links {
+                <CustomPartitionForm model={model.clone()} {on_command} />
+            }
+            <button
+                class="wide"
+                onclick={on_command.reform(|_| Command::Session(SessionCommand::Settle))}
+                title="Heals the network, stops message loss and new requests, restarts or resumes every process, then checks liveness"
+            >
+                { "Clear all faults and run until idle" }
+            </button>
+        </>
+    }
 }
 
-/// All of the lab's situations that act on this run, with their keys. The picker has those that open a scenario.
+/// All of the lab's situations that act on this run, with their keys. The picker has those that
+/// open a scenario.
 fn situation_buttons(s: &Session, on_command: &Callback<Command>) -> Html {
     let button = |(index, situation): (usize, Situation)| {
         let key = (index < NUMBER_KEYS).then(|| (index + 1).to_string());
@@ -89,7 +152,14 @@ fn situation_buttons(s: &Session, on_command: &Callback<Command>) -> Html {
             _ => (situation.says.to_string(), false),
         };
         let onclick = on_command.reform(move |_| Command::Situation(index));
-        Some(html! { <button {onclick} {title} {disabled} aria-keyshortcuts={key}>{ situation.name }</button> })
+        Some(html! {
+            <button {onclick} {title} {disabled} aria-keyshortcuts={key}>{ situation.name }</button>
+        })
     };
-    s.run().situations().into_iter().enumerate().filter_map(button).collect()
+    s.run()
+        .situations()
+        .into_iter()
+        .enumerate()
+        .filter_map(button)
+        .collect()
 }

@@ -23,10 +23,21 @@ pub(crate) fn SettingInput(props: &Props) -> Html {
     let p = props.param;
     let on_change = props.on_change.clone();
     let number_input = |value: String, min: String, max: String| {
-        html! { <TextInput name={p.label()} input_type="number" {value} {min} {max} on_commit={on_change.clone()} /> }
+        html! {
+            <TextInput
+                name={p.label()}
+                input_type="number"
+                {value}
+                {min}
+                {max}
+                on_commit={on_change.clone()}
+            />
+        }
     };
     let field = match (p.takes, &props.value) {
-        (ParamType::Int { min, max }, Value::Int(n)) => number_input(n.to_string(), min.to_string(), max.to_string()),
+        (ParamType::Int { min, max }, Value::Int(n)) => {
+            number_input(n.to_string(), min.to_string(), max.to_string())
+        }
         (ParamType::Millis { min_us, max_us }, Value::Int(us)) => {
             number_input(millis_text(*us), millis_text(min_us), millis_text(max_us))
         }
@@ -43,41 +54,90 @@ pub(crate) fn SettingInput(props: &Props) -> Html {
             });
             html! {
                 <span class="pair">
-                    <TextInput name={p.label()} input_type="number" value={low} min={min.clone()} max={max.clone()} on_commit={first} />
-                    <TextInput name={p.label()} input_type="number" value={high} {min} {max} on_commit={second} />
+                    <TextInput
+                        name={p.label()}
+                        input_type="number"
+                        value={low}
+                        min={min.clone()}
+                        max={max.clone()}
+                        on_commit={first}
+                    />
+                    <TextInput
+                        name={p.label()}
+                        input_type="number"
+                        value={high}
+                        {min}
+                        {max}
+                        on_commit={second}
+                    />
                 </span>
             }
         }
         (ParamType::Bool, Value::Bool(checked)) => {
-            let onchange = props.on_change.reform(|e: Event| is_checked(&e).to_string());
-            html! { <input type="checkbox" aria-label={p.label()} checked={*checked} {onchange} /> }
+            let onchange = props
+                .on_change
+                .reform(|e: Event| is_checked(&e).to_string());
+            html! {
+                <input type="checkbox" aria-label={p.label()} checked={*checked} {onchange} />
+            }
         }
         (ParamType::Choice(options), Value::Text(word)) => {
             let onchange = props.on_change.reform(|e: Event| quote(&event_value(&e)));
             html! {
                 <select aria-label={p.label()} {onchange}>
-                    { for options.iter().map(|w| select_option(*w, w == word, compare_settings::value_name(BUILT_IN, p, w))) }
+                    { for options.iter().map(|w| {
+                        select_option(
+                            *w,
+                            w == word,
+                            compare_settings::value_name(BUILT_IN, p, w),
+                        )
+                    }) }
                 </select>
             }
         }
         (_, Value::Text(text)) => {
             let on_change = props.on_change.reform(|v: String| quote(&v));
-            html! { <TextInput name={p.label()} value={text.clone()} on_commit={on_change} /> }
+            html! {
+                <TextInput name={p.label()} value={text.clone()} on_commit={on_change} />
+            }
         }
-        // A program's settings have no types. A number may be replaced with any JSON, such as a list of processes.
+        // A program's settings have no types. A number may be replaced with any JSON, such as a
+        // list of processes.
         (_, Value::Json(payload)) if payload.json().parse::<f64>().is_ok() => {
-            html! { <TextInput name={p.label()} value={payload.json().to_string()} on_commit={on_change} /> }
+            html! {
+                <TextInput
+                    name={p.label()}
+                    value={payload.json().to_string()}
+                    on_commit={on_change}
+                />
+            }
         }
-        (_, Value::Json(payload)) if let Ok(value) = JsonValue::parse(payload.json()).and_then(|doc| doc.string()) => {
-            html! { <TextInput name={p.label()} {value} on_commit={on_change.reform(|text: String| quote(&text))} /> }
+        (_, Value::Json(payload))
+            if let Ok(value) = JsonValue::parse(payload.json()).and_then(|doc| doc.string()) =>
+        {
+            html! {
+                <TextInput
+                    name={p.label()}
+                    {value}
+                    on_commit={on_change.reform(|text: String| quote(&text))}
+                />
+            }
         }
         (_, Value::Json(payload)) => {
             return html! {
                 <div class="row" title={p.says}>
                     <span>{ p.label() }</span>
                     <details class="as-json">
-                        <summary>{ compare_settings::format_value(BUILT_IN, p, &props.value) }{ " " }<span class="link">{ "Edit as JSON" }</span></summary>
-                        <TextInput name={p.label()} value={payload.json().to_string()} on_commit={on_change} />
+                        <summary>
+                            { compare_settings::format_value(BUILT_IN, p, &props.value) }
+                            { " " }
+                            <span class="link">{ "Edit as JSON" }</span>
+                        </summary>
+                        <TextInput
+                            name={p.label()}
+                            value={payload.json().to_string()}
+                            on_commit={on_change}
+                        />
                         <p class="says">{ p.says }</p>
                     </details>
                 </div>
@@ -85,11 +145,17 @@ pub(crate) fn SettingInput(props: &Props) -> Html {
         }
         _ => html! {},
     };
-    let has_unit = matches!(p.takes, ParamType::Millis { .. } | ParamType::MillisRange { .. });
+    let has_unit = matches!(
+        p.takes,
+        ParamType::Millis { .. } | ParamType::MillisRange { .. }
+    );
     html! {
         <label class={classes!("row", has_unit.then_some("with-unit"))} title={p.says}>
-            <span>{ props.label.map_or_else(|| p.label(), String::from) }</span>{ field }
-            if has_unit { <span>{ "ms" }</span> }
+            <span>{ props.label.map_or_else(|| p.label(), String::from) }</span>
+            { field }
+            if has_unit {
+                <span>{ "ms" }</span>
+            }
         </label>
     }
 }

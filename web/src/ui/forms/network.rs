@@ -16,8 +16,8 @@ use yew::prelude::*;
 
 /// Steps of the delay sliders, in microseconds: fine where delays are short.
 const DELAY_STEPS_US: [u64; 22] = [
-    1_000, 2_000, 3_000, 5_000, 8_000, 10_000, 12_000, 15_000, 20_000, 25_000, 30_000, 40_000, 50_000, 60_000, 80_000,
-    100_000, 150_000, 200_000, 300_000, 500_000, 700_000, 1_000_000,
+    1_000, 2_000, 3_000, 5_000, 8_000, 10_000, 12_000, 15_000, 20_000, 25_000, 30_000, 40_000,
+    50_000, 60_000, 80_000, 100_000, 150_000, 200_000, 300_000, 500_000, 700_000, 1_000_000,
 ];
 
 #[derive(Clone, Copy, PartialEq)]
@@ -39,13 +39,21 @@ fn build_delay(model: DelayModel, low: u64, high: u64) -> Delay {
     let (low, high) = (low.min(high), high.max(low));
     match model {
         DelayModel::Constant => Delay::Constant(high),
-        DelayModel::Uniform => Delay::Uniform { min_us: low, max_us: high },
-        DelayModel::Exponential => Delay::Exponential { min_us: low, mean_us: high },
+        DelayModel::Uniform => Delay::Uniform {
+            min_us: low,
+            max_us: high,
+        },
+        DelayModel::Exponential => Delay::Exponential {
+            min_us: low,
+            mean_us: high,
+        },
     }
 }
 
 fn nearest_delay_step(us: u64) -> usize {
-    (0..DELAY_STEPS_US.len()).min_by_key(|&i| DELAY_STEPS_US[i].abs_diff(us)).unwrap_or(0)
+    (0..DELAY_STEPS_US.len())
+        .min_by_key(|&i| DELAY_STEPS_US[i].abs_diff(us))
+        .unwrap_or(0)
 }
 
 /// A slider that shows its value and reports it on release.
@@ -61,7 +69,8 @@ struct SliderProps {
 #[component]
 fn Slider(props: &SliderProps) -> Html {
     let dragged_value = use_state(|| None::<usize>);
-    // If a scroll gesture starts on the slider, the browser cancels the touch but still fires `change`.
+    // If a scroll gesture starts on the slider, the browser cancels the touch but still fires
+    // `change`.
     let scrolled = use_mut_ref(|| false);
     let touch = |is_scroll: bool| {
         let scrolled = scrolled.clone();
@@ -73,7 +82,11 @@ fn Slider(props: &SliderProps) -> Html {
         Callback::from(move |e: InputEvent| dragged_value.set(input_value(&e).parse().ok()))
     };
     let onchange = {
-        let (dragged_value, on_change, scrolled) = (dragged_value.clone(), props.on_change.clone(), scrolled.clone());
+        let (dragged_value, on_change, scrolled) = (
+            dragged_value.clone(),
+            props.on_change.clone(),
+            scrolled.clone(),
+        );
         Callback::from(move |e: Event| {
             dragged_value.set(None);
             if let (false, Ok(value)) = (scrolled.take(), event_value(&e).parse()) {
@@ -83,9 +96,20 @@ fn Slider(props: &SliderProps) -> Html {
     };
     let text = props.format_value.emit(shown);
     html! {
-        <label class="row slider" style={format!("--done:{}%", shown * 100 / props.max)}><span>{ props.name }</span>
-            <input type="range" min="0" max={props.max.to_string()} value={shown.to_string()} aria-valuetext={text.clone()}
-                aria-label={props.name} {oninput} {onchange} onpointerdown={touch(false)} onpointercancel={touch(true)} />
+        <label class="row slider" style={format!("--done:{}%", shown * 100 / props.max)}>
+            <span>{ props.name }</span>
+            <input
+                type="range"
+                min="0"
+                max={props.max.to_string()}
+                value={shown.to_string()}
+                aria-valuetext={text.clone()}
+                aria-label={props.name}
+                {oninput}
+                {onchange}
+                onpointerdown={touch(false)}
+                onpointercancel={touch(true)}
+            />
             <span class="value" aria-hidden="true">{ text }</span>
         </label>
     }
@@ -96,13 +120,20 @@ fn scaled_delay(delay: Delay, high_us: u64) -> Delay {
     let (model, low, high) = split_delay(delay);
     let low_us = low * high_us / high.max(1);
     // Whole milliseconds are easier to read.
-    let rounded_us = if low_us >= 1_000 { (low_us + 500) / 1_000 * 1_000 } else { low_us.max(DELAY_US_MIN) };
+    let rounded_us = if low_us >= 1_000 {
+        (low_us + 500) / 1_000 * 1_000
+    } else {
+        low_us.max(DELAY_US_MIN)
+    };
     build_delay(model, rounded_us, high_us)
 }
 
 fn set_delay(delay: Delay) -> Command {
     Command::SetNetwork(
-        LinkChange { delay: Some(delay), ..LinkChange::default() },
+        LinkChange {
+            delay: Some(delay),
+            ..LinkChange::default()
+        },
         format!("delay {}", format_delay(delay)),
     )
 }
@@ -112,16 +143,26 @@ fn current_delay(s: &Session) -> Delay {
 }
 
 /// `change` gets the new value in parts per million.
-fn percent_slider(name: &'static str, ppm: u32, change: fn(u32) -> LinkChange, on_command: &Callback<Command>) -> Html {
+fn percent_slider(
+    name: &'static str,
+    ppm: u32,
+    change: fn(u32) -> LinkChange,
+    on_command: &Callback<Command>,
+) -> Html {
     let on_change = on_command.reform(move |percent: usize| {
-        Command::SetNetwork(change(percent as u32 * 10_000), format!("{percent}% {}", name.to_lowercase()))
+        Command::SetNetwork(
+            change(percent as u32 * 10_000),
+            format!("{percent}% {}", name.to_lowercase()),
+        )
     });
     let value = ppm.div_ceil(10_000) as usize;
     let format_value = move |percent: usize| match percent == value {
         true => format!("{}%", f64::from(ppm) / 10_000.0),
         false => format!("{percent}%"),
     };
-    html! { <Slider {name} max={100} {value} {format_value} {on_change} /> }
+    html! {
+        <Slider {name} max=100 {value} {format_value} {on_change} />
+    }
 }
 
 #[component]
@@ -129,39 +170,84 @@ pub(crate) fn NetworkSection(props: &SectionProps) -> Html {
     let (s, on_command) = (props.model.get(), &props.frame.on_command);
     let (network, delay) = (&s.frame().network, current_delay(&s));
     let value = nearest_delay_step(split_delay(delay).2);
-    let delay_at = move |step: usize| if step == value { delay } else { scaled_delay(delay, DELAY_STEPS_US[step]) };
+    let delay_at = move |step: usize| {
+        if step == value {
+            delay
+        } else {
+            scaled_delay(delay, DELAY_STEPS_US[step])
+        }
+    };
     let is_holding = s.is_holding();
-    let toggle_holding = on_command.reform(move |_| Command::Script(ScriptCommand::Hold(!is_holding)));
+    let toggle_holding =
+        on_command.reform(move |_| Command::Script(ScriptCommand::Hold(!is_holding)));
     let note = match network.links.as_slice() {
         [] if is_holding => String::new(),
         [] => "Or click an arrow to delay or drop it.".into(),
         [link] => {
-            let [from, to] = [link.from, link.to].map(|node| &s.run().display_names()[usize::from(node)]);
+            let [from, to] =
+                [link.from, link.to].map(|node| &s.run().display_names()[usize::from(node)]);
             match link.delay.as_deref().and_then(parse_delay) {
                 Some(own) => format!("The link from {from} to {to} takes {}.", format_delay(own)),
                 None => format!("The link from {from} to {to} has its own settings."),
             }
         }
-        links => format!("{} have their own settings.", pluralize(links.len() as u64, "link", "links")),
+        links => format!(
+            "{} have their own settings.",
+            pluralize(links.len() as u64, "link", "links")
+        ),
     };
-    let content = html! { <>
-                    <label class="switch hold-switch" title="Choose by hand which message arrives next, and which timer fires">
-                <input type="checkbox" role="switch" checked={is_holding} onchange={toggle_holding} /><span>{ "Hold messages" }</span>
+    let content = html! {
+        <>
+            <label
+                class="switch hold-switch"
+                title="Choose by hand which message arrives next, and which timer fires"
+            >
+                <input
+                    type="checkbox"
+                    role="switch"
+                    checked={is_holding}
+                    onchange={toggle_holding}
+                />
+                <span>{ "Hold messages" }</span>
             </label>
             if !is_holding {
-            <Slider name="Delay" max={DELAY_STEPS_US.len() - 1} {value} format_value={move |step| format_delay(delay_at(step))}
-                on_change={on_command.reform(move |step| set_delay(delay_at(step)))} />
-            { percent_slider("Loss", network.loss_ppm, |ppm| LinkChange { loss_ppm: Some(ppm), ..LinkChange::default() }, on_command) }
+                <Slider
+                    name="Delay"
+                    max={DELAY_STEPS_US.len() - 1}
+                    {value}
+                    format_value={move |step| format_delay(delay_at(step))}
+                    on_change={on_command.reform(move |step| set_delay(delay_at(step)))}
+                />
+                { percent_slider(
+                "Loss",
+                network.loss_ppm,
+                |ppm| LinkChange {
+                    loss_ppm: Some(ppm),
+                    ..LinkChange::default()
+                },
+                on_command,
+            ) }
             }
-            <FaultButtons model={props.model.clone()} {on_command} />
-        <p class="note">{ note }</p>
-        if props.frame.is_expanded {
-            { more_settings(&s, on_command) }
-            <MoreFaults model={props.model.clone()} {on_command} />
-            if let Some(advice) = s.run().timing_advice() { { render_timing_advice(&advice) } }
-        }
-    </> };
-    props.frame.render("Delays and failures", "Delays and failures".into(), ["More…", "Less"], content)
+            <FaultButtons
+                model={props.model.clone()}
+                {on_command}
+            />
+            <p class="note">{ note }</p>
+            if props.frame.is_expanded {
+                { more_settings(&s, on_command) }
+                <MoreFaults model={props.model.clone()} {on_command} />
+                if let Some(advice) = s.run().timing_advice() {
+                    { render_timing_advice(&advice) }
+                }
+            }
+        </>
+    };
+    props.frame.render(
+        "Delays and failures",
+        "Delays and failures".into(),
+        ["More…", "Less"],
+        content,
+    )
 }
 
 fn more_settings(s: &Session, on_command: &Callback<Command>) -> Html {
@@ -171,25 +257,61 @@ fn more_settings(s: &Session, on_command: &Callback<Command>) -> Html {
         (DelayModel::Uniform, "Uniform"),
         (DelayModel::Exponential, "Exponential"),
     ];
-    let on_model = on_command.reform(move |model| set_delay(build_delay(model, low.min(high / 2).max(1), high)));
-    let low_at = move |step: usize| if step == nearest_delay_step(low) { low } else { DELAY_STEPS_US[step] };
-    let on_low = on_command.reform(move |step| set_delay(build_delay(model, low_at(step), high.max(low_at(step)))));
-    let on_fifo = on_command.reform(|fifo: bool| {
-        let name = if fifo { "FIFO links" } else { "unordered links" };
-        Command::SetNetwork(LinkChange { fifo: Some(fifo), ..LinkChange::default() }, name.into())
-    });
-    let duplication = |ppm| LinkChange { duplicate_ppm: Some(ppm), ..LinkChange::default() };
-    html! { <div class="more-settings">
-        { segmented_buttons("Delay model", &models, model, on_model) }
-        if model != DelayModel::Constant {
-            <Slider name="Minimum" max={DELAY_STEPS_US.len() - 1} value={nearest_delay_step(low)}
-                format_value={move |step| format!("{} ms", millis_text(low_at(step)))} on_change={on_low} />
+    let on_model = on_command
+        .reform(move |model| set_delay(build_delay(model, low.min(high / 2).max(1), high)));
+    let low_at = move |step: usize| {
+        if step == nearest_delay_step(low) {
+            low
+        } else {
+            DELAY_STEPS_US[step]
         }
-        { percent_slider("Duplication", network.duplicate_ppm, duplication, on_command) }
-        <div class="row"><span>{ "Order" }</span>
-            { segmented_buttons("Order of messages on a link", &[(false, "Unordered"), (true, "FIFO")], network.fifo, on_fifo) }
+    };
+    let on_low = on_command
+        .reform(move |step| set_delay(build_delay(model, low_at(step), high.max(low_at(step)))));
+    let on_fifo = on_command.reform(|fifo: bool| {
+        let name = if fifo {
+            "FIFO links"
+        } else {
+            "unordered links"
+        };
+        Command::SetNetwork(
+            LinkChange {
+                fifo: Some(fifo),
+                ..LinkChange::default()
+            },
+            name.into(),
+        )
+    });
+    let duplication = |ppm| LinkChange {
+        duplicate_ppm: Some(ppm),
+        ..LinkChange::default()
+    };
+    html! {
+        <div class="more-settings">
+            { segmented_buttons("Delay model", &models, model, on_model) }
+            if model != DelayModel::Constant {
+                <Slider
+                    name="Minimum"
+                    max={DELAY_STEPS_US.len() - 1}
+                    value={nearest_delay_step(low)}
+                    format_value={move |step| format!("{} ms", millis_text(low_at(step)))}
+                    on_change={on_low}
+                />
+            }
+            { percent_slider("Duplication", network.duplicate_ppm, duplication, on_command) }
+            <div
+                class="row"
+            >
+                <span>{ "Order" }</span>
+                { segmented_buttons(
+                "Order of messages on a link",
+                &[(false, "Unordered"), (true, "FIFO")],
+                network.fifo,
+                on_fifo,
+            ) }
+            </div>
         </div>
-    </div> }
+    }
 }
 
 /// The lab's forecast for its settings on this network.
@@ -201,8 +323,16 @@ fn render_timing_advice(advice: &TimingAdvice) -> Html {
     };
     html! {
         <section class={classes!("outlook", rating)} aria-label={advice.title}>
-            <h3>{ advice.title }<b>{ rating }</b></h3>
-            <dl>{ for advice.numbers.iter().map(|n| html! { <><dt>{ &n.name }</dt><dd>{ &n.value }</dd></> }) }</dl>
+            <h3>
+                { advice.title }
+                <b>{ rating }</b>
+            </h3>
+            <dl>
+                { for advice
+                    .numbers
+                    .iter()
+                    .map(|n| html! { <><dt>{ &n.name }</dt><dd>{ &n.value }</dd></> }) }
+            </dl>
             <p>{ &advice.says }</p>
         </section>
     }

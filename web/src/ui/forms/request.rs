@@ -22,19 +22,33 @@ use yew::prelude::*;
 
 #[component]
 pub(crate) fn RequestSection(props: &SectionProps) -> Html {
-    let (spec, model, on_command) = (props.model.get().lab().spec(), props.model.clone(), &props.frame.on_command);
-    let heading = Some(spec.screen.request_heading).filter(|text| !text.is_empty()).unwrap_or("Send a request");
-    let content = html! { <>
-        if spec.operations.is_empty() {
-            <p class="note">{ "No operations yet. Add a method to the class, and it appears here." }</p>
-        } else if props.frame.is_expanded {
-            <RequestForm {model} {on_command} />
-            <button class="link" onclick={on_command.reform(|_| OPEN_NEW_RUN_DIALOG)}>{ "Type a whole sequence…" }</button>
-        } else {
-            <RequestPicker {model} {on_command} />
-        }
-    </> };
-    props.frame.render("Requests", heading.into(), ["More…", "Less"], content)
+    let (spec, model, on_command) = (
+        props.model.get().lab().spec(),
+        props.model.clone(),
+        &props.frame.on_command,
+    );
+    let heading = Some(spec.screen.request_heading)
+        .filter(|text| !text.is_empty())
+        .unwrap_or("Send a request");
+    let content = html! {
+        <>
+            if spec.operations.is_empty() {
+                <p class="note">
+                    { "No operations yet. Add a method to the class, and it appears here." }
+                </p>
+            } else if props.frame.is_expanded {
+                <RequestForm {model} {on_command} />
+                <button class="link" onclick={on_command.reform(|_| OPEN_NEW_RUN_DIALOG)}>
+                    { "Type a whole sequence…" }
+                </button>
+            } else {
+                <RequestPicker {model} {on_command} />
+            }
+        </>
+    };
+    props
+        .frame
+        .render("Requests", heading.into(), ["More…", "Less"], content)
 }
 
 /// Every process's operations, with default arguments.
@@ -43,40 +57,77 @@ fn RequestPicker(ControlProps { model, on_command }: &ControlProps) -> Html {
     let s = model.get();
     let options = use_memo(s.scenario_cache_key(), |_| {
         let name = |node: NodeId| &s.run().display_names()[usize::from(node)];
-        let each = options_by_node(&s).into_iter().flat_map(|(node, all)| all.into_iter().map(move |one| (node, one)));
-        let each =
-            each.map(|(node, one)| (Some(node), format!("{}: {}", name(node), one.label), Command::Action(one.action)));
+        let each = options_by_node(&s)
+            .into_iter()
+            .flat_map(|(node, all)| all.into_iter().map(move |one| (node, one)));
+        let each = each.map(|(node, one)| {
+            (
+                Some(node),
+                format!("{}: {}", name(node), one.label),
+                Command::Action(one.action),
+            )
+        });
         let situations = s.lab().spec().operations.iter().filter_map(|operation| {
             let command = Command::Situation(situation_for(&s, operation)?);
-            Some((None, capitalised(&identifier_to_words(operation.name)), command))
+            Some((
+                None,
+                capitalised(&identifier_to_words(operation.name)),
+                command,
+            ))
         });
         situations.chain(each).collect::<Vec<_>>()
     });
-    // The label, since the list changes with the number of processes. Its payload changes with each request.
+    // The label, since the list changes with the number of processes. Its payload changes with each
+    // request.
     let selected = use_state(|| None::<String>);
     let refusal = |node: &Option<NodeId>| {
         let node = usize::from((*node)?);
-        Some(format!("{}: {}", s.run().display_names()[node], disabled_reason(s.process_status(node), "request")?))
+        Some(format!(
+            "{}: {}",
+            s.run().display_names()[node],
+            disabled_reason(s.process_status(node), "request")?
+        ))
     };
-    let first_running = options.iter().position(|(node, ..)| node.is_some() && refusal(node).is_none());
+    let first_running = options
+        .iter()
+        .position(|(node, ..)| node.is_some() && refusal(node).is_none());
     let index = options.iter().position(|(_, label, _)| {
         Some(without_payload_number(label)) == selected.as_deref().map(without_payload_number)
     });
-    let exact = options.iter().position(|(_, label, _)| Some(label) == selected.as_ref());
+    let exact = options
+        .iter()
+        .position(|(_, label, _)| Some(label) == selected.as_ref());
     let index = exact.or(index).or(first_running).unwrap_or(0);
     let Some((node, _, command)) = options.get(index).cloned() else {
-        return html! { <p class="note">{ "These requests need arguments. Enter them under More…" }</p> };
+        return html! {
+            <p class="note">{ "These requests need arguments. Enter them under More…" }</p>
+        };
     };
     let refusal = refusal(&node);
-    html! { <>
-        <div class="request-picker">
-            <select aria-label="Request" onchange={move |e: Event| selected.set(Some(event_value(&e)))}>
-                { for options.iter().enumerate().map(|(i, (_, label, _))| select_option(label, i == index, label)) }
-            </select>
-            <button disabled={refusal.is_some()} onclick={on_command.reform(move |_| command.clone())}>{ "Send" }</button>
-        </div>
-        if let Some(reason) = refusal { <p class="note">{ reason }</p> }
-    </> }
+    html! {
+        <>
+            <div class="request-picker">
+                <select
+                    aria-label="Request"
+                    onchange={move |e: Event| selected.set(Some(event_value(&e)))}
+                >
+                    { for options
+                    .iter()
+                    .enumerate()
+                    .map(|(i, (_, label, _))| select_option(label, i == index, label)) }
+                </select>
+                <button
+                    disabled={refusal.is_some()}
+                    onclick={on_command.reform(move |_| command.clone())}
+                >
+                    { "Send" }
+                </button>
+            </div>
+            if let Some(reason) = refusal {
+                <p class="note">{ reason }</p>
+            }
+        </>
+    }
 }
 
 fn without_payload_number(label: &str) -> (&str, String) {
@@ -108,10 +159,16 @@ fn RequestForm(props: &ControlProps) -> Html {
     let processes = s.run().scenario().processes();
     let accepts = |i: &usize| operation.is_taken_by(processes[*i].role);
     let eligible_nodes: Vec<usize> = (0..names.len()).filter(accepts).collect();
-    let target = if eligible_nodes.contains(&*node) { *node } else { eligible_nodes.first().copied().unwrap_or(0) };
+    let target = if eligible_nodes.contains(&*node) {
+        *node
+    } else {
+        eligible_nodes.first().copied().unwrap_or(0)
+    };
     let refuse = disabled_reason(s.process_status(target), "request");
     let (fields, json) = argument_fields_and_json(operation, s.run().scenario(), target, &values);
-    let send = props.on_command.reform(move |_: MouseEvent| Command::ActionJson(json.clone()));
+    let send = props
+        .on_command
+        .reform(move |_: MouseEvent| Command::ActionJson(json.clone()));
     let on_operation = {
         let selected = selected.clone();
         Callback::from(move |e: Event| selected.set(event_value(&e).parse().unwrap_or(0)))
@@ -122,24 +179,53 @@ fn RequestForm(props: &ControlProps) -> Html {
     };
     html! {
         <>
-            <label class="row"><span>{ "Operation" }</span>
+            <label class="row">
+                <span>{ "Operation" }</span>
                 <select aria-label="Operation" onchange={on_operation}>
-                    { for spec.operations.iter().enumerate().map(|(i, o)| select_option(i, o.name == operation.name, capitalised(&identifier_to_words(o.name)))) }
+                    { for spec.operations.iter().enumerate().map(|(i, o)| {
+                        select_option(
+                            i,
+                            o.name == operation.name,
+                            capitalised(&identifier_to_words(o.name)),
+                        )
+                    }) }
                 </select>
             </label>
             <p class="note">{ operation.says }</p>
             if let Some(index) = situation_for(&s, operation) {
-                <button class="wide" onclick={props.on_command.reform(move |_| Command::Situation(index))}>{ s.run().situations()[index].says }</button>
+                <button
+                    class="wide"
+                    onclick={props.on_command.reform(move |_| Command::Situation(index))}
+                >
+                    { s.run().situations()[index].says }
+                </button>
             }
-            <label class="row"><span>{ "Process" }</span>
+            <label
+                class="row"
+            >
+                <span>{ "Process" }</span>
                 <select aria-label="Process" onchange={on_node}>
-                    { for eligible_nodes.iter().map(|&i| select_option(i.to_string(), i == target, process_label(&names[i], s.process_status(i)))) }
+                    { for eligible_nodes.iter().map(|&i| {
+                        select_option(
+                            i.to_string(),
+                            i == target,
+                            process_label(&names[i], s.process_status(i)),
+                        )
+                    }) }
                 </select>
             </label>
             { fields }
-            <button class="primary go" onclick={send} disabled={refuse.is_some()}>{ "Send" }</button>
-            if let Some(reason) = refuse { <p class="note">{ format!("{}: {reason}", names[target]) }</p> }
-            <LoadTestSection model={props.model.clone()} {operation} on_command={props.on_command.clone()} />
+            <button class="primary go" onclick={send} disabled={refuse.is_some()}>
+                { "Send" }
+            </button>
+            if let Some(reason) = refuse {
+                <p class="note">{ format!("{}: {reason}", names[target]) }</p>
+            }
+            <LoadTestSection
+                model={props.model.clone()}
+                {operation}
+                on_command={props.on_command.clone()}
+            />
         </>
     }
 }
@@ -154,7 +240,13 @@ pub(crate) struct LoadTestProps {
 
 #[split_point("tools")]
 fn load_test_form(props: &LoadTestProps) -> Html {
-    html! { <LoadTestForm model={props.model.clone()} operation={props.operation} on_command={&props.on_command} /> }
+    html! {
+        <LoadTestForm
+            model={props.model.clone()}
+            operation={props.operation}
+            on_command={&props.on_command}
+        />
+    }
 }
 
 /// The load test form, rendered on demand.
@@ -171,7 +263,9 @@ fn LoadTestSection(props: &LoadTestProps) -> Html {
     html! {
         <details class="fold">
             <summary {onclick}>{ "Generate load" }</summary>
-            if *is_open && platform::has_part(Part::All) { { load_test_form(props) } }
+            if *is_open && platform::has_part(Part::All) {
+                { load_test_form(props) }
+            }
         </details>
     }
 }
@@ -186,7 +280,8 @@ fn argument_fields_and_json(
     let processes = scenario.processes();
     let names: Vec<String> = processes.iter().map(|p| p.name.clone()).collect();
     let suggestions = |p: &Param| argument_suggestions(scenario, operation, p);
-    let value = |p: &'static Param| argument_value(p, values.get(p.name), target, &names, &suggestions(p));
+    let value =
+        |p: &'static Param| argument_value(p, values.get(p.name), target, &names, &suggestions(p));
     let argument = |p: &'static Param| {
         let on_change = {
             let values = values.clone();
@@ -197,12 +292,32 @@ fn argument_fields_and_json(
             })
         };
         let is_eligible = |i: &usize| match p.takes {
-            ParamType::NodeOr { roles, .. } => roles.is_empty() || roles.contains(&processes[*i].role),
+            ParamType::NodeOr { roles, .. } => {
+                roles.is_empty() || roles.contains(&processes[*i].role)
+            }
             _ => *i != target,
         };
-        let names: Vec<String> = (0..names.len()).filter(is_eligible).map(|i| names[i].clone()).collect();
-        html! { <ArgumentInput key={p.name} param={p} value={value(p)} process_names={names} user_names={scenario.user_names()} suggestions={suggestions(p)} allows_random={false} {on_change} /> }
+        let names: Vec<String> = (0..names.len())
+            .filter(is_eligible)
+            .map(|i| names[i].clone())
+            .collect();
+        html! {
+            <ArgumentInput
+                key={p.name}
+                param={p}
+                value={value(p)}
+                process_names={names}
+                user_names={scenario.user_names()}
+                suggestions={suggestions(p)}
+                allows_random=false
+                {on_change}
+            />
+        }
     };
-    let json = request_json(&names[target], operation, &args_json(operation, false, value));
+    let json = request_json(
+        &names[target],
+        operation,
+        &args_json(operation, false, value),
+    );
     (html! { { for operation.args.iter().map(argument) } }, json)
 }

@@ -32,24 +32,38 @@ fn FormDialog(props: &FormDialogProps) -> Html {
     let (dialog, error) = (use_node_ref(), use_state(|| None::<String>));
     use_modal(dialog.clone());
     let close = props.on_command.reform(|()| Command::RunDialog(None));
-    let (submit, on_command, set_error) = (props.submit.clone(), props.on_command.clone(), error.setter());
+    let (submit, on_command, set_error) = (
+        props.submit.clone(),
+        props.on_command.clone(),
+        error.setter(),
+    );
     let lab = props.lab;
     let onsubmit = move |e: SubmitEvent| {
         e.prevent_default();
         match submit.emit(()) {
-            Ok(commands) => {
-                [Command::RunDialog(None)].into_iter().chain(commands).for_each(|command| on_command.emit(command))
-            }
+            Ok(commands) => [Command::RunDialog(None)]
+                .into_iter()
+                .chain(commands)
+                .for_each(|command| on_command.emit(command)),
             Err(error) => set_error.set(Some(compare_settings::describe_error(lab.spec(), &error))),
         }
     };
     html! {
-        <dialog class="dialog run-dialog" ref={dialog} aria-label={props.title} oncancel={close.reform(|_| ())}>
+        <dialog
+            class="dialog run-dialog"
+            ref={dialog}
+            aria-label={props.title}
+            oncancel={close.reform(|_| ())}
+        >
             <form {onsubmit} novalidate=true>
                 <h2>{ props.title }</h2>
                 { props.children.clone() }
-                if let Some(error) = &*error { <p class="trouble" role="alert">{ error }</p> }
-                <div class="group wrap">
+                if let Some(error) = &*error {
+                    <p class="trouble" role="alert">{ error }</p>
+                }
+                <div
+                    class="group wrap"
+                >
                     <button class="primary">{ props.submit_label }</button>
                     <button type="button" onclick={close.reform(|_| ())}>{ "Cancel" }</button>
                     { manual_link(props.manual_page) }

@@ -14,11 +14,18 @@ pub(crate) fn SettingsSection(props: &SectionProps) -> Html {
     let setup = &s.run().scenario().setup;
     let field = |p: &'static lightcone_core::spec::Param| {
         let value = setup.fields.value(spec.setup, p.name);
-        let on_change = props.frame.on_command.reform(move |value: String| Command::SetSetupField(p.name, value));
-        html! { <SettingInput param={p} {value} {on_change} /> }
+        let on_change = props
+            .frame
+            .on_command
+            .reform(move |value: String| Command::SetSetupField(p.name, value));
+        html! {
+            <SettingInput param={p} {value} {on_change} />
+        }
     };
-    // What the lanes show comes first: it is the one setting that users change in the middle of a run.
-    let (display_settings, others): (Vec<_>, Vec<_>) = spec.setup.iter().partition(|p| spec.shows == Some(p.name));
+    // What the lanes show comes first: it is the one setting that users change in the middle of a
+    // run.
+    let (display_settings, others): (Vec<_>, Vec<_>) =
+        spec.setup.iter().partition(|p| spec.shows == Some(p.name));
     let content = html! {
         if !props.frame.is_hidden {
             <div class="setup">
@@ -27,24 +34,36 @@ pub(crate) fn SettingsSection(props: &SectionProps) -> Html {
             </div>
         }
     };
-    props.frame.render("Settings", "Settings".into(), ["Open", "Close"], content)
+    props
+        .frame
+        .render("Settings", "Settings".into(), ["Open", "Close"], content)
 }
 
 #[component]
 fn SeedInput(props: &ControlProps) -> Html {
     let s = props.model.get();
     let seed = s.run().scenario().seed;
-    let on_commit = props.on_command.reform(|text: String| Command::Branch(BranchCommand::SetSeed(text)));
-    // The seed is hashed, so adding 1 is as good as a random seed and easier to reproduce.
-    let next_seed = props
+    let on_commit = props
         .on_command
-        .reform(move |_: MouseEvent| Command::Branch(BranchCommand::SetSeed(seed.wrapping_add(1).to_string())));
+        .reform(|text: String| Command::Branch(BranchCommand::SetSeed(text)));
+    // The seed is hashed, so adding 1 is as good as a random seed and easier to reproduce.
+    let next_seed = props.on_command.reform(move |_: MouseEvent| {
+        Command::Branch(BranchCommand::SetSeed(seed.wrapping_add(1).to_string()))
+    });
     html! {
-        <div class="row seed" title="The seed determines every random choice: the same seed gives the same run.">
+        <div
+            class="row seed"
+            title="The seed determines every random choice: the same seed gives the same run."
+        >
             <span>{ "Seed" }</span>
             <span class="pair">
                 <TextInput name="Seed" inputmode="numeric" value={seed.to_string()} {on_commit} />
-                <button onclick={next_seed} title="Rerun this scenario with different random choices">{ "New seed" }</button>
+                <button
+                    onclick={next_seed}
+                    title="Rerun this scenario with different random choices"
+                >
+                    { "New seed" }
+                </button>
             </span>
         </div>
     }

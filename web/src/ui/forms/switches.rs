@@ -8,7 +8,9 @@ use lightcone_model::command::Command;
 use yew::prelude::*;
 
 fn is_example(spec: &LabSpec, scenario_id: &str, enabled: &[&str]) -> bool {
-    spec.switches.iter().any(|switch| switch.scenario == scenario_id && enabled.contains(&switch.name))
+    spec.switches
+        .iter()
+        .any(|switch| switch.scenario == scenario_id && enabled.contains(&switch.name))
 }
 
 #[component]
@@ -16,18 +18,37 @@ pub(crate) fn SwitchesPanel(props: &ControlProps) -> Html {
     let s = props.model.get();
     let spec = s.lab().spec();
     let enabled = &s.run().scenario().setup.broken;
-    let is_unexposed =
-        !s.run().is_violated() && s.builtin().is_none_or(|builtin| !is_example(spec, builtin.id, enabled));
+    let is_unexposed = !s.run().is_violated()
+        && s.builtin()
+            .is_none_or(|builtin| !is_example(spec, builtin.id, enabled));
     let switch = |sw: &'static Switch| {
-        let onchange = props.on_command.reform(move |_: Event| Command::ToggleSwitch(sw.name));
-        let onclick = props.on_command.reform(move |_: MouseEvent| Command::OpenBuiltin(spec, sw.scenario));
+        let onchange = props
+            .on_command
+            .reform(move |_: Event| Command::ToggleSwitch(sw.name));
+        let onclick = props
+            .on_command
+            .reform(move |_: MouseEvent| Command::OpenBuiltin(spec, sw.scenario));
         html! {
             <li>
-                <label class="switch"><input type="checkbox" checked={enabled.contains(&sw.name)} {onchange} /><span>{ capitalised(&identifier_to_words(sw.name)) }</span></label>
-                <button class="link" hidden={sw.scenario.is_empty()} aria-label={format!("Show an example of {}", identifier_to_words(sw.name))} title="Open a run in which this mistake causes a violation" {onclick}>{ "Example" }</button>
+                <label class="switch">
+                    <input type="checkbox" checked={enabled.contains(&sw.name)} {onchange} />
+                    <span>{ capitalised(&identifier_to_words(sw.name)) }</span>
+                </label>
+                <button
+                    class="link"
+                    hidden={sw.scenario.is_empty()}
+                    aria-label={format!("Show an example of {}", identifier_to_words(sw.name))}
+                    title="Open a run in which this mistake causes a violation"
+                    {onclick}
+                >
+                    { "Example" }
+                </button>
                 <p>{ with_glossary_terms(sw.says) }</p>
                 if is_unexposed && enabled.contains(&sw.name) && !sw.scenario.is_empty() {
-                    <p class="unexposed">{ "No rule is violated so far. That takes the right faults and timing: see the example." }</p>
+                    <p class="unexposed">
+                        { "No rule is violated so far. That takes the right faults and timing: \
+                         see the example." }
+                    </p>
                 }
             </li>
         }
@@ -35,8 +56,12 @@ pub(crate) fn SwitchesPanel(props: &ControlProps) -> Html {
     html! {
         <div class="breaks">
             <h3>{ "Break a rule" }</h3>
-            if spec.switches.is_empty() { <p>{ "This protocol has no switches." }</p> }
-            <ul>{ for spec.switches.iter().map(switch) }</ul>
+            if spec.switches.is_empty() {
+                <p>{ "This protocol has no switches." }</p>
+            }
+            <ul>
+                { for spec.switches.iter().map(switch) }
+            </ul>
         </div>
     }
 }

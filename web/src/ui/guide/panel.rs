@@ -31,43 +31,92 @@ pub(crate) fn GuidePanel(props: &Props) -> Html {
     {
         // Focus the new step's heading for keyboard and screen reader users.
         let heading = heading.clone();
-        use_effect_with((index, player.is_finished, player.guide.title.clone()), move |_| {
-            if let Some(heading) = heading.cast::<web_sys::HtmlElement>() {
-                if let Some(card) = heading.parent_element() {
-                    card.set_scroll_top(0);
+        use_effect_with(
+            (index, player.is_finished, player.guide.title.clone()),
+            move |_| {
+                if let Some(heading) = heading.cast::<web_sys::HtmlElement>() {
+                    if let Some(card) = heading.parent_element() {
+                        card.set_scroll_top(0);
+                    }
+                    let _ = heading.focus();
                 }
-                let _ = heading.focus();
-            }
-        });
+            },
+        );
     }
     if player.is_other_scenario_open(&s) && !player.is_finished {
         return render_other_run_notice(&player, s.lab().spec().title, &on_guide_command);
     }
     let (title, body) = match &player.results.submission {
-        _ if !player.is_finished => (step.title.as_str(), render_step_body(props, &player, &s, &on_guide_command)),
-        Some(answer) => ("Hand in your answer", render_submission_form(&player, answer, &on_guide_command)),
+        _ if !player.is_finished => (
+            step.title.as_str(),
+            render_step_body(props, &player, &s, &on_guide_command),
+        ),
+        Some(answer) => (
+            "Hand in your answer",
+            render_submission_form(&player, answer, &on_guide_command),
+        ),
         None => ("Your results", render_results(&player, &on_guide_command)),
     };
     html! {
-        <section class="card guide" aria-label="Guide" tabindex={props.is_presentation.then_some("0")} onclick={reference_click_handler(&on_guide_command)}>
+        <section
+            class="card guide"
+            aria-label="Guide"
+            tabindex={props.is_presentation.then_some("0")}
+            onclick={reference_click_handler(&on_guide_command)}
+        >
             <div class="guide-head">
-                <span title={format!("{}\n{}", player.guide.title, player.guide.description)}>{ &player.guide.title }</span>
+                <span title={format!("{}\n{}", player.guide.title, player.guide.description)}>
+                    { &player.guide.title }
+                </span>
                 if props.is_presentation {
                     { step_position_text(&player) }
                 } else {
                     if !matches!(player.source, GuideSource::Builtin(_)) && !player.is_finished {
-                        <button class="link" onclick={on_guide_command.reform(|_| GuideCommand::CopyLink)} title="Copy a link that opens this for others, without your answers">{ "Copy link" }</button>
+                        <button
+                            class="link"
+                            onclick={on_guide_command.reform(|_| GuideCommand::CopyLink)}
+                            title="Copy a link that opens this for others, without your answers"
+                        >
+                            { "Copy link" }
+                        </button>
                     } else if matches!(player.source, GuideSource::Builtin(name) if name != TOUR) {
-                        <button class="link" onclick={on_guide_command.reform(|_| GuideCommand::Tour)} title="Take a twelve-step tour of all the labs">{ "Tour" }</button>
+                        <button
+                            class="link"
+                            onclick={on_guide_command.reform(|_| GuideCommand::Tour)}
+                            title="Take a twelve-step tour of all the labs"
+                        >
+                            { "Tour" }
+                        </button>
                     }
                     if !player.is_finished {
-                        <button class="link" onclick={on_guide_command.reform(|_| GuideCommand::Present { enabled: true })} title="Present on a projector, with large text and one-key navigation">{ "Present" }</button>
+                        <button
+                            class="link"
+                            onclick={on_guide_command
+                                .reform(|_| GuideCommand::Present { enabled: true })}
+                            title="Present on a projector, with large text and one-key navigation"
+                        >
+                            { "Present" }
+                        </button>
                     }
-                    <button class="plain" onclick={on_guide_command.reform(|_| GuideCommand::Leave)} aria-label="Close the guide" title="Close the guide">{ "×" }</button>
+                    <button
+                        class="plain"
+                        onclick={on_guide_command.reform(|_| GuideCommand::Leave)}
+                        aria-label="Close the guide"
+                        title="Close the guide"
+                    >
+                        { "×" }
+                    </button>
                 }
             </div>
-            <div class="bar" role="progressbar" aria-label="Progress" aria-valuemin="0" aria-valuemax={count.to_string()} aria-valuenow={(index + 1).to_string()}>
-                <i style={format!("width:{}%", (index + 1) * 100 / count)}></i>
+            <div
+                class="bar"
+                role="progressbar"
+                aria-label="Progress"
+                aria-valuemin="0"
+                aria-valuemax={count.to_string()}
+                aria-valuenow={(index + 1).to_string()}
+            >
+                <i style={format!("width:{}%", (index + 1) * 100 / count)} />
             </div>
             <h2 class="step" tabindex="-1" ref={heading}>{ title }</h2>
             { body }
@@ -77,7 +126,11 @@ pub(crate) fn GuidePanel(props: &Props) -> Html {
 }
 
 fn step_position_text(player: &GuidePlayer) -> String {
-    format!("step {} of {}", player.current_step + 1, player.guide.steps.len())
+    format!(
+        "step {} of {}",
+        player.current_step + 1,
+        player.guide.steps.len()
+    )
 }
 
 /// The step's text and its question or task.
@@ -92,13 +145,22 @@ fn render_step_body(
         <>
             { Html::from_html_unchecked(format!("<div>{}</div>", step.html).into()) }
             if player.correct_answer.is_some() {
-                <QuestionForm key={format!("{} {}", player.source.storage_id(), player.current_step)} model={props.model.clone()} player={props.player.clone()} on_command={on_guide_command.clone()} />
+                <QuestionForm
+                    key={format!("{} {}", player.source.storage_id(), player.current_step)}
+                    model={props.model.clone()}
+                    player={props.player.clone()}
+                    on_command={on_guide_command.clone()}
+                />
             }
-            if let Some(check) = &step.check { { render_task(s, player, check, on_guide_command) } }
+            if let Some(check) = &step.check {
+                { render_task(s, player, check, on_guide_command) }
+            }
             if player.has_deviated(s) {
                 <div class="alone" role="status">
                     <span>{ "You are exploring on your own." }</span>
-                    <button onclick={on_guide_command.reform(|_| GuideCommand::RestoreStep)}>{ "Back to the guide" }</button>
+                    <button onclick={on_guide_command.reform(|_| GuideCommand::RestoreStep)}>
+                        { "Back to the guide" }
+                    </button>
                 </div>
             }
         </>
@@ -106,7 +168,11 @@ fn render_step_body(
 }
 
 fn render_footer(player: &GuidePlayer, on_guide_command: &Callback<GuideCommand>) -> Html {
-    let back = if player.is_finished { Some(player.current_step) } else { player.current_step.checked_sub(1) };
+    let back = if player.is_finished {
+        Some(player.current_step)
+    } else {
+        player.current_step.checked_sub(1)
+    };
     let (label, next) = match player.current_step + 1 {
         _ if player.is_finished => ("Close", GuideCommand::Leave),
         next if next < player.guide.steps.len() => ("Next", GuideCommand::GoToStep(next)),
@@ -114,30 +180,62 @@ fn render_footer(player: &GuidePlayer, on_guide_command: &Callback<GuideCommand>
         _ => ("Finish", GuideCommand::Finish),
     };
     let step = &player.guide.steps[player.current_step];
-    let highlight_next =
-        !player.is_finished && (player.is_solved() || (step.question.is_none() && step.check.is_none()));
+    let highlight_next = !player.is_finished
+        && (player.is_solved() || (step.question.is_none() && step.check.is_none()));
     html! {
         <div class="guide-foot">
-            <button onclick={on_guide_command.reform(move |_| GuideCommand::GoToStep(back.unwrap_or(0)))} disabled={back.is_none()}>{ "Back" }</button>
-            <span>{ if player.is_finished { String::new() } else { step_position_text(player) } }</span>
-            <button class={highlight_next.then_some("primary")} onclick={on_guide_command.reform(move |_| next.clone())}>{ label }</button>
+            <button
+                onclick={on_guide_command
+                    .reform(move |_| GuideCommand::GoToStep(back.unwrap_or(0)))}
+                disabled={back.is_none()}
+            >
+                { "Back" }
+            </button>
+            <span>
+                { if player.is_finished { String::new() } else { step_position_text(player) } }
+            </span>
+            <button
+                class={highlight_next.then_some("primary")}
+                onclick={on_guide_command.reform(move |_| next.clone())}
+            >
+                { label }
+            </button>
         </div>
     }
 }
 
 /// Replaces the step with navigation while another lab or scenario is open.
-fn render_other_run_notice(player: &GuidePlayer, lab: &str, on_guide_command: &Callback<GuideCommand>) -> Html {
-    let is_guide_lab = player.lab_at_step(player.current_step).is_some_and(|step_lab| step_lab.spec().title == lab);
+fn render_other_run_notice(
+    player: &GuidePlayer,
+    lab: &str,
+    on_guide_command: &Callback<GuideCommand>,
+) -> Html {
+    let is_guide_lab = player
+        .lab_at_step(player.current_step)
+        .is_some_and(|step_lab| step_lab.spec().title == lab);
     html! {
         <section class="card guide elsewhere" aria-label="Guide">
             <div class="guide-head">
                 <span>{ &player.guide.title }</span>
-                <button class="plain" onclick={on_guide_command.reform(|_| GuideCommand::Leave)} aria-label="Close the guide" title="Close the guide">{ "×" }</button>
+                <button
+                    class="plain"
+                    onclick={on_guide_command.reform(|_| GuideCommand::Leave)}
+                    aria-label="Close the guide"
+                    title="Close the guide"
+                >
+                    { "×" }
+                </button>
             </div>
             <div class="alone" role="status">
                 <span>{ "You are exploring on your own." }</span>
-                <button onclick={on_guide_command.reform(|_| GuideCommand::RestoreStep)}>{ "Back to the guide" }</button>
-                if !is_guide_lab { <button onclick={on_guide_command.reform(|_| GuideCommand::Open)}>{ format!("Guide to {lab}") }</button> }
+                <button onclick={on_guide_command.reform(|_| GuideCommand::RestoreStep)}>
+                    { "Back to the guide" }
+                </button>
+                if !is_guide_lab {
+                    <button onclick={on_guide_command.reform(|_| GuideCommand::Open)}>
+                        { format!("Guide to {lab}") }
+                    </button>
+                }
             </div>
         </section>
     }
@@ -148,7 +246,9 @@ fn reference_click_handler(on_guide_command: &Callback<GuideCommand>) -> Callbac
     let on_guide_command = on_guide_command.clone();
     Callback::from(move |e: MouseEvent| {
         let element = e.target().and_then(|t| t.dyn_into::<Element>().ok());
-        let Some(link) = element.and_then(|e| e.closest("button").ok().flatten()) else { return };
+        let Some(link) = element.and_then(|e| e.closest("button").ok().flatten()) else {
+            return;
+        };
         if let Some(event_ref) = link.get_attribute("data-event") {
             on_guide_command.emit(GuideCommand::SelectEvent(event_ref));
         } else if let Some(title) = link.get_attribute("data-view") {

@@ -23,7 +23,9 @@ pub(super) fn render_programming_task(
                 <p>{ "Your program passes all tests. Hand it in after the last step." }</p>
             } else {
                 <b>{ "Not solved yet" }</b>
-                <small>{ format!(" (worth {})", pluralize(check.points, "point", "points")) }</small>
+                <small>
+                    { format!(" (worth {})", pluralize(check.points, "point", "points")) }
+                </small>
                 { html_paragraph(&check.hint) }
                 if program.passed_version.is_some() {
                     <p>{ "The code has changed since it passed the tests. Press Test again." }</p>
@@ -31,7 +33,11 @@ pub(super) fn render_programming_task(
                     <p>{ "Edit the program, then press Test. It must pass all tests." }</p>
                 }
                 if program.source.is_some() {
-                    <div class="group"><button onclick={on_command.reform(move |_| GuideCommand::Retry(step))}>{ "Restore starter code" }</button></div>
+                    <div class="group">
+                        <button onclick={on_command.reform(move |_| GuideCommand::Retry(step))}>
+                            { "Restore starter code" }
+                        </button>
+                    </div>
                 }
             }
         </div>

@@ -18,9 +18,14 @@ pub(crate) struct Props {
 #[component]
 pub(crate) fn QuestionForm(props: &Props) -> Html {
     let player = props.player.0.borrow();
-    let (step, progress) = (&player.guide.steps[player.current_step], &player.progress[player.current_step]);
+    let (step, progress) = (
+        &player.guide.steps[player.current_step],
+        &player.progress[player.current_step],
+    );
     let draft = use_state(|| progress.answer.clone());
-    let (Some(question), Some(answer)) = (&step.question, &player.correct_answer) else { return html! {} };
+    let (Some(question), Some(answer)) = (&step.question, &player.correct_answer) else {
+        return html! {};
+    };
     let is_finished = progress.status.is_resolved();
     let submit = {
         let (on_command, draft) = (props.on_command.clone(), draft.clone());
@@ -30,11 +35,18 @@ pub(crate) fn QuestionForm(props: &Props) -> Html {
         })
     };
     let values = (*draft).clone();
-    let complete = values.len() == answer.correct_input().len() && values.iter().all(|v| !v.trim().is_empty());
+    let complete =
+        values.len() == answer.correct_input().len() && values.iter().all(|v| !v.trim().is_empty());
     html! {
-        <form class={classes!("ask", is_finished.then_some("over"))} onsubmit={submit} aria-label="Question">
+        <form
+            class={classes!("ask", is_finished.then_some("over"))}
+            onsubmit={submit}
+            aria-label="Question"
+        >
             { html_paragraph(&question.html) }
-            if !is_finished { { render_answer_fields(answer, &values, &draft, &props.on_command) } }
+            if !is_finished {
+                { render_answer_fields(answer, &values, &draft, &props.on_command) }
+            }
             if !is_finished && !matches!(answer, Answer::Choice(..)) {
                 <button class="primary" type="submit" disabled={!complete}>{ "Check" }</button>
             }
@@ -42,11 +54,21 @@ pub(crate) fn QuestionForm(props: &Props) -> Html {
                 { render_verdict(progress, answer) }
                 if progress.status == AnswerStatus::Wrong {
                     { html_paragraph(question.feedback_for(&progress.answer)) }
-                    <button type="button" onclick={props.on_command.reform(|_| GuideCommand::ShowSolution)}>{ "Show me" }</button>
+                    <button
+                        type="button"
+                        onclick={props.on_command.reform(|_| GuideCommand::ShowSolution)}
+                    >
+                        { "Show me" }
+                    </button>
                 }
                 if is_finished {
                     { html_paragraph(&question.correct_feedback) }
-                    if let Some((text, source)) = &player.explanation { <p class="why">{ text }<em>{ format!(" {source}") }</em></p> }
+                    if let Some((text, source)) = &player.explanation {
+                        <p class="why">
+                            { text }
+                            <em>{ format!(" {source}") }</em>
+                        </p>
+                    }
                 }
             </div>
         </form>
@@ -57,17 +79,33 @@ fn render_verdict(progress: &StepProgress, answer: &Answer) -> Html {
     match progress.status {
         AnswerStatus::Unanswered => html! {},
         AnswerStatus::Wrong => {
-            html! { <b class="cross">{ format!("“{}” is not correct.", progress.answer.join(", ")) }</b> }
+            html! {
+                <b class="cross">
+                    { format!("“{}” is not correct.", progress.answer.join(", ")) }
+                </b>
+            }
         }
-        AnswerStatus::Right => html! { <b class="tick">{ format!("Correct: {}", answer_with_full_stop(answer)) }</b> },
-        AnswerStatus::Revealed => html! { <b>{ format!("The answer is {}", answer_with_full_stop(answer)) }</b> },
+        AnswerStatus::Right => {
+            html! {
+                <b class="tick">{ format!("Correct: {}", answer_with_full_stop(answer)) }</b>
+            }
+        }
+        AnswerStatus::Revealed => {
+            html! {
+                <b>{ format!("The answer is {}", answer_with_full_stop(answer)) }</b>
+            }
+        }
     }
 }
 
 /// The answer as the end of a sentence. A message's text may have its own punctuation.
 fn answer_with_full_stop(answer: &Answer) -> String {
     let text = answer.text();
-    if text.ends_with(['.', '?', '!']) { text } else { text + "." }
+    if text.ends_with(['.', '?', '!']) {
+        text
+    } else {
+        text + "."
+    }
 }
 
 fn render_answer_fields(
@@ -85,34 +123,58 @@ fn render_answer_fields(
             draft.set(next);
         });
         html! {
-            <label><span>{ name.to_string() }</span>
-                <input type="text" inputmode={if number { "numeric" } else { "text" }} autocomplete="off"
-                    value={values.get(i).cloned().unwrap_or_default()} {oninput} />
+            <label>
+                <span>{ name.to_string() }</span>
+                <input
+                    type="text"
+                    inputmode={if number { "numeric" } else { "text" }}
+                    autocomplete="off"
+                    value={values.get(i).cloned().unwrap_or_default()}
+                    {oninput}
+                />
             </label>
         }
     };
     match answer {
         Answer::Clock(names, _) => html! {
-            <div class="numbers">{ for names.iter().enumerate().map(|(i, name)| field(i, name, names.len(), true)) }</div>
+            <div class="numbers">
+                { for names.iter().enumerate().map(|(i, name)| field(i, name, names.len(), true)) }
+            </div>
         },
-        Answer::Number(_) => html! { <div class="numbers">{ field(0, "Number", 1, true) }</div> },
-        Answer::Text(_) => html! { <div class="numbers wide">{ field(0, "Answer", 1, false) }</div> },
+        Answer::Number(_) => html! {
+            <div class="numbers">{ field(0, "Number", 1, true) }</div>
+        },
+        Answer::Text(_) => {
+            html! {
+                <div class="numbers wide">{ field(0, "Answer", 1, false) }</div>
+            }
+        }
         Answer::Choice(options, _) => {
             let option = |text: &String| {
                 let onclick = on_command.reform({
                     let text = text.clone();
                     move |_: MouseEvent| GuideCommand::Answer(vec![text.clone()])
                 });
-                html! { <button type="button" {onclick}>{ text }</button> }
+                html! {
+                    <button type="button" {onclick}>{ text }</button>
+                }
             };
-            html! { <div class="choices" role="group" aria-label="Choices">{ for options.iter().map(option) }</div> }
+            html! {
+                <div class="choices" role="group" aria-label="Choices">
+                    { for options.iter().map(option) }
+                </div>
+            }
         }
         Answer::Order(correct_order) => render_order_question(correct_order, values, draft),
     }
 }
 
 /// An ordering question, answered by clicking the options in sequence.
-fn render_order_question(correct_order: &[String], values: &[String], draft: &UseStateHandle<Vec<String>>) -> Html {
+fn render_order_question(
+    correct_order: &[String],
+    values: &[String],
+    draft: &UseStateHandle<Vec<String>>,
+) -> Html {
     let mut options = correct_order.to_vec();
     options.sort();
     let option = |text: &String| {
@@ -129,9 +191,16 @@ fn render_order_question(correct_order: &[String], values: &[String], draft: &Us
             })
         };
         let number = position.map(|i| format!("{}. ", i + 1)).unwrap_or_default();
-        html! { <button type="button" aria-pressed={position.is_some().to_string()} {onclick}>{ number }{ text }</button> }
+        html! {
+            <button type="button" aria-pressed={position.is_some().to_string()} {onclick}>
+                { number }
+                { text }
+            </button>
+        }
     };
     html! {
-        <div class="choices" role="group" aria-label="Select in order, first to last">{ for options.iter().map(option) }</div>
+        <div class="choices" role="group" aria-label="Select in order, first to last">
+            { for options.iter().map(option) }
+        </div>
     }
 }

@@ -10,31 +10,54 @@ use yew::prelude::*;
 
 pub(super) fn render_results(player: &GuidePlayer, on_command: &Callback<GuideCommand>) -> Html {
     let (steps, outcomes) = (&player.guide.steps, &player.results.outcomes);
-    let graded_steps = (0..steps.len()).filter(|&i| steps[i].question.is_some() || steps[i].check.is_some());
-    let (correct, to_review): (Vec<usize>, Vec<usize>) = graded_steps.partition(|&i| outcomes[i] == StepOutcome::Right);
+    let graded_steps =
+        (0..steps.len()).filter(|&i| steps[i].question.is_some() || steps[i].check.is_some());
+    let (correct, to_review): (Vec<usize>, Vec<usize>) =
+        graded_steps.partition(|&i| outcomes[i] == StepOutcome::Right);
     let retry = |&i: &usize| {
         html! {
             <li>
-                <button class="link" onclick={on_command.reform(move |_| GuideCommand::Retry(i))}>{ &steps[i].title }</button>
-                if outcomes[i] != StepOutcome::Missed { <small>{ " (skipped)" }</small> }
+                <button class="link" onclick={on_command.reform(move |_| GuideCommand::Retry(i))}>
+                    { &steps[i].title }
+                </button>
+                if outcomes[i] != StepOutcome::Missed {
+                    <small>{ " (skipped)" }</small>
+                }
             </li>
         }
     };
     let total = correct.len() + to_review.len();
     html! {
         <div class="ending">
-            <p>{ if total == 0 { "You have finished this guide.".into() } else { format!("You got {} of {total} right.", correct.len()) } }</p>
+            <p>
+                { if total == 0 {
+                    "You have finished this guide.".into()
+                } else {
+                    format!("You got {} of {total} right.", correct.len())
+                } }
+            </p>
             if !correct.is_empty() {
-                <ul aria-label="What you got right">{ for correct.iter().map(|&i| html! { <li class="tick">{ &steps[i].title }</li> }) }</ul>
+                <ul aria-label="What you got right">
+                    { for correct
+                        .iter()
+                        .map(|&i| html! { <li class="tick">{ &steps[i].title }</li> }) }
+                </ul>
             }
             if !to_review.is_empty() {
                 <h3>{ "Read again" }</h3>
                 <ul aria-label="Read again">{ for to_review.iter().map(retry) }</ul>
             }
             if let Some(lab) = next_lab(BUILT_IN, player) {
-                <button class="primary" onclick={on_command.reform(move |_| GuideCommand::Start(lab.id))}>{ format!("Next lab: {}", lab.title) }</button>
+                <button
+                    class="primary"
+                    onclick={on_command.reform(move |_| GuideCommand::Start(lab.id))}
+                >
+                    { format!("Next lab: {}", lab.title) }
+                </button>
             } else {
-                <button class="primary" onclick={on_command.reform(|_| GuideCommand::Tour)}>{ "Review all labs in the tour" }</button>
+                <button class="primary" onclick={on_command.reform(|_| GuideCommand::Tour)}>
+                    { "Review all labs in the tour" }
+                </button>
             }
         </div>
     }
@@ -55,8 +78,15 @@ pub(super) fn render_submission_form(
         };
         html! {
             <li {class}>
-                <button class="link" onclick={on_command.reform(move |_| GuideCommand::GoToStep(i))}>{ &step.title }</button>
-                <small>{ format!(" ({state}, worth {})", pluralize(check.points, "point", "points")) }</small>
+                <button
+                    class="link"
+                    onclick={on_command.reform(move |_| GuideCommand::GoToStep(i))}
+                >
+                    { &step.title }
+                </button>
+                <small>
+                    { format!(" ({state}, worth {})", pluralize(check.points, "point", "points")) }
+                </small>
             </li>
         }
     });
@@ -64,14 +94,33 @@ pub(super) fn render_submission_form(
     html! {
         <div class="ending">
             <ul aria-label="Tasks">{ for tasks }</ul>
-            <p>{ "Enter your name, then give the file or the link to your lecturer. This page does not send anything." }</p>
-            <label>{ "Your name" }
-                <input type="text" autocomplete="name" maxlength="100" value={answer.name.clone()}
-                    oninput={on_command.reform(|e: InputEvent| GuideCommand::SetStudentName(input_value(&e)))} />
+            <p>
+                { "Enter your name, then give the file or the link to your lecturer. This page \
+                 does not send anything." }
+            </p>
+            <label>
+                { "Your name" }
+                <input
+                    type="text"
+                    autocomplete="name"
+                    maxlength="100"
+                    value={answer.name.clone()}
+                    oninput={on_command.reform(|e: InputEvent| {
+                        GuideCommand::SetStudentName(input_value(&e))
+                    })}
+                />
             </label>
             <div class="group wrap">
-                <button class={(!disabled).then_some("primary")} {disabled} onclick={on_command.reform(|_| GuideCommand::SaveAnswer)}>{ "Save answer file" }</button>
-                <button {disabled} onclick={on_command.reform(|_| GuideCommand::CopyAnswer)}>{ "Copy answer link" }</button>
+                <button
+                    class={(!disabled).then_some("primary")}
+                    {disabled}
+                    onclick={on_command.reform(|_| GuideCommand::SaveAnswer)}
+                >
+                    { "Save answer file" }
+                </button>
+                <button {disabled} onclick={on_command.reform(|_| GuideCommand::CopyAnswer)}>
+                    { "Copy answer link" }
+                </button>
             </div>
         </div>
     }

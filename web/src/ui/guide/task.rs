@@ -20,7 +20,11 @@ pub(super) fn render_task(
     let (step, is_graded) = (player.current_step, player.guide.is_assignment);
     let done = player.progress[step].is_task_done;
     // Restoring a task of an assignment would reopen the student's attempt.
-    let restart = if is_graded { GuideCommand::Retry(step) } else { GuideCommand::RestoreStep };
+    let restart = if is_graded {
+        GuideCommand::Retry(step)
+    } else {
+        GuideCommand::RestoreStep
+    };
     html! {
         <div class={classes!("task", done.then_some("done"))} role="status">
             if done {
@@ -28,11 +32,19 @@ pub(super) fn render_task(
                 { html_paragraph(&check.done_feedback) }
                 if is_graded {
                     <p>{ "Your solution is recorded. Hand it in after the last step." }</p>
-                    <div class="group"><button onclick={on_command.reform(move |_| GuideCommand::Retry(step))}>{ "Discard solution" }</button></div>
+                    <div class="group">
+                        <button onclick={on_command.reform(move |_| GuideCommand::Retry(step))}>
+                            { "Discard solution" }
+                        </button>
+                    </div>
                 }
             } else {
                 <b>{ if is_graded { "Not solved yet" } else { "Your turn" } }</b>
-                if is_graded { <small>{ format!(" (worth {})", pluralize(check.points, "point", "points")) }</small> }
+                if is_graded {
+                    <small>
+                        { format!(" (worth {})", pluralize(check.points, "point", "points")) }
+                    </small>
+                }
                 if let TaskVerdict::Rejected(reason) = player.check_task(s) {
                     <p class="cross">{ reason }</p>
                 }
@@ -40,11 +52,25 @@ pub(super) fn render_task(
                 if let Some(limit) = check.actions_max.filter(|limit| *limit > 0) {
                     <p>{ format!("Actions used: {} of {limit}", player.actions_used(s)) }</p>
                 }
-                if !check.allowed_actions.is_empty() { <p>{ format!("Allowed actions: {}", check.allowed_actions.join(", ")) }</p> }
-                if player.actions_used(s) > 0 && !s.is_playing() && !s.is_at_end() { <p>{ "Press Play to see what your actions lead to." }</p> }
-                <div class="group wrap">
-                    if !check.solution_commands.is_empty() { <button onclick={on_command.reform(|_| GuideCommand::ShowSolution)}>{ "Show me" }</button> }
-                    <button onclick={on_command.reform(move |_| restart.clone())}>{ "Restart this step" }</button>
+                if !check.allowed_actions.is_empty() {
+                    <p>{ format!("Allowed actions: {}", check.allowed_actions.join(", ")) }</p>
+                }
+                if player.actions_used(s) > 0 && !s.is_playing() && !s.is_at_end() {
+                    <p>{ "Press Play to see what your actions lead to." }</p>
+                }
+                <div
+                    class="group wrap"
+                >
+                    if !check.solution_commands.is_empty() {
+                        <button onclick={on_command.reform(|_| GuideCommand::ShowSolution)}>
+                            { "Show me" }
+                        </button>
+                    }
+                    <button
+                        onclick={on_command.reform(move |_| restart.clone())}
+                    >
+                        { "Restart this step" }
+                    </button>
                 </div>
             }
         </div>

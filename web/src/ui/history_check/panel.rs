@@ -21,24 +21,57 @@ pub(crate) struct Props {
 }
 
 #[component]
-pub(crate) fn HistoryPanel(Props { model, file, canvas, on_command }: &Props) -> Html {
-    let (s, checker, on_history) = (model.get(), file.history.get(), on_command.reform(Command::History));
+pub(crate) fn HistoryPanel(
+    Props {
+        model,
+        file,
+        canvas,
+        on_command,
+    }: &Props,
+) -> Html {
+    let (s, checker, on_history) = (
+        model.get(),
+        file.history.get(),
+        on_command.reform(Command::History),
+    );
     // The history updates with the run.
     let check = on_history.reform(|()| HistoryCommand::CheckOpenRun);
-    use_effect_with((s.scenario_cache_key(), s.run().trace().len()), move |_| check.emit(()));
+    use_effect_with((s.scenario_cache_key(), s.run().trace().len()), move |_| {
+        check.emit(())
+    });
     html! {
         <div class="history">
             <div class="head">
-                <Dropdown class="quiet more" text="Your own history">{ open_file_button(on_command) }{ paste_form(on_command) }</Dropdown>
-                if file.has_diagram() { <button class="quiet more" onclick={send(on_command, Command::ExportDialog(ExportCommand::OpenForHistory))}>{ "Export history…" }</button> }
+                <Dropdown class="quiet more" text="Your own history">
+                    { open_file_button(on_command) }
+                    { paste_form(on_command) }
+                </Dropdown>
+                if file.has_diagram() {
+                    <button
+                        class="quiet more"
+                        onclick={send(
+                            on_command,
+                            Command::ExportDialog(ExportCommand::OpenForHistory),
+                        )}
+                    >
+                        { "Export history…" }
+                    </button>
+                }
             </div>
             { render_error(&checker) }
             if file.has_diagram() {
                 { render_verdicts(&checker, &on_history) }
-                <div class="stage" onkeydown={key_handler(file, on_command)}>{ render_diagram(file, "history", canvas, on_command) }</div>
-                <div class="told" aria-live="polite">{ render_selection(&checker, on_command) }</div>
+                <div class="stage" onkeydown={key_handler(file, on_command)}>
+                    { render_diagram(file, "history", canvas, on_command) }
+                </div>
+                <div class="told" aria-live="polite">
+                    { render_selection(&checker, on_command) }
+                </div>
             } else if checker.error.is_none() {
-                <p class="empty">{ "No client has made a request yet. Send some requests to check whether the replies are consistent." }</p>
+                <p class="empty">
+                    { "No client has made a request yet. Send some requests to check whether the \
+                     replies are consistent." }
+                </p>
             }
         </div>
     }
@@ -55,7 +88,9 @@ fn key_handler(file: &ImportedFile, on_command: &Callback<Command>) -> Callback<
             _ => return,
         };
         e.prevent_default();
-        command.into_iter().for_each(|command| on_command.emit(command));
+        command
+            .into_iter()
+            .for_each(|command| on_command.emit(command));
     })
 }
 
@@ -70,16 +105,31 @@ fn paste_form(on_command: &Callback<Command>) -> Html {
         Callback::from(move |e: MouseEvent| {
             let button = e.target_dyn_into::<web_sys::Element>();
             let field = button.and_then(|b| b.parent_element()?.query_selector("textarea").ok()?);
-            if let Some(field) = field.and_then(|f| f.dyn_into::<web_sys::HtmlTextAreaElement>().ok()) {
+            if let Some(field) =
+                field.and_then(|f| f.dyn_into::<web_sys::HtmlTextAreaElement>().ok())
+            {
                 close_dropdown(&e);
-                on_command.emit(Command::History(HistoryCommand::Open("pasted".into(), field.value())));
+                on_command.emit(Command::History(HistoryCommand::Open(
+                    "pasted".into(),
+                    field.value(),
+                )));
             }
         })
     };
     html! {
         <div class="paste">
-            <p class="says">{ "Paste a Jepsen or Maelstrom history (EDN, history.txt or log), JSON, or the output of " }<code>{ "lightcone run --history" }</code>{ ", with one line per call or return:" }</p>
-            <textarea aria-label="History text" rows="8" spellcheck="false" defaultvalue={EXAMPLE_HISTORY} />
+            <p class="says">
+                { "Paste a Jepsen or Maelstrom history (EDN, history.txt or log), JSON, or the \
+                 output of " }
+                <code>{ "lightcone run --history" }</code>
+                { ", with one line per call or return:" }
+            </p>
+            <textarea
+                aria-label="History text"
+                rows="8"
+                spellcheck="false"
+                defaultvalue={EXAMPLE_HISTORY}
+            />
             <button class="primary" {onclick}>{ "Check history" }</button>
         </div>
     }

@@ -7,10 +7,17 @@ use lightcone_model::history_check::{ConsistencyResult, HistoryCheckState, Histo
 use yew::prelude::*;
 
 pub(crate) fn render_error(checker: &HistoryCheckState) -> Html {
-    html! { if let Some(error) = &checker.error { <p class="doubts hue-red" role="alert">{ error }</p> } }
+    html! {
+        if let Some(error) = &checker.error {
+            <p class="doubts hue-red" role="alert">{ error }</p>
+        }
+    }
 }
 
-pub(crate) fn render_file_verdict(checker: &HistoryCheckState, on_command: &Callback<Command>) -> Html {
+pub(crate) fn render_file_verdict(
+    checker: &HistoryCheckState,
+    on_command: &Callback<Command>,
+) -> Html {
     let on_history = on_command.reform(Command::History);
     let on_model = on_history.reform(|e: Event| {
         let name = event_value(&e);
@@ -23,29 +30,58 @@ pub(crate) fn render_file_verdict(checker: &HistoryCheckState, on_command: &Call
     });
     html! {
         <div class="history">
-            if !checker.history.operations.is_empty() || checker.model.is_workload() { { render_verdicts(checker, &on_history) } }
-            <label class="row"><span>{ "Check as" }</span>
+            if !checker.history.operations.is_empty() || checker.model.is_workload() {
+                { render_verdicts(checker, &on_history) }
+            }
+            <label
+                class="row"
+            >
+                <span>{ "Check as" }</span>
                 <select aria-label="Check as" onchange={on_model}>
-                    { for consistency::Model::ALL.map(|model| select_option(model.name(), model == checker.model, model_display_name(model))) }
+                    { for consistency::Model::ALL.map(|model| {
+                        select_option(
+                            model.name(),
+                            model == checker.model,
+                            model_display_name(model),
+                        )
+                    }) }
                 </select>
             </label>
-            if checker.has_diagram { { switch_button("Show messages", true, on_command) } }
+            if checker.has_diagram {
+                { switch_button("Show messages", true, on_command) }
+            }
         </div>
     }
 }
 
 /// The reason for the verdict on a Maelstrom test, beside the diagram of its messages.
-pub(crate) fn render_test_verdict(checker: &HistoryCheckState, on_command: &Callback<Command>) -> Html {
+pub(crate) fn render_test_verdict(
+    checker: &HistoryCheckState,
+    on_command: &Callback<Command>,
+) -> Html {
     html! {
         <div class="history">
-            <p role="status">{ checker.test_verdict().map(|test| test.evidence).or_else(|| checker.error.clone()) }</p>
-            if !checker.history.operations.is_empty() { { switch_button("Show history", false, on_command) } }
+            <p role="status">
+                { checker
+                    .test_verdict()
+                    .map(|test| test.evidence)
+                    .or_else(|| checker.error.clone()) }
+            </p>
+            if !checker.history.operations.is_empty() {
+                { switch_button("Show history", false, on_command) }
+            }
         </div>
     }
 }
 
 fn switch_button(text: &'static str, shown: bool, on_command: &Callback<Command>) -> Html {
-    html! { <button onclick={send(on_command, Command::History(HistoryCommand::ShowDiagram { shown }))}>{ text }</button> }
+    html! {
+        <button
+            onclick={send(on_command, Command::History(HistoryCommand::ShowDiagram { shown }))}
+        >
+            { text }
+        </button>
+    }
 }
 
 /// A model's display name.
@@ -66,23 +102,29 @@ fn model_display_name(model: consistency::Model) -> &'static str {
 
 /// The worker's progress bar and stop button.
 fn render_progress(checker: &HistoryCheckState, on_command: &Callback<HistoryCommand>) -> Html {
-    let Some((done, total)) = checker.worker_progress else { return html! {} };
+    let Some((done, total)) = checker.worker_progress else {
+        return html! {};
+    };
     html! {
         <div class="progress" role="status">
             <span>{ "Searching for a valid order" }</span>
-            <progress max={total.to_string()} value={done.to_string()} aria-label="Progress"></progress>
+            <progress max={total.to_string()} value={done.to_string()} aria-label="Progress" />
             <button onclick={on_command.reform(|_| HistoryCommand::Stop)}>{ "Stop" }</button>
         </div>
     }
 }
 
 /// The verdict per consistency level, and an explanation of the selected one.
-pub(super) fn render_verdicts(checker: &HistoryCheckState, on_command: &Callback<HistoryCommand>) -> Html {
+pub(super) fn render_verdicts(
+    checker: &HistoryCheckState,
+    on_command: &Callback<HistoryCommand>,
+) -> Html {
     let verdict_button = |consistency: Consistency| {
         let (class, label) = match checker.result_for(consistency) {
             None if checker.worker_progress.is_some() => ("open", "…"),
             None | Some(ConsistencyResult::Inapplicable(_)) => ("open", "–"),
-            Some(ConsistencyResult::Parts(parts)) => match parts.first().map(|worst| worst.verdict) {
+            Some(ConsistencyResult::Parts(parts)) => match parts.first().map(|worst| worst.verdict)
+            {
                 Some(Verdict::Yes) => ("yes", "yes"),
                 Some(Verdict::No) => ("no", "no"),
                 _ => ("open", "unknown"),
@@ -90,11 +132,18 @@ pub(super) fn render_verdicts(checker: &HistoryCheckState, on_command: &Callback
         };
         let pressed = (consistency == checker.shown_consistency).to_string();
         html! {
-            <button {class} aria-pressed={pressed} title={consistency.definition()} onclick={on_command.reform(move |_| HistoryCommand::ShowConsistency(consistency))}>
+            <button
+                {class}
+                aria-pressed={pressed}
+                title={consistency.definition()}
+                onclick={on_command.reform(move |_| HistoryCommand::ShowConsistency(consistency))}
+            >
                 if let Some(worst) = checker.worst_result().filter(|_| consistency.is_workload()) {
                     <b>{ format_verdict(worst) }</b>
                 } else {
-                    { consistency.adjective() }{ " " }<b>{ label }</b>
+                    { consistency.adjective() }
+                    { " " }
+                    <b>{ label }</b>
                 }
             </button>
         }
@@ -102,8 +151,14 @@ pub(super) fn render_verdicts(checker: &HistoryCheckState, on_command: &Callback
     html! {
         <>
             { render_progress(checker, on_command) }
-            <div class="verdicts" role="group" aria-label="Consistency models">{ for checker.model.consistencies().iter().copied().map(verdict_button) }</div>
-            <p class="because">{ checker.describe_verdict() }{ " " }<span class="says">{ checker.shown_consistency.definition() }</span></p>
+            <div class="verdicts" role="group" aria-label="Consistency models">
+                { for checker.model.consistencies().iter().copied().map(verdict_button) }
+            </div>
+            <p class="because">
+                { checker.describe_verdict() }
+                { " " }
+                <span class="says">{ checker.shown_consistency.definition() }</span>
+            </p>
             { render_part_select(checker, on_command) }
         </>
     }
@@ -111,11 +166,14 @@ pub(super) fn render_verdicts(checker: &HistoryCheckState, on_command: &Callback
 
 /// Selects a key or lock if one chart cannot show all.
 fn render_part_select(checker: &HistoryCheckState, on_command: &Callback<HistoryCommand>) -> Html {
-    let Some(ConsistencyResult::Parts(all)) = checker.result_for(checker.shown_consistency) else { return html! {} };
+    let Some(ConsistencyResult::Parts(all)) = checker.result_for(checker.shown_consistency) else {
+        return html! {};
+    };
     if all.len() < 2 || checker.judgements().len() == all.len() {
         return html! {};
     }
-    let on_part = on_command.reform(|e: Event| HistoryCommand::ShowPart(event_value(&e).parse().unwrap_or(0)));
+    let on_part = on_command
+        .reform(|e: Event| HistoryCommand::ShowPart(event_value(&e).parse().unwrap_or(0)));
     let part = |(n, result): (usize, &lightcone_core::consistency::CheckResult)| {
         let verdict = match result.verdict {
             Verdict::Yes => "yes",
@@ -123,11 +181,18 @@ fn render_part_select(checker: &HistoryCheckState, on_command: &Callback<History
             Verdict::Unknown => "unknown",
         };
         let name = result.part.as_deref().unwrap_or("no key");
-        select_option(n.to_string(), n == checker.shown_part.unwrap_or(0), format!("{name}: {verdict}"))
+        select_option(
+            n.to_string(),
+            n == checker.shown_part.unwrap_or(0),
+            format!("{name}: {verdict}"),
+        )
     };
     html! {
-        <label class="row key" title="Keys are checked separately"><span>{ "Key" }</span>
-            <select aria-label="Key" onchange={on_part}>{ for all.iter().enumerate().map(part) }</select>
+        <label class="row key" title="Keys are checked separately">
+            <span>{ "Key" }</span>
+            <select aria-label="Key" onchange={on_part}>
+                { for all.iter().enumerate().map(part) }
+            </select>
         </label>
     }
 }

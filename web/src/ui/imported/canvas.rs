@@ -49,7 +49,9 @@ struct ActivePointer {
 /// One pointer pans; two zoom.
 fn drag_gesture(pointers: &mut [ActivePointer], e: &PointerEvent) -> Option<Gesture> {
     let at = pointer_position(e);
-    let n = pointers.iter().position(|pointer| pointer.id == e.pointer_id())?;
+    let n = pointers
+        .iter()
+        .position(|pointer| pointer.id == e.pointer_id())?;
     let before = std::mem::replace(&mut pointers[n].position, at);
     pointers[n].travelled_px += (at.0 - before.0).abs() + (at.1 - before.1).abs();
     if let Some(host) = pointers[n].cut_handle {
@@ -60,9 +62,14 @@ fn drag_gesture(pointers: &mut [ActivePointer], e: &PointerEvent) -> Option<Gest
     }
     match pointers.iter().find(|pointer| pointer.id != e.pointer_id()) {
         Some(other) => {
-            let (new_distance, old_distance) =
-                ((at.0 - other.position.0).abs().max(20.0), (before.0 - other.position.0).abs().max(20.0));
-            Some(Gesture::Pinch(new_distance / old_distance, (at.0 + other.position.0) / 2.0))
+            let (new_distance, old_distance) = (
+                (at.0 - other.position.0).abs().max(20.0),
+                (before.0 - other.position.0).abs().max(20.0),
+            );
+            Some(Gesture::Pinch(
+                new_distance / old_distance,
+                (at.0 + other.position.0) / 2.0,
+            ))
         }
         None => Some(Gesture::Pan(before.0 - at.0, before.1 - at.1)),
     }
@@ -83,7 +90,8 @@ pub(crate) fn FileCanvas(props: &Props) -> Html {
     let pointers = use_mut_ref(Vec::<ActivePointer>::new);
     let hovered = use_mut_ref(|| None::<u32>);
     let onpointerdown = {
-        let (pointers, canvas, scene) = (pointers.clone(), props.canvas.clone(), props.scene.clone());
+        let (pointers, canvas, scene) =
+            (pointers.clone(), props.canvas.clone(), props.scene.clone());
         Callback::from(move |e: PointerEvent| {
             if e.button() == 0 {
                 if let Some(canvas) = canvas.cast::<HtmlCanvasElement>() {
@@ -100,11 +108,17 @@ pub(crate) fn FileCanvas(props: &Props) -> Html {
         })
     };
     let onpointermove = {
-        let (pointers, scene, on_gesture) = (pointers.clone(), props.scene.clone(), props.on_gesture.clone());
+        let (pointers, scene, on_gesture) = (
+            pointers.clone(),
+            props.scene.clone(),
+            props.on_gesture.clone(),
+        );
         Callback::from(move |e: PointerEvent| {
             if !pointers.borrow().is_empty() {
                 let gesture = drag_gesture(&mut pointers.borrow_mut(), &e);
-                gesture.into_iter().for_each(|gesture| on_gesture.emit(gesture));
+                gesture
+                    .into_iter()
+                    .for_each(|gesture| on_gesture.emit(gesture));
                 return;
             }
             let event = scene.painted.borrow().event_at(pointer_position(&e));
@@ -118,10 +132,14 @@ pub(crate) fn FileCanvas(props: &Props) -> Html {
         Callback::from(move |e: PointerEvent| {
             let pointer = {
                 let mut pointers = pointers.borrow_mut();
-                let n = pointers.iter().position(|pointer| pointer.id == e.pointer_id());
+                let n = pointers
+                    .iter()
+                    .position(|pointer| pointer.id == e.pointer_id());
                 n.map(|n| pointers.remove(n))
             };
-            if pointer.is_some_and(|pointer| pointer.travelled_px < DRAG_THRESHOLD_PX) && e.type_() == "pointerup" {
+            if pointer.is_some_and(|pointer| pointer.travelled_px < DRAG_THRESHOLD_PX)
+                && e.type_() == "pointerup"
+            {
                 on_gesture.emit(Gesture::Click(pointer_position(&e)));
             }
         })
@@ -131,8 +149,19 @@ pub(crate) fn FileCanvas(props: &Props) -> Html {
         wheel_gesture(&e)
     });
     html! {
-        <canvas ref={props.canvas.clone()} id={props.id} class="panned" tabindex="0" role="img" aria-label={props.label.clone()}
-            {onpointerdown} {onpointermove} onpointerup={onpointerup.clone()} onpointercancel={onpointerup}
-            onpointerleave={props.on_gesture.reform(|_: PointerEvent| Gesture::Hover(None))} {onwheel} />
+        <canvas
+            ref={props.canvas.clone()}
+            id={props.id}
+            class="panned"
+            tabindex="0"
+            role="img"
+            aria-label={props.label.clone()}
+            {onpointerdown}
+            {onpointermove}
+            onpointerup={onpointerup.clone()}
+            onpointercancel={onpointerup}
+            onpointerleave={props.on_gesture.reform(|_: PointerEvent| Gesture::Hover(None))}
+            {onwheel}
+        />
     }
 }

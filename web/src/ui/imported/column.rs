@@ -21,9 +21,24 @@ pub(crate) fn render_section(file: &ImportedFile, name: &str, frame: &SectionFra
         Section::Rules => return render_verdict(file, name, frame),
         Section::Why if file.is_log() => log_viewer::render_selection(&file.log.get(), on_command),
         Section::Why => history_check::render_selection(&file.history.get(), on_command),
-        _ => file.notes().into_iter().map(|note| html! { <p class="note">{ note }</p> }).collect(),
+        _ => file
+            .notes()
+            .into_iter()
+            .map(|note| {
+                html! {
+                    <p class="note">{ note }</p>
+                }
+            })
+            .collect(),
     };
-    frame.render(name, name.into(), [""; 2], html! { <div aria-live="polite">{ content }</div> })
+    frame.render(
+        name,
+        name.into(),
+        [""; 2],
+        html! {
+            <div aria-live="polite">{ content }</div>
+        },
+    )
 }
 
 /// The verdict in a few words, with a sign if something was checked.
@@ -34,7 +49,12 @@ pub(crate) fn render_headline(file: &ImportedFile) -> Html {
         Verdict::No => Some("cross"),
         Verdict::Unknown => None,
     };
-    html! { <><span class={sign} aria-hidden="true" /><span>{ words }</span></> }
+    html! {
+        <>
+            <span class={sign} aria-hidden="true" />
+            <span>{ words }</span>
+        </>
+    }
 }
 
 fn render_verdict(file: &ImportedFile, name: &str, frame: &SectionFrame) -> Html {
@@ -47,28 +67,68 @@ fn render_verdict(file: &ImportedFile, name: &str, frame: &SectionFrame) -> Html
             history_check::render_file_verdict(&checker, on_command),
         );
     };
-    let content = html! { <>
-        if checker.has_diagram { { history_check::render_test_verdict(&checker, on_command) } }
-        { render_warnings(&viewer, &execution.impossible, frame) }
-        if !execution.gaps.is_empty() { <h3>{ "Missing or uncertain" }</h3> }
-        { render_warnings(&viewer, &execution.gaps, frame) }
-    </> };
+    let content = html! {
+        <>
+            if checker.has_diagram {
+                { history_check::render_test_verdict(&checker, on_command) }
+            }
+            { render_warnings(&viewer, &execution.impossible, frame) }
+            if !execution.gaps.is_empty() {
+                <h3>{ "Missing or uncertain" }</h3>
+            }
+            { render_warnings(&viewer, &execution.gaps, frame) }
+        </>
+    };
     let has_more = execution.impossible.len().max(execution.gaps.len()) > WARNINGS_SHOWN_MAX[0];
-    frame.render(name, render_headline(file), if has_more { ["More…", "Less"] } else { [""; 2] }, content)
+    frame.render(
+        name,
+        render_headline(file),
+        if has_more {
+            ["More…", "Less"]
+        } else {
+            [""; 2]
+        },
+        content,
+    )
 }
 
 fn render_warnings(viewer: &LogViewerState, warnings: &[Warning], frame: &SectionFrame) -> Html {
-    let (shown, others) = warnings.split_at(warnings.len().min(WARNINGS_SHOWN_MAX[usize::from(frame.is_expanded)]));
+    let (shown, others) = warnings.split_at(
+        warnings
+            .len()
+            .min(WARNINGS_SHOWN_MAX[usize::from(frame.is_expanded)]),
+    );
     html! {
         if !shown.is_empty() {
             <ul>
-                for warning in shown { <li>{ line_link(viewer.describe_line(warning.line), warning.line, &frame.on_command) }{ ": " }{ &warning.what }</li> }
-                if !others.is_empty() { <li class="empty">{ format!("and {} more", with_thousands(others.len() as u64)) }</li> }
+                for warning in shown {
+                    <li>
+                        { line_link(
+                            viewer.describe_line(warning.line),
+                            warning.line,
+                            &frame.on_command,
+                        ) }
+                        { ": " }
+                        { &warning.what }
+                    </li>
+                }
+                if !others.is_empty() {
+                    <li class="empty">
+                        { format!("and {} more", with_thousands(others.len() as u64)) }
+                    </li>
+                }
             </ul>
         }
     }
 }
 
 pub(crate) fn line_link(text: String, line: usize, on_command: &Callback<Command>) -> Html {
-    html! { <button class="link inline" onclick={send(on_command, Command::Imported(ImportedCommand::GoToLine(line)))}>{ text }</button> }
+    html! {
+        <button
+            class="link inline"
+            onclick={send(on_command, Command::Imported(ImportedCommand::GoToLine(line)))}
+        >
+            { text }
+        </button>
+    }
 }

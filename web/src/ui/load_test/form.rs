@@ -44,28 +44,53 @@ impl LoadTestDraft {
             interval_ms: "20".into(),
             args: ArgumentValues::new(),
         };
-        let empty = LoadTestDraft { lab: spec, preset: None, workloads: vec![default_workload] };
-        if spec.loads.named.is_empty() { empty } else { empty.with_preset(spec, 0, processes) }
+        let empty = LoadTestDraft {
+            lab: spec,
+            preset: None,
+            workloads: vec![default_workload],
+        };
+        if spec.loads.named.is_empty() {
+            empty
+        } else {
+            empty.with_preset(spec, 0, processes)
+        }
     }
 
-    fn with_preset(&self, spec: &'static LabSpec, index: usize, processes: &[ProcessInfo]) -> LoadTestDraft {
+    fn with_preset(
+        &self,
+        spec: &'static LabSpec,
+        index: usize,
+        processes: &[ProcessInfo],
+    ) -> LoadTestDraft {
         let group = |g: &lightcone_core::spec::WorkloadSpec| {
             let eligible = eligible_nodes(spec.operation(g.operation), processes);
             let excluded = eligible
                 .enumerate()
                 .filter(|(position, _)| !g.at.includes(*position))
                 .map(|(_, name)| name.to_string());
-            let shown = |json: &str| Payload::from_json(json).map(|p| p.display_text()).unwrap_or_default();
+            let shown = |json: &str| {
+                Payload::from_json(json)
+                    .map(|p| p.display_text())
+                    .unwrap_or_default()
+            };
             WorkloadDraft {
                 operation: Some(g.operation),
                 excluded: excluded.collect(),
                 count: g.count.to_string(),
                 interval_ms: millis_text(g.every_us),
-                args: g.args.iter().map(|(name, json)| (*name, shown(json))).collect(),
+                args: g
+                    .args
+                    .iter()
+                    .map(|(name, json)| (*name, shown(json)))
+                    .collect(),
             }
         };
         let groups = spec.loads.named[index].groups.iter().map(group).collect();
-        LoadTestDraft { preset: Some(index), workloads: groups, ..self.clone() }
+        LoadTestDraft {
+            preset: Some(index),
+            workloads: groups,
+            ..self.clone()
+        }
     }
 
     fn operation_for(
@@ -74,7 +99,10 @@ impl LoadTestDraft {
         group: &WorkloadDraft,
         default: &'static Operation,
     ) -> &'static Operation {
-        group.operation.and_then(|name| spec.operation(name)).unwrap_or(default)
+        group
+            .operation
+            .and_then(|name| spec.operation(name))
+            .unwrap_or(default)
     }
 }
 
@@ -84,7 +112,10 @@ fn eligible_nodes<'a>(
     processes: &'a [ProcessInfo],
 ) -> impl Iterator<Item = &'a str> {
     let at = operation.map_or(&[][..], |o| o.at);
-    processes.iter().filter(move |p| at.is_empty() || at.contains(&p.role)).map(|p| p.name.as_str())
+    processes
+        .iter()
+        .filter(move |p| at.is_empty() || at.contains(&p.role))
+        .map(|p| p.name.as_str())
 }
 
 /// The user's input for an argument, or its default. An empty value means random.
@@ -92,15 +123,29 @@ fn argument_value(p: &'static Param, args: &ArgumentValues) -> String {
     args.get(p.name).cloned().unwrap_or_else(|| default_text(p))
 }
 
-fn workload_json(group: &WorkloadDraft, operation: &'static Operation, processes: &[ProcessInfo]) -> String {
-    let number = |text: &str| if text.trim().is_empty() { "0".to_string() } else { text.trim().to_string() };
+fn workload_json(
+    group: &WorkloadDraft,
+    operation: &'static Operation,
+    processes: &[ProcessInfo],
+) -> String {
+    let number = |text: &str| {
+        if text.trim().is_empty() {
+            "0".to_string()
+        } else {
+            text.trim().to_string()
+        }
+    };
     let nodes = eligible_nodes(Some(operation), processes)
         .filter(|name| !group.excluded.iter().any(|excluded| excluded == name))
         .map(quote);
     let mut o = JsonObject::new();
-    o.text("op", operation.name).raw("nodes", &list(nodes)).raw("count", &number(&group.count));
-    o.raw("every_ms", &number(&group.interval_ms))
-        .raw("args", &args_json(operation, true, |p| argument_value(p, &group.args)));
+    o.text("op", operation.name)
+        .raw("nodes", &list(nodes))
+        .raw("count", &number(&group.count));
+    o.raw("every_ms", &number(&group.interval_ms)).raw(
+        "args",
+        &args_json(operation, true, |p| argument_value(p, &group.args)),
+    );
     format!("{{\"workload\":{}}}", o.end())
 }
 
@@ -110,7 +155,11 @@ pub(crate) fn LoadTestForm(props: &LoadTestProps) -> Html {
     let spec = s.lab().spec();
     let processes = s.run().scenario().processes();
     let state = use_state(|| LoadTestDraft::new(spec, &processes));
-    let draft = if std::ptr::eq(state.lab, spec) { (*state).clone() } else { LoadTestDraft::new(spec, &processes) };
+    let draft = if std::ptr::eq(state.lab, spec) {
+        (*state).clone()
+    } else {
+        LoadTestDraft::new(spec, &processes)
+    };
     let set = Callback::from(move |next: LoadTestDraft| state.set(next));
     let change = |index: usize| -> EditWorkload {
         let (draft, set) = (draft.clone(), set.clone());
@@ -144,7 +193,10 @@ pub(crate) fn LoadTestForm(props: &LoadTestProps) -> Html {
     let start = |at_full_speed: bool| {
         let actions = actions.clone();
         props.on_command.reform(move |_: MouseEvent| {
-            Command::LoadTest(LoadTestCommand::Start { actions: actions.clone(), at_full_speed })
+            Command::LoadTest(LoadTestCommand::Start {
+                actions: actions.clone(),
+                at_full_speed,
+            })
         })
     };
     let several = draft.workloads.len() > 1;
@@ -153,10 +205,14 @@ pub(crate) fn LoadTestForm(props: &LoadTestProps) -> Html {
         let body = render_workload(spec, operation, g, &s, &processes, &change(index));
         html! {
             <fieldset class="many">
-                <legend>{ if several { format!("group {}", index + 1) } else { "requests".into() } }</legend>
+                <legend>
+                    { if several { format!("group {}", index + 1) } else { "requests".into() } }
+                </legend>
                 { body }
                 if several {
-                    <button class="link" onclick={remove_workload(index)}>{ format!("Remove group {}", index + 1) }</button>
+                    <button class="link" onclick={remove_workload(index)}>
+                        { format!("Remove group {}", index + 1) }
+                    </button>
                 }
             </fieldset>
         }
@@ -166,11 +222,27 @@ pub(crate) fn LoadTestForm(props: &LoadTestProps) -> Html {
             { render_presets(spec, &draft, &s, &processes, &set, &props.on_command) }
             { for draft.workloads.iter().enumerate().map(render_fieldset) }
             if draft.workloads.len() < GROUPS_MAX {
-                <button class="link" onclick={add_workload} title="Add processes that make different requests at the same time">{ "Add group" }</button>
+                <button
+                    class="link"
+                    onclick={add_workload}
+                    title="Add processes that make different requests at the same time"
+                >
+                    { "Add group" }
+                </button>
             }
-            <div class="pair">
-                <button class="primary" onclick={start(true)} title="Run at full speed until every request has a reply">{ "Run to the end" }</button>
-                <button onclick={start(false)} title="Start the load and watch it run">{ "Start" }</button>
+            <div
+                class="pair"
+            >
+                <button
+                    class="primary"
+                    onclick={start(true)}
+                    title="Run at full speed until every request has a reply"
+                >
+                    { "Run to the end" }
+                </button>
+                <button onclick={start(false)} title="Start the load and watch it run">
+                    { "Start" }
+                </button>
             </div>
         </div>
     }
@@ -192,7 +264,11 @@ fn render_presets(
         let next = draft.with_preset(spec, index, processes);
         let onclick = set.reform(move |_: MouseEvent| next.clone());
         let pressed = draft.preset == Some(index);
-        html! { <button aria-pressed={pressed.to_string()} title={load.says} {onclick}>{ load.name }</button> }
+        html! {
+            <button aria-pressed={pressed.to_string()} title={load.says} {onclick}>
+                { load.name }
+            </button>
+        }
     };
     let selected = draft.preset.map(|index| &spec.loads.named[index]);
     let fields = &s.run().scenario().setup.fields;
@@ -202,12 +278,23 @@ fn render_presets(
     });
     html! {
         <>
-            <div class="named" role="group" aria-label="Loads">{ for spec.loads.named.iter().enumerate().map(button) }</div>
-            if let Some(load) = selected { <p class="says">{ load.says }</p> }
+            <div class="named" role="group" aria-label="Loads">
+                { for spec.loads.named.iter().enumerate().map(button) }
+            </div>
+            if let Some(load) = selected {
+                <p class="says">{ load.says }</p>
+            }
             if let Some((field, value)) = missing {
                 <p class="needs">
                     { format!("This load needs {field} set to {value}. ") }
-                    <button class="link" onclick={on_command.reform(move |_: MouseEvent| Command::SetSetupField(field, value.into()))}>{ "Apply and restart" }</button>
+                    <button
+                        class="link"
+                        onclick={on_command.reform(move |_: MouseEvent| {
+                            Command::SetSetupField(field, value.into())
+                        })}
+                    >
+                        { "Apply and restart" }
+                    </button>
                 </p>
             }
         </>
@@ -224,7 +311,9 @@ fn render_workload(
 ) -> Html {
     let on_operation = edit_callback(change, |e: Event, g| {
         let index = event_value(&e).parse::<usize>().ok();
-        g.operation = index.and_then(|index| spec.operations.get(index)).map(|o| o.name);
+        g.operation = index
+            .and_then(|index| spec.operations.get(index))
+            .map(|o| o.name);
     });
     let user_names = s.run().scenario().user_names();
     let process = |name: &str| {
@@ -238,45 +327,103 @@ fn render_workload(
             })
         };
         let checked = !group.excluded.iter().any(|excluded| excluded == name);
-        html! { <label class="switch"><input type="checkbox" {checked} onchange={on_change} /><span>{ user_names.get(name).map_or(name, String::as_str) }</span></label> }
+        html! {
+            <label class="switch">
+                <input type="checkbox" {checked} onchange={on_change} />
+                <span>{ user_names.get(name).map_or(name, String::as_str) }</span>
+            </label>
+        }
     };
-    let number = |name: &'static str, value: &str, unit: &'static str, set: fn(&mut WorkloadDraft, String)| {
+    let number = |name: &'static str,
+                  value: &str,
+                  unit: &'static str,
+                  set: fn(&mut WorkloadDraft, String)| {
         let oninput = edit_callback(change, move |e: InputEvent, g| set(g, input_value(&e)));
         html! {
-            <label class={classes!("row", (!unit.is_empty()).then_some("with-unit"))}><span>{ name }</span>
-                <input type="number" min="1" step="any" aria-label={name} value={value.to_string()} {oninput} />
-                if !unit.is_empty() { <span>{ unit }</span> }
+            <label class={classes!("row", (!unit.is_empty()).then_some("with-unit"))}>
+                <span>{ name }</span>
+                <input
+                    type="number"
+                    min="1"
+                    step="any"
+                    aria-label={name}
+                    value={value.to_string()}
+                    {oninput}
+                />
+                if !unit.is_empty() {
+                    <span>{ unit }</span>
+                }
             </label>
         }
     };
     let argument = |p: &'static Param| {
-        let on_change = edit_callback(change, move |value: String, g| drop(g.args.insert(p.name, value)));
+        let on_change = edit_callback(change, move |value: String, g| {
+            drop(g.args.insert(p.name, value))
+        });
         let names = eligible_argument_nodes(p, processes);
-        let suggestions = if p.default.is_none() { s.run().scenario().suggestions(operation, p) } else { Vec::new() };
-        html! { <ArgumentInput key={p.name} param={p} value={argument_value(p, &group.args)} process_names={names} user_names={user_names.clone()} {suggestions} allows_random={true} {on_change} /> }
+        let suggestions = if p.default.is_none() {
+            s.run().scenario().suggestions(operation, p)
+        } else {
+            Vec::new()
+        };
+        html! {
+            <ArgumentInput
+                key={p.name}
+                param={p}
+                value={argument_value(p, &group.args)}
+                process_names={names}
+                user_names={user_names.clone()}
+                {suggestions}
+                allows_random=true
+                {on_change}
+            />
+        }
     };
     html! {
         <>
             if spec.operations.len() > 1 {
-                <label class="row"><span>{ "Operation" }</span>
+                <label class="row">
+                    <span>{ "Operation" }</span>
                     <select aria-label="Operation" onchange={on_operation}>
-                        { for spec.operations.iter().enumerate().map(|(i, o)| select_option(i.to_string(), o.name == operation.name, capitalised(&identifier_to_words(o.name)))) }
+                        { for spec.operations.iter().enumerate().map(|(i, o)| {
+                            select_option(
+                                i.to_string(),
+                                o.name == operation.name,
+                                capitalised(&identifier_to_words(o.name)),
+                            )
+                        }) }
                     </select>
                 </label>
             }
-            <div class="who" role="group" aria-label="Processes">{ for eligible_nodes(Some(operation), processes).map(process) }</div>
+            <div
+                class="who"
+                role="group"
+                aria-label="Processes"
+            >
+                { for eligible_nodes(Some(operation), processes).map(process) }
+            </div>
             { number("Count", &group.count, "", |g, v| g.count = v) }
             { number("Every", &group.interval_ms, "ms", |g, v| g.interval_ms = v) }
-            { for operation.args.iter().filter(|p| !spec.loads.drawn.contains(&p.name)).map(argument) }
+            { for operation
+                .args
+                .iter()
+                .filter(|p| !spec.loads.drawn.contains(&p.name))
+                .map(argument) }
         </>
     }
 }
 
 /// Processes that an argument may name.
 fn eligible_argument_nodes(p: &Param, processes: &[ProcessInfo]) -> Vec<String> {
-    let (ParamType::Node(roles) | ParamType::NodeOr { roles, .. }) = p.takes else { return Vec::new() };
+    let (ParamType::Node(roles) | ParamType::NodeOr { roles, .. }) = p.takes else {
+        return Vec::new();
+    };
     let is_eligible = |p: &&ProcessInfo| roles.is_empty() || roles.contains(&p.role);
-    processes.iter().filter(is_eligible).map(|p| p.name.clone()).collect()
+    processes
+        .iter()
+        .filter(is_eligible)
+        .map(|p| p.name.clone())
+        .collect()
 }
 
 /// A callback that edits a group.

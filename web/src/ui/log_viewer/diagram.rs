@@ -26,7 +26,11 @@ pub(crate) fn render_diagrams(
         let hit_scene = scene.clone();
         let on_gesture = on_command.reform(move |gesture| {
             let command = gesture_command(&hit_scene, gesture);
-            if below { LogCommand::OnCompared(Box::new(command)) } else { command }
+            if below {
+                LogCommand::OnCompared(Box::new(command))
+            } else {
+                command
+            }
         });
         html! {
             if let Some((execution, view)) = viewer.execution_and_view(below) {
@@ -37,12 +41,21 @@ pub(crate) fn render_diagrams(
             }
         }
     };
-    html! { <>
-        { render_cut_bar(&viewer, &on_command) }
-        { stage(false, "diagram", format!("Diagram of {}. The Events pane lists them.", file.describe_size())) }
-        { render_first_difference(&viewer, &on_command) }
-        { stage(true, "other", "Diagram of the compared execution".into()) }
-    </> }
+    html! {
+        <>
+            { render_cut_bar(&viewer, &on_command) }
+            { stage(
+            false,
+            "diagram",
+            format!(
+                "Diagram of {}. The Events pane lists them.",
+                file.describe_size()
+            ),
+        ) }
+            { render_first_difference(&viewer, &on_command) }
+            { stage(true, "other", "Diagram of the compared execution".into()) }
+        </>
+    }
 }
 
 fn gesture_command(scene: &SceneRef, gesture: Gesture) -> LogCommand {
@@ -50,7 +63,9 @@ fn gesture_command(scene: &SceneRef, gesture: Gesture) -> LogCommand {
         Gesture::Click(at) => click_command(scene, at),
         Gesture::Hover(event) => LogCommand::Hover(event),
         Gesture::Pan(right, down) => LogCommand::Pan(right, down),
-        Gesture::Wheel(down, x) => LogCommand::Zoom(1.0 / wheel_factor(down.into()) as f32, Some(x)),
+        Gesture::Wheel(down, x) => {
+            LogCommand::Zoom(1.0 / wheel_factor(down.into()) as f32, Some(x))
+        }
         Gesture::Pinch(factor, x) => LogCommand::Zoom(factor, Some(x)),
         Gesture::MoveCut(lane, x) => LogCommand::MoveCut(lane, x),
     }
@@ -67,12 +82,20 @@ fn click_command(scene: &SceneRef, at: Point) -> LogCommand {
 
 /// Describes the first difference between two executions.
 fn render_first_difference(viewer: &LogViewerState, on_command: &Callback<LogCommand>) -> Html {
-    let (Some(other), Some(above)) = (&viewer.compared, viewer.execution()) else { return html! {} };
+    let (Some(other), Some(above)) = (&viewer.compared, viewer.execution()) else {
+        return html! {};
+    };
     let bar = |text: Html| {
         html! {
             <div class="cut-bar">
                 <p>{ text }</p>
-                <button class="plain" onclick={on_command.reform(|_| LogCommand::CompareWith(None))} aria-label="Stop comparing">{ "×" }</button>
+                <button
+                    class="plain"
+                    onclick={on_command.reform(|_| LogCommand::CompareWith(None))}
+                    aria-label="Stop comparing"
+                >
+                    { "×" }
+                </button>
             </div>
         }
     };
@@ -80,58 +103,123 @@ fn render_first_difference(viewer: &LogViewerState, on_command: &Callback<LogCom
         return bar("The two executions are identical.".into());
     };
     let below = &viewer.log.executions[other.execution_index];
-    let event = |execution: &Execution, n: Option<u32>| n.map(|n| execution.events[n as usize].clone());
+    let event =
+        |execution: &Execution, n: Option<u32>| n.map(|n| execution.events[n as usize].clone());
     let (one, two) = (event(above, difference[0]), event(below, difference[1]));
-    let host =
-        one.as_ref().map(|e| &above.hosts[e.host as usize]).or(two.as_ref().map(|e| &below.hosts[e.host as usize]));
-    let quote_event =
-        |event: Option<LogEvent>| event.map_or_else(|| "no further event".into(), |event| format!("“{}”", event.text));
+    let host = one
+        .as_ref()
+        .map(|e| &above.hosts[e.host as usize])
+        .or(two.as_ref().map(|e| &below.hosts[e.host as usize]));
+    let quote_event = |event: Option<LogEvent>| {
+        event.map_or_else(
+            || "no further event".into(),
+            |event| format!("“{}”", event.text),
+        )
+    };
     let description = match (one, two) {
         (Some(a), Some(b)) if a.text == b.text => {
-            format!("{} has different causes in the two executions", quote_event(Some(a)))
+            format!(
+                "{} has different causes in the two executions",
+                quote_event(Some(a))
+            )
         }
         (a, b) => format!("{} above, {} below", quote_event(a), quote_event(b)),
     };
-    bar(html! { <>
-        <button class="link inline" onclick={on_command.reform(|_| LogCommand::GoToFirstDifference)}>{ "First difference" }</button>
-        { format!(" at {}: {description}.", host.map_or("", String::as_str)) }
-    </> })
+    bar(html! {
+        <>
+            <button
+                class="link inline"
+                onclick={on_command.reform(|_| LogCommand::GoToFirstDifference)}
+            >
+                { "First difference" }
+            </button>
+            { format!(" at {}: {description}.", host.map_or("", String::as_str)) }
+        </>
+    })
 }
 
 /// The cut's verdict.
 fn render_cut_bar(viewer: &LogViewerState, on_command: &Callback<LogCommand>) -> Html {
-    let Some((execution, view)) = viewer.execution_and_view(false) else { return html! {} };
-    let Some(report) = view.cut_report(execution) else { return html! {} };
+    let Some((execution, view)) = viewer.execution_and_view(false) else {
+        return html! {};
+    };
+    let Some(report) = view.cut_report(execution) else {
+        return html! {};
+    };
     let (is_inconsistent, verdict) = describe_cut(execution, &report);
     let selected = view.selected[0].map(|n| &execution.events[n as usize]);
     html! {
         <div class={classes!("cut-bar", is_inconsistent.then_some("torn"))}>
-            <p role="status"><b>{ verdict }</b></p>
+            <p role="status">
+                <b>{ verdict }</b>
+            </p>
             if let Some(event) = selected {
-                <button onclick={on_command.reform(|_: MouseEvent| LogCommand::MoveCutToSelection)}>
-                    { format!("Cut {} after the selected event", execution.hosts[event.host as usize]) }</button>
+                <button
+                    onclick={on_command.reform(|_: MouseEvent| LogCommand::MoveCutToSelection)}
+                >
+                    { format!(
+                        "Cut {} after the selected event",
+                        execution.hosts[event.host as usize]
+                    ) }
+                </button>
             }
-            <span class="flying">{ format!("{} in transit", with_thousands(report.in_flight.len() as u64)) }</span>
-            <button class="plain" onclick={on_command.reform(|_: MouseEvent| LogCommand::ToggleCut)} aria-label="Remove cut" title="Remove cut (c)">{ "×" }</button>
+            <span
+                class="flying"
+            >
+                { format!("{} in transit", with_thousands(report.in_flight.len() as u64)) }
+            </span>
+            <button
+                class="plain"
+                onclick={on_command.reform(|_: MouseEvent| LogCommand::ToggleCut)}
+                aria-label="Remove cut"
+                title="Remove cut (c)"
+            >
+                { "×" }
+            </button>
         </div>
     }
 }
 
-fn render_tooltip(viewer: &LogViewerState, execution: &Execution, view: &ExecutionView, scene: &SceneRef) -> Html {
+fn render_tooltip(
+    viewer: &LogViewerState,
+    execution: &Execution,
+    view: &ExecutionView,
+    scene: &SceneRef,
+) -> Html {
     let scene = scene.painted.borrow();
-    let hitbox = view.hover.and_then(|n| scene.events.iter().find(|event| event.id == n));
-    let Some((hitbox, event)) = hitbox.and_then(|hitbox| Some((hitbox, execution.events.get(hitbox.id as usize)?)))
+    let hitbox = view
+        .hover
+        .and_then(|n| scene.events.iter().find(|event| event.id == n));
+    let Some((hitbox, event)) =
+        hitbox.and_then(|hitbox| Some((hitbox, execution.events.get(hitbox.id as usize)?)))
     else {
         return html! {};
     };
     let (x, y) = hitbox.at;
-    let left =
-        if x + TOOLTIP_WIDTH_PX + 20.0 > scene.width { (x - TOOLTIP_WIDTH_PX - 16.0).max(4.0) } else { x + 16.0 };
-    let (side, top) = if y > scene.height * 0.55 { ("above", y - 16.0) } else { ("below", y + 16.0) };
+    let left = if x + TOOLTIP_WIDTH_PX + 20.0 > scene.width {
+        (x - TOOLTIP_WIDTH_PX - 16.0).max(4.0)
+    } else {
+        x + 16.0
+    };
+    let (side, top) = if y > scene.height * 0.55 {
+        ("above", y - 16.0)
+    } else {
+        ("below", y + 16.0)
+    };
     html! {
-        <div class={classes!("tip", side)} style={format!("left:{}px;top:{}px", left as i32, top as i32)} aria-hidden="true">
+        <div
+            class={classes!("tip", side)}
+            style={format!("left:{}px;top:{}px", left as i32, top as i32)}
+            aria-hidden="true"
+        >
             <b>{ &*event.text }</b>
-            <span>{ format!("{}, {}", execution.hosts[event.host as usize], viewer.describe_line(event.line)) }</span>
+            <span>
+                { format!(
+                    "{}, {}",
+                    execution.hosts[event.host as usize],
+                    viewer.describe_line(event.line)
+                ) }
+            </span>
         </div>
     }
 }

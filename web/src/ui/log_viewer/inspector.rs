@@ -9,34 +9,65 @@ use yew::prelude::*;
 
 pub(crate) fn render_selection(viewer: &LogViewerState, on_command: &Callback<Command>) -> Html {
     let below = viewer.inspects_compared();
-    let Some((execution, view)) = viewer.execution_and_view(below) else { return html! {} };
-    let on_log = on_command
-        .reform(move |command| Command::Log(if below { LogCommand::OnCompared(Box::new(command)) } else { command }));
+    let Some((execution, view)) = viewer.execution_and_view(below) else {
+        return html! {};
+    };
+    let on_log = on_command.reform(move |command| {
+        Command::Log(if below {
+            LogCommand::OnCompared(Box::new(command))
+        } else {
+            command
+        })
+    });
     match view.selected {
         [Some(a), Some(b)] => render_event_comparison(execution, a, b, &on_log),
         [Some(n), None] => {
-            let onclick = send(on_command, Command::Imported(ImportedCommand::ShowView(FileView::File)));
-            let location = html! { <button class="link inline" {onclick}>{ viewer.describe_line(execution.events[n as usize].line) }</button> };
+            let onclick = send(
+                on_command,
+                Command::Imported(ImportedCommand::ShowView(FileView::File)),
+            );
+            let location = html! {
+                <button class="link inline" {onclick}>
+                    { viewer.describe_line(execution.events[n as usize].line) }
+                </button>
+            };
             render_selected_event(location, execution, view, n, &on_log)
         }
-        _ => html! { <p class="note">{ "Click an event to see its possible causes and effects." }</p> },
+        _ => {
+            html! {
+                <p class="note">{ "Click an event to see its possible causes and effects." }</p>
+            }
+        }
     }
 }
 
-/// Clocks that rest on inferred messages would look like facts, and those computed from version vectors would
-/// contradict the log.
+/// Clocks that rest on inferred messages would look like facts, and those computed from version
+/// vectors would contradict the log.
 fn has_vector_clocks(execution: &Execution) -> bool {
-    matches!(execution.clocks, ClockKind::Vector | ClockKind::Messages) && !execution.has_version_vectors()
+    matches!(execution.clocks, ClockKind::Vector | ClockKind::Messages)
+        && !execution.has_version_vectors()
 }
 
 /// An event's version vector or Lamport clock.
 fn logged_clock(execution: &Execution, n: u32) -> Option<String> {
-    let field = execution.events[n as usize].fields.iter().find(|(name, _)| name == "clock");
-    field.map(|(_, clock)| clock.clone()).or_else(|| execution.lamport.get(n as usize).map(u64::to_string))
+    let field = execution.events[n as usize]
+        .fields
+        .iter()
+        .find(|(name, _)| name == "clock");
+    field
+        .map(|(_, clock)| clock.clone())
+        .or_else(|| execution.lamport.get(n as usize).map(u64::to_string))
 }
 
 fn event_link(n: u32, text: String, on_command: &Callback<LogCommand>) -> Html {
-    html! { <button class="link" onclick={on_command.reform(move |_: MouseEvent| LogCommand::GoToEvent(n))}>{ text }</button> }
+    html! {
+        <button
+            class="link"
+            onclick={on_command.reform(move |_: MouseEvent| LogCommand::GoToEvent(n))}
+        >
+            { text }
+        </button>
+    }
 }
 
 fn event_label(execution: &Execution, n: u32) -> String {
@@ -53,7 +84,10 @@ fn render_selected_event(
 ) -> Html {
     let event = &execution.events[n as usize];
     let host = &execution.hosts[event.host as usize];
-    let before = execution.events[..n as usize].iter().rev().find(|other| other.host == event.host);
+    let before = execution.events[..n as usize]
+        .iter()
+        .rev()
+        .find(|other| other.host == event.host);
     let row = |(host_index, entry): (u32, u64)| {
         let previous_value = before.map_or(0, |before| before.entry(host_index));
         let class = if host_index == event.host {
@@ -63,7 +97,13 @@ fn render_selected_event(
         } else {
             ""
         };
-        html! { <tr {class}><th scope="row">{ &execution.hosts[host_index as usize] }</th><td>{ previous_value }</td><td class="after">{ entry }</td></tr> }
+        html! {
+            <tr {class}>
+                <th scope="row">{ &execution.hosts[host_index as usize] }</th>
+                <td>{ previous_value }</td>
+                <td class="after">{ entry }</td>
+            </tr>
+        }
     };
     let sources = view.newly_known_events(n);
     let sources_heading = match execution.clocks {
@@ -71,56 +111,112 @@ fn render_selected_event(
         _ if sources.iter().all(|(_, is_send)| *is_send) => "Sent by",
         _ => "Learns of",
     };
-    let lamport = execution.lamport.get(n as usize).filter(|value| **value > 0);
+    let lamport = execution
+        .lamport
+        .get(n as usize)
+        .filter(|value| **value > 0);
     html! {
         <>
             <h3 class="what">{ &*event.text }</h3>
-            <p class="facts">{ host }{ ", " }{ location }if let Some(value) = lamport { { format!(", Lamport clock {value}") } }</p>
+            <p class="facts">
+                { host }
+                { ", " }
+                { location }
+                if let Some(value) = lamport {
+                    { format!(", Lamport clock {value}") }
+                }
+            </p>
             if !event.fields.is_empty() {
-                <dl class="log-fields">{ for event.fields.iter().map(|(name, value)| html! { <><dt>{ name }</dt><dd>{ value }</dd></> }) }</dl>
+                <dl class="log-fields">
+                    { for event.fields.iter().map(
+                        |(name, value)| html! { <><dt>{ name }</dt><dd>{ value }</dd></> },
+                    ) }
+                </dl>
             }
             if !sources.is_empty() {
                 <h3>{ sources_heading }</h3>
-                <ul>{ for sources.iter().map(|(from, _)| html! { <li>{ event_link(*from, event_label(execution, *from), on_command) }</li> }) }</ul>
+                <ul>
+                    { for sources.iter().map(|(from, _)| html! { <li>{ event_link(*from, event_label(execution, *from), on_command) }</li> }) }
+                </ul>
             }
             if has_vector_clocks(execution) {
-                <div class="scroll clocks" tabindex="0" role="region" aria-label="Clock of this event"><table>
-                    <thead><tr><td></td><th scope="col">{ "Before" }</th><th scope="col">{ "Clock" }</th></tr></thead>
-                    <tbody>{ for event.clock.iter().map(row) }</tbody>
-                </table></div>
+                <div
+                    class="scroll clocks"
+                    tabindex="0"
+                    role="region"
+                    aria-label="Clock of this event"
+                >
+                    <table>
+                        <thead>
+                            <tr>
+                                <td />
+                                <th scope="col">{ "Before" }</th>
+                                <th scope="col">{ "Clock" }</th>
+                            </tr>
+                        </thead>
+                        <tbody>{ for event.clock.iter().map(row) }</tbody>
+                    </table>
+                </div>
             }
-            <p class="note hint">{ "Click another event to compare." }</p>
+            <p
+                class="note hint"
+            >
+                { "Click another event to compare." }
+            </p>
         </>
     }
 }
 
-fn render_event_comparison(execution: &Execution, a: u32, b: u32, on_command: &Callback<LogCommand>) -> Html {
+fn render_event_comparison(
+    execution: &Execution,
+    a: u32,
+    b: u32,
+    on_command: &Callback<LogCommand>,
+) -> Html {
     let events = [a, b].map(|n| &execution.events[n as usize]);
     let is_inferred = execution.clocks == ClockKind::Inferred && events[0].host != events[1].host;
     let (symbol, name, sentence) = match execution.relation(a, b) {
-        Relation::Before if is_inferred => {
-            ("a → b ?", "inferred", "If the inferred arrows are right, a happened before b.")
-        }
-        Relation::After if is_inferred => {
-            ("b → a ?", "inferred", "If the inferred arrows are right, b happened before a.")
-        }
-        Relation::Unknown => {
-            ("a ? b", "unknown", "No inferred arrows link these events, and the log has no clocks to tell more.")
-        }
-        Relation::Before => ("a → b", "happened before", "b knows about a, so a may have caused b."),
-        Relation::After => ("b → a", "happened before", "a knows about b, so b may have caused a."),
-        Relation::Concurrent => {
-            ("a ∥ b", "concurrent", "Neither event knows about the other, so neither caused the other.")
-        }
+        Relation::Before if is_inferred => (
+            "a → b ?",
+            "inferred",
+            "If the inferred arrows are right, a happened before b.",
+        ),
+        Relation::After if is_inferred => (
+            "b → a ?",
+            "inferred",
+            "If the inferred arrows are right, b happened before a.",
+        ),
+        Relation::Unknown => (
+            "a ? b",
+            "unknown",
+            "No inferred arrows link these events, and the log has no clocks to tell more.",
+        ),
+        Relation::Before => (
+            "a → b",
+            "happened before",
+            "b knows about a, so a may have caused b.",
+        ),
+        Relation::After => (
+            "b → a",
+            "happened before",
+            "a knows about b, so b may have caused a.",
+        ),
+        Relation::Concurrent => (
+            "a ∥ b",
+            "concurrent",
+            "Neither event knows about the other, so neither caused the other.",
+        ),
         Relation::NotAfter => (
             "a → b ?",
             "or concurrent",
-            "a has the smaller Lamport clock, so b did not happen before a. Lamport clocks cannot tell you more.",
+            "a has the smaller Lamport clock, so b did not happen before a. Lamport clocks cannot \
+             tell you more.",
         ),
         Relation::NotBefore => (
             "b → a ?",
             "or concurrent",
-            "b has the smaller Lamport clock, so a did not happen before b. Lamport clocks cannot tell you more.",
+            "b has the smaller Lamport clock, so a did not happen before b. Lamport clocks cannot \
+             tell you more.",
         ),
     };
     let row = |host: u32| {
@@ -130,18 +226,50 @@ fn render_event_comparison(execution: &Execution, a: u32, b: u32, on_command: &C
             std::cmp::Ordering::Equal => ("", "="),
             std::cmp::Ordering::Greater => ("learned", ">"),
         };
-        (x + y > 0).then(|| html! { <tr {class}><th scope="row">{ &execution.hosts[host as usize] }</th><td>{ x }</td><td>{ symbol }</td><td>{ y }</td></tr> })
+        (x + y > 0).then(|| {
+            html! {
+                <tr {class}>
+                    <th scope="row">{ &execution.hosts[host as usize] }</th>
+                    <td>{ x }</td>
+                    <td>{ symbol }</td>
+                    <td>{ y }</td>
+                </tr>
+            }
+        })
     };
     html! {
         <>
-            <h3 class="relation"><span>{ symbol }</span><small>{ name }</small></h3>
-            <p class="facts">{ "a: " }{ event_link(a, event_label(execution, a), on_command) }<br />{ "b: " }{ event_link(b, event_label(execution, b), on_command) }</p>
+            <h3 class="relation">
+                <span>{ symbol }</span>
+                <small>{ name }</small>
+            </h3>
+            <p class="facts">
+                { "a: " }
+                { event_link(a, event_label(execution, a), on_command) }
+                <br />
+                { "b: " }
+                { event_link(b, event_label(execution, b), on_command) }
+            </p>
             <p class="why">{ sentence }</p>
             if has_vector_clocks(execution) {
-                <div class="scroll clocks" tabindex="0" role="region" aria-label="Comparison of the two clocks"><table>
-                    <thead><tr><td></td><th scope="col">{ "a" }</th><td></td><th scope="col">{ "b" }</th></tr></thead>
-                    <tbody>{ for (0..execution.hosts.len() as u32).filter_map(row) }</tbody>
-                </table></div>
+                <div
+                    class="scroll clocks"
+                    tabindex="0"
+                    role="region"
+                    aria-label="Comparison of the two clocks"
+                >
+                    <table>
+                        <thead>
+                            <tr>
+                                <td />
+                                <th scope="col">{ "a" }</th>
+                                <td />
+                                <th scope="col">{ "b" }</th>
+                            </tr>
+                        </thead>
+                        <tbody>{ for (0..execution.hosts.len() as u32).filter_map(row) }</tbody>
+                    </table>
+                </div>
             } else if let [Some(a), Some(b)] = [a, b].map(|n| logged_clock(execution, n)) {
                 <p class="note">{ format!("Clocks: {a} and {b}") }</p>
             }

@@ -20,19 +20,44 @@ const PRESET_PATTERNS: [(&str, &[(usize, usize)]); 4] = [
     ("forwarding", &[(0, 1), (1, 2)]),
 ];
 
-pub(super) fn render_pattern_editor(view: &ExecutionView, on_command: &Callback<LogCommand>) -> Html {
+pub(super) fn render_pattern_editor(
+    view: &ExecutionView,
+    on_command: &Callback<LogCommand>,
+) -> Html {
     let preset_button = |(name, arrows): (&'static str, &'static [(usize, usize)])| {
-        html! { <button onclick={on_command.reform(move |_: MouseEvent| LogCommand::SearchPattern(arrows.to_vec()))}>{ name }</button> }
+        html! {
+            <button
+                onclick={on_command.reform(move |_: MouseEvent| {
+                    LogCommand::SearchPattern(arrows.to_vec())
+                })}
+            >
+                { name }
+            </button>
+        }
     };
     html! {
         <>
-            <p class="says">{ "Draw messages between the lanes to find every occurrence of that pattern, on any processes." }</p>
-            <PatternEditor arrows={view.pattern.clone()} on_change={on_command.reform(LogCommand::SearchPattern)} />
+            <p class="says">
+                { "Draw messages between the lanes to find every occurrence of that pattern, on \
+                 any processes." }
+            </p>
+            <PatternEditor
+                arrows={view.pattern.clone()}
+                on_change={on_command.reform(LogCommand::SearchPattern)}
+            />
             <div class="log-patterns">
                 { for PRESET_PATTERNS.map(preset_button) }
-                <button disabled={view.pattern.is_empty()} onclick={on_command.reform(|_: MouseEvent| LogCommand::SearchPattern(Vec::new()))}>{ "Clear" }</button>
+                <button
+                    disabled={view.pattern.is_empty()}
+                    onclick={on_command
+                        .reform(|_: MouseEvent| LogCommand::SearchPattern(Vec::new()))}
+                >
+                    { "Clear" }
+                </button>
             </div>
-            if !view.pattern.is_empty() { <p class="says">{ pluralize(view.hits.len() as u64, "match", "matches") }</p> }
+            if !view.pattern.is_empty() {
+                <p class="says">{ pluralize(view.hits.len() as u64, "match", "matches") }</p>
+            }
         </>
     }
 }
@@ -51,28 +76,56 @@ fn lane_at_pointer(e: &PointerEvent) -> usize {
 fn PatternEditor(props: &Props) -> Html {
     let from = use_state(|| None::<usize>);
     let y = |lane: usize| lane * LANE_HEIGHT_PX + LANE_HEIGHT_PX / 2;
-    let line = |lane: usize| html! { <path d={format!("M10 {}H{}", y(lane), WIDTH_PX - 10)} /> };
+    let line = |lane: usize| {
+        html! {
+            <path d={format!("M10 {}H{}", y(lane), WIDTH_PX - 10)} />
+        }
+    };
     let arrow = |(n, &(from, to)): (usize, &(usize, usize))| {
         let (x, end) = (20 + n * ARROW_WIDTH_PX, 20 + (n + 1) * ARROW_WIDTH_PX - 8);
-        html! { <><circle cx={x.to_string()} cy={y(from).to_string()} r="4" /><path class="arrow" d={format!("M{x} {}L{end} {}", y(from), y(to))} />
-        <circle class="end" cx={end.to_string()} cy={y(to).to_string()} r="4" /></> }
+        html! {
+            <>
+                <circle cx={x.to_string()} cy={y(from).to_string()} r="4" />
+                <path class="arrow" d={format!("M{x} {}L{end} {}", y(from), y(to))} />
+                <circle class="end" cx={end.to_string()} cy={y(to).to_string()} r="4" />
+            </>
+        }
     };
     let onpointerdown = {
         let from = from.clone();
         Callback::from(move |e: PointerEvent| from.set(Some(lane_at_pointer(&e))))
     };
     let onpointerup = {
-        let (from, on_change, arrows) = (from.clone(), props.on_change.clone(), props.arrows.clone());
+        let (from, on_change, arrows) =
+            (from.clone(), props.on_change.clone(), props.arrows.clone());
         Callback::from(move |e: PointerEvent| {
-            if let Some(start) = from.filter(|start| *start != lane_at_pointer(&e) && arrows.len() < ARROWS_MAX) {
-                on_change.emit(arrows.iter().copied().chain([(start, lane_at_pointer(&e))]).collect());
+            if let Some(start) =
+                from.filter(|start| *start != lane_at_pointer(&e) && arrows.len() < ARROWS_MAX)
+            {
+                on_change.emit(
+                    arrows
+                        .iter()
+                        .copied()
+                        .chain([(start, lane_at_pointer(&e))])
+                        .collect(),
+                );
             }
             from.set(None);
         })
     };
     html! {
-        <svg class="log-drawing" width={WIDTH_PX.to_string()} height={(PATTERN_LANES_MAX * LANE_HEIGHT_PX).to_string()} role="img"
-            aria-label={format!("A pattern of {}", pluralize(props.arrows.len() as u64, "message", "messages"))} {onpointerdown} {onpointerup}>
+        <svg
+            class="log-drawing"
+            width={WIDTH_PX.to_string()}
+            height={(PATTERN_LANES_MAX * LANE_HEIGHT_PX).to_string()}
+            role="img"
+            aria-label={format!(
+                "A pattern of {}",
+                pluralize(props.arrows.len() as u64, "message", "messages")
+            )}
+            {onpointerdown}
+            {onpointerup}
+        >
             { for (0..PATTERN_LANES_MAX).map(line) }
             { for props.arrows.iter().enumerate().map(arrow) }
         </svg>

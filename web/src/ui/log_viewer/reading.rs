@@ -27,10 +27,26 @@ pub(crate) fn render_doubts(viewer: &LogViewerState, on_command: &Callback<Comma
     html! {
         if !doubts.is_empty() {
             <p class="doubts hue-amber" role="status">
-                <b>{ if viewer.problem.is_some() { "This log was not understood. " } else { "Check the reading. " } }</b>{ doubts.join(" ") }
-                if viewer.problem.is_some() { { " If a word below names the process, click it." } }
+                <b>
+                    { if viewer.problem.is_some() {
+                        "This log was not understood. "
+                    } else {
+                        "Check the reading. "
+                    } }
+                </b>
+                { doubts.join(" ") }
+                if viewer.problem.is_some() {
+                    { " If a word below names the process, click it." }
+                }
                 for choice in viewer.other_readings() {
-                    <button onclick={send(on_command, correction(LinePart::Process, &choice.rule.to_string()))}>{ format!("Use lanes {}", choice.examples) }</button>
+                    <button
+                        onclick={send(
+                            on_command,
+                            correction(LinePart::Process, &choice.rule.to_string()),
+                        )}
+                    >
+                        { format!("Use lanes {}", choice.examples) }
+                    </button>
                 }
             </p>
         }
@@ -45,48 +61,92 @@ pub(crate) struct Props {
 
 #[component]
 pub(crate) fn ReadingView(Props { file, on_command }: &Props) -> Html {
-    let (viewer, chosen, area) = (file.log.get(), use_state(|| LinePart::Process), use_node_ref());
+    let (viewer, chosen, area) = (
+        file.log.get(),
+        use_state(|| LinePart::Process),
+        use_node_ref(),
+    );
     let part = *chosen;
     let part_button = |other: LinePart| {
         let onclick = Callback::from(chosen.setter()).reform(move |_| other);
-        html! { <button aria-pressed={(other == part).to_string()} {onclick}><span class={mark_class(other)}>{ capitalised(other.name()) }</span></button> }
+        html! {
+            <button aria-pressed={(other == part).to_string()} {onclick}>
+                <span class={mark_class(other)}>{ capitalised(other.name()) }</span>
+            </button>
+        }
     };
-    let button = |text: &str, command: Command| html! { <button onclick={send(on_command, command)}>{ text }</button> };
+    let button = |text: &str, command: Command| {
+        html! {
+            <button onclick={send(on_command, command)}>{ text }</button>
+        }
+    };
     let lines = match &viewer.reading {
-        Some(reading) if !reading.preview.is_empty() => render_preview(file, &reading.preview, part, on_command),
+        Some(reading) if !reading.preview.is_empty() => {
+            render_preview(file, &reading.preview, part, on_command)
+        }
         _ => render_file_lines(file, 0..UNMARKED_LINES, None),
     };
     let onkeydown = {
         let area = area.clone();
-        move |e: KeyboardEvent| area.cast().iter().for_each(|area| move_between_words(area, &e))
+        move |e: KeyboardEvent| {
+            area.cast()
+                .iter()
+                .for_each(|area| move_between_words(area, &e))
+        }
     };
-    html! { <>
-        <div class="reading-bar">
-            if viewer.reading.is_none() {
-                <span>{ "Read with a regular expression." }</span>
-            } else {
-                <span>{ "Click the word for" }</span>
-                <div class="segmented" role="group" aria-label="Part to correct">{ for LinePart::ALL.map(part_button) }</div>
-                if part != LinePart::Process {
-                    { button("None", correction(part, "none")) }
-                } else if viewer.files.len() > 1 {
-                    { button("One lane for each file", correction(part, "file")) }
+    html! {
+        <>
+            <div class="reading-bar">
+                if viewer.reading.is_none() {
+                    <span>{ "Read with a regular expression." }</span>
+                } else {
+                    <span>{ "Click the word for" }</span>
+                    <div class="segmented" role="group" aria-label="Part to correct">
+                        { for LinePart::ALL.map(part_button) }
+                    </div>
+                    if part != LinePart::Process {
+                        { button("None", correction(part, "none")) }
+                    } else if viewer.files.len() > 1 {
+                        { button("One lane for each file", correction(part, "file")) }
+                    }
                 }
-            }
-            if viewer.can_reset_reading() { { button("Reset", Command::Log(LogCommand::ResetReading)) } }
-            if viewer.reading.is_none() || !file.has_diagram() { { button("Log format…", Command::Log(LogCommand::RegexForm { open: true })) } }
-        </div>
-        <div class="pane-body with-rows" ref={area} tabindex="0" role="group" aria-label="First lines. The arrow keys move between the words." {onkeydown}>{ lines }</div>
-        <p class="conclusion lanes" role="status">
-            if let Some(error) = &viewer.correction_error {
-                <span class="trouble">{ error }</span>
-            } else if let Some(execution) = viewer.execution() {
-                <b>{ pluralize(execution.hosts.len() as u64, "lane", "lanes") }{ if viewer.log.process_rule == Some(ProcessRule::File) { ", one for each file: " } else { ": " } }</b>
-                { execution.hosts[..execution.hosts.len().min(NAMED_LANES_MAX)].join(", ") }
-                if execution.hosts.len() > NAMED_LANES_MAX { { ", …" } }
-            }
-        </p>
-    </> }
+                if viewer.can_reset_reading() {
+                    { button("Reset", Command::Log(LogCommand::ResetReading)) }
+                }
+                if viewer.reading.is_none() || !file.has_diagram() {
+                    { button("Log format…", Command::Log(LogCommand::RegexForm { open: true })) }
+                }
+            </div>
+            <div
+                class="pane-body with-rows"
+                ref={area}
+                tabindex="0"
+                role="group"
+                aria-label="First lines. The arrow keys move between the words."
+                {onkeydown}
+            >
+                { lines }
+            </div>
+            <p class="conclusion lanes" role="status">
+                if let Some(error) = &viewer.correction_error {
+                    <span class="trouble">{ error }</span>
+                } else if let Some(execution) = viewer.execution() {
+                    <b>
+                        { pluralize(execution.hosts.len() as u64, "lane", "lanes") }
+                        { if viewer.log.process_rule == Some(ProcessRule::File) {
+                            ", one for each file: "
+                        } else {
+                            ": "
+                        } }
+                    </b>
+                    { execution.hosts[..execution.hosts.len().min(NAMED_LANES_MAX)].join(", ") }
+                    if execution.hosts.len() > NAMED_LANES_MAX {
+                        { ", …" }
+                    }
+                }
+            </p>
+        </>
+    }
 }
 
 /// Each part has its own outline, so that colour is not the only cue.
@@ -105,20 +165,46 @@ fn render_preview(
     on_command: &Callback<Command>,
 ) -> Html {
     let piece = |piece: &Piece| {
-        let (class, title) =
-            (piece.part.map(mark_class), piece.part.map(|marked| format!("Read as the {}", marked.name())));
+        let (class, title) = (
+            piece.part.map(mark_class),
+            piece
+                .part
+                .map(|marked| format!("Read as the {}", marked.name())),
+        );
         match piece.rule(part) {
             Some(rule) => {
                 let title = title.unwrap_or_else(|| format!("Use as the {}", part.name()));
-                html! { <button {class} {title} tabindex="-1" onclick={send(on_command, correction(part, rule))}>{ &piece.text }</button> }
+                html! {
+                    <button
+                        {class}
+                        {title}
+                        tabindex="-1"
+                        onclick={send(on_command, correction(part, rule))}
+                    >
+                        { &piece.text }
+                    </button>
+                }
             }
-            None => html! { <span {class} {title}>{ &piece.text }</span> },
+            None => html! {
+                <span {class} {title}>{ &piece.text }</span>
+            },
         }
     };
     let line = |line: &PreviewLine| {
         let is_skipped = !line.is_used && file.has_diagram();
-        let content = html! { <>if is_skipped { <i>{ "not used" }</i> }{ for line.pieces.iter().map(piece) }</> };
-        SourceLine { number: line.number, class: is_skipped.then_some("empty"), content }
+        let content = html! {
+            <>
+                if is_skipped {
+                    <i>{ "not used" }</i>
+                }
+                { for line.pieces.iter().map(piece) }
+            </>
+        };
+        SourceLine {
+            number: line.number,
+            class: is_skipped.then_some("empty"),
+            content,
+        }
     };
     render_lines(file, preview.iter().map(line).collect())
 }
@@ -126,20 +212,31 @@ fn render_preview(
 /// The lines are one tab stop, since they have dozens of words. Up and Down go to another line.
 fn move_between_words(area: &Element, e: &KeyboardEvent) {
     let key = e.key();
-    let Some(all) = area.query_selector_all("button").ok().filter(|all| all.length() > 0 && key.starts_with("Arrow"))
+    let Some(all) = area
+        .query_selector_all("button")
+        .ok()
+        .filter(|all| all.length() > 0 && key.starts_with("Arrow"))
     else {
         return;
     };
     e.prevent_default();
-    let mut words: Vec<Element> = (0..all.length()).filter_map(|i| all.item(i)?.dyn_into().ok()).collect();
+    let mut words: Vec<Element> = (0..all.length())
+        .filter_map(|i| all.item(i)?.dyn_into().ok())
+        .collect();
     if matches!(key.as_str(), "ArrowLeft" | "ArrowUp") {
         words.reverse();
     }
     let focused = platform::document().active_element();
-    let start = words.iter().position(|word| Some(word) == focused.as_ref()).map_or(0, |index| index + 1);
-    let skipped_line =
-        focused.and_then(|word| word.parent_element()).filter(|_| matches!(key.as_str(), "ArrowUp" | "ArrowDown"));
-    let next = words[start..].iter().find(|word| word.parent_element() != skipped_line);
+    let start = words
+        .iter()
+        .position(|word| Some(word) == focused.as_ref())
+        .map_or(0, |index| index + 1);
+    let skipped_line = focused
+        .and_then(|word| word.parent_element())
+        .filter(|_| matches!(key.as_str(), "ArrowUp" | "ArrowDown"));
+    let next = words[start..]
+        .iter()
+        .find(|word| word.parent_element() != skipped_line);
     if let Some(word) = next.and_then(|word| word.dyn_ref::<web_sys::HtmlElement>()) {
         let _ = word.focus();
     }

@@ -19,34 +19,74 @@ const PREVIEW_LINES: usize = 12;
 pub(crate) fn render_regex_form(file: &ImportedFile, on_command: &Callback<Command>) -> Html {
     let (viewer, on_command) = (file.log.get(), on_command.reform(Command::Log));
     let form = &viewer.regex_form;
-    let preset_button = |(name, expression, example): (&'static str, &'static str, &'static str)| {
-        let pressed = (form.event_regex == expression).to_string();
-        let onclick = on_command.reform(move |_: MouseEvent| LogCommand::SetEventRegex(expression.into()));
-        html! { <button aria-pressed={pressed} {onclick}><b>{ name }</b><code>{ example }</code></button> }
-    };
+    let preset_button =
+        |(name, expression, example): (&'static str, &'static str, &'static str)| {
+            let pressed = (form.event_regex == expression).to_string();
+            let onclick = on_command
+                .reform(move |_: MouseEvent| LogCommand::SetEventRegex(expression.into()));
+            html! {
+                <button aria-pressed={pressed} {onclick}>
+                    <b>{ name }</b>
+                    <code>{ example }</code>
+                </button>
+            }
+        };
     let content = html! {
         <div class="log-ask">
             <div>
-                <p class="says">{ "Select a format, or write your own regular expression with the groups " }
-                    <code>{ "(?<host>…)" }</code>{ ", " }<code>{ "(?<event>…)" }</code>{ " and, if there is one, " }
-                    <code>{ "(?<clock>…)" }</code>{ ". Other groups become searchable fields." }</p>
+                <p class="says">
+                    { "Select a format, or write your own regular expression with the groups " }
+                    <code>{ "(?<host>…)" }</code>
+                    { ", " }
+                    <code>{ "(?<event>…)" }</code>
+                    { " and, if there is one, " }
+                    <code>{ "(?<clock>…)" }</code>
+                    { ". Other groups become searchable fields." }
+                </p>
                 <div class="log-usual">{ for COMMON_FORMATS.map(preset_button) }</div>
-                <label class="log-field"><span>{ "Expression" }</span>
-                    <input type="text" value={form.event_regex.clone()} spellcheck="false" autocomplete="off" oninput={on_command.reform(|e: InputEvent| LogCommand::SetEventRegex(input_value(&e)))} />
+                <label class="log-field">
+                    <span>{ "Expression" }</span>
+                    <input
+                        type="text"
+                        value={form.event_regex.clone()}
+                        spellcheck="false"
+                        autocomplete="off"
+                        oninput={on_command.reform(|e: InputEvent| {
+                            LogCommand::SetEventRegex(input_value(&e))
+                        })}
+                    />
                 </label>
-                <label class="log-field"><span>{ "Execution delimiter" }</span>
-                    <input type="text" value={form.delimiter_regex.clone()} spellcheck="false" autocomplete="off" placeholder="^=== (?<trace>.*) ===$, if there are several"
-                        oninput={on_command.reform(|e: InputEvent| LogCommand::SetDelimiterRegex(input_value(&e)))} />
+                <label class="log-field">
+                    <span>{ "Execution delimiter" }</span>
+                    <input
+                        type="text"
+                        value={form.delimiter_regex.clone()}
+                        spellcheck="false"
+                        autocomplete="off"
+                        placeholder="^=== (?<trace>.*) ===$, if there are several"
+                        oninput={on_command.reform(|e: InputEvent| {
+                            LogCommand::SetDelimiterRegex(input_value(&e))
+                        })}
+                    />
                 </label>
                 <div class="log-go">
                     if form.is_matching {
-                        <progress aria-label="Parsing the log"></progress>
-                        <button onclick={on_command.reform(|_: MouseEvent| LogCommand::Stop)}>{ "Stop" }</button>
+                        <progress aria-label="Parsing the log" />
+                        <button onclick={on_command.reform(|_: MouseEvent| LogCommand::Stop)}>
+                            { "Stop" }
+                        </button>
                     } else {
-                        <button class="primary" onclick={on_command.reform(|_: MouseEvent| LogCommand::Parse)}>{ "Parse log" }</button>
+                        <button
+                            class="primary"
+                            onclick={on_command.reform(|_: MouseEvent| LogCommand::Parse)}
+                        >
+                            { "Parse log" }
+                        </button>
                     }
                 </div>
-                if let Some(error) = &form.error { <p class="why bad" role="alert">{ error }</p> }
+                if let Some(error) = &form.error {
+                    <p class="why bad" role="alert">{ error }</p>
+                }
             </div>
             <section aria-label="Preview">
                 <h3>{ "Preview of the first lines" }</h3>
@@ -67,40 +107,81 @@ pub(crate) fn render_regex_form(file: &ImportedFile, on_command: &Callback<Comma
 fn render_preview(form: &RegexFormState) -> Html {
     match &form.preview {
         None if form.event_regex.trim().is_empty() => {
-            html! { <p class="says">{ "Enter an expression to see a preview." }</p> }
+            html! {
+                <p class="says">{ "Enter an expression to see a preview." }</p>
+            }
         }
-        None => html! { <p class="says">{ "…" }</p> },
-        Some(Err(error)) => html! { <p class="why bad">{ error }</p> },
+        None => html! {
+            <p class="says">{ "…" }</p>
+        },
+        Some(Err(error)) => html! {
+            <p class="why bad">{ error }</p>
+        },
         Some(Ok(log)) => render_parsed_events(log),
     }
 }
 
 fn render_parsed_events(log: &ParsedLog) -> Html {
-    let Some(execution) = log.executions.iter().find(|execution| !execution.events.is_empty()) else {
-        let reason = log.executions.iter().find_map(|execution| execution.impossible.first());
+    let Some(execution) = log
+        .executions
+        .iter()
+        .find(|execution| !execution.events.is_empty())
+    else {
+        let reason = log
+            .executions
+            .iter()
+            .find_map(|execution| execution.impossible.first());
         let reason = reason.map_or_else(
             || "the expression matches nothing".into(),
             |warning| format!("line {}: {}", warning.line, warning.what),
         );
-        return html! { <p class="why bad">{ format!("No events found: {reason}") }</p> };
+        return html! {
+            <p class="why bad">{ format!("No events found: {reason}") }</p>
+        };
     };
     let clock = |execution: &Execution, n: usize| match execution.lamport.get(n) {
         Some(value) => value.to_string(),
         None if execution.clocks == ClockKind::Inferred => "none".into(),
         None => {
-            let entry = |(host, entry): (u32, u64)| format!("{} {entry}", execution.hosts[host as usize]);
-            execution.events[n].clock.iter().map(entry).collect::<Vec<_>>().join(", ")
+            let entry =
+                |(host, entry): (u32, u64)| format!("{} {entry}", execution.hosts[host as usize]);
+            execution.events[n]
+                .clock
+                .iter()
+                .map(entry)
+                .collect::<Vec<_>>()
+                .join(", ")
         }
     };
     let row = |(n, event): (usize, &lightcone_core::log_import::LogEvent)| {
-        html! { <tr><th scope="row">{ &execution.hosts[event.host as usize] }</th><td>{ clock(execution, n) }</td><td>{ &*event.text }</td></tr> }
+        html! {
+            <tr>
+                <th scope="row">{ &execution.hosts[event.host as usize] }</th>
+                <td>{ clock(execution, n) }</td>
+                <td>{ &*event.text }</td>
+            </tr>
+        }
     };
-    let events: usize = log.executions.iter().map(|execution| execution.events.len()).sum();
+    let events: usize = log
+        .executions
+        .iter()
+        .map(|execution| execution.events.len())
+        .sum();
     html! {
-        <div class="scroll"><table class="plain-table dense">
-            <caption>{ pluralize(events as u64, "event", "events") }</caption>
-            <thead><tr><th scope="col">{ "Process" }</th><th scope="col">{ "Clock" }</th><th scope="col">{ "Event" }</th></tr></thead>
-            <tbody>{ for execution.events.iter().take(PREVIEW_EVENTS).enumerate().map(row) }</tbody>
-        </table></div>
+        <div class="scroll">
+            <table class="plain-table dense">
+                <caption>{ pluralize(events as u64, "event", "events") }</caption>
+                <thead>
+                    <tr>
+                        <th scope="col">{ "Process" }</th>
+                        <th scope="col">{ "Clock" }</th>
+                        <th scope="col">{ "Event" }</th>
+                    </tr>
+                </thead>
+                <tbody>
+                    { for execution.events.iter().take(PREVIEW_EVENTS).enumerate().map(row) }
+                </tbody>
+            </table>
+        </div>
     }
 }

@@ -28,16 +28,25 @@ pub(super) fn render_overview(
     let on_click = {
         let len = analysis.len();
         on_command.reform(move |e: MouseEvent| {
-            let target = e.current_target().and_then(|t| t.dyn_into::<web_sys::Element>().ok());
+            let target = e
+                .current_target()
+                .and_then(|t| t.dyn_into::<web_sys::Element>().ok());
             let width = target.map_or(1, |t| t.get_bounding_client_rect().width().max(1.0) as i32);
-            MemoryTraceCommand::GoToAccess((f64::from(e.offset_x()) / f64::from(width) * len as f64).ceil() as usize)
+            MemoryTraceCommand::GoToAccess(
+                (f64::from(e.offset_x()) / f64::from(width) * len as f64).ceil() as usize,
+            )
         })
     };
     let cursor_x = analysis.position() as f64 / analysis.len().max(1) as f64 * buckets.len() as f64;
     html! {
         <figure class="strip">
             <figcaption>{ render_legend(buckets, analysis.len() as u32) }</figcaption>
-            <svg viewBox={format!("0 0 {} {HEIGHT}", buckets.len())} preserveAspectRatio="none" aria-hidden="true" onclick={on_click}>
+            <svg
+                viewBox={format!("0 0 {} {HEIGHT}", buckets.len())}
+                preserveAspectRatio="none"
+                aria-hidden="true"
+                onclick={on_click}
+            >
                 { render_stacked_bars(buckets) }
                 <path class="at" d={format!("M{cursor_x} 0V{HEIGHT}")} />
             </svg>
@@ -59,11 +68,25 @@ fn render_legend(buckets: &[[u32; 4]], total: u32) -> Html {
     };
     let entry = |cause: MissCause| {
         let n = sums[cause as usize];
-        html! { <li class={classes!(cause_class(cause), (n == 0).then_some("none"))} title={cause.description()}><i></i>{ format!("{} {}", cause.name(), with_thousands(n.into())) }</li> }
+        html! {
+            <li
+                class={classes!(cause_class(cause), (n == 0).then_some("none"))}
+                title={cause.description()}
+            >
+                <i />
+                { format!("{} {}", cause.name(), with_thousands(n.into())) }
+            </li>
+        }
     };
     html! {
         <>
-            <b>{ format!("{}, {} of all accesses", pluralize(misses, "miss", "misses"), format_percent(misses)) }</b>
+            <b>
+                { format!(
+                    "{}, {} of all accesses",
+                    pluralize(misses, "miss", "misses"),
+                    format_percent(misses)
+                ) }
+            </b>
             <ul class="causes">{ for MissCause::ALL.map(entry) }</ul>
         </>
     }
@@ -71,7 +94,12 @@ fn render_legend(buckets: &[[u32; 4]], total: u32) -> Html {
 
 /// Stacked bars, with one path per cause.
 fn render_stacked_bars(buckets: &[[u32; 4]]) -> Html {
-    let max_misses = buckets.iter().map(|s| s.iter().sum::<u32>()).max().unwrap_or(0).max(1);
+    let max_misses = buckets
+        .iter()
+        .map(|s| s.iter().sum::<u32>())
+        .max()
+        .unwrap_or(0)
+        .max(1);
     let height = |n: u32| (u64::from(n) * u64::from(HEIGHT)).div_ceil(u64::from(max_misses)) as u32;
     let shape = |cause: MissCause| {
         let d: String = buckets
@@ -79,16 +107,30 @@ fn render_stacked_bars(buckets: &[[u32; 4]]) -> Html {
             .enumerate()
             .filter(|(_, s)| s[cause as usize] > 0)
             .map(|(x, s)| {
-                let (below, to) = (s[..cause as usize].iter().sum::<u32>(), s[..=cause as usize].iter().sum::<u32>());
-                let (bottom, top) = (HEIGHT - height(below).min(HEIGHT), HEIGHT - height(to).min(HEIGHT));
+                let (below, to) = (
+                    s[..cause as usize].iter().sum::<u32>(),
+                    s[..=cause as usize].iter().sum::<u32>(),
+                );
+                let (bottom, top) = (
+                    HEIGHT - height(below).min(HEIGHT),
+                    HEIGHT - height(to).min(HEIGHT),
+                );
                 // Narrower bars distinguish false sharing without relying on colour.
-                let width = if cause == MissCause::FalseSharing { ".6" } else { "1" };
+                let width = if cause == MissCause::FalseSharing {
+                    ".6"
+                } else {
+                    "1"
+                };
                 format!("M{x} {bottom}V{top}h{width}V{bottom}z")
             })
             .collect();
-        html! { <path class={cause_class(cause)} {d} /> }
+        html! {
+            <path class={cause_class(cause)} {d} />
+        }
     };
-    html! { <>{ for MissCause::ALL.map(shape) }</> }
+    html! {
+        <>{ for MissCause::ALL.map(shape) }</>
+    }
 }
 
 /// The navigation controls.
@@ -99,16 +141,24 @@ fn render_navigation(
 ) -> Html {
     let kind = viewer.search_kind;
     let (position, total) = (analysis.position(), analysis.len());
-    let on_slide = on_command.reform(|e: InputEvent| MemoryTraceCommand::GoToAccess(input_number(&e) as usize));
-    let on_number =
-        on_command.reform(move |text: String| MemoryTraceCommand::GoToAccess(text.trim().parse().unwrap_or(position)));
+    let on_slide = on_command
+        .reform(|e: InputEvent| MemoryTraceCommand::GoToAccess(input_number(&e) as usize));
+    let on_number = on_command.reform(move |text: String| {
+        MemoryTraceCommand::GoToAccess(text.trim().parse().unwrap_or(position))
+    });
     let on_kind = on_command.reform(|e: Event| {
         let name = event_value(&e);
         MemoryTraceCommand::SetSearchKind(
-            AccessKind::ALL.iter().find(|(_, n)| *n == name).map_or(AccessKind::Any, |(kind, _)| *kind),
+            AccessKind::ALL
+                .iter()
+                .find(|(_, n)| *n == name)
+                .map_or(AccessKind::Any, |(kind, _)| *kind),
         )
     });
-    let name = AccessKind::ALL.iter().find(|(s, _)| *s == kind).map_or("", |(_, name)| name);
+    let name = AccessKind::ALL
+        .iter()
+        .find(|(s, _)| *s == kind)
+        .map_or("", |(_, name)| name);
     let step = |forward: bool| {
         let found = viewer.find_access(forward).is_some();
         let title = match (found, forward) {
@@ -118,15 +168,28 @@ fn render_navigation(
             (false, false) => format!("No earlier match: {name}"),
         };
         html! {
-            <button class="icon" disabled={!found} aria-label={title.clone()} {title} onclick={on_command.reform(move |_| MemoryTraceCommand::Find { forward })}>
+            <button
+                class="icon"
+                disabled={!found}
+                aria-label={title.clone()}
+                {title}
+                onclick={on_command.reform(move |_| MemoryTraceCommand::Find { forward })}
+            >
                 { if forward { "▸" } else { "◂" } }
             </button>
         }
     };
     html! {
         <div class="walk">
-            <input type="range" min="0" max={total.to_string()} value={position.to_string()} aria-label="Position in the trace"
-                aria-valuetext={format!("{position} of {total}")} oninput={on_slide} />
+            <input
+                type="range"
+                min="0"
+                max={total.to_string()}
+                value={position.to_string()}
+                aria-label="Position in the trace"
+                aria-valuetext={format!("{position} of {total}")}
+                oninput={on_slide}
+            />
             <div class="by-one">
                 { step(false) }
                 <select aria-label="Kind of access to find" onchange={on_kind}>
@@ -134,10 +197,30 @@ fn render_navigation(
                 </select>
                 { step(true) }
                 if let Some((line, _)) = &viewer.selected_line {
-                    <label class="switch"><input type="checkbox" checked={viewer.searches_selected_line} onchange={on_command.reform(|e: Event| MemoryTraceCommand::SearchSelectedLineOnly { enabled: is_checked(&e) })} />{ format!("only line {line:#x}") }</label>
+                    <label class="switch">
+                        <input
+                            type="checkbox"
+                            checked={viewer.searches_selected_line}
+                            onchange={on_command.reform(|e: Event| {
+                                MemoryTraceCommand::SearchSelectedLineOnly {
+                                    enabled: is_checked(&e),
+                                }
+                            })}
+                        />
+                        { format!("only line {line:#x}") }
+                    </label>
                 }
-                <span>{ "Access" }</span>
-                <TextInput name="Access number" input_type="number" value={position.to_string()} min="0" max={total.to_string()} on_commit={on_number} />
+                <span>
+                    { "Access" }
+                </span>
+                <TextInput
+                    name="Access number"
+                    input_type="number"
+                    value={position.to_string()}
+                    min="0"
+                    max={total.to_string()}
+                    on_commit={on_number}
+                />
                 <span>{ format!("of {}", with_thousands(total as u64)) }</span>
             </div>
         </div>

@@ -7,7 +7,9 @@ use super::views::{render_counters, render_current_access};
 use lightcone_core::base::format::with_thousands;
 use lightcone_core::coherence::{SharingPattern, TraceGenerator};
 use lightcone_model::command::Command;
-use lightcone_model::memory_trace::{MemoryTraceCommand, MemoryTraceModel, MemoryTraceState, TraceStatus};
+use lightcone_model::memory_trace::{
+    MemoryTraceCommand, MemoryTraceModel, MemoryTraceState, TraceStatus,
+};
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
@@ -24,9 +26,13 @@ pub(crate) fn MemoryTracePanel(props: &Props) -> Html {
         <div class="memory-trace">
             <MemoryTraceToolbar viewer={props.viewer.clone()} on_command={on_command.clone()} />
             { render_progress(&viewer, &on_command) }
-            if let Some(error) = &viewer.error { <p class="why bad" role="alert">{ error }</p> }
+            if let Some(error) = &viewer.error {
+                <p class="why bad" role="alert">{ error }</p>
+            }
             { render_analysis(&viewer, &on_command) }
-            if viewer.accesses.is_empty() && !viewer.is_busy() { { render_example_buttons(&on_command) } }
+            if viewer.accesses.is_empty() && !viewer.is_busy() {
+                { render_example_buttons(&on_command) }
+            }
         </div>
     }
 }
@@ -34,15 +40,30 @@ pub(crate) fn MemoryTracePanel(props: &Props) -> Html {
 /// Buttons that generate example traces.
 fn render_example_buttons(on_command: &Callback<MemoryTraceCommand>) -> Html {
     let tile = |(pattern, name, description): (SharingPattern, &'static str, &'static str)| {
-        let onclick = on_command
-            .reform(move |_: MouseEvent| MemoryTraceCommand::Generate(TraceGenerator { pattern, ..DEFAULT_GENERATOR }));
-        html! { <button {onclick}><b>{ name }</b><span>{ description }</span></button> }
+        let onclick = on_command.reform(move |_: MouseEvent| {
+            MemoryTraceCommand::Generate(TraceGenerator {
+                pattern,
+                ..DEFAULT_GENERATOR
+            })
+        });
+        html! {
+            <button {onclick}>
+                <b>{ name }</b>
+                <span>{ description }</span>
+            </button>
+        }
     };
-    html! { <div class="patterns">{ for SharingPattern::ALL.map(tile) }</div> }
+    html! {
+        <div class="patterns">{ for SharingPattern::ALL.map(tile) }</div>
+    }
 }
 
 fn render_analysis(viewer: &MemoryTraceState, on_command: &Callback<MemoryTraceCommand>) -> Html {
-    let Some(analysis) = viewer.analysis.as_ref().filter(|_| viewer.status == TraceStatus::Idle) else {
+    let Some(analysis) = viewer
+        .analysis
+        .as_ref()
+        .filter(|_| viewer.status == TraceStatus::Idle)
+    else {
         return html! {};
     };
     html! {
@@ -63,11 +84,20 @@ fn render_analysis(viewer: &MemoryTraceState, on_command: &Callback<MemoryTraceC
 fn render_progress(viewer: &MemoryTraceState, on_command: &Callback<MemoryTraceCommand>) -> Html {
     let (description, done, total) = match viewer.status {
         TraceStatus::Idle => return html! {},
-        TraceStatus::Reading { done, total } => {
-            (format!("Reading {}: {} accesses", viewer.name, with_thousands(viewer.accesses.len() as u64)), done, total)
-        }
+        TraceStatus::Reading { done, total } => (
+            format!(
+                "Reading {}: {} accesses",
+                viewer.name,
+                with_thousands(viewer.accesses.len() as u64)
+            ),
+            done,
+            total,
+        ),
         TraceStatus::Simulating => {
-            let (processed, all) = (viewer.analysis.as_ref().map_or(0, |s| s.len()), viewer.accesses.len());
+            let (processed, all) = (
+                viewer.analysis.as_ref().map_or(0, |s| s.len()),
+                viewer.accesses.len(),
+            );
             (
                 format!(
                     "Running {}: {} of {} accesses",
@@ -83,7 +113,11 @@ fn render_progress(viewer: &MemoryTraceState, on_command: &Callback<MemoryTraceC
     html! {
         <div class="progress" role="status">
             <span>{ &description }</span>
-            <progress max={total.max(1.0).to_string()} value={done.to_string()} aria-label="Progress"></progress>
+            <progress
+                max={total.max(1.0).to_string()}
+                value={done.to_string()}
+                aria-label="Progress"
+            />
             <button onclick={on_command.reform(|_| MemoryTraceCommand::Stop)}>{ "Stop" }</button>
         </div>
     }

@@ -1,9 +1,12 @@
 //! Controls for a memory trace's source, cache shape and exports.
 
-use crate::ui::controls::{Dropdown, TextInput, close_dropdown, event_value, is_checked, picked_files, select_option};
+use crate::ui::controls::{
+    Dropdown, TextInput, close_dropdown, event_value, is_checked, picked_files, select_option,
+};
 use lightcone_core::base::format::{pluralize, with_thousands};
 use lightcone_core::coherence::{
-    ACCESSES_MAX, CacheConfig, CoherenceProtocol, LINES_MAX, SIZE_BYTES_MAX, SharingPattern, Supplier, TraceGenerator,
+    ACCESSES_MAX, CacheConfig, CoherenceProtocol, LINES_MAX, SIZE_BYTES_MAX, SharingPattern,
+    Supplier, TraceGenerator,
 };
 use lightcone_model::memory_trace::{MemoryTraceCommand, MemoryTraceModel};
 use std::ops::RangeInclusive;
@@ -44,35 +47,87 @@ pub(super) fn MemoryTraceToolbar(props: &Props) -> Html {
             }
         }
     });
-    let command = |command: MemoryTraceCommand| on_command.reform(move |_: MouseEvent| command.clone());
+    let command =
+        |command: MemoryTraceCommand| on_command.reform(move |_: MouseEvent| command.clone());
     html! {
         <div class="head">
             <div class="sources">
-                <label class="button primary">{ "Open a trace…" }
-                    <input type="file" class="sr" multiple={true} onchange={on_file} />
+                <label class="button primary">
+                    { "Open a trace…" }
+                    <input type="file" class="sr" multiple=true onchange={on_file} />
                 </label>
-                <label class="switch" title="Read addresses without 0x as decimal in the next file you open">
-                    <input type="checkbox" checked={viewer.decimal} onchange={on_command.reform(|e: Event| MemoryTraceCommand::Decimal { enabled: is_checked(&e) })} />{ "Decimal addresses" }
+                <label
+                    class="switch"
+                    title="Read addresses without 0x as decimal in the next file you open"
+                >
+                    <input
+                        type="checkbox"
+                        checked={viewer.decimal}
+                        onchange={on_command.reform(|e: Event| MemoryTraceCommand::Decimal {
+                            enabled: is_checked(&e),
+                        })}
+                    />
+                    { "Decimal addresses" }
                 </label>
                 <TraceGeneratorForm on_command={on_command.clone()} />
                 if !empty {
-                    <p class="what"><b>{ &viewer.name }</b>{ format!(": {}, {}", pluralize(viewer.accesses.len() as u64, "access", "accesses"), format_processor_count(viewer.accesses.processors())) }</p>
+                    <p class="what">
+                        <b>{ &viewer.name }</b>
+                        { format!(
+                            ": {}, {}",
+                            pluralize(viewer.accesses.len() as u64, "access", "accesses"),
+                            format_processor_count(viewer.accesses.processors())
+                        ) }
+                    </p>
                 }
             </div>
             if empty && !viewer.is_busy() {
                 <p class="says">
-                    { "A trace has one line per access: the processor, r or w, and a hexadecimal address, such as " }<code>{ "0 w 7fff3a40" }</code>
-                    { " or " }<code>{ "P0 r 0x7fff3a40 # a comment" }</code>{ ". Dinero's labels 0, 1 and 2 work too. You can also open one file per processor, without the processor column; their accesses are interleaved." }
-                    { format!(" The limit is {} accesses, and nothing is uploaded. Or start with a pattern:", with_thousands(ACCESSES_MAX as u64)) }
+                    { "A trace has one line per access: the processor, r or w, and a hexadecimal \
+                     address, such as " }
+                    <code>{ "0 w 7fff3a40" }</code>
+                    { " or " }
+                    <code>{ "P0 r 0x7fff3a40 # a comment" }</code>
+                    { ". Dinero's labels 0, 1 and 2 work too. You can also open one file per \
+                     processor, without the processor column; their accesses are interleaved." }
+                    { format!(
+                        " The limit is {} accesses, and nothing is uploaded. Or start with a \
+                         pattern:",
+                        with_thousands(ACCESSES_MAX as u64)
+                    ) }
                 </p>
             }
-            <div class="shape">{ render_cache_config(viewer.cache_config, on_command) }</div>
+            <div
+                class="shape"
+            >
+                { render_cache_config(viewer.cache_config, on_command) }
+            </div>
             if !empty && !viewer.is_busy() {
                 <div class="out">
-                    <button onclick={command(MemoryTraceCommand::Simulate)} title="Open the first accesses as a scenario, with bus messages and a diagram">{ "Simulate the start of the trace" }</button>
-                    <button onclick={command(MemoryTraceCommand::CopyCounters)} title="Copy as JSON, in the command line's format">{ "Copy counters" }</button>
-                    <button onclick={command(MemoryTraceCommand::Save)} title="Save with one line per access: cpu r|w address">{ "Save trace" }</button>
-                    <button onclick={command(MemoryTraceCommand::SaveTable)} title="Save each access as CSV, with its bus transaction, resulting states and supplier">{ "Save table" }</button>
+                    <button
+                        onclick={command(MemoryTraceCommand::Simulate)}
+                        title="Open the first accesses as a scenario, with bus messages and a diagram"
+                    >
+                        { "Simulate the start of the trace" }
+                    </button>
+                    <button
+                        onclick={command(MemoryTraceCommand::CopyCounters)}
+                        title="Copy as JSON, in the command line's format"
+                    >
+                        { "Copy counters" }
+                    </button>
+                    <button
+                        onclick={command(MemoryTraceCommand::Save)}
+                        title="Save with one line per access: cpu r|w address"
+                    >
+                        { "Save trace" }
+                    </button>
+                    <button
+                        onclick={command(MemoryTraceCommand::SaveTable)}
+                        title="Save each access as CSV, with its bus transaction, resulting states and supplier"
+                    >
+                        { "Save table" }
+                    </button>
                 </div>
             }
         </div>
@@ -98,9 +153,19 @@ fn number_field(
         }
     });
     html! {
-        <label class={classes!("row", (!unit.is_empty()).then_some("with-unit"))}><span>{ name }</span>
-            <TextInput {name} input_type="number" value={value.to_string()} min={min.to_string()} max={max.to_string()} {on_commit} />
-            if !unit.is_empty() { <span>{ unit }</span> }
+        <label class={classes!("row", (!unit.is_empty()).then_some("with-unit"))}>
+            <span>{ name }</span>
+            <TextInput
+                {name}
+                input_type="number"
+                value={value.to_string()}
+                min={min.to_string()}
+                max={max.to_string()}
+                {on_commit}
+            />
+            if !unit.is_empty() {
+                <span>{ unit }</span>
+            }
         </label>
     }
 }
@@ -115,29 +180,73 @@ fn render_cache_config(config: CacheConfig, on_command: &Callback<MemoryTraceCom
     };
     let on_protocol = on_command.reform(move |e: Event| {
         let protocol_name = event_value(&e);
-        let protocol =
-            CoherenceProtocol::ALL.into_iter().find(|protocol| protocol.name() == protocol_name).unwrap_or_default();
+        let protocol = CoherenceProtocol::ALL
+            .into_iter()
+            .find(|protocol| protocol.name() == protocol_name)
+            .unwrap_or_default();
         // MESIF exists so that the cache in state F supplies clean lines.
-        let supplier = if protocol == CoherenceProtocol::Mesif { Supplier::Cache } else { config.supplier };
-        MemoryTraceCommand::SetCacheConfig(CacheConfig { family: protocol, supplier, ..config })
+        let supplier = if protocol == CoherenceProtocol::Mesif {
+            Supplier::Cache
+        } else {
+            config.supplier
+        };
+        MemoryTraceCommand::SetCacheConfig(CacheConfig {
+            family: protocol,
+            supplier,
+            ..config
+        })
     });
     let on_supplier = on_command.reform(move |e: Event| {
-        let supplier = if event_value(&e) == Supplier::Memory.name() { Supplier::Memory } else { Supplier::Cache };
+        let supplier = if event_value(&e) == Supplier::Memory.name() {
+            Supplier::Memory
+        } else {
+            Supplier::Cache
+        };
         MemoryTraceCommand::SetCacheConfig(CacheConfig { supplier, ..config })
     });
     html! {
         <>
-            { number_field("Cache", config.size, 1..=SIZE_BYTES_MAX, "bytes", number(|s, v| s.size = v)) }
+            { number_field(
+                "Cache",
+                config.size,
+                1..=SIZE_BYTES_MAX,
+                "bytes",
+                number(|s, v| s.size = v),
+            ) }
             { number_field("Ways", config.ways, 1..=LINES_MAX, "", number(|s, v| s.ways = v)) }
-            { number_field("Line", config.line, 1..=SIZE_BYTES_MAX, "bytes", number(|s, v| s.line = v)) }
-            <label class="row"><span>{ "Protocol" }</span>
+            { number_field(
+                "Line",
+                config.line,
+                1..=SIZE_BYTES_MAX,
+                "bytes",
+                number(|s, v| s.line = v),
+            ) }
+            <label class="row">
+                <span>{ "Protocol" }</span>
                 <select aria-label="Protocol" onchange={on_protocol}>
-                    { for CoherenceProtocol::ALL.map(|protocol| select_option(protocol.name(), protocol == config.family, protocol.name())) }
+                    { for CoherenceProtocol::ALL.map(|protocol| {
+                        select_option(
+                            protocol.name(),
+                            protocol == config.family,
+                            protocol.name(),
+                        )
+                    }) }
                 </select>
             </label>
-            <label class="row"><span>{ "Clean lines from" }</span>
-                <select aria-label="Clean lines from" onchange={on_supplier} disabled={config.family == CoherenceProtocol::Mesif}>
-                    { for [Supplier::Cache, Supplier::Memory].map(|supplier| select_option(supplier.name(), supplier == config.supplier, supplier.name())) }
+            <label class="row">
+                <span>{ "Clean lines from" }</span>
+                <select
+                    aria-label="Clean lines from"
+                    onchange={on_supplier}
+                    disabled={config.family == CoherenceProtocol::Mesif}
+                >
+                    { for [Supplier::Cache, Supplier::Memory].map(|supplier| {
+                        select_option(
+                            supplier.name(),
+                            supplier == config.supplier,
+                            supplier.name(),
+                        )
+                    }) }
                 </select>
             </label>
         </>
@@ -164,7 +273,9 @@ fn TraceGeneratorForm(props: &TraceGeneratorFormProps) -> Html {
     let on_pattern = {
         let generator = generator.clone();
         Callback::from(move |e: Event| {
-            let found = SharingPattern::ALL.iter().find(|(_, name, _)| *name == event_value(&e));
+            let found = SharingPattern::ALL
+                .iter()
+                .find(|(_, name, _)| *name == event_value(&e));
             generator.set(TraceGenerator {
                 pattern: found.map_or(generator.pattern, |(pattern, ..)| *pattern),
                 ..*generator
@@ -178,25 +289,65 @@ fn TraceGeneratorForm(props: &TraceGeneratorFormProps) -> Html {
             MemoryTraceCommand::Generate(generator)
         })
     };
-    let description =
-        SharingPattern::ALL.iter().find(|(p, ..)| *p == generator.pattern).map_or("", |(.., description)| description);
+    let description = SharingPattern::ALL
+        .iter()
+        .find(|(p, ..)| *p == generator.pattern)
+        .map_or("", |(.., description)| description);
     html! {
         <Dropdown text="Generate a trace">
-            <label class="row"><span>{ "Pattern" }</span>
+            <label class="row">
+                <span>{ "Pattern" }</span>
                 <select aria-label="Pattern" onchange={on_pattern}>
-                    { for SharingPattern::ALL.map(|(pattern, name, _)| select_option(name, pattern == generator.pattern, name)) }
+                    { for SharingPattern::ALL.map(|(pattern, name, _)| {
+                        select_option(name, pattern == generator.pattern, name)
+                    }) }
                 </select>
             </label>
             <p class="says">{ description }</p>
-            { number_field("Accesses", generator.count as u64, 1..=ACCESSES_MAX as u64, "", change(|m, v| m.count = v as usize)) }
-            { number_field("Processors", generator.processors as u64, 1..=PROCESSORS_MAX as u64, "", change(|m, v| m.processors = v as usize)) }
+            { number_field(
+                "Accesses",
+                generator.count as u64,
+                1..=ACCESSES_MAX as u64,
+                "",
+                change(|m, v| m.count = v as usize),
+            ) }
+            { number_field(
+                "Processors",
+                generator.processors as u64,
+                1..=PROCESSORS_MAX as u64,
+                "",
+                change(|m, v| m.processors = v as usize),
+            ) }
             if generator.pattern == SharingPattern::Mixed {
-                { number_field("Writes", generator.write_percent, 0..=100, "%", change(|m, v| m.write_percent = v)) }
-                { number_field("Shared", generator.shared_percent, 0..=100, "%", change(|m, v| m.shared_percent = v)) }
-                { number_field("Words", generator.words, 1..=WORDS_MAX, "", change(|m, v| m.words = v)) }
+                { number_field(
+                    "Writes",
+                    generator.write_percent,
+                    0..=100,
+                    "%",
+                    change(|m, v| m.write_percent = v),
+                ) }
+                { number_field(
+                    "Shared",
+                    generator.shared_percent,
+                    0..=100,
+                    "%",
+                    change(|m, v| m.shared_percent = v),
+                ) }
+                { number_field(
+                    "Words",
+                    generator.words,
+                    1..=WORDS_MAX,
+                    "",
+                    change(|m, v| m.words = v),
+                ) }
                 { number_field("Seed", generator.seed, 0..=1 << 53, "", change(|m, v| m.seed = v)) }
             }
-            <button class="make" onclick={generate}>{ "Generate" }</button>
+            <button
+                class="make"
+                onclick={generate}
+            >
+                { "Generate" }
+            </button>
         </Dropdown>
     }
 }

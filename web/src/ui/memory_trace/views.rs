@@ -4,7 +4,9 @@ use super::overview::cause_class;
 use crate::ui::controls::FittedDrawing;
 use crate::ui::controls::segmented_buttons;
 use lightcone_core::base::format::{capitalised, with_thousands};
-use lightcone_core::coherence::{AccessDetails, CachedLine, Counters, DineroEscape, LineState, TraceAnalysis};
+use lightcone_core::coherence::{
+    AccessDetails, CachedLine, Counters, DineroEscape, LineState, TraceAnalysis,
+};
 use lightcone_core::trace::frame::{CachePanelData, CacheSet, CacheWay, state_tone};
 use lightcone_figures::draw_cache_cards;
 use lightcone_model::memory_trace::{MemoryTraceCommand, MemoryTraceState};
@@ -17,7 +19,10 @@ pub(super) fn render_current_access(viewer: &MemoryTraceState, analysis: &TraceA
         <section aria-label="Current access">
             <h2>{ "Current access" }</h2>
             { viewer.current_access.as_ref().map_or_else(|| html! { <p class="says">{ "Before the first access: all caches are empty." }</p> }, |s| render_access(s, analysis.position())) }
-            <FittedDrawing title="Caches" draw={Callback::from(move |(width, _)| draw_cache_cards(&caches, width))} />
+            <FittedDrawing
+                title="Caches"
+                draw={Callback::from(move |(width, _)| draw_cache_cards(&caches, width))}
+            />
         </section>
     }
 }
@@ -30,30 +35,60 @@ fn render_access(step: &AccessDetails, number: usize) -> Html {
     let access = step.access;
     let name = processor_name(access.processor);
     let has_line = access.escape != Some(DineroEscape::Flush);
-    let transactions: Vec<&str> = [step.asked, step.then].into_iter().flatten().map(|t| t.name()).collect();
-    let bus = if transactions.is_empty() { "no bus transaction".into() } else { transactions.join(", ") };
-    let from = step.from.map(|cache| format!("line supplied by {}", processor_name(cache)));
+    let transactions: Vec<&str> = [step.asked, step.then]
+        .into_iter()
+        .flatten()
+        .map(|t| t.name())
+        .collect();
+    let bus = if transactions.is_empty() {
+        "no bus transaction".into()
+    } else {
+        transactions.join(", ")
+    };
+    let from = step
+        .from
+        .map(|cache| format!("line supplied by {}", processor_name(cache)));
     let change = |(p, from, to): &(usize, LineState, LineState)| {
         format!("{} {} → {}", processor_name(*p), from.letter(), to.letter())
     };
     let changes: Vec<String> = step.changes.iter().map(change).collect();
     let evicted = step.evicted.map(|(line, state)| {
-        let write_back = if state.is_dirty() { "written back" } else { "clean, so no write-back" };
+        let write_back = if state.is_dirty() {
+            "written back"
+        } else {
+            "clean, so no write-back"
+        };
         format!("{line:#x} evicted: {}, {write_back}", state.letter())
     });
     let cause = step.course.cause();
     html! {
         <div class="access" aria-live="polite">
-            <p><span class="ordinal">{ format!("{}.", with_thousands(number as u64)) }</span><b>{ format!("{name} {}", access.action()) }</b>if has_line { { format!(", line {:#x}, set {}", step.line, step.set) } }</p>
+            <p>
+                <span class="ordinal">{ format!("{}.", with_thousands(number as u64)) }</span>
+                <b>{ format!("{name} {}", access.action()) }</b>
+                if has_line {
+                    { format!(", line {:#x}, set {}", step.line, step.set) }
+                }
+            </p>
             <p>
                 if let Some(cause) = cause {
-                    <span class={classes!("outcome", cause_class(cause))}><i></i>{ format!("miss: {}", cause.name()) }</span>
+                    <span class={classes!("outcome", cause_class(cause))}>
+                        <i />
+                        { format!("miss: {}", cause.name()) }
+                    </span>
                 } else if has_line {
                     <span class="outcome">{ "hit" }</span>
                 }
-                { std::iter::once(bus).chain(changes).chain(from).chain(evicted).collect::<Vec<_>>().join(" · ") }
+                { std::iter::once(bus)
+                    .chain(changes)
+                    .chain(from)
+                    .chain(evicted)
+                    .collect::<Vec<_>>()
+                    .join(" · ") }
             </p>
-            if let Some(cause) = cause { <p class="says">{ cause.description() }</p> }
+            if let Some(cause) = cause {
+                <p class="says">{ cause.description() }</p>
+            }
         </div>
     }
 }
@@ -67,7 +102,11 @@ fn cache_pictures(analysis: &TraceAnalysis, step: Option<&AccessDetails>) -> Vec
         up: true,
         sets: vec![CacheSet {
             number: set as u32,
-            places: analysis.set(p, set).into_iter().map(|held| cache_way(held, step)).collect(),
+            places: analysis
+                .set(p, set)
+                .into_iter()
+                .map(|held| cache_way(held, step))
+                .collect(),
         }],
         sets_in_all: geometry.sets() as u32,
         ..CachePanelData::default()
@@ -76,7 +115,12 @@ fn cache_pictures(analysis: &TraceAnalysis, step: Option<&AccessDetails>) -> Vec
 }
 
 fn cache_way(held: Option<CachedLine>, step: Option<&AccessDetails>) -> CacheWay {
-    let Some(held) = held else { return CacheWay { state: LineState::I.letter().into(), ..CacheWay::default() } };
+    let Some(held) = held else {
+        return CacheWay {
+            state: LineState::I.letter().into(),
+            ..CacheWay::default()
+        };
+    };
     CacheWay {
         line: format!("{:#x}", held.line),
         state: held.state.letter().into(),
@@ -111,7 +155,11 @@ pub(super) fn render_counters(
     analysis: &TraceAnalysis,
     on_command: &Callback<MemoryTraceCommand>,
 ) -> Html {
-    let all = if viewer.counts_whole_trace { analysis.counters() } else { analysis.counters_at_cursor() };
+    let all = if viewer.counts_whole_trace {
+        analysis.counters()
+    } else {
+        analysis.counters_at_cursor()
+    };
     let mut sum = Counters::default();
     all.iter().for_each(|c| sum.add(c));
     let protocol = viewer.cache_config.family;
@@ -134,17 +182,26 @@ pub(super) fn render_counters(
     );
     html! {
         <section aria-label="Counters">
-            <div class="head"><h2>{ "Counters" }</h2>{ range_buttons }</div>
+            <div class="head">
+                <h2>{ "Counters" }</h2>
+                { range_buttons }
+            </div>
             <div class="scroll" tabindex="0" role="region" aria-label="Counters per cache">
                 <table class="matrix counted">
-                    <thead><tr><td></td>
-                        { for (0..all.len()).map(|p| html! { <th scope="col">{ processor_name(p) }</th> }) }
-                        <th scope="col">{ "Total" }</th>
-                    </tr></thead>
+                    <thead>
+                        <tr>
+                            <td />
+                            { for (0..all.len())
+                            .map(|p| html! { <th scope="col">{ processor_name(p) }</th> }) }
+                            <th scope="col">{ "Total" }</th>
+                        </tr>
+                    </thead>
                     <tbody>
                         <tr>
                             <th scope="row">{ "Hits" }</th>
-                            { for all.iter().chain([&sum]).map(|c| html! { <td>{ format_hit_rate(c) }</td> }) }
+                            { for all.iter()
+                                .chain([&sum])
+                                .map(|c| html! { <td>{ format_hit_rate(c) }</td> }) }
                         </tr>
                         { for COUNTER_LABELS.iter().take(named.len()).enumerate().map(row) }
                     </tbody>

@@ -4,7 +4,9 @@ use crate::ui::controls::{ControlProps, select_command, use_scroll_to_current_ro
 use lightcone_core::spec::ClockLabels;
 use lightcone_core::trace::RecordId;
 use lightcone_figures::clocks::ClockComparison;
-use lightcone_model::clock_table::{clock_row, has_lamport_column, lamport_cell, related_events, short_description};
+use lightcone_model::clock_table::{
+    clock_row, has_lamport_column, lamport_cell, related_events, short_description,
+};
 use lightcone_model::descriptions::event_description;
 use std::cmp::Ordering;
 use yew::prelude::*;
@@ -21,51 +23,98 @@ const HALVES_WIDTH_PX: i32 = 610;
 pub(crate) fn ClockTable(ControlProps { model, on_command }: &ControlProps) -> Html {
     let (s, area) = (model.get(), use_node_ref());
     let position = s.run().position();
-    let earlier = (0..position).rev().take(RECORDS_AROUND_CURSOR).filter(|id| s.view_source().has_clock_row(*id));
-    let later =
-        (position..s.run().trace().len()).take(RECORDS_AROUND_CURSOR).filter(|id| s.view_source().has_clock_row(*id));
-    let mut ids: Vec<RecordId> = earlier.take(ROWS_AROUND_CURSOR).chain(later.take(ROWS_AROUND_CURSOR)).collect();
+    let earlier = (0..position)
+        .rev()
+        .take(RECORDS_AROUND_CURSOR)
+        .filter(|id| s.view_source().has_clock_row(*id));
+    let later = (position..s.run().trace().len())
+        .take(RECORDS_AROUND_CURSOR)
+        .filter(|id| s.view_source().has_clock_row(*id));
+    let mut ids: Vec<RecordId> = earlier
+        .take(ROWS_AROUND_CURSOR)
+        .chain(later.take(ROWS_AROUND_CURSOR))
+        .collect();
     ids.sort_unstable();
-    let current = s.selected()[0].or_else(|| ids.iter().copied().rfind(|id| Some(*id) <= s.explained_event()));
+    let current = s.selected()[0].or_else(|| {
+        ids.iter()
+            .copied()
+            .rfind(|id| Some(*id) <= s.explained_event())
+    });
     use_scroll_to_current_row(area.clone(), current.map(|id| id as usize));
-    let is_wide = area.cast::<web_sys::Element>().is_some_and(|area| area.client_width() >= HALVES_WIDTH_PX);
-    let has_halves =
-        is_wide && !has_lamport_column(&s) && s.run().names().len() <= 3 && HALVES_ROWS.contains(&ids.len());
+    let is_wide = area
+        .cast::<web_sys::Element>()
+        .is_some_and(|area| area.client_width() >= HALVES_WIDTH_PX);
+    let has_halves = is_wide
+        && !has_lamport_column(&s)
+        && s.run().names().len() <= 3
+        && HALVES_ROWS.contains(&ids.len());
     let row = |id: &RecordId| {
         let (row, id) = (clock_row(&s, *id), *id);
         let is_current = current == Some(id) || s.selected()[1] == Some(id);
-        let cells = row.clocks.map_or(["?".into(), "?".into()], |[before, after]| {
-            [render_clock(&before, &before), render_clock(&after, &before)]
-        });
+        let cells = row
+            .clocks
+            .map_or(["?".into(), "?".into()], |[before, after]| {
+                [
+                    render_clock(&before, &before),
+                    render_clock(&after, &before),
+                ]
+            });
         html! {
-            <tr key={row.id} class={classes!("selectable", is_current.then_some("current"))} onclick={on_command.reform(move |e| select_command(id, &e))}>
-                <th scope="row">{ row.name }</th><td class="fill" title={row.description}>{ short_description(&s, id) }</td>
-                for cell in cells { <td>{ cell }</td> }
-                if let Some(lamport) = lamport_cell(&s, id) { <td>{ lamport }</td> }
+            <tr
+                key={row.id}
+                class={classes!("selectable", is_current.then_some("current"))}
+                onclick={on_command.reform(move |e| select_command(id, &e))}
+            >
+                <th scope="row">{ row.name }</th>
+                <td class="fill" title={row.description}>{ short_description(&s, id) }</td>
+                for cell in cells {
+                    <td>{ cell }</td>
+                }
+                if let Some(lamport) = lamport_cell(&s, id) {
+                    <td>{ lamport }</td>
+                }
             </tr>
         }
     };
     // Where vector clocks are the lab's subject, there are no others to mistake them for.
-    let title =
-        s.index().clock_title(s.view_source().listed_clocks()).filter(|_| s.lab().spec().clocks != ClockLabels::Vector);
+    let title = s
+        .index()
+        .clock_title(s.view_source().listed_clocks())
+        .filter(|_| s.lab().spec().clocks != ClockLabels::Vector);
     html! {
         <>
-        <div class="pane-body scroll" tabindex="0" role="group" aria-label="Clocks before and after" ref={area}>
-            if ids.is_empty() {
-                <p class="empty">{ "No clock has ticked yet." }</p>
-            } else {
-                <div class="halves">
-                    for part in ids.chunks(if has_halves { ids.len().div_ceil(2) } else { ids.len() }) {
-                        <table class="plain-table dense">
-                            <thead><tr><th scope="col" colspan="2">{ "Event" }</th><th scope="col">{ "Before" }</th><th scope="col">{ "After" }</th>
-                                if has_lamport_column(&s) { <th scope="col">{ "Lamport" }</th> }</tr></thead>
-                            <tbody>{ for part.iter().map(row) }</tbody>
-                        </table>
-                    }
-                </div>
+            <div
+                class="pane-body scroll"
+                tabindex="0"
+                role="group"
+                aria-label="Clocks before and after"
+                ref={area}
+            >
+                if ids.is_empty() {
+                    <p class="empty">{ "No clock has ticked yet." }</p>
+                } else {
+                    <div class="halves">
+                        for part in ids.chunks(if has_halves { ids.len().div_ceil(2) } else { ids.len() }) {
+                            <table class="plain-table dense">
+                                <thead>
+                                    <tr>
+                                        <th scope="col" colspan="2">{ "Event" }</th>
+                                        <th scope="col">{ "Before" }</th>
+                                        <th scope="col">{ "After" }</th>
+                                        if has_lamport_column(&s) {
+                                            <th scope="col">{ "Lamport" }</th>
+                                        }
+                                    </tr>
+                                </thead>
+                                <tbody>{ for part.iter().map(row) }</tbody>
+                            </table>
+                        }
+                    </div>
+                }
+            </div>
+            if let Some(title) = title {
+                <p class="conclusion">{ title }{ "." }</p>
             }
-        </div>
-        if let Some(title) = title { <p class="conclusion">{ title }{ "." }</p> }
         </>
     }
 }
@@ -73,42 +122,110 @@ pub(crate) fn ClockTable(ControlProps { model, on_command }: &ControlProps) -> H
 /// A clock, with the entries that differ from `before` in bold.
 fn render_clock(clock: &[u32], before: &[u32]) -> Html {
     let entry = |(i, value): (usize, &u32)| {
-        html! { <>if i > 0 { { ", " } }if before.get(i) == Some(value) { { value } } else { <b>{ value }</b> }</> }
+        html! {
+            <>
+                if i > 0 {
+                    { ", " }
+                }
+                if before.get(i) == Some(value) {
+                    { value }
+                } else {
+                    <b>{ value }</b>
+                }
+            </>
+        }
     };
     let entries: Html = clock.iter().enumerate().map(entry).collect();
     if clock.len() == 1 {
         entries
     } else {
-        html! { <span class="clock">{ "(" }{ entries }{ ")" }</span> }
+        html! {
+            <span class="clock">{ "(" }{ entries }{ ")" }</span>
+        }
     }
 }
 
 #[component]
 pub(crate) fn RelationView(ControlProps { model, .. }: &ControlProps) -> Html {
     let s = model.get();
-    let placeholder = |text: &'static str| html! { <div class="pane-body"><p class="empty">{ text }</p></div> };
+    let placeholder = |text: &'static str| {
+        html! {
+            <div class="pane-body">
+                <p class="empty">{ text }</p>
+            </div>
+        }
+    };
     let Some((a, b, relation)) = related_events(&s) else {
         return placeholder("Once two events have happened, their clocks are compared here.");
     };
     if s.are_clocks_hidden(a.max(b)) || s.hides_explanations() {
         return placeholder("Hidden until you answer.");
     }
-    let ClockComparison { names: [name_a, name_b], clocks: [first, second], verdict, reason, .. } =
-        s.view_source().compare_clocks(a, b, relation);
+    let ClockComparison {
+        names: [name_a, name_b],
+        clocks: [first, second],
+        verdict,
+        reason,
+        ..
+    } = s.view_source().compare_clocks(a, b, relation);
     let row = |(process, (left, right)): (&String, (&u32, &u32))| {
         let order = left.cmp(right);
-        let entry = |value: &u32, is_larger: bool| html! { <td><span class={classes!("entry", is_larger.then_some("larger"))}>{ value }</span></td> };
+        let entry = |value: &u32, is_larger: bool| {
+            html! {
+                <td>
+                    <span class={classes!("entry", is_larger.then_some("larger"))}>{ value }</span>
+                </td>
+            }
+        };
         let symbol = ["<", "=", ">"][(order as i8 + 1) as usize];
-        html! { <tr><th scope="row">{ format!("{process} entry") }</th>{ entry(left, order == Ordering::Greater) }<td>{ symbol }</td>{ entry(right, order == Ordering::Less) }</tr> }
+        html! {
+            <tr>
+                <th scope="row">{ format!("{process} entry") }</th>
+                { entry(left, order == Ordering::Greater) }
+                <td>{ symbol }</td>
+                { entry(right, order == Ordering::Less) }
+            </tr>
+        }
     };
-    let heading = |id: RecordId, name: &str| html! { <th scope="col"><b>{ name }</b><small title={event_description(&s, id)}>{ short_description(&s, id) }</small></th> };
-    html! { <>
-        <div class="pane-body scroll with-rows" tabindex="0" role="group" aria-label="Entries of the two clocks">
-            <table class="relation-table">
-                <thead><tr><td></td>{ heading(a, &name_a) }<td></td>{ heading(b, &name_b) }</tr></thead>
-                <tbody>{ for s.run().display_names().iter().zip(first.iter().zip(&second)).map(row) }</tbody>
-            </table>
-        </div>
-        <p class="conclusion"><b>{ verdict }</b>{ " " }{ reason }</p>
-    </> }
+    let heading = |id: RecordId, name: &str| {
+        html! {
+            <th scope="col">
+                <b>{ name }</b>
+                <small title={event_description(&s, id)}>{ short_description(&s, id) }</small>
+            </th>
+        }
+    };
+    html! {
+        <>
+            <div
+                class="pane-body scroll with-rows"
+                tabindex="0"
+                role="group"
+                aria-label="Entries of the two clocks"
+            >
+                <table class="relation-table">
+                    <thead>
+                        <tr>
+                            <td />
+                            { heading(a, &name_a) }
+                            <td />
+                            { heading(b, &name_b) }
+                        </tr>
+                    </thead>
+                    <tbody>
+                        { for s.run()
+                            .display_names()
+                            .iter()
+                            .zip(first.iter().zip(&second))
+                            .map(row) }
+                    </tbody>
+                </table>
+            </div>
+            <p class="conclusion">
+                <b>{ verdict }</b>
+                { " " }
+                { reason }
+            </p>
+        </>
+    }
 }

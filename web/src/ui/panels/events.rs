@@ -14,7 +14,9 @@ pub(crate) fn EventTable(props: &ControlProps) -> Html {
     let total = s.run().trace().len();
     let selected_page = use_state(|| None::<u32>);
     let focus = s.selected()[0].unwrap_or(s.frame().position.saturating_sub(1));
-    let page = selected_page.unwrap_or(focus / ROWS_PER_PAGE).min(total.saturating_sub(1) / ROWS_PER_PAGE);
+    let page = selected_page
+        .unwrap_or(focus / ROWS_PER_PAGE)
+        .min(total.saturating_sub(1) / ROWS_PER_PAGE);
     let go_to_page = |to: Option<u32>| {
         let selected_page = selected_page.clone();
         Callback::from(move |_: MouseEvent| selected_page.set(to))
@@ -22,13 +24,26 @@ pub(crate) fn EventTable(props: &ControlProps) -> Html {
     let row = |id: u32| {
         let [_, ms, process, kind, description, lamport, vector] = event_cells(&s, id);
         let is_selected = s.selected().contains(&Some(id));
-        let class = classes!((id >= s.frame().position).then_some("ahead"), is_selected.then_some("chosen"));
-        let onclick = props.on_command.reform(move |e: MouseEvent| select_command(id, &e));
+        let class = classes!(
+            (id >= s.frame().position).then_some("ahead"),
+            is_selected.then_some("chosen")
+        );
+        let onclick = props
+            .on_command
+            .reform(move |e: MouseEvent| select_command(id, &e));
         html! {
             <tr key={id} {class}>
-                <td><button class="link" {onclick} aria-label={format!("Select event {id}")}>{ id }</button></td>
-                <td>{ ms }</td><td>{ process }</td><td>{ kind }</td><td class="label">{ description }</td>
-                <td>{ lamport }</td><td>{ vector }</td>
+                <td>
+                    <button class="link" {onclick} aria-label={format!("Select event {id}")}>
+                        { id }
+                    </button>
+                </td>
+                <td>{ ms }</td>
+                <td>{ process }</td>
+                <td>{ kind }</td>
+                <td class="label">{ description }</td>
+                <td>{ lamport }</td>
+                <td>{ vector }</td>
             </tr>
         }
     };
@@ -38,9 +53,12 @@ pub(crate) fn EventTable(props: &ControlProps) -> Html {
         // Scroll to the cursor's row.
         let table = table.clone();
         use_effect_with(page, move |_| {
-            let Some(table) = table.cast::<web_sys::Element>() else { return };
+            let Some(table) = table.cast::<web_sys::Element>() else {
+                return;
+            };
             let ahead = table.query_selector("tr.chosen, tr.ahead").ok().flatten();
-            let Some(row) = ahead.and_then(|row| row.dyn_into::<web_sys::HtmlElement>().ok()) else {
+            let Some(row) = ahead.and_then(|row| row.dyn_into::<web_sys::HtmlElement>().ok())
+            else {
                 return table.set_scroll_top(table.scroll_height());
             };
             table.set_scroll_top(row.offset_top() - table.client_height() / 2);
@@ -50,17 +68,39 @@ pub(crate) fn EventTable(props: &ControlProps) -> Html {
         <div class="events">
             if last > 0 {
                 <div class="group" role="group" aria-label="Event table pages">
-                    <button onclick={go_to_page(Some(page.saturating_sub(1)))} disabled={page == 0}>{ "Earlier" }</button>
-                    <button onclick={go_to_page(Some(page + 1))} disabled={page >= last}>{ "Later" }</button>
-                    <button onclick={go_to_page(None)} disabled={selected_page.is_none()}>{ "Current time" }</button>
+                    <button
+                        onclick={go_to_page(Some(page.saturating_sub(1)))}
+                        disabled={page == 0}
+                    >
+                        { "Earlier" }
+                    </button>
+                    <button onclick={go_to_page(Some(page + 1))} disabled={page >= last}>
+                        { "Later" }
+                    </button>
+                    <button onclick={go_to_page(None)} disabled={selected_page.is_none()}>
+                        { "Current time" }
+                    </button>
                 </div>
             }
-            <div class="scroll" tabindex="0" role="group" aria-label="List of events" ref={table}>
+            <div
+                class="scroll"
+                tabindex="0"
+                role="group"
+                aria-label="List of events"
+                ref={table}
+            >
                 <table class="plain-table dense tight">
-                    <thead><tr>
-                        { for EVENT_COLUMNS.iter().map(|h| html! { <th scope="col">{ *h }</th> }) }
-                    </tr></thead>
-                    <tbody>{ for (page * ROWS_PER_PAGE..((page + 1) * ROWS_PER_PAGE).min(total)).map(row) }</tbody>
+                    <thead>
+                        <tr>
+                            { for EVENT_COLUMNS
+                                .iter()
+                                .map(|h| html! { <th scope="col">{ *h }</th> }) }
+                        </tr>
+                    </thead>
+                    <tbody>
+                        { for (page * ROWS_PER_PAGE..((page + 1) * ROWS_PER_PAGE).min(total))
+                            .map(row) }
+                    </tbody>
                 </table>
             </div>
         </div>

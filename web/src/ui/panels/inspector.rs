@@ -23,28 +23,42 @@ use yew::prelude::*;
 #[component]
 pub(crate) fn WhySection(props: &SectionProps) -> Html {
     let (s, on_command) = (props.model.get(), &props.frame.on_command);
-    let content = html! { <>
-        if props.frame.is_hidden {
-        } else if s.hides_explanations() {
-            <p class="note">{ "Hidden until you answer." }</p>
-        } else if let Some((a, b, relation)) = s.selected_relation().filter(|_| hovered_event(&s).is_none()) {
-            { render_relation(&s, a, b, relation) }
-            if props.frame.is_expanded { { render_comparison_details(&s, a, b, relation, on_command) } }
-        } else if let Some(id) = s.explained_event().filter(|id| !is_idle_start(&s, *id)) {
-            if leads_with_facts(&s, id) { { render_facts(&s, id) } }
-            { render_event(&s, id, props.frame.is_expanded, on_command) }
-        } else {
-            <p class="note">{ "Nothing has happened yet." }</p>
-        }
-        if s.hides_explanations() {
-        } else if s.selected() == [None, None] {
-            <p class="note hint">{ "Click any event to have it explained." }</p>
-        } else if s.selected()[1].is_none() {
-            <p class="note hint">{ if platform::matches_media("(pointer: coarse)") { "Press and hold another event to compare." } else { "Shift-click another event to compare." } }</p>
-            if s.event_for_new_step().is_some() { { add_step_button(on_command) } }
-        }
-    </> };
-    props.frame.render("Why?", "Why?".into(), ["Details", "Less"], content)
+    let content = html! {
+        <>
+            if props.frame.is_hidden {} else if s.hides_explanations() {
+                <p class="note">{ "Hidden until you answer." }</p>
+            } else if let Some((a, b, relation)) = s.selected_relation().filter(|_| hovered_event(&s).is_none()) {
+                { render_relation(&s, a, b, relation) }
+                if props.frame.is_expanded {
+                    { render_comparison_details(&s, a, b, relation, on_command) }
+                }
+            } else if let Some(id) = s.explained_event().filter(|id| !is_idle_start(&s, *id)) {
+                if leads_with_facts(&s, id) {
+                    { render_facts(&s, id) }
+                }
+                { render_event(&s, id, props.frame.is_expanded, on_command) }
+            } else {
+                <p class="note">{ "Nothing has happened yet." }</p>
+            }
+            if s.hides_explanations() {} else if s.selected() == [None, None] {
+                <p class="note hint">{ "Click any event to have it explained." }</p>
+            } else if s.selected()[1].is_none() {
+                <p class="note hint">
+                    { if platform::matches_media("(pointer: coarse)") {
+                        "Press and hold another event to compare."
+                    } else {
+                        "Shift-click another event to compare."
+                    } }
+                </p>
+                if s.event_for_new_step().is_some() {
+                    { add_step_button(on_command) }
+                }
+            }
+        </>
+    };
+    props
+        .frame
+        .render("Why?", "Why?".into(), ["Details", "Less"], content)
 }
 
 /// Announces the current or selected events to screen readers, except during playback.
@@ -61,17 +75,28 @@ pub(crate) fn ScreenReaderStatus(props: &ControlProps) -> Html {
                 Some((_, _, Relation::Concurrent)) => "is concurrent with",
                 _ => "and",
             };
-            format!("{} {relation_text} {}", event_description(&s, a), event_description(&s, b))
+            format!(
+                "{} {relation_text} {}",
+                event_description(&s, a),
+                event_description(&s, b)
+            )
         }
         (_, _, Some(id)) => {
-            format!("{}, at {} ms", event_description(&s, id), millis_text(s.run().trace().record(id).at_us))
+            format!(
+                "{}, at {} ms",
+                event_description(&s, id),
+                millis_text(s.run().trace().record(id).at_us)
+            )
         }
         _ => String::new(),
     };
-    html! { <p class="sr" role="status">{ text }</p> }
+    html! {
+        <p class="sr" role="status">{ text }</p>
+    }
 }
 
-/// Whether an event is only the last of the processes' starts, whose lane may even be hidden. A program's start runs code.
+/// Whether an event is only the last of the processes' starts, whose lane may even be hidden. A
+/// program's start runs code.
 fn is_idle_start(s: &Session, id: RecordId) -> bool {
     let is_chosen = s.hover() == Some(id) || s.selected().contains(&Some(id));
     s.run().trace().record(id).kind == RecordKind::Boot && s.program().is_none() && !is_chosen
@@ -84,76 +109,136 @@ fn hovered_event(s: &Session) -> Option<RecordId> {
 
 /// Where clocks are not the subject, an event's clocks and relations are among its details.
 fn leads_with_facts(s: &Session, id: RecordId) -> bool {
-    let has_clocks = s.lab().spec().clocks != ClockLabels::None || s.lab().spec().own_clock.is_some();
+    let has_clocks =
+        s.lab().spec().clocks != ClockLabels::None || s.lab().spec().own_clock.is_some();
     s.selected()[0] == Some(id) && has_clocks && s.explanation(id).is_none()
 }
 
 /// The facts take a pass over the whole run, and playback does not wait for that.
 fn render_facts(s: &Session, id: RecordId) -> Html {
-    let Some(facts) = (!s.is_playing()).then(|| event_facts(s, id)).flatten() else { return html! {} };
+    let Some(facts) = (!s.is_playing()).then(|| event_facts(s, id)).flatten() else {
+        return html! {};
+    };
     html! {
         <div class="state" role="group" aria-label="Clocks and related events">
-            <p><b>{ facts.heading }</b></p>
-            <dl>{ for facts.rows.iter().map(|(label, value)| html! { <><dt>{ label }</dt><dd>{ value }</dd></> }) }</dl>
-            if let Some(note) = facts.note { <p class="note">{ note }</p> }
+            <p>
+                <b>{ facts.heading }</b>
+            </p>
+            <dl>
+                { for facts.rows.iter().map(
+                    |(label, value)| html! { <><dt>{ label }</dt><dd>{ value }</dd></> },
+                ) }
+            </dl>
+            if let Some(note) = facts.note {
+                <p class="note">{ note }</p>
+            }
         </div>
     }
 }
 
-fn render_event(s: &Session, id: RecordId, is_expanded: bool, on_command: &Callback<Command>) -> Html {
+fn render_event(
+    s: &Session,
+    id: RecordId,
+    is_expanded: bool,
+    on_command: &Callback<Command>,
+) -> Html {
     let trace = s.run().trace();
     let record = trace.record(id);
     let cause = (record.cause != NONE).then_some(record.cause);
-    let what = html! { <h3 class="what">{ event_description(s, id) }</h3> };
+    let what = html! {
+        <h3 class="what">{ event_description(s, id) }</h3>
+    };
     if s.are_clocks_hidden(id) {
-        return html! { <>{ what }<p class="note">{ "Hidden until you answer." }</p></> };
+        return html! {
+            <>
+                { what }
+                <p class="note">{ "Hidden until you answer." }</p>
+            </>
+        };
     }
     let explanation = s.explanation(id);
     let mut reasons = s.run().reasons(id);
     if !is_expanded {
-        let answer =
-            explanation.map(|e| e.sentence).or_else(|| explain_handler(s, id)).or_else(|| s.reason_for_step(id));
+        let answer = explanation
+            .map(|e| e.sentence)
+            .or_else(|| explain_handler(s, id))
+            .or_else(|| s.reason_for_step(id));
         let answer = answer.or_else(|| reasons.into_iter().next().map(|(_, text, _)| text));
         // The list of steps already says what has happened. Beside the editor there is no list.
         let step = s.steps().iter().find(|step| step.explained == id);
-        let step = step.filter(|_| s.selected()[0].is_none() && s.hover().is_none() && answer.is_some());
-        let class = classes!("answer", (record.kind == RecordKind::Violation).then_some("bad"));
-        return html! { <>
-            if let Some(step) = step { <h3 class="what step-text">{ step.event.step.says.trim_end_matches(answer.as_deref().unwrap_or_default()) }</h3> }
-            else if answer.is_some() { { what } }
-            else { <h3 class="what unanswered">{ event_description(s, id) }</h3> }
-            if let Some(answer) = answer { <p {class}>{ first_two_sentences(&answer) }</p> }
-        </> };
+        let step =
+            step.filter(|_| s.selected()[0].is_none() && s.hover().is_none() && answer.is_some());
+        let class = classes!(
+            "answer",
+            (record.kind == RecordKind::Violation).then_some("bad")
+        );
+        return html! {
+            <>
+                if let Some(step) = step {
+                    <h3 class="what step-text">
+                        { step.event
+                            .step
+                            .says
+                            .trim_end_matches(answer.as_deref().unwrap_or_default()) }
+                    </h3>
+                } else if answer.is_some() {
+                    { what }
+                } else {
+                    <h3 class="what unanswered">{ event_description(s, id) }</h3>
+                }
+                if let Some(answer) = answer {
+                    <p {class}>{ first_two_sentences(&answer) }</p>
+                }
+            </>
+        };
     }
     if let Some(explanation) = &explanation {
         // The answer may be the first sentence of a reason.
-        for (_, text, _) in
-            reasons.iter_mut().filter(|(_, text, _)| explanation.sentence.ends_with(first_sentence(text)))
+        for (_, text, _) in reasons
+            .iter_mut()
+            .filter(|(_, text, _)| explanation.sentence.ends_with(first_sentence(text)))
         {
             text.drain(..first_sentence(text).len());
         }
     }
-    let mut reasons = reasons
-        .into_iter()
-        .map(|(explained_id, text, source)| render_reason(s, id, explained_id, text, source, on_command));
-    let first =
-        explanation.map(|explanation| render_explanation(s, &explanation, on_command)).or_else(|| reasons.next());
+    let mut reasons = reasons.into_iter().map(|(explained_id, text, source)| {
+        render_reason(s, id, explained_id, text, source, on_command)
+    });
+    let first = explanation
+        .map(|explanation| render_explanation(s, &explanation, on_command))
+        .or_else(|| reasons.next());
     html! {
         <>
             { what }
             <div class="first">{ first }</div>
-            if let Some(handler) = explain_handler(s, id) { <p class="why">{ handler }</p> }
-            <p class="facts">
-                { format!("{} ms · event {id} · {}", millis_text(record.at_us), record.kind.name()) }
+            if let Some(handler) = explain_handler(s, id) {
+                <p class="why">{ handler }</p>
+            }
+            <p
+                class="facts"
+            >
+                { format!(
+                    "{} ms · event {id} · {}",
+                    millis_text(record.at_us),
+                    record.kind.name()
+                ) }
                 if let Some(cause) = cause {
                     { " · after " }
                     { event_link(cause, format!("event {cause}"), on_command) }
                 }
             </p>
-            if let Some(change) = describe_protocol_clock(s, s.run(), id).filter(|_| s.lab().spec().own_clock.is_some()) { <p class="own-clock"><b>{ change }</b></p> }
+            if let Some(change) = describe_protocol_clock(s, s.run(), id).filter(|_| s.lab().spec().own_clock.is_some()) {
+                <p class="own-clock">
+                    <b>{ change }</b>
+                </p>
+            }
             { for reasons }
-            if !leads_with_facts(s, id) { { render_facts(s, id) } }
-            if record.kind.ticks() && !matches!(s.clock_labels(), ClockLabels::None | ClockLabels::Own) { { render_clocks(s, id) } }
+            if !leads_with_facts(s, id) {
+                { render_facts(s, id) }
+            }
+            if record.kind.ticks() && !matches!(s.clock_labels(), ClockLabels::None | ClockLabels::Own) {
+                { render_clocks(s, id) }
+            }
             { render_process_state(s, id) }
             { data::render_details(s.lab().spec(), &s.run().data(id)) }
         </>
@@ -173,18 +258,29 @@ fn first_two_sentences(text: &str) -> &str {
 }
 
 /// The sentence, and links to the messages behind it.
-fn render_explanation(s: &Session, explanation: &Explanation, on_command: &Callback<Command>) -> Html {
+fn render_explanation(
+    s: &Session,
+    explanation: &Explanation,
+    on_command: &Callback<Command>,
+) -> Html {
     let trace = s.run().trace();
     let is_violation = trace.record(explanation.event).kind == RecordKind::Violation;
     let arrow = |&id: &MessageId| {
-        let event = receive_or_drop_record(trace, id, s.run().position()).unwrap_or(trace.message(id).send);
-        html! { <li>{ event_link(event, describe_message(s.run(), id), on_command) }</li> }
+        let event =
+            receive_or_drop_record(trace, id, s.run().position()).unwrap_or(trace.message(id).send);
+        html! {
+            <li>{ event_link(event, describe_message(s.run(), id), on_command) }</li>
+        }
     };
     html! {
         <>
-            <p class={classes!("why", is_violation.then_some("bad"))}>{ with_glossary_terms(explanation.sentence.clone()) }</p>
+            <p class={classes!("why", is_violation.then_some("bad"))}>
+                { with_glossary_terms(explanation.sentence.clone()) }
+            </p>
             if !explanation.arrows.is_empty() {
-                <ul class="evidence" aria-label="Messages behind it">{ for explanation.arrows.iter().map(arrow) }</ul>
+                <ul class="evidence" aria-label="Messages behind it">
+                    { for explanation.arrows.iter().map(arrow) }
+                </ul>
             }
         </>
     }
@@ -204,10 +300,17 @@ fn render_reason(
     html! {
         <p class="why">
             if explained_node != trace.record(id).node {
-                { event_link(explained_id, format!("{}:", s.run().display_names()[usize::from(explained_node)]), on_command) }
+                { event_link(
+                    explained_id,
+                    format!("{}:", s.run().display_names()[usize::from(explained_node)]),
+                    on_command,
+                ) }
                 { " " }
             }
-            { with_glossary_terms(text) }<em>{ format!(" {source}") }</em>
+            { with_glossary_terms(text) }
+            <em>
+                { format!(" {source}") }
+            </em>
         </p>
     }
 }
@@ -215,19 +318,29 @@ fn render_reason(
 /// The state of the event's process at the cursor.
 fn render_process_state(s: &Session, id: RecordId) -> Html {
     let node = s.run().trace().record(id).node;
-    let Some(process) = s.frame().processes.get(usize::from(node)).filter(|p| !p.fields.is_empty()) else {
+    let Some(process) = s
+        .frame()
+        .processes
+        .get(usize::from(node))
+        .filter(|p| !p.fields.is_empty())
+    else {
         return html! {};
     };
     html! {
-        <details class="data state" open=true><summary>{ format!("{} now", s.run().display_names()[usize::from(node)]) }</summary>
-            <dl>{ for process.fields.iter().map(|f| html! { <><dt>{ with_glossary_terms(f.name.clone()) }</dt><dd>{ &f.value }</dd></> }) }</dl>
+        <details class="data state" open=true>
+            <summary>{ format!("{} now", s.run().display_names()[usize::from(node)]) }</summary>
+            <dl>
+                { for process.fields.iter().map(|f| html! { <><dt>{ with_glossary_terms(f.name.clone()) }</dt><dd>{ &f.value }</dd></> }) }
+            </dl>
         </details>
     }
 }
 
 fn event_link(id: RecordId, text: String, on_command: &Callback<Command>) -> Html {
     let onclick = on_command.reform(move |e: MouseEvent| select_command(id, &e));
-    html! { <button class="link" {onclick}>{ text }</button> }
+    html! {
+        <button class="link" {onclick}>{ text }</button>
+    }
 }
 
 /// Each component before and after: of the protocol's clock if it has one, else of the simulator's.
@@ -236,7 +349,11 @@ fn render_clocks(s: &Session, id: RecordId) -> Html {
     let record = trace.record(id);
     let stamp = s.run().observer_clock(id).unwrap_or_default();
     let earlier = previous_event(trace, id);
-    let stamped_before = || earlier.and_then(|p| s.run().observer_clock(p)).unwrap_or_else(|| vec![0; stamp.len()]);
+    let stamped_before = || {
+        earlier
+            .and_then(|p| s.run().observer_clock(p))
+            .unwrap_or_else(|| vec![0; stamp.len()])
+    };
     // Use the protocol's vector only if it is meant to equal the simulator's.
     let has_distinct_clock = s.lab().spec().own_clock.is_some();
     let protocol_clock = |id: RecordId| s.run().own_clock(id).filter(|_| !has_distinct_clock);
@@ -244,7 +361,9 @@ fn render_clocks(s: &Session, id: RecordId) -> Html {
     let lamport_before = earlier.map_or(0, |p| trace.record(p).lamport);
     let message = (record.kind == RecordKind::Receive).then(|| {
         let own_index = protocol_clock(record.cause).map(|(_, after)| after);
-        own_index.or_else(|| s.run().observer_clock(record.cause)).unwrap_or_default()
+        own_index
+            .or_else(|| s.run().observer_clock(record.cause))
+            .unwrap_or_default()
     });
     let is_incorrect = after != stamp;
     let own_index = usize::from(record.node);
@@ -260,26 +379,69 @@ fn render_clocks(s: &Session, id: RecordId) -> Html {
         };
         html! {
             <tr {class}>
-                <th scope="row">{ name }</th><td>{ before[i] }</td>
-                if let Some(m) = &message { <td>{ m[i] }</td> }
-                <td class="after">{ after[i] }</td>
-                if is_incorrect { <td class={(after[i] != stamp[i]).then_some("wrong")}>{ stamp[i] }</td> }
+                <th scope="row">{ name }</th>
+                <td>{ before[i] }</td>
+                if let Some(m) = &message {
+                    <td>{ m[i] }</td>
+                }
+                <td
+                    class="after"
+                >
+                    { after[i] }
+                </td>
+                if is_incorrect {
+                    <td class={(after[i] != stamp[i]).then_some("wrong")}>{ stamp[i] }</td>
+                }
             </tr>
         }
     };
     html! {
         <div class="scroll clocks" tabindex="0" role="region" aria-label="Clocks of this event">
             <table>
-                if has_distinct_clock { <caption>{ "Clocks computed by the simulator, which counts every event" }</caption> }
-                <thead><tr><td></td><th scope="col">{ "Before" }</th>
-                    if message.is_some() { <th scope="col">{ "Message" }</th> }
-                    <th scope="col">{ "After" }</th>
-                    if is_incorrect { <th scope="col">{ "Correct" }</th> }</tr></thead>
-                <tbody>{ for s.run().display_names().iter().enumerate().filter(|_| shows_vectors).map(row) }
-                    <tr class="lamport"><th scope="row">{ "Lamport" }</th><td>{ lamport_before }</td>
-                        if message.is_some() { <td>{ trace.record(record.cause).lamport }</td> }
-                        <td class="after">{ record.lamport }</td>
-                        if is_incorrect { <td></td> }</tr>
+                if has_distinct_clock {
+                    <caption>
+                        { "Clocks computed by the simulator, which counts every event" }
+                    </caption>
+                }
+                <thead>
+                    <tr>
+                        <td />
+                        <th scope="col">{ "Before" }</th>
+                        if message.is_some() {
+                            <th scope="col">{ "Message" }</th>
+                        }
+                        <th
+                            scope="col"
+                        >
+                            { "After" }
+                        </th>
+                        if is_incorrect {
+                            <th scope="col">{ "Correct" }</th>
+                        }
+                    </tr>
+                </thead>
+                <tbody>
+                    { for s.run()
+                        .display_names()
+                        .iter()
+                        .enumerate()
+                        .filter(|_| shows_vectors)
+                        .map(row) }
+                    <tr class="lamport">
+                        <th scope="row">{ "Lamport" }</th>
+                        <td>{ lamport_before }</td>
+                        if message.is_some() {
+                            <td>{ trace.record(record.cause).lamport }</td>
+                        }
+                        <td
+                            class="after"
+                        >
+                            { record.lamport }
+                        </td>
+                        if is_incorrect {
+                            <td />
+                        }
+                    </tr>
                 </tbody>
             </table>
         </div>
@@ -294,11 +456,21 @@ fn render_relation(s: &Session, a: RecordId, b: RecordId, relation: Relation) ->
         Relation::Concurrent => (format!("{name_a} ∥ {name_b}"), "concurrent"),
         Relation::Equal => (format!("{name_a} = {name_b}"), "equal"),
     };
-    html! { <>
-        <h3 class="relation"><span>{ symbol }</span>{ " " }<small>{ name }</small></h3>
-        <p class="facts">{ format!("{name_a}: {}", event_description(s, a)) }<br />{ format!("{name_b}: {}", event_description(s, b)) }</p>
-        <p class="answer">{ explain_comparison(s.run(), a, b) }</p>
-    </> }
+    html! {
+        <>
+            <h3 class="relation">
+                <span>{ symbol }</span>
+                { " " }
+                <small>{ name }</small>
+            </h3>
+            <p class="facts">
+                { format!("{name_a}: {}", event_description(s, a)) }
+                <br />
+                { format!("{name_b}: {}", event_description(s, b)) }
+            </p>
+            <p class="answer">{ explain_comparison(s.run(), a, b) }</p>
+        </>
+    }
 }
 
 fn render_comparison_details(
@@ -309,8 +481,10 @@ fn render_comparison_details(
     on_command: &Callback<Command>,
 ) -> Html {
     let trace = s.run().trace();
-    let (va, vb) =
-        (trace.vector(trace.record(a)).unwrap_or_default(), trace.vector(trace.record(b)).unwrap_or_default());
+    let (va, vb) = (
+        trace.vector(trace.record(a)).unwrap_or_default(),
+        trace.vector(trace.record(b)).unwrap_or_default(),
+    );
     let row = |(i, name): (usize, &String)| {
         let symbol = match va[i].cmp(&vb[i]) {
             std::cmp::Ordering::Less => "<",
@@ -318,17 +492,44 @@ fn render_comparison_details(
             std::cmp::Ordering::Greater => ">",
         };
         let class = if symbol == "=" { "" } else { "learned" };
-        html! { <tr {class}><th scope="row">{ name }</th><td>{ va[i] }</td><td>{ symbol }</td><td>{ vb[i] }</td></tr> }
+        html! {
+            <tr {class}>
+                <th scope="row">{ name }</th>
+                <td>{ va[i] }</td>
+                <td>{ symbol }</td>
+                <td>{ vb[i] }</td>
+            </tr>
+        }
     };
     let [name_a, name_b] = &comparison_names(s.run(), a, b);
-    let (earlier, later) = if a < b { (name_a, name_b) } else { (name_b, name_a) };
+    let (earlier, later) = if a < b {
+        (name_a, name_b)
+    } else {
+        (name_b, name_a)
+    };
     let causal_path = path(trace, a.min(b), a.max(b));
-    let step = |&id: &RecordId| html! { <li>{ event_link(id, event_description(s, id), on_command) }</li> };
+    let step = |&id: &RecordId| {
+        html! {
+            <li>{ event_link(id, event_description(s, id), on_command) }</li>
+        }
+    };
     html! {
         <>
-            <div class="scroll clocks" tabindex="0" role="region" aria-label="Comparison of the two clocks">
+            <div
+                class="scroll clocks"
+                tabindex="0"
+                role="region"
+                aria-label="Comparison of the two clocks"
+            >
                 <table>
-                    <thead><tr><td></td><th scope="col">{ name_a }</th><td></td><th scope="col">{ name_b }</th></tr></thead>
+                    <thead>
+                        <tr>
+                            <td />
+                            <th scope="col">{ name_a }</th>
+                            <td />
+                            <th scope="col">{ name_b }</th>
+                        </tr>
+                    </thead>
                     <tbody>{ for s.run().display_names().iter().enumerate().map(row) }</tbody>
                 </table>
             </div>

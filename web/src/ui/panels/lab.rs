@@ -25,32 +25,51 @@ pub(crate) struct Props {
 pub(crate) fn LabPanel(props: &Props) -> Html {
     let s = props.model.get();
     let (hovered, area) = (use_state(String::new), use_node_ref());
-    let selection =
-        SelectionContext { setup_field: s.lab().spec().shows, hovered, on_command: props.on_command.clone() };
+    let selection = SelectionContext {
+        setup_field: s.lab().spec().shows,
+        hovered,
+        on_command: props.on_command.clone(),
+    };
     let panel = s.panels().iter().find(|panel| panel.title() == props.title);
     let (current_row, conclusion) = match panel {
-        Some(Panel::Chips { rows, conclusion, .. }) => {
-            (rows.iter().position(|row| row.is_current), conclusion.as_str())
-        }
+        Some(Panel::Chips {
+            rows, conclusion, ..
+        }) => (
+            rows.iter().position(|row| row.is_current),
+            conclusion.as_str(),
+        ),
         _ => (None, ""),
     };
     use_scroll_to_current_row(area.clone(), current_row);
     if let Some(panel) = panel.filter(|panel| View::is_drawing(panel)) {
         return render_drawing(View::of_panel(s.run(), s.frame(), panel), panel, selection);
     }
-    let content_class = matches!(panel, Some(Panel::Table { .. } | Panel::Chips { .. })).then_some("with-rows");
-    html! { <>
-        <div class={classes!("pane-body", "scroll", content_class)} tabindex="0" role="group" aria-label={format!("Content of {}", props.title)} ref={area}>
-            { panel.map(|panel| render_table(panel, &selection)) }
-        </div>
-        if !conclusion.is_empty() { <p class="conclusion">{ conclusion }</p> }
-    </> }
+    let content_class =
+        matches!(panel, Some(Panel::Table { .. } | Panel::Chips { .. })).then_some("with-rows");
+    html! {
+        <>
+            <div
+                class={classes!("pane-body", "scroll", content_class)}
+                tabindex="0"
+                role="group"
+                aria-label={format!("Content of {}", props.title)}
+                ref={area}
+            >
+                { panel.map(|panel| render_table(panel, &selection)) }
+            </div>
+            if !conclusion.is_empty() {
+                <p class="conclusion">{ conclusion }</p>
+            }
+        </>
+    }
 }
 
 fn render_drawing(view: View, panel: &Panel, selection: SelectionContext) -> Html {
     // A state diagram, whose nodes are fixed, marks the latest transition itself.
-    let is_state_diagram = matches!(panel, Panel::Graph { nodes, .. } if nodes.iter().all(|node| node.at.is_some()));
-    let conclusion = Some(view.conclusion.clone()).filter(|conclusion| !conclusion.is_empty() && !is_state_diagram);
+    let is_state_diagram =
+        matches!(panel, Panel::Graph { nodes, .. } if nodes.iter().all(|node| node.at.is_some()));
+    let conclusion = Some(view.conclusion.clone())
+        .filter(|conclusion| !conclusion.is_empty() && !is_state_diagram);
     let class = classes!(
         "pane-body",
         "with-drawing",
@@ -60,16 +79,35 @@ fn render_drawing(view: View, panel: &Panel, selection: SelectionContext) -> Htm
     let context = selection.clone();
     let button = Callback::from(move |Hotspot { label, action, .. }| match action {
         Some(HotspotAction::Explain(question)) => {
-            html! { <button class="why-spot" aria-label={format!("{label}. Why?")} title={format!("{label}. Why?")} onclick={why_callback(question, &context.on_command)}></button> }
+            html! {
+                <button
+                    class="why-spot"
+                    aria-label={format!("{label}. Why?")}
+                    title={format!("{label}. Why?")}
+                    onclick={why_callback(question, &context.on_command)}
+                />
+            }
         }
-        Some(HotspotAction::Select { key, is_selected }) => context.render_hotspot(&label, &key, is_selected),
+        Some(HotspotAction::Select { key, is_selected }) => {
+            context.render_hotspot(&label, &key, is_selected)
+        }
         _ => html! {},
     });
-    let drawing = html! { <FittedDrawing title={panel.title().to_string()} draw={Callback::from(move |room| view.draw(room))} {button} /> };
-    html! { <>
-        <div {class}>{ selection.render_panel(drawing) }</div>
-        if let Some(conclusion) = conclusion { <p class="conclusion">{ conclusion }</p> }
-    </> }
+    let drawing = html! {
+        <FittedDrawing
+            title={panel.title().to_string()}
+            draw={Callback::from(move |room| view.draw(room))}
+            {button}
+        />
+    };
+    html! {
+        <>
+            <div {class}>{ selection.render_panel(drawing) }</div>
+            if let Some(conclusion) = conclusion {
+                <p class="conclusion">{ conclusion }</p>
+            }
+        </>
+    }
 }
 
 fn render_table(panel: &Panel, selection: &SelectionContext) -> Html {
@@ -78,28 +116,52 @@ fn render_table(panel: &Panel, selection: &SelectionContext) -> Html {
     let table = |columns: &[String], rows: Html| {
         html! {
             <table class={classes!("plain-table", "dense", "matrix", is_long.then_some("tight"))}>
-                <thead><tr><td></td>{ for columns.iter().map(|c| html! { <th scope="col">{ c }</th> }) }</tr></thead>
+                <thead>
+                    <tr>
+                        <td />
+                        { for columns.iter().map(|c| html! { <th scope="col">{ c }</th> }) }
+                    </tr>
+                </thead>
                 <tbody>{ rows }</tbody>
             </table>
         }
     };
     match panel {
         Panel::Table { rows, says, .. } if rows.is_empty() => {
-            html! { <p class="empty">{ "Nothing yet. " }{ says }</p> }
+            html! {
+                <p class="empty">{ "Nothing yet. " }{ says }</p>
+            }
         }
-        Panel::Table { columns, rows, .. } => {
-            table(columns, rows.iter().map(|(head, cells)| render_table_row(head, cells, on_command)).collect())
-        }
-        Panel::Things { columns, rows, .. } => {
-            selection.render_panel(table(columns, rows.iter().map(|row| selection.render_row(row)).collect()))
-        }
-        Panel::Chips { rows, says, conclusion, .. } if rows.is_empty() && conclusion.is_empty() => {
-            html! { <p class="empty">{ says }</p> }
+        Panel::Table { columns, rows, .. } => table(
+            columns,
+            rows.iter()
+                .map(|(head, cells)| render_table_row(head, cells, on_command))
+                .collect(),
+        ),
+        Panel::Things { columns, rows, .. } => selection.render_panel(table(
+            columns,
+            rows.iter().map(|row| selection.render_row(row)).collect(),
+        )),
+        Panel::Chips {
+            rows,
+            says,
+            conclusion,
+            ..
+        } if rows.is_empty() && conclusion.is_empty() => {
+            html! {
+                <p class="empty">{ says }</p>
+            }
         }
         Panel::Chips { columns, rows, .. } => chips::render_chip_table(columns, rows, on_command),
-        Panel::Caches { .. } | Panel::Graph { .. } | Panel::Matrix { .. } | Panel::Ring { .. } => html! {},
+        Panel::Caches { .. } | Panel::Graph { .. } | Panel::Matrix { .. } | Panel::Ring { .. } => {
+            html! {}
+        }
         Panel::Lists { lists, .. } => {
-            html! { <div class="lists">{ for lists.iter().map(|(head, items)| render_list(head, items, on_command)) }</div> }
+            html! {
+                <div class="lists">
+                    { for lists.iter().map(|(head, items)| render_list(head, items, on_command)) }
+                </div>
+            }
         }
     }
 }
@@ -123,8 +185,12 @@ fn render_list(head: &str, items: &[Cell], on_command: &Callback<Command>) -> Ht
     html! {
         <div class="list">
             <h3>{ head }</h3>
-            if items.is_empty() { <p class="empty">{ "Empty" }</p> }
-            <ol>{ for items.iter().map(|c| html! { <li class={highlight_class(c.mark)}>{ text_with_why_link(&c.text, c.why, on_command) }</li> }) }</ol>
+            if items.is_empty() {
+                <p class="empty">{ "Empty" }</p>
+            }
+            <ol>
+                { for items.iter().map(|c| html! { <li class={highlight_class(c.mark)}>{ text_with_why_link(&c.text, c.why, on_command) }</li> }) }
+            </ol>
         </div>
     }
 }
@@ -142,8 +208,19 @@ pub(super) fn highlight_class(highlight: Highlight) -> &'static str {
 }
 
 fn render_table_row(head: &str, cells: &[Cell], on_command: &Callback<Command>) -> Html {
-    let cell = |c: &Cell| html! { <td class={highlight_class(c.mark)}>{ text_with_why_link(&c.text, c.why, on_command) }</td> };
-    html! { <tr><th scope="row">{ head }</th>{ for cells.iter().map(cell) }</tr> }
+    let cell = |c: &Cell| {
+        html! {
+            <td class={highlight_class(c.mark)}>
+                { text_with_why_link(&c.text, c.why, on_command) }
+            </td>
+        }
+    };
+    html! {
+        <tr>
+            <th scope="row">{ head }</th>
+            { for cells.iter().map(cell) }
+        </tr>
+    }
 }
 
 fn why_callback(question: Question, on_command: &Callback<Command>) -> Callback<MouseEvent> {
@@ -154,7 +231,11 @@ fn why_callback(question: Question, on_command: &Callback<Command>) -> Callback<
 fn text_with_why_link(text: &str, why: Option<Question>, on_command: &Callback<Command>) -> Html {
     match why {
         Some(question) => {
-            html! { <button class="why-link" title="Why?" onclick={why_callback(question, on_command)}>{ text }</button> }
+            html! {
+                <button class="why-link" title="Why?" onclick={why_callback(question, on_command)}>
+                    { text }
+                </button>
+            }
         }
         None => html! { { text } },
     }

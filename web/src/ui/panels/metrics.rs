@@ -18,9 +18,25 @@ pub(crate) fn MetricsPanel(props: &ControlProps) -> Html {
     html! {
         <>
             <h2 class="sr">{ "Metrics" }</h2>
-            <FittedDrawing title="Charts" draw={Callback::from(move |(width, _)| charts.draw((width, SINGLE_CHART_HEIGHT_PX)))} />
-            <dl class="figures">{ for numbers.iter().map(|(name, value)| render_metric(name, *value)) }</dl>
-            <p><button class="link" onclick={props.on_command.reform(|_| Command::QuickExport(QuickExport::Metrics))}>{ "Export charts as CSV" }</button></p>
+            <FittedDrawing
+                title="Charts"
+                draw={Callback::from(move |(width, _)| {
+                    charts.draw((width, SINGLE_CHART_HEIGHT_PX))
+                })}
+            />
+            <dl class="figures">
+                { for numbers.iter().map(|(name, value)| render_metric(name, *value)) }
+            </dl>
+            <p>
+                <button
+                    class="link"
+                    onclick={props
+                        .on_command
+                        .reform(|_| Command::QuickExport(QuickExport::Metrics))}
+                >
+                    { "Export charts as CSV" }
+                </button>
+            </p>
         </>
     }
 }
@@ -29,8 +45,16 @@ pub(crate) fn MetricsPanel(props: &ControlProps) -> Html {
 fn render_metric(name: &str, value: u64) -> Html {
     let (name, value) = match (name.strip_suffix("_percent"), name.find("_us")) {
         (Some(name), _) => (name.to_string(), format!("{value} %")),
-        (None, Some(at)) => (format!("{}{}", &name[..at], &name[at + 3..]), format_value(value, "µs")),
+        (None, Some(at)) => (
+            format!("{}{}", &name[..at], &name[at + 3..]),
+            format_value(value, "µs"),
+        ),
         _ => (name.to_string(), with_thousands(value)),
     };
-    html! { <div><dt>{ display_label(&name).replace('_', " ") }</dt><dd>{ value }</dd></div> }
+    html! {
+        <div>
+            <dt>{ display_label(&name).replace('_', " ") }</dt>
+            <dd>{ value }</dd>
+        </div>
+    }
 }

@@ -22,11 +22,30 @@ pub(crate) fn RulesSection(props: &SectionProps) -> Html {
     let (s, model, on_command) = (props.model.get(), &props.model, &props.frame.on_command);
     let (sign, summary) = rules_summary(s.run());
     let can_break = !s.run().is_violated() && !s.lab().spec().switches.is_empty();
-    let rules = html! { <RuleList model={model.clone()} {on_command} /> };
-    let switches = html! { <SwitchesPanel model={model.clone()} {on_command} /> };
-    let content = html! { if props.frame.is_expanded { { rules }{ switches } } };
-    let heading = html! { <><span class={sign} aria-hidden="true" /><span>{ summary }</span></> };
-    props.frame.render("Rules", heading, [if can_break { "Break one…" } else { "Details" }, "Less"], content)
+    let rules = html! {
+        <RuleList model={model.clone()} {on_command} />
+    };
+    let switches = html! {
+        <SwitchesPanel model={model.clone()} {on_command} />
+    };
+    let content = html! {
+        if props.frame.is_expanded {
+            { rules }
+            { switches }
+        }
+    };
+    let heading = html! {
+        <>
+            <span class={sign} aria-hidden="true" />
+            <span>{ summary }</span>
+        </>
+    };
+    props.frame.render(
+        "Rules",
+        heading,
+        [if can_break { "Break one…" } else { "Details" }, "Less"],
+        content,
+    )
 }
 
 #[component]
@@ -35,53 +54,112 @@ fn RuleList(props: &ControlProps) -> Html {
     let spec = s.lab().spec();
     let (violations, unchecked) = (s.run().violations(), s.run().unchecked_rules());
     let broken_assumptions = s.run().broken_assumptions();
-    let reason = |rule: &str| unchecked.iter().find(|unchecked| unchecked.rule == rule).map(|u| &u.reason);
+    let reason = |rule: &str| {
+        unchecked
+            .iter()
+            .find(|unchecked| unchecked.rule == rule)
+            .map(|u| &u.reason)
+    };
     let row = |rule: &lightcone_core::trace::frame::RuleFrame| {
         let description = spec.rule(&rule.rule).map_or("", |r| r.says);
         let source = spec.rule(&rule.rule).map_or("", |r| r.source);
-        let violation = violations.iter().find(|v| Some(v.id) == rule.violated).cloned();
+        let violation = violations
+            .iter()
+            .find(|v| Some(v.id) == rule.violated)
+            .cloned();
         let (class, symbol, verdict) = match reason(&rule.rule) {
-            _ if violation.is_some() => ("violated", "✕ ", html! { <span class="sr">{ " violated" }</span> }),
+            _ if violation.is_some() => (
+                "violated",
+                "✕ ",
+                html! {
+                    <span class="sr">{ " violated" }</span>
+                },
+            ),
             Some(_) => ("unchecked", "– ", html! { { " (not checked)" } }),
-            None if !broken_assumptions.is_empty() => ("unchecked", "– ", html! { { " (not violated)" } }),
-            None => ("holds", "✓ ", html! { <span class="sr">{ " holds" }</span> }),
+            None if !broken_assumptions.is_empty() => {
+                ("unchecked", "– ", html! { { " (not violated)" } })
+            }
+            None => (
+                "holds",
+                "✓ ",
+                html! {
+                    <span class="sr">{ " holds" }</span>
+                },
+            ),
         };
         html! {
             <li {class}>
                 <details open={violation.is_some() || spec.rules.len() <= EXPANDED_RULES_MAX}>
                     <summary>
-                        <b><span aria-hidden="true">{ symbol }</span>
-                            if violation.is_none() && rule.rule == STUCK_RULE { { "Not stuck" } } else { { capitalised(&spec.plain_name(&rule.rule)) } }</b>
+                        <b>
+                            <span aria-hidden="true">{ symbol }</span>
+                            if violation.is_none() && rule.rule == STUCK_RULE {
+                                { "Not stuck" }
+                            } else {
+                                { capitalised(&spec.plain_name(&rule.rule)) }
+                            }
+                        </b>
                         { verdict }
                     </summary>
                     if let Some(v) = violation {
-                        <FailureSteps model={props.model.clone()} violation={v.clone()} on_command={props.on_command.clone()} />
-                        { show_event_link(v.events.last().copied().unwrap_or(v.id), &props.on_command) }
+                        <FailureSteps
+                            model={props.model.clone()}
+                            violation={v.clone()}
+                            on_command={props.on_command.clone()}
+                        />
+                        { show_event_link(
+                            v.events.last().copied().unwrap_or(v.id),
+                            &props.on_command,
+                        ) }
                     }
-                    if let Some(reason) = reason(&rule.rule) { <p>{ format!("Not checked: {reason}.") }</p> }
-                    <p class="rule">{ with_glossary_terms(description) }<em>{ format!(" {source}") }</em></p>
+                    if let Some(reason) = reason(&rule.rule) {
+                        <p>{ format!("Not checked: {reason}.") }</p>
+                    }
+                    <p class="rule">
+                        { with_glossary_terms(description) }
+                        <em>{ format!(" {source}") }</em>
+                    </p>
                 </details>
             </li>
         }
     };
-    let (shown, others): (Vec<_>, Vec<_>) =
-        s.frame().rules.iter().partition(|rule| rule.violated.is_some() || spec.rules.len() <= EXPANDED_RULES_MAX);
+    let (shown, others): (Vec<_>, Vec<_>) = s
+        .frame()
+        .rules
+        .iter()
+        .partition(|rule| rule.violated.is_some() || spec.rules.len() <= EXPANDED_RULES_MAX);
     html! {
         <div class="rule-list">
-            for assumption in broken_assumptions { <p class="assumption">{ &assumption.explain }</p> }
+            for assumption in broken_assumptions {
+                <p class="assumption">{ &assumption.explain }</p>
+            }
             <ul>{ for shown.into_iter().map(row) }</ul>
             if !others.is_empty() {
                 <details class="fold">
-                    <summary>{ collapsed_rules_label(others.len(), unchecked.len(), !violations.is_empty()) }</summary>
+                    <summary>
+                        { collapsed_rules_label(
+                            others.len(),
+                            unchecked.len(),
+                            !violations.is_empty(),
+                        ) }
+                    </summary>
                     <ul>{ for others.into_iter().map(row) }</ul>
                 </details>
             }
-            <button class="link" onclick={props.on_command.reform(|_: MouseEvent| Command::Screen(ScreenCommand::OpenTool(Some(Tool::Explore))))}>{ "Search for a failing run" }</button>
+            <button
+                class="link"
+                onclick={props.on_command.reform(|_: MouseEvent| {
+                    Command::Screen(ScreenCommand::OpenTool(Some(Tool::Explore)))
+                })}
+            >
+                { "Search for a failing run" }
+            </button>
         </div>
     }
 }
 
-/// The CSS class of a sign for the state of all rules, and a heading. Liveness rules wait for the run to settle.
+/// The CSS class of a sign for the state of all rules, and a heading. Liveness rules wait for the
+/// run to settle.
 pub(crate) fn rules_summary(run: &Run) -> (Option<&'static str>, &'static str) {
     let unchecked = run.unchecked_rules();
     if run.is_violated() {
@@ -103,9 +181,21 @@ fn collapsed_rules_label(collapsed: usize, unchecked: usize, has_violation: bool
     } else {
         format!("{collapsed} rules")
     };
-    if unchecked == 0 { format!("Show {rules}") } else { format!("Show {rules} ({unchecked} not checked)") }
+    if unchecked == 0 {
+        format!("Show {rules}")
+    } else {
+        format!("Show {rules} ({unchecked} not checked)")
+    }
 }
 
 fn show_event_link(event: u32, on_command: &Callback<Command>) -> Html {
-    html! { <button class="link" onclick={on_command.reform(move |_| Command::Session(SessionCommand::Select(Some(event))))}>{ "Go to the event" }</button> }
+    html! {
+        <button
+            class="link"
+            onclick={on_command
+                .reform(move |_| Command::Session(SessionCommand::Select(Some(event))))}
+        >
+            { "Go to the event" }
+        </button>
+    }
 }

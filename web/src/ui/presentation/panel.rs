@@ -27,22 +27,51 @@ impl PartialEq for Props {
 pub(crate) fn PresentationPanel(props: &Props) -> Html {
     let (s, steps) = (props.model.get(), &props.plan.steps);
     let (done, count) = (steps.count_before(s.run().position()), steps.events.len());
-    let progress = if count > 0 { done as f64 / count as f64 } else { s.view_us() / s.end_us().max(1.0) };
-    let step = |i: usize| html! { <><span class="number">{ i + 1 }</span>{ " " }{ &steps.events[i].step.says }</> };
+    let progress = if count > 0 {
+        done as f64 / count as f64
+    } else {
+        s.view_us() / s.end_us().max(1.0)
+    };
+    let step = |i: usize| {
+        html! {
+            <>
+                <span class="number">{ i + 1 }</span>
+                { " " }
+                { &steps.events[i].step.says }
+            </>
+        }
+    };
     html! {
         <section class="guide" tabindex="0" aria-label="Current event" aria-live="polite">
             <h2>{ s.title() }</h2>
             if let Some(current) = done.checked_sub(1) {
-                { for (current.saturating_sub(EARLIER_STEPS_MAX)..current).map(|i| html! { <p class="earlier">{ step(i) }</p> }) }
+                { for (current.saturating_sub(EARLIER_STEPS_MAX)..current)
+                    .map(|i| html! { <p class="earlier">{ step(i) }</p> }) }
                 <h3>{ step(current) }</h3>
-                <p class="facts">{ format!("Step {done} of {count} · {}", format_event_time(&s, steps.events[current].id)) }</p>
+                <p class="facts">
+                    { format!(
+                        "Step {done} of {count} · {}",
+                        format_event_time(&s, steps.events[current].id)
+                    ) }
+                </p>
             } else {
                 // With steps, the description would give them away.
-                if count == 0 { <p>{ s.builtin().map_or("", |b| b.watch) }</p> }
-                { for steps.problems.iter().map(|problem| html! { <p class="cross">{ problem }</p> }) }
-                <p class="facts">{ "Space or click: next step. ←: back. S: speaker view. Esc: exit." }</p>
+                if count == 0 {
+                    <p>{ s.builtin().map_or("", |b| b.watch) }</p>
+                }
+                { for steps
+                    .problems
+                    .iter()
+                    .map(|problem| html! { <p class="cross">{ problem }</p> }) }
+                <p
+                    class="facts"
+                >
+                    { "Space or click: next step. ←: back. S: speaker view. Esc: exit." }
+                </p>
             }
-            <div class="bar" aria-hidden="true"><i style={format!("width:{}%", (progress * 100.0) as u32)}></i></div>
+            <div class="bar" aria-hidden="true">
+                <i style={format!("width:{}%", (progress * 100.0) as u32)} />
+            </div>
         </section>
     }
 }

@@ -1,4 +1,5 @@
-//! The speaker view. `static/speaker.js` runs in its window and mirrors the cue that is rendered here.
+//! The speaker view. `static/speaker.js` runs in its window and mirrors the cue that is rendered
+//! here.
 
 use lightcone_model::command::Command;
 use lightcone_model::controllers::presentation::SpeakerCue;
@@ -13,9 +14,21 @@ pub(crate) fn speaker_controls(page: &Page, on_command: &Callback<Command>) -> H
     let SpeakerCue { notes, next } = SpeakerCue::current(page);
     let on_command = on_command.reform(Command::Guide);
     html! {
-        <nav class="speaker-controls" aria-label="Presentation" data-notes={notes} data-next={next}>
-            <button class="to-speaker" onclick={on_command.reform(|_| GuideCommand::SpeakerView)}>{ "Speaker view" }</button>
-            <button onclick={on_command.reform(|_| GuideCommand::Present { enabled: false })} aria-label="Exit presentation">{ "×" }</button>
+        <nav
+            class="speaker-controls"
+            aria-label="Presentation"
+            data-notes={notes}
+            data-next={next}
+        >
+            <button class="to-speaker" onclick={on_command.reform(|_| GuideCommand::SpeakerView)}>
+                { "Speaker view" }
+            </button>
+            <button
+                onclick={on_command.reform(|_| GuideCommand::Present { enabled: false })}
+                aria-label="Exit presentation"
+            >
+                { "×" }
+            </button>
         </nav>
     }
 }

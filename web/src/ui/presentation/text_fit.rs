@@ -1,4 +1,5 @@
-//! Fits a presentation's text into its column. Text that is too long even then is shown page by page.
+//! Fits a presentation's text into its column. Text that is too long even then is shown page by
+//! page.
 
 use crate::platform;
 use web_sys::Element;
@@ -19,12 +20,18 @@ impl TextFit {
     fn measure(column: &Element) -> TextFit {
         TextFit {
             text: column.text_content(),
-            size: [column.client_width(), column.client_height(), column.scroll_height()],
+            size: [
+                column.client_width(),
+                column.client_height(),
+                column.scroll_height(),
+            ],
         }
     }
 
     pub(crate) fn update(&mut self) {
-        let Some(column) = text_column().filter(|column| TextFit::measure(column) != *self) else { return };
+        let Some(column) = text_column().filter(|column| TextFit::measure(column) != *self) else {
+            return;
+        };
         for count in 0..=FIT_ADJUSTMENTS.len() {
             platform::set_root_attribute("data-fit", &FIT_ADJUSTMENTS[..count].join(" "));
             if column.scroll_height() <= column.client_height() {
@@ -36,7 +43,10 @@ impl TextFit {
 }
 
 fn text_column() -> Option<Element> {
-    platform::document().query_selector(".present .guide").ok().flatten()
+    platform::document()
+        .query_selector(".present .guide")
+        .ok()
+        .flatten()
 }
 
 /// Shows the next page of the text. Returns whether there was one.

@@ -22,9 +22,17 @@ struct HandlerMarks<'a> {
 impl HandlerMarks<'_> {
     fn new(Handler { trace, .. }: &Handler) -> HandlerMarks<'_> {
         let notes = trace.arguments.iter().chain(&trace.conditions);
-        let mut notes: Vec<(u32, &str)> = notes.map(|LineNote { line, text }| (*line, text.as_str())).collect();
-        notes.extend((!trace.is_complete && trace.line > 0).then_some((trace.line, "long: only its start is marked")));
-        let raised = trace.failure.as_ref().and_then(|failure| failure.traceback.last());
+        let mut notes: Vec<(u32, &str)> = notes
+            .map(|LineNote { line, text }| (*line, text.as_str()))
+            .collect();
+        notes.extend(
+            (!trace.is_complete && trace.line > 0)
+                .then_some((trace.line, "long: only its start is marked")),
+        );
+        let raised = trace
+            .failure
+            .as_ref()
+            .and_then(|failure| failure.traceback.last());
         HandlerMarks {
             line: raised.map_or(trace.line, |frame| frame.line),
             ran: &trace.ran,
@@ -53,17 +61,23 @@ pub(super) struct Props {
 pub(super) fn CodeEditor(props: &Props) -> Html {
     let (parent, failed) = (use_node_ref(), use_state(|| false));
     use_effect_with(parent.clone(), {
-        let (editor, text, on_command, failed) =
-            (props.editor.clone(), props.text.clone(), props.on_command.clone(), failed.clone());
+        let (editor, text, on_command, failed) = (
+            props.editor.clone(),
+            props.text.clone(),
+            props.on_command.clone(),
+            failed.clone(),
+        );
         move |parent| {
             let Some(parent) = parent.cast() else { return };
-            let [select, go_to] = [ProgramCommand::SelectLine, ProgramCommand::GoToLine].map(|command| {
-                let callback = on_command.reform(command);
-                move |line| callback.emit(line)
-            });
+            let [select, go_to] =
+                [ProgramCommand::SelectLine, ProgramCommand::GoToLine].map(|command| {
+                    let callback = on_command.reform(command);
+                    move |line| callback.emit(line)
+                });
             let edit = on_command.reform(ProgramCommand::Edit);
             yew::platform::spawn_local(async move {
-                let opened = Editor::open(&parent, &text, move |text| edit.emit(text), select, go_to).await;
+                let opened =
+                    Editor::open(&parent, &text, move |text| edit.emit(text), select, go_to).await;
                 failed.set(opened.is_none());
                 editor.set(opened);
             });
@@ -74,24 +88,50 @@ pub(super) fn CodeEditor(props: &Props) -> Html {
         let editor = editor.clone();
         move || editor.iter().for_each(Editor::destroy)
     });
-    use_effect_with((editor.clone(), text.clone(), props.error.clone()), |(editor, text, error)| {
-        let Some(editor) = editor else { return };
-        editor.show(text);
-        let (line, message) = error.as_ref().map_or((1, ""), |error| (error.line, &error.message));
-        editor.mark_error(line, message);
-    });
     use_effect_with(
-        (editor.clone(), text.clone(), props.handler.clone(), props.is_selected),
+        (editor.clone(), text.clone(), props.error.clone()),
+        |(editor, text, error)| {
+            let Some(editor) = editor else { return };
+            editor.show(text);
+            let (line, message) = error
+                .as_ref()
+                .map_or((1, ""), |error| (error.line, &error.message));
+            editor.mark_error(line, message);
+        },
+    );
+    use_effect_with(
+        (
+            editor.clone(),
+            text.clone(),
+            props.handler.clone(),
+            props.is_selected,
+        ),
         |(editor, _, handler, is_selected)| {
-            let marks = handler.as_deref().map(HandlerMarks::new).unwrap_or_default();
-            editor.iter().for_each(|editor| editor.mark_handler(&to_json(&marks), *is_selected));
+            let marks = handler
+                .as_deref()
+                .map(HandlerMarks::new)
+                .unwrap_or_default();
+            editor
+                .iter()
+                .for_each(|editor| editor.mark_handler(&to_json(&marks), *is_selected));
         },
     );
     use_effect_with((editor.clone(), props.original), |(editor, original)| {
-        editor.iter().for_each(|editor| editor.compare_with(*original));
+        editor
+            .iter()
+            .for_each(|editor| editor.compare_with(*original));
     });
-    html! { <>
-        if *failed { <p class="code-error" role="alert">{ "The editor could not be downloaded. Reload the page to try again." }</p> }
-        <div class="editor" ref={parent} />
-    </> }
+    html! {
+        <>
+            if *failed {
+                <p class="code-error" role="alert">
+                    { "The editor could not be downloaded. Reload the page to try again." }
+                </p>
+            }
+            <div
+                class="editor"
+                ref={parent}
+            />
+        </>
+    }
 }

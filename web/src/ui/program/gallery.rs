@@ -33,56 +33,114 @@ pub(crate) struct Props {
 type Group<'a> = (&'a str, Vec<(String, GalleryCardProps)>);
 
 #[component]
-pub(crate) fn Gallery(Props { drafts, theme, on_command }: &Props) -> Html {
+pub(crate) fn Gallery(
+    Props {
+        drafts,
+        theme,
+        on_command,
+    }: &Props,
+) -> Html {
     let (dialog, has_python, query) = (use_node_ref(), use_state(|| false), use_state(String::new));
     use_modal(dialog.clone());
     use_effect_with(has_python.setter(), |set| {
         let set = set.clone();
-        wasm_bindgen_futures::spawn_local(async move { set.set(platform::load_part(Part::Interpreter).await) });
+        wasm_bindgen_futures::spawn_local(async move {
+            set.set(platform::load_part(Part::Interpreter).await)
+        });
     });
     let card = |summary: Summary, lab: Option<String>, ready: bool, command: Command| {
         let onclick = on_command.reform(move |_| command.clone());
-        GalleryCardProps { summary, lab, ready, is_hidden: false, theme: *theme, onclick }
+        GalleryCardProps {
+            summary,
+            lab,
+            ready,
+            is_hidden: false,
+            theme: *theme,
+            onclick,
+        }
     };
     let open = |source: &str| Command::Program(ProgramCommand::Open(source.into()));
     let draft = |text: &String| {
-        let summary = Summary { cost: format!("Lines: {}", text.lines().count()), ..examples::summary(text) };
-        (format!("{} {}", summary.title, examples::searchable_text(text)), card(summary, None, false, open(text)))
+        let summary = Summary {
+            cost: format!("Lines: {}", text.lines().count()),
+            ..examples::summary(text)
+        };
+        (
+            format!("{} {}", summary.title, examples::searchable_text(text)),
+            card(summary, None, false, open(text)),
+        )
     };
     let example = |ExampleProgram { id, source, .. }: &ExampleProgram| {
         let lab = Some(format!("{}/{id}", program::LAB.spec().id));
         let text = format!("{id} {}", examples::searchable_text(source));
-        (text, card(examples::summary(source), lab, *has_python, open(source)))
+        (
+            text,
+            card(examples::summary(source), lab, *has_python, open(source)),
+        )
     };
     let lab = |lab: &&dyn Lab| {
         let spec = lab.spec();
-        let summary = Summary { title: spec.title.into(), says: spec.says.into(), cost: String::new() };
-        let command = Command::OpenBuiltin(spec, spec.introduction().map_or("", |builtin| builtin.id));
-        (format!("{} {} {}", spec.id, spec.title, spec.says), card(summary, Some(spec.id.into()), true, command))
+        let summary = Summary {
+            title: spec.title.into(),
+            says: spec.says.into(),
+            cost: String::new(),
+        };
+        let command =
+            Command::OpenBuiltin(spec, spec.introduction().map_or("", |builtin| builtin.id));
+        (
+            format!("{} {} {}", spec.id, spec.title, spec.says),
+            card(summary, Some(spec.id.into()), true, command),
+        )
     };
     let topics = examples::ALL.chunk_by(|a, b| a.topic == b.topic);
-    let mut groups: Vec<Group<'_>> = vec![("Your programs, newest first", drafts.iter().map(draft).collect())];
+    let mut groups: Vec<Group<'_>> = vec![(
+        "Your programs, newest first",
+        drafts.iter().map(draft).collect(),
+    )];
     groups.extend(topics.map(|topic| (topic[0].topic, topic.iter().map(example).collect())));
     groups.push(("Labs with guides", LABS.iter().map(lab).collect()));
     for (heading, cards) in &mut groups {
-        cards.iter_mut().for_each(|(text, card)| card.is_hidden = !gallery_search::matches(&query, &[heading, text]));
+        cards.iter_mut().for_each(|(text, card)| {
+            card.is_hidden = !gallery_search::matches(&query, &[heading, text])
+        });
     }
-    let is_empty = groups.iter().flat_map(|(_, cards)| cards).all(|(_, card)| card.is_hidden);
+    let is_empty = groups
+        .iter()
+        .flat_map(|(_, cards)| cards)
+        .all(|(_, card)| card.is_hidden);
     let oninput = {
         let query = query.setter();
-        move |event: InputEvent| query.set(event.target_unchecked_into::<HtmlInputElement>().value())
+        move |event: InputEvent| {
+            query.set(event.target_unchecked_into::<HtmlInputElement>().value())
+        }
     };
     let close = on_command.reform(|()| Command::Program(ProgramCommand::Gallery { open: false }));
     html! {
-        <dialog class="card gallery" ref={dialog} aria-label="Gallery" oncancel={close.reform(|_| ())}>
+        <dialog
+            class="card gallery"
+            ref={dialog}
+            aria-label="Gallery"
+            oncancel={close.reform(|_| ())}
+        >
             <header>
                 <h2>{ "Gallery" }</h2>
-                <input type="search" aria-label="Search the gallery" placeholder="Search by name, topic or author" {oninput} />
+                <input
+                    type="search"
+                    aria-label="Search the gallery"
+                    placeholder="Search by name, topic or author"
+                    {oninput}
+                />
                 { manual_link("gallery.html") }
                 // A phone's keyboard would cover the cards.
-                <button autofocus={platform::is_narrow_screen()} onclick={close.reform(|_| ())}>{ "Close" }</button>
+                <button autofocus={platform::is_narrow_screen()} onclick={close.reform(|_| ())}>
+                    { "Close" }
+                </button>
             </header>
-            <p role="status">if is_empty { { format!("Nothing matches “{}”.", query.trim()) } }</p>
+            <p role="status">
+                if is_empty {
+                    { format!("Nothing matches “{}”.", query.trim()) }
+                }
+            </p>
             <div class="topics">{ for groups.into_iter().map(render_group) }</div>
         </dialog>
     }
@@ -115,13 +173,30 @@ struct GalleryCardProps {
 fn GalleryCard(props: &GalleryCardProps) -> Html {
     let messages = use_state_eq(|| None);
     let on_drawn = use_callback(messages.setter(), |count, set| set.set(Some(count)));
-    let Summary { title, says: description, cost } = props.summary.clone();
-    let message_count_text =
-        messages.filter(|_| cost.is_empty()).map(|count| format!("Messages: {count} in this run."));
+    let Summary {
+        title,
+        says: description,
+        cost,
+    } = props.summary.clone();
+    let message_count_text = messages
+        .filter(|_| cost.is_empty())
+        .map(|count| format!("Messages: {count} in this run."));
     html! {
-        <li hidden={props.is_hidden}><button onclick={&props.onclick}>
-            if props.lab.is_some() { <Thumbnail lab={props.lab.clone().filter(|_| props.ready)} theme={props.theme} {on_drawn} /> }
-            <b>{ title }</b><span>{ description }</span><small>{ message_count_text.unwrap_or(cost) }</small>
-        </button></li>
+        <li hidden={props.is_hidden}>
+            <button onclick={&props.onclick}>
+                if props.lab.is_some() {
+                    <Thumbnail
+                        lab={props.lab.clone().filter(|_| props.ready)}
+                        theme={props.theme}
+                        {on_drawn}
+                    />
+                }
+                <b>
+                    { title }
+                </b>
+                <span>{ description }</span>
+                <small>{ message_count_text.unwrap_or(cost) }</small>
+            </button>
+        </li>
     }
 }

@@ -22,7 +22,8 @@ pub(super) fn GuideStep(props: &Props) -> Html {
     let has_ended = session.view_us() >= session.run().scenario().until_us as f64;
     let unchecked = session.run().unchecked_rules().into_iter().next();
     let is_complete = has_ended
-        && (session.run().interruption().is_none() || session.run().now_us() >= session.run().scenario().until_us);
+        && (session.run().interruption().is_none()
+            || session.run().now_us() >= session.run().scenario().until_us);
     let passed = is_complete && violation.is_none() && unchecked.is_none() && !props.has_error;
     let status = match violation {
         _ if props.has_error => "Fix the error that is marked in the code.".into(),
@@ -35,18 +36,37 @@ pub(super) fn GuideStep(props: &Props) -> Html {
     };
     let go_to_step = |step: usize| {
         let text = props.text.clone();
-        props.on_command.reform(move |_| ProgramCommand::Edit(guide::with_checks_for_step(&text, step)))
+        props
+            .on_command
+            .reform(move |_| ProgramCommand::Edit(guide::with_checks_for_step(&text, step)))
     };
     let mut paragraphs = guide::instruction(step).split("\n\n");
     html! {
         <section class="program-step" aria-label="Build it yourself">
-            <h3>{ format!("Step {step} of {STEPS}. ") }{ paragraphs.next().map(render_inline_code) }</h3>
-            for paragraph in paragraphs { <p>{ render_inline_code(paragraph) }</p> }
+            <h3>
+                { format!("Step {step} of {STEPS}. ") }
+                { paragraphs.next().map(render_inline_code) }
+            </h3>
+            for paragraph in paragraphs {
+                <p>{ render_inline_code(paragraph) }</p>
+            }
             <p role="status" class={classes!(passed.then_some("passed"))}>{ status }</p>
             <div class="group wrap">
-                <button disabled={step == 1} onclick={go_to_step(step - 1)}>{ "Previous step" }</button>
-                <button onclick={props.on_command.reform(move |_| ProgramCommand::Edit(guide::solution(step)))}>{ "Show solution" }</button>
-                if step < STEPS { <button class="primary" disabled={!passed} onclick={go_to_step(step + 1)}>{ "Next step" }</button> }
+                <button disabled={step == 1} onclick={go_to_step(step - 1)}>
+                    { "Previous step" }
+                </button>
+                <button
+                    onclick={props
+                        .on_command
+                        .reform(move |_| ProgramCommand::Edit(guide::solution(step)))}
+                >
+                    { "Show solution" }
+                </button>
+                if step < STEPS {
+                    <button class="primary" disabled={!passed} onclick={go_to_step(step + 1)}>
+                        { "Next step" }
+                    </button>
+                }
             </div>
         </section>
     }

@@ -14,15 +14,33 @@ pub(super) struct Props {
 #[component]
 pub(super) fn ProgramHelp(props: &Props) -> Html {
     let sections = use_memo((), |()| sections());
-    let entry = |&HelpEntry { name, says: description, example }: &HelpEntry| {
-        html! { <>
-            <p><b>{ name }{ ": " }</b>{ render_inline_code(description) }</p>
-            <button title="Insert this example" onclick={props.on_insert.reform(move |_| example)}><pre>{ reindent(example, 0) }</pre></button>
-        </> }
+    let entry = |&HelpEntry {
+                     name,
+                     says: description,
+                     example,
+                 }: &HelpEntry| {
+        html! {
+            <>
+                <p>
+                    <b>{ name }{ ": " }</b>
+                    { render_inline_code(description) }
+                </p>
+                <button
+                    title="Insert this example"
+                    onclick={props.on_insert.reform(move |_| example)}
+                >
+                    <pre>{ reindent(example, 0) }</pre>
+                </button>
+            </>
+        }
     };
     html! {
         <section class="program-help" aria-label="Help for programs">
-            <p>{ "Click an example to insert it, or to go to it if you already have it. Ctrl+Z undoes, Ctrl+F searches, and Escape followed by Tab leaves the editor. " }{ manual_link("programs.html") }</p>
+            <p>
+                { "Click an example to insert it, or to go to it if you already have it. Ctrl+Z \
+                 undoes, Ctrl+F searches, and Escape followed by Tab leaves the editor. " }
+                { manual_link("programs.html") }
+            </p>
             for (title, entries) in sections.iter() {
                 <h3>{ *title }</h3>
                 { for entries.iter().map(entry) }

@@ -36,18 +36,39 @@ struct HaltReason {
 
 fn halt_reason(session: &Session, rejected: Option<&RejectedEdit>) -> Option<HaltReason> {
     let (line, message, is_final, can_start) = match rejected {
-        Some(RejectedEdit { error, stop, .. }) => {
-            (error.line, &error.message, (*stop)?.is_final(), *stop == Some(StopReason::NotStarted))
-        }
+        Some(RejectedEdit { error, stop, .. }) => (
+            error.line,
+            &error.message,
+            (*stop)?.is_final(),
+            *stop == Some(StopReason::NotStarted),
+        ),
         None => {
-            let is_behind =
-                |kind| kind != InterruptionKind::Yielded || session.view_us() > session.run().now_us() as f64;
-            let Interruption { kind, line, message } = session.run().interruption().filter(|i| is_behind(i.kind))?;
-            (*line, message, *kind == InterruptionKind::Stopped, *kind == InterruptionKind::NotStarted)
+            let is_behind = |kind| {
+                kind != InterruptionKind::Yielded
+                    || session.view_us() > session.run().now_us() as f64
+            };
+            let Interruption {
+                kind,
+                line,
+                message,
+            } = session.run().interruption().filter(|i| is_behind(i.kind))?;
+            (
+                *line,
+                message,
+                *kind == InterruptionKind::Stopped,
+                *kind == InterruptionKind::NotStarted,
+            )
         }
     };
-    let error = (is_final && line > 0).then(|| ProgramError { line, message: message.clone() });
-    Some(HaltReason { message: format!("{message}."), error, can_start })
+    let error = (is_final && line > 0).then(|| ProgramError {
+        line,
+        message: message.clone(),
+    });
+    Some(HaltReason {
+        message: format!("{message}."),
+        error,
+        can_start,
+    })
 }
 
 #[derive(Properties, PartialEq)]
@@ -59,19 +80,43 @@ pub(crate) struct Props {
 }
 
 #[component]
-pub(crate) fn ProgramPanel(Props { model, rejected, tests, on_command }: &Props) -> Html {
-    let (editor, help, changes) = (use_state(|| None::<Editor>), use_state(|| false), use_state(|| false));
+pub(crate) fn ProgramPanel(
+    Props {
+        model,
+        rejected,
+        tests,
+        on_command,
+    }: &Props,
+) -> Html {
+    let (editor, help, changes) = (
+        use_state(|| None::<Editor>),
+        use_state(|| false),
+        use_state(|| false),
+    );
     let session = model.get();
-    let Some(program) = session.program() else { return html! {} };
-    let text = rejected.as_ref().map_or(program.source.into(), |rejected| AttrValue::from(rejected.text.clone()));
+    let Some(program) = session.program() else {
+        return html! {};
+    };
+    let text = rejected.as_ref().map_or(program.source.into(), |rejected| {
+        AttrValue::from(rejected.text.clone())
+    });
     let violations = session.run().violations();
-    let raised = violations.iter().find(|v| v.rule == NO_ERRORS).and_then(|v| parse_error_report(&v.explain));
+    let raised = violations
+        .iter()
+        .find(|v| v.rule == NO_ERRORS)
+        .and_then(|v| parse_error_report(&v.explain));
     let halt = halt_reason(&session, rejected.as_deref());
     let error = match &halt {
         Some(halt) => halt.error.clone(),
-        None => rejected.as_ref().map(|rejected| rejected.error.clone()).or(raised),
+        None => rejected
+            .as_ref()
+            .map(|rejected| rejected.error.clone())
+            .or(raised),
     };
-    let handler = rejected.is_none().then(|| session.debugged_handler()).flatten();
+    let handler = rejected
+        .is_none()
+        .then(|| session.debugged_handler())
+        .flatten();
     let original = examples::original_of(&text);
     let step = guide::step_of(&text);
     let go_to = |line: u32| {
@@ -82,7 +127,8 @@ pub(crate) fn ProgramPanel(Props { model, rejected, tests, on_command }: &Props)
         let (editor, on_command) = (editor.clone(), on_command.clone());
         move |example: &'static str| {
             let Some(editor) = &*editor else { return };
-            let (text, line) = source_edit::insert_example(&editor.text(), editor.cursor_line(), example);
+            let (text, line) =
+                source_edit::insert_example(&editor.text(), editor.cursor_line(), example);
             editor.show(&text);
             editor.go_to_line(line);
             on_command.emit(ProgramCommand::Edit(text));
@@ -91,42 +137,100 @@ pub(crate) fn ProgramPanel(Props { model, rejected, tests, on_command }: &Props)
     html! {
         <section class="program" aria-label="Program">
             { render_top_bar(&text, &help, on_command) }
-            if let Some(step) = step { <GuideStep {step} text={&text} model={model.clone()} has_error={error.is_some()} {on_command} /> }
-            if let Some(json) = program.processes.filter(|_| program.tests.is_none()) { <ProcessesForm key={json} {json} classes={program.classes} {on_command} /> }
-            <CodeEditor editor={editor.clone()} text={&text} error={error.clone()} {handler} is_selected={session.selected()[0].is_some()}
-                original={original.filter(|original| *changes && text != *original)} {on_command} />
-            if let Some(run) = tests.clone().filter(|_| !*help) { <TestResults {run} current={rejected.is_none().then_some(program)} {on_command} /> }
-            if *help { <ProgramHelp on_insert={insert} /> }
+            if let Some(step) = step {
+                <GuideStep
+                    {step}
+                    text={&text}
+                    model={model.clone()}
+                    has_error={error.is_some()}
+                    {on_command}
+                />
+            }
+            if let Some(json) = program.processes.filter(|_| program.tests.is_none()) {
+                <ProcessesForm key={json} {json} classes={program.classes} {on_command} />
+            }
+            <CodeEditor
+                editor={editor.clone()}
+                text={&text}
+                error={error.clone()}
+                {handler}
+                is_selected={session.selected()[0].is_some()}
+                original={original.filter(|original| *changes && text != *original)}
+                {on_command}
+            />
+            if let Some(run) = tests.clone().filter(|_| !*help) {
+                <TestResults {run} current={rejected.is_none().then_some(program)} {on_command} />
+            }
+            if *help {
+                <ProgramHelp on_insert={insert} />
+            }
             if let Some(first) = program.disabled_scenarios.first().filter(|_| rejected.is_none()) {
                 <p class="program-warning">
-                    <button class="link" onclick={go_to(first.error.line)}>{ first.to_string() }</button>
-                    if let more @ 1.. = program.disabled_scenarios.len() - 1 { { format!(" {} disabled too.", pluralize(more as u64, "other is", "others are")) } }
+                    <button class="link" onclick={go_to(first.error.line)}>
+                        { first.to_string() }
+                    </button>
+                    if let more @ 1.. = program.disabled_scenarios.len() - 1 {
+                        { format!(
+                            " {} disabled too.",
+                            pluralize(more as u64, "other is", "others are")
+                        ) }
+                    }
                 </p>
             }
-            <div class="program-bar last">
+            <div
+                class="program-bar last"
+            >
                 <p role="status">
                     if let Some(halt) = &halt {
-                        <span class={classes!(halt.error.is_some().then_some("violated"))}>{ &halt.message }</span>
+                        <span class={classes!(halt.error.is_some().then_some("violated"))}>
+                            { &halt.message }
+                        </span>
                     } else if let Some(error) = &error {
-                        <button class="link" onclick={go_to(error.line)}>{ format!("Error on line {}", error.line) }</button>
+                        <button class="link" onclick={go_to(error.line)}>
+                            { format!("Error on line {}", error.line) }
+                        </button>
                         <span class="sr">{ format!(": {}", error.message) }</span>
-                        if rejected.is_some() { { ". The diagram shows the last working version." } }
+                        if rejected.is_some() {
+                            { ". The diagram shows the last working version." }
+                        }
                     } else if let Some(violation) = violations.first() {
-                        <b class="violated">{ format!("The rule “{}” is violated.", identifier_to_words(violation.rule)) }</b>
-                        if let Some(assumption) = session.run().broken_assumptions().first() { { " " }{ &assumption.explain } }
+                        <b class="violated">
+                            { format!(
+                                "The rule “{}” is violated.",
+                                identifier_to_words(violation.rule)
+                            ) }
+                        </b>
+                        if let Some(assumption) = session.run().broken_assumptions().first() {
+                            { " " }
+                            { &assumption.explain }
+                        }
                     } else {
                         { status_text(&session) }
                     }
                 </p>
                 if halt.as_ref().is_some_and(|halt| halt.can_start) {
-                    <button class="primary" onclick={on_command.reform(|_| ProgramCommand::RunUnfinished)}>{ "Run program" }</button>
+                    <button
+                        class="primary"
+                        onclick={on_command.reform(|_| ProgramCommand::RunUnfinished)}
+                    >
+                        { "Run program" }
+                    </button>
                 } else if let Some(original) = original.filter(|original| text != *original) {
                     { toggle_button("Show changes", &changes) }
-                    <button onclick={on_command.reform(move |_| ProgramCommand::Edit(original.into()))}
-                        title="Your copy stays under Branches and in the gallery">{ "Restore original" }</button>
+                    <button
+                        onclick={on_command.reform(move |_| ProgramCommand::Edit(original.into()))}
+                        title="Your copy stays under Branches and in the gallery"
+                    >
+                        { "Restore original" }
+                    </button>
                 } else if original.is_some() {
-                    <button class="primary" onclick={go_to(source_edit::first_class_line(&text))}
-                        title="Your changes go into your own copy">{ "Change it" }</button>
+                    <button
+                        class="primary"
+                        onclick={go_to(source_edit::first_class_line(&text))}
+                        title="Your changes go into your own copy"
+                    >
+                        { "Change it" }
+                    </button>
                 }
             </div>
         </section>
@@ -136,28 +240,48 @@ pub(crate) fn ProgramPanel(Props { model, rejected, tests, on_command }: &Props)
 /// The status line while no rule is violated.
 fn status_text(session: &Session) -> String {
     let run = session.run();
-    let unchecked = run.unchecked_rules().into_iter().find(|unchecked| unchecked.reason != NOT_SETTLED);
+    let unchecked = run
+        .unchecked_rules()
+        .into_iter()
+        .find(|unchecked| unchecked.reason != NOT_SETTLED);
     let mut recent = (0..run.position()).rev().take(REFUSAL_RECORDS_MAX);
     match recent.find(|id| run.trace().record(*id).kind == RecordKind::Refused) {
         Some(id) => format!("An action was {}.", run.display_label(id)),
-        None if let Some(assumption) = run.broken_assumptions().first() => assumption.explain.clone(),
-        None if let Some(UncheckedRule { rule, reason }) = unchecked => {
-            format!("The rule “{}” is not checked: {reason}.", identifier_to_words(rule))
+        None if let Some(assumption) = run.broken_assumptions().first() => {
+            assumption.explain.clone()
         }
-        None if session.lab().spec().rules.len() == 1 => "No errors. Add an always_… function to check a rule.".into(),
+        None if let Some(UncheckedRule { rule, reason }) = unchecked => {
+            format!(
+                "The rule “{}” is not checked: {reason}.",
+                identifier_to_words(rule)
+            )
+        }
+        None if session.lab().spec().rules.len() == 1 => {
+            "No errors. Add an always_… function to check a rule.".into()
+        }
         None => "✓ No rule is violated in this run so far.".into(),
     }
 }
 
 fn toggle_button(label: &'static str, state: &UseStateHandle<bool>) -> Html {
     let (pressed, state) = (state.to_string(), state.clone());
-    html! { <button class="quiet" aria-pressed={pressed} onclick={move |_| state.set(!*state)}>{ label }</button> }
+    html! {
+        <button class="quiet" aria-pressed={pressed} onclick={move |_| state.set(!*state)}>
+            { label }
+        </button>
+    }
 }
 
-fn render_top_bar(text: &AttrValue, help: &UseStateHandle<bool>, on_command: &Callback<ProgramCommand>) -> Html {
+fn render_top_bar(
+    text: &AttrValue,
+    help: &UseStateHandle<bool>,
+    on_command: &Callback<ProgramCommand>,
+) -> Html {
     let item = |label: &'static str, title: &'static str, action: Callback<()>| {
         let onclick = action.reform(|e: MouseEvent| close_dropdown(&e));
-        html! { <button {title} {onclick}>{ label }</button> }
+        html! {
+            <button {title} {onclick}>{ label }</button>
+        }
     };
     let open = |source: fn() -> String| on_command.reform(move |()| ProgramCommand::Open(source()));
     let download = |text: AttrValue, name: String| {
@@ -167,15 +291,34 @@ fn render_top_bar(text: &AttrValue, help: &UseStateHandle<bool>, on_command: &Ca
     html! {
         <div class="program-bar">
             <Dropdown class="quiet file-menu" label={format!("File: {name}")} text={name.clone()}>
-                { item("New program", "Start with an empty class", open(|| examples::STARTER_PROGRAM.into())) }
-                { item("Build it yourself", "Write a mutual exclusion algorithm in eight guided steps", open(guide::initial_program)) }
+                { item(
+                    "New program",
+                    "Start with an empty class",
+                    open(|| examples::STARTER_PROGRAM.into()),
+                ) }
+                { item(
+                    "Build it yourself",
+                    "Write a mutual exclusion algorithm in eight guided steps",
+                    open(guide::initial_program),
+                ) }
                 <hr />
                 { item("Save", "Save the program as a .py file", download(text.clone(), name)) }
-                { item("Download stub file", "Tells your own editor about send, timer and the other names", download(STUB_FILE.into(), STUB_FILE_NAME.into())) }
-                <hr /><p class="says">{ "This Python program runs only inside the simulation." }</p>
+                { item(
+                    "Download stub file",
+                    "Tells your own editor about send, timer and the other names",
+                    download(STUB_FILE.into(), STUB_FILE_NAME.into()),
+                ) }
+                <hr />
+                <p class="says">{ "This Python program runs only inside the simulation." }</p>
             </Dropdown>
             { toggle_button("Help", help) }
-            <button class="test" title="Run every scenario and search for failing runs" onclick={on_command.reform(|_| ProgramCommand::Test)}>{ "Test" }</button>
+            <button
+                class="test"
+                title="Run every scenario and search for failing runs"
+                onclick={on_command.reform(|_| ProgramCommand::Test)}
+            >
+                { "Test" }
+            </button>
         </div>
     }
 }

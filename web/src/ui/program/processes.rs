@@ -25,7 +25,10 @@ fn parse_rows(json: &str) -> Result<Vec<ProcessRow>, InputError> {
     let row = |doc: &JsonValue<'_>| {
         let mut object = doc.object()?;
         let args = object.take("args").map(|args| args.payload()).transpose()?;
-        let args = args.as_ref().and_then(|args| args.json().strip_prefix('[')?.strip_suffix(']')).unwrap_or_default();
+        let args = args
+            .as_ref()
+            .and_then(|args| args.json().strip_prefix('[')?.strip_suffix(']'))
+            .unwrap_or_default();
         Ok(ProcessRow {
             name: object.need("name")?.string()?,
             class: object.need("class")?.string()?,
@@ -37,11 +40,22 @@ fn parse_rows(json: &str) -> Result<Vec<ProcessRow>, InputError> {
 
 fn rows_to_json(rows: &[ProcessRow]) -> Result<String, String> {
     let row = |ProcessRow { name, class, args }: &ProcessRow| {
-        let to_error = |_| format!("The arguments of {name} must be JSON values, such as \"a\", 3, [\"a\", \"b\"].");
+        let to_error = |_| {
+            format!(
+                "The arguments of {name} must be JSON values, such as \"a\", 3, [\"a\", \"b\"]."
+            )
+        };
         let args = Payload::from_json(&format!("[{args}]")).map_err(to_error)?;
-        Ok(JsonObject::new().text("name", name).text("class", class).raw("args", args.json()).end())
+        Ok(JsonObject::new()
+            .text("name", name)
+            .text("class", class)
+            .raw("args", args.json())
+            .end())
     };
-    rows.iter().map(row).collect::<Result<Vec<_>, _>>().map(list)
+    rows.iter()
+        .map(row)
+        .collect::<Result<Vec<_>, _>>()
+        .map(list)
 }
 
 /// A callback that changes the rows.
@@ -61,21 +75,54 @@ fn edit_callback<E>(
 pub(super) fn ProcessesForm(props: &Props) -> Html {
     let rows = use_state(|| parse_rows(props.json).unwrap_or_default());
     let row = |(i, row): (usize, &ProcessRow)| {
-        let parameters = props.classes.iter().find(|(class, _)| *class == row.class).map(|(_, names)| names.join(", "));
+        let parameters = props
+            .classes
+            .iter()
+            .find(|(class, _)| *class == row.class)
+            .map(|(_, names)| names.join(", "));
         html! {
             <li>
-                <input type="text" aria-label="Name" value={row.name.clone()} oninput={edit_callback(&rows, move |rows, e: InputEvent| rows[i].name = event_value(&e))} />
-                <select aria-label="Class" onchange={edit_callback(&rows, move |rows, e| rows[i].class = event_value(&e))}>
-                    { for props.classes.iter().map(|(class, _)| select_option(class, *class == row.class, class)) }
+                <input
+                    type="text"
+                    aria-label="Name"
+                    value={row.name.clone()}
+                    oninput={edit_callback(&rows, move |rows, e: InputEvent| {
+                        rows[i].name = event_value(&e)
+                    })}
+                />
+                <select
+                    aria-label="Class"
+                    onchange={edit_callback(&rows, move |rows, e| rows[i].class = event_value(&e))}
+                >
+                    { for props
+                        .classes
+                        .iter()
+                        .map(|(class, _)| select_option(class, *class == row.class, class)) }
                 </select>
-                <input type="text" aria-label="Arguments" value={row.args.clone()} oninput={edit_callback(&rows, move |rows, e: InputEvent| rows[i].args = event_value(&e))} />
-                <button aria-label={format!("Remove {}", row.name)} disabled={rows.len() == 1} onclick={edit_callback(&rows, move |rows, _| drop(rows.remove(i)))}>{ "×" }</button>
+                <input
+                    type="text"
+                    aria-label="Arguments"
+                    value={row.args.clone()}
+                    oninput={edit_callback(&rows, move |rows, e: InputEvent| {
+                        rows[i].args = event_value(&e)
+                    })}
+                />
+                <button
+                    aria-label={format!("Remove {}", row.name)}
+                    disabled={rows.len() == 1}
+                    onclick={edit_callback(&rows, move |rows, _| drop(rows.remove(i)))}
+                >
+                    { "×" }
+                </button>
                 <small>{ parameters }</small>
             </li>
         }
     };
     let add = edit_callback(&rows, |rows, _| {
-        rows.extend(rows.last().map(|last| ProcessRow { name: rows.len().to_string(), ..last.clone() }))
+        rows.extend(rows.last().map(|last| ProcessRow {
+            name: rows.len().to_string(),
+            ..last.clone()
+        }))
     });
     let json = rows_to_json(&rows);
     let (error, on_command) = (json.clone().err(), props.on_command.clone());
@@ -83,11 +130,24 @@ pub(super) fn ProcessesForm(props: &Props) -> Html {
         <details class="program-processes" open=true>
             <summary>{ "Processes: name, class and arguments" }</summary>
             <ul>{ for rows.iter().enumerate().map(row) }</ul>
-            if let Some(error) = &error { <p class="code-error" role="alert">{ error.as_str() }</p> }
-            <div class="group wrap">
+            if let Some(error) = &error {
+                <p class="code-error" role="alert">{ error.as_str() }</p>
+            }
+            <div
+                class="group wrap"
+            >
                 <button onclick={add}>{ "Add process" }</button>
-                <button class="primary" disabled={error.is_some()}
-                    onclick={move |_| json.iter().for_each(|json| on_command.emit(ProgramCommand::SetProcesses(json.clone())))}>{ "Run these processes" }</button>
+                <button
+                    class="primary"
+                    disabled={error.is_some()}
+                    onclick={move |_| {
+                        json.iter().for_each(|json| {
+                            on_command.emit(ProgramCommand::SetProcesses(json.clone()))
+                        })
+                    }}
+                >
+                    { "Run these processes" }
+                </button>
             </div>
         </details>
     }

@@ -17,55 +17,112 @@ pub(super) struct Props {
 }
 
 #[component]
-pub(super) fn TestResults(Props { run, current, on_command }: &Props) -> Html {
+pub(super) fn TestResults(
+    Props {
+        run,
+        current,
+        on_command,
+    }: &Props,
+) -> Html {
     let is_out_of_date = current.is_none_or(|current| current.source != run.program.source);
     let tests = &run.report.tests;
-    let running = tests.iter().position(|test| test.status == TestStatus::Pending).filter(|_| run.is_running);
+    let running = tests
+        .iter()
+        .position(|test| test.status == TestStatus::Pending)
+        .filter(|_| run.is_running);
     let row = |(index, test): (usize, &TestResult)| {
         let on_open = on_command.reform(move |_| ProgramCommand::OpenFailure(index));
-        render_test(test, running == Some(index), run.opened == Some(index), on_open)
+        render_test(
+            test,
+            running == Some(index),
+            run.opened == Some(index),
+            on_open,
+        )
     };
     html! {
-        <section class={classes!("program-tests", is_out_of_date.then_some("stale"))} aria-label="Tests">
+        <section
+            class={classes!("program-tests", is_out_of_date.then_some("stale"))}
+            aria-label="Tests"
+        >
             <header>
                 <p aria-live="polite">
-                    if is_out_of_date { <b>{ "Out of date: the code has changed. " }</b> }
+                    if is_out_of_date {
+                        <b>{ "Out of date: the code has changed. " }</b>
+                    }
                     { run.summary() }
                 </p>
-                <button class="quiet more" onclick={on_command.reform(|_| ProgramCommand::CloseTests)}>{ if run.is_running { "Stop" } else { "Close" } }</button>
+                <button
+                    class="quiet more"
+                    onclick={on_command.reform(|_| ProgramCommand::CloseTests)}
+                >
+                    { if run.is_running { "Stop" } else { "Close" } }
+                </button>
             </header>
             <ul>{ for tests.iter().enumerate().map(row) }</ul>
         </section>
     }
 }
 
-fn render_test(test: &TestResult, is_running: bool, is_opened: bool, on_open: Callback<MouseEvent>) -> Html {
+fn render_test(
+    test: &TestResult,
+    is_running: bool,
+    is_opened: bool,
+    on_open: Callback<MouseEvent>,
+) -> Html {
     let name = capitalised(&identifier_to_words(&test.name));
     let sign = |class: &'static str, sign: &'static str, word: &'static str| {
-        html! { <i {class} role="img" aria-label={word}>{ sign }</i> }
+        html! {
+            <i {class} role="img" aria-label={word}>{ sign }</i>
+        }
     };
     match &test.status {
         TestStatus::Pending => html! {
             <li title={test.description.clone()}>
-                { sign("", "·", "Not run") }{ name }
-                if is_running { <progress max={test.max_runs.to_string()} value={test.runs.to_string()} aria-label="Runs" /> }
+                { sign("", "·", "Not run") }
+                { name }
+                if is_running {
+                    <progress
+                        max={test.max_runs.to_string()}
+                        value={test.runs.to_string()}
+                        aria-label="Runs"
+                    />
+                }
             </li>
         },
         TestStatus::Passed { notes } => html! {
             <li title={test.description.clone()}>
-                if test.is_unchecked() { { sign("", "?", "Not checked") } } else { { sign("test-passed", "✓", "Passed") } }
+                if test.is_unchecked() {
+                    { sign("", "?", "Not checked") }
+                } else {
+                    { sign("test-passed", "✓", "Passed") }
+                }
                 { name }
-                if test.runs > 1 { <small>{ pluralize(test.runs, "run", "runs") }</small> }
-                for note in notes { <p>{ note }</p> }
+                if test.runs > 1 {
+                    <small>{ pluralize(test.runs, "run", "runs") }</small>
+                }
+                for note in notes {
+                    <p>{ note }</p>
+                }
             </li>
         },
         TestStatus::Failed { explain, run } => html! {
             <li title={test.description.clone()} aria-current={is_opened.then_some("true")}>
                 { sign("test-failed", "✕", "Failed") }
-                if run.is_some() { <button class="link" title="Open the smallest failing run" onclick={on_open}>{ name }</button> } else { { name } }
+                if run.is_some() {
+                    <button class="link" title="Open the smallest failing run" onclick={on_open}>
+                        { name }
+                    </button>
+                } else {
+                    { name }
+                }
                 <p>{ explain }</p>
                 if let Some(run) = run.as_ref().filter(|_| is_opened) {
-                    <ol aria-label="How it happens">{ for run.story.iter().take(2).map(|sentence| html! { <li>{ sentence }</li> }) }</ol>
+                    <ol aria-label="How it happens">
+                        { for run.story
+                            .iter()
+                            .take(2)
+                            .map(|sentence| html! { <li>{ sentence }</li> }) }
+                    </ol>
                 }
             </li>
         },

@@ -16,7 +16,8 @@ use lightcone_model::session::{ProcessVariables, Session};
 use web_sys::Element;
 use yew::prelude::*;
 
-/// About the width of all columns together on a laptop. A list that does not fit its share gets a line per process.
+/// About the width of all columns together on a laptop. A list that does not fit its share gets a
+/// line per process.
 const ROW_CHARS: usize = 48;
 /// What a box adds to its text.
 const BOX_CHARS: usize = 2;
@@ -37,9 +38,18 @@ pub(crate) struct Props {
 
 #[component]
 pub(crate) fn VariablesView(Props { model, on_command }: &Props) -> Html {
-    let (s, target, area) = (model.get(), use_state(|| None::<HistoryTarget>), use_node_ref());
+    let (s, target, area) = (
+        model.get(),
+        use_state(|| None::<HistoryTarget>),
+        use_node_ref(),
+    );
     let focus = s.debugged_handler().map(|handler| handler.node);
-    let moment = (s.record_ids_cache_key(), s.run().position(), focus, (*target).clone());
+    let moment = (
+        s.record_ids_cache_key(),
+        s.run().position(),
+        focus,
+        (*target).clone(),
+    );
     use_effect_with((area.clone(), moment), |(area, _)| {
         // Opening the editor narrows the pane.
         let watcher = area.cast::<Element>().map(|area| {
@@ -54,11 +64,26 @@ pub(crate) fn VariablesView(Props { model, on_command }: &Props) -> Html {
         let target = target.setter();
         move |next| target.set(next)
     });
-    let is_known = |target: &&HistoryTarget| target.node.is_none_or(|node| usize::from(node) < s.run().names().len());
+    let is_known = |target: &&HistoryTarget| {
+        target
+            .node
+            .is_none_or(|node| usize::from(node) < s.run().names().len())
+    };
     html! {
-        <div class="pane-body scroll variables" tabindex="0" role="group" aria-label="Content of Variables" ref={area}>
+        <div
+            class="pane-body scroll variables"
+            tabindex="0"
+            role="group"
+            aria-label="Content of Variables"
+            ref={area}
+        >
             if let Some(target) = target.as_ref().filter(is_known) {
-                <VariableHistory model={model.clone()} target={target.clone()} on_close={set_target.reform(|()| None)} {on_command} />
+                <VariableHistory
+                    model={model.clone()}
+                    target={target.clone()}
+                    on_close={set_target.reform(|()| None)}
+                    {on_command}
+                />
             } else {
                 { render_table(&s, focus, &set_target.reform(Some)) }
             }
@@ -66,21 +91,38 @@ pub(crate) fn VariablesView(Props { model, on_command }: &Props) -> Html {
     }
 }
 
-/// Scrolls to the debugged process's column and to its traceback or change, clear of the headings that stay in place.
+/// Scrolls to the debugged process's column and to its traceback or change, clear of the headings
+/// that stay in place.
 fn scroll_to_focus(area: &Element) {
-    let bounds = |selector| Some(area.query_selector(selector).ok()??.get_bounding_client_rect());
-    let Some(corner) = bounds("thead tr > *") else { return };
+    let bounds = |selector| {
+        Some(
+            area.query_selector(selector)
+                .ok()??
+                .get_bounding_client_rect(),
+        )
+    };
+    let Some(corner) = bounds("thead tr > *") else {
+        return;
+    };
     let outer = area.get_bounding_client_rect();
     // What does not fit shows its start.
     let distance = |to_start: f64, to_end: f64| to_end.max(0.0).ceil().min(to_start.floor()) as i32;
     if let Some(column) = bounds("th.focus").or_else(|| bounds("th.at-fault")) {
-        let (left, right) = (outer.left() + corner.width(), outer.left() + f64::from(area.client_width()));
-        area.set_scroll_left(area.scroll_left() + distance(column.left() - left, column.right() - right));
+        let (left, right) = (
+            outer.left() + corner.width(),
+            outer.left() + f64::from(area.client_width()),
+        );
+        area.set_scroll_left(
+            area.scroll_left() + distance(column.left() - left, column.right() - right),
+        );
     }
     if bounds(".traceback").is_some() && bounds("th.focus.down").is_some() {
         area.set_scroll_top(0);
     } else if let Some(row) = bounds("tr.current tr.ran").or_else(|| bounds("tr.current")) {
-        let (top, bottom) = (outer.top() + corner.height(), outer.top() + f64::from(area.client_height()));
+        let (top, bottom) = (
+            outer.top() + corner.height(),
+            outer.top() + f64::from(area.client_height()),
+        );
         area.set_scroll_top(area.scroll_top() + distance(row.top() - top, row.bottom() - bottom));
     }
 }
@@ -99,8 +141,14 @@ impl Cell<'_> {
         let changes = process.handler.iter().flat_map(|handler| handler.changes());
         Cell {
             node,
-            value: process.variables.iter().find(|variable| variable.name == name),
-            change: changes.into_iter().find(|(_, new)| new.name == name).map(|(old, _)| old),
+            value: process
+                .variables
+                .iter()
+                .find(|variable| variable.name == name),
+            change: changes
+                .into_iter()
+                .find(|(_, new)| new.name == name)
+                .map(|(old, _)| old),
             has_run: process.handler.is_some(),
         }
     }
@@ -110,7 +158,8 @@ impl Cell<'_> {
     }
 
     fn old_items(&self) -> Option<&[String]> {
-        self.change.map(|old| old.and_then(|old| old.items.as_deref()).unwrap_or_default())
+        self.change
+            .map(|old| old.and_then(|old| old.items.as_deref()).unwrap_or_default())
     }
 
     /// The boxes of a list. Items that the handler has removed from its end are struck through.
@@ -119,26 +168,59 @@ impl Cell<'_> {
         let is_removal = old.is_some_and(|old| old.len() > items.len() && !old.starts_with(items));
         let item = |(index, item): (usize, &String)| {
             // After a removal from the front or the middle, the other items have only moved.
-            let is_new =
-                old.is_some_and(|old| if is_removal { !old.contains(item) } else { old.get(index) != Some(item) });
+            let is_new = old.is_some_and(|old| {
+                if is_removal {
+                    !old.contains(item)
+                } else {
+                    old.get(index) != Some(item)
+                }
+            });
             render(is_new.then_some("new"), item)
         };
         let removed = old.unwrap_or_default().iter().enumerate();
-        let removed =
-            removed.filter(|(index, item)| if is_removal { !items.contains(item) } else { *index >= items.len() });
-        html! { <>{ for items.iter().enumerate().map(item) }{ for removed.map(|(_, item)| render(Some("removed"), item)) }</> }
+        let removed = removed.filter(|(index, item)| {
+            if is_removal {
+                !items.contains(item)
+            } else {
+                *index >= items.len()
+            }
+        });
+        html! {
+            <>
+                { for items.iter().enumerate().map(item) }
+                { for removed.map(|(_, item)| render(Some("removed"), item)) }
+            </>
+        }
     }
 
     fn content(&self) -> Html {
-        let Some(value) = self.value else { return html! {} };
-        let has_boxes =
-            self.items().is_some_and(|items| !items.is_empty() || self.old_items().is_some_and(|old| !old.is_empty()));
+        let Some(value) = self.value else {
+            return html! {};
+        };
+        let has_boxes = self.items().is_some_and(|items| {
+            !items.is_empty() || self.old_items().is_some_and(|old| !old.is_empty())
+        });
         match self.change {
             _ if has_boxes => {
-                html! { <span class="boxes">{ self.boxes(|class, text| html! { <span {class}>{ text.to_string() }</span> }) }</span> }
+                html! {
+                    <span class="boxes">
+                        { self.boxes(
+                            |class, text| html! { <span {class}>{ text.to_string() }</span> },
+                        ) }
+                    </span>
+                }
             }
-            Some(Some(old)) => html! { <><span class="old">{ &old.text }{ " → " }</span><b>{ &value.text }</b></> },
-            Some(None) => html! { <b>{ &value.text }</b> },
+            Some(Some(old)) => {
+                html! {
+                    <>
+                        <span class="old">{ &old.text }{ " → " }</span>
+                        <b>{ &value.text }</b>
+                    </>
+                }
+            }
+            Some(None) => html! {
+                <b>{ &value.text }</b>
+            },
             None => html! { { &value.text } },
         }
     }
@@ -146,12 +228,22 @@ impl Cell<'_> {
 
 fn render_table(s: &Session, focus: Option<NodeId>, on_select: &Callback<HistoryTarget>) -> Html {
     let (processes, names) = (s.process_variables(), s.run().display_names());
-    let mut rows: Vec<&str> = processes.iter().flat_map(|p| &p.variables).map(|variable| &*variable.name).collect();
+    let mut rows: Vec<&str> = processes
+        .iter()
+        .flat_map(|p| &p.variables)
+        .map(|variable| &*variable.name)
+        .collect();
     rows.sort_unstable();
     rows.dedup();
-    rows.sort_by_cached_key(|name| variable_rank(s.program().map_or("", |program| program.source), name));
-    let failure =
-        |process: &ProcessVariables| process.handler.as_ref().and_then(|handler| handler.trace.failure.clone());
+    rows.sort_by_cached_key(|name| {
+        variable_rank(s.program().map_or("", |program| program.source), name)
+    });
+    let failure = |process: &ProcessVariables| {
+        process
+            .handler
+            .as_ref()
+            .and_then(|handler| handler.trace.failure.clone())
+    };
     let heading = |(node, process): (usize, &ProcessVariables)| {
         let (class, status) = match s.process_status(node) {
             Status::Crashed if failure(process).is_some() => ("down", "failed"),
@@ -163,31 +255,60 @@ fn render_table(s: &Session, focus: Option<NodeId>, on_select: &Callback<History
             Status::Up => ("", ""),
         };
         let is_focus = focus.map(usize::from) == Some(node);
-        let class = classes!(class, is_focus.then_some("focus"), process.is_at_fault.then_some("at-fault"));
-        html! { <th scope="col" {class}><b>{ &names[node] }</b>{ " " }{ status }</th> }
+        let class = classes!(
+            class,
+            is_focus.then_some("focus"),
+            process.is_at_fault.then_some("at-fault")
+        );
+        html! {
+            <th scope="col" {class}>
+                <b>{ &names[node] }</b>
+                { " " }
+                { status }
+            </th>
+        }
     };
-    let name_chars = rows.iter().map(|name| name.chars().count()).max().unwrap_or(0);
+    let name_chars = rows
+        .iter()
+        .map(|name| name.chars().count())
+        .max()
+        .unwrap_or(0);
     let mut has_current_row = false;
     let mut row = |name: &str| {
-        let cells: Vec<Cell> = (0..).zip(&processes).map(|(node, process)| Cell::new(node, process, name)).collect();
-        let is_current =
-            cells.iter().any(|cell| cell.change.is_some()) && !std::mem::replace(&mut has_current_row, true);
+        let cells: Vec<Cell> = (0..)
+            .zip(&processes)
+            .map(|(node, process)| Cell::new(node, process, name))
+            .collect();
+        let is_current = cells.iter().any(|cell| cell.change.is_some())
+            && !std::mem::replace(&mut has_current_row, true);
         render_row(name, &cells, names, is_current, on_select)
     };
-    html! { <>
-        for (name, process) in names.iter().zip(&processes) {
-            if let Some(failure) = failure(process) { { render_traceback(name, &failure) } }
-        }
-        if rows.is_empty() {
-            <p class="empty">{ "The attributes of self appear here." }</p>
-        } else {
-            <table class="plain-table dense tight" style={format!("--name-chars: {name_chars}")}>
-                <thead><tr><td></td>{ for processes.iter().enumerate().map(heading) }</tr></thead>
-                <tbody>{ for rows.iter().map(|name| row(name)) }</tbody>
-            </table>
-            <p class="note">{ "Click a name or a value for its history." }</p>
-        }
-    </> }
+    html! {
+        <>
+            for (name, process) in names.iter().zip(&processes) {
+                if let Some(failure) = failure(process) {
+                    { render_traceback(name, &failure) }
+                }
+            }
+            if rows.is_empty() {
+                <p class="empty">{ "The attributes of self appear here." }</p>
+            } else {
+                <table
+                    class="plain-table dense tight"
+                    style={format!("--name-chars: {name_chars}")}
+                >
+                    <thead>
+                        <tr>
+                            <td />
+                            { for processes.iter().enumerate().map(heading) }
+                        </tr>
+                    </thead>
+                    <tbody>{ for rows.iter().map(|name| row(name)) }</tbody>
+                </table>
+                <p class="note">{ "Click a name or a value for its history." }</p>
+            }
+        </>
+    }
 }
 
 fn render_row(
@@ -198,32 +319,59 @@ fn render_row(
     on_select: &Callback<HistoryTarget>,
 ) -> Html {
     let select = |node: Option<NodeId>| {
-        let target = HistoryTarget { name: name.into(), node };
+        let target = HistoryTarget {
+            name: name.into(),
+            node,
+        };
         on_select.reform(move |_: MouseEvent| target.clone())
     };
     let title = |cell: &Cell| cell.value.map(|value| value.detail.clone());
     let width = |cell: &Cell| {
-        cell.items().unwrap_or_default().iter().map(|item| item.chars().count() + BOX_CHARS).sum::<usize>()
+        cell.items()
+            .unwrap_or_default()
+            .iter()
+            .map(|item| item.chars().count() + BOX_CHARS)
+            .sum::<usize>()
     };
     let own_line = |cell: &Cell| {
         html! {
-            <tr class={cell.has_run.then_some("ran")} title={title(cell)} onclick={select(Some(cell.node))}>
+            <tr
+                class={cell.has_run.then_some("ran")}
+                title={title(cell)}
+                onclick={select(Some(cell.node))}
+            >
                 <th scope="row">{ &names[usize::from(cell.node)] }</th>
-                if cell.items().is_some() { { cell.boxes(|class, text| html! { <td class={classes!("box", class)}>{ text.to_string() }</td> }) } }
-                else { <td>{ cell.content() }</td> }
+                if cell.items().is_some() {
+                    { cell.boxes(|class, text| html! { <td class={classes!("box", class)}>{ text.to_string() }</td> }) }
+                } else {
+                    <td>{ cell.content() }</td>
+                }
             </tr>
         }
     };
     let column = |cell: &Cell| {
-        let class = classes!(cell.has_run.then_some("ran"), cell.value.map(|_| "selectable"));
-        html! { <td {class} title={title(cell)} onclick={cell.value.map(|_| select(Some(cell.node)))}>{ cell.content() }</td> }
+        let class = classes!(
+            cell.has_run.then_some("ran"),
+            cell.value.map(|_| "selectable")
+        );
+        html! {
+            <td {class} title={title(cell)} onclick={cell.value.map(|_| select(Some(cell.node)))}>
+                { cell.content() }
+            </td>
+        }
     };
     html! {
         <tr key={name} class={is_current.then_some("current")}>
-            <th scope="row"><button title="Show its history" onclick={select(None)}>{ name }</button></th>
+            <th scope="row">
+                <button title="Show its history" onclick={select(None)}>{ name }</button>
+            </th>
             if cells.len() > 1 && cells.iter().any(|cell| width(cell) > ROW_CHARS / cells.len()) {
                 <td class="long-lists" colspan={cells.len().to_string()}>
-                    <table class="selectable" aria-label={name.to_string()}><tbody>{ for cells.iter().filter(|cell| cell.value.is_some()).map(own_line) }</tbody></table>
+                    <table class="selectable" aria-label={name.to_string()}>
+                        <tbody>
+                            { for cells.iter().filter(|cell| cell.value.is_some()).map(own_line) }
+                        </tbody>
+                    </table>
                 </td>
             } else {
                 { for cells.iter().map(column) }
@@ -233,13 +381,31 @@ fn render_row(
 }
 
 fn render_traceback(process: &str, failure: &HandlerFailure) -> Html {
-    let frame = |StackFrame { function, line, locals }: &StackFrame| {
-        let locals: Vec<String> = locals.iter().map(|local| format!("{} = {}", local.name, local.text)).collect();
-        html! { <li><code>{ function }</code>{ format!(", line {line}") }if !locals.is_empty() { <span>{ ": " }{ locals.join(", ") }</span> }</li> }
+    let frame = |StackFrame {
+                     function,
+                     line,
+                     locals,
+                 }: &StackFrame| {
+        let locals: Vec<String> = locals
+            .iter()
+            .map(|local| format!("{} = {}", local.name, local.text))
+            .collect();
+        html! {
+            <li>
+                <code>{ function }</code>
+                { format!(", line {line}") }
+                if !locals.is_empty() {
+                    <span>{ ": " }{ locals.join(", ") }</span>
+                }
+            </li>
+        }
     };
     html! {
         if !failure.traceback.is_empty() {
-            <div class="traceback"><b>{ format!("{process} failed in") }</b><ol aria-label="Traceback">{ for failure.traceback.iter().map(frame) }</ol></div>
+            <div class="traceback">
+                <b>{ format!("{process} failed in") }</b>
+                <ol aria-label="Traceback">{ for failure.traceback.iter().map(frame) }</ol>
+            </div>
         }
     }
 }
@@ -253,49 +419,119 @@ struct HistoryProps {
 }
 
 #[component]
-fn VariableHistory(HistoryProps { model, target, on_close, on_command }: &HistoryProps) -> Html {
+fn VariableHistory(
+    HistoryProps {
+        model,
+        target,
+        on_close,
+        on_command,
+    }: &HistoryProps,
+) -> Html {
     let s = model.get();
     let (run, name) = (s.run(), &target.name);
-    // Replaying for every frame would slow playback down, so the list is completed at the next pause.
+    // Replaying for every frame would slow playback down, so the list is completed at the next
+    // pause.
     let known_records = if s.is_playing() { 0 } else { run.trace().len() };
-    let end = run.trace().len().min(run.position().max(Run::DEBUGGER_RECORDS_MAX));
-    let history = use_memo((target.clone(), s.record_ids_cache_key(), known_records.min(end)), |_| {
-        let nodes = (0..run.names().len() as NodeId).filter(|node| target.node.is_none_or(|wanted| wanted == *node));
-        let mut all: Vec<VariableChange> = nodes.flat_map(|node| run.variable_history(node, name, end)).collect();
-        all.sort_by_key(|change| change.event);
-        all
-    });
-    let latest = history.iter().rfind(|change| change.event < run.position()).map(|change| change.event);
-    let select = |event| on_command.reform(move |_| Command::Session(SessionCommand::Select(Some(event))));
+    let end = run
+        .trace()
+        .len()
+        .min(run.position().max(Run::DEBUGGER_RECORDS_MAX));
+    let history = use_memo(
+        (
+            target.clone(),
+            s.record_ids_cache_key(),
+            known_records.min(end),
+        ),
+        |_| {
+            let nodes = (0..run.names().len() as NodeId)
+                .filter(|node| target.node.is_none_or(|wanted| wanted == *node));
+            let mut all: Vec<VariableChange> = nodes
+                .flat_map(|node| run.variable_history(node, name, end))
+                .collect();
+            all.sort_by_key(|change| change.event);
+            all
+        },
+    );
+    let latest = history
+        .iter()
+        .rfind(|change| change.event < run.position())
+        .map(|change| change.event);
+    let select =
+        |event| on_command.reform(move |_| Command::Session(SessionCommand::Select(Some(event))));
     let row = |VariableChange { event, value }: &VariableChange| {
         html! {
-            <tr class={classes!("selectable", (latest == Some(*event)).then_some("current"))} onclick={select(*event)}>
+            <tr
+                class={classes!("selectable", (latest == Some(*event)).then_some("current"))}
+                onclick={select(*event)}
+            >
                 <td>{ millis_text(run.trace().record(*event).at_us) }</td>
-                <td title={value.as_ref().map(|value| value.detail.clone())}>{ value.as_ref().map_or("erased", |value| &value.text) }</td>
-                <th scope="row"><button class="link">{ event_description(&s, *event) }</button></th>
+                <td title={value.as_ref().map(|value| value.detail.clone())}>
+                    { value.as_ref().map_or("erased", |value| &value.text) }
+                </td>
+                <th scope="row">
+                    <button class="link">{ event_description(&s, *event) }</button>
+                </th>
             </tr>
         }
     };
     let band_button = s.lab().spec().shows.map(|field| {
-        let is_drawn =
-            run.scenario().setup.fields.value(s.lab().spec().setup, field) == Value::Text(name.as_str().into());
+        let is_drawn = run
+            .scenario()
+            .setup
+            .fields
+            .value(s.lab().spec().setup, field)
+            == Value::Text(name.as_str().into());
         let next = quote(if is_drawn { "state" } else { name });
         let onclick = on_command.reform(move |_| Command::SetSetupField(field, next.clone()));
-        html! { <button class="quiet more" aria-pressed={is_drawn.to_string()} {onclick}>{ "Draw as band" }</button> }
-    });
-    html! { <>
-        <div class="history-bar">
-            <h3><code>{ name }</code>if let Some(node) = target.node { { format!(" of {}", run.display_names()[usize::from(node)]) } }</h3>
-            if let Some(latest) = latest { <button class="quiet more" onclick={select(latest)}>{ "Go to last change" }</button> }
-            { band_button }
-            <button class="quiet more" onclick={on_close.reform(|_| ())}>{ "Back" }</button>
-        </div>
-        if end > Run::DEBUGGER_RECORDS_MAX {
-            <p class="note">{ format!("Changes in the last {} events.", with_thousands(Run::DEBUGGER_RECORDS_MAX.into())) }</p>
+        html! {
+            <button class="quiet more" aria-pressed={is_drawn.to_string()} {onclick}>
+                { "Draw as band" }
+            </button>
         }
-        <table class="plain-table dense tight changes" aria-label={format!("History of {name}")}>
-            <thead><tr><th scope="col">{ "ms" }</th><th scope="col">{ "Value" }</th><th scope="col">{ "Event" }</th></tr></thead>
-            <tbody>{ for history.iter().map(row) }</tbody>
-        </table>
-    </> }
+    });
+    html! {
+        <>
+            <div class="history-bar">
+                <h3>
+                    <code>{ name }</code>
+                    if let Some(node) = target.node {
+                        { format!(" of {}", run.display_names()[usize::from(node)]) }
+                    }
+                </h3>
+                if let Some(latest) = latest {
+                    <button class="quiet more" onclick={select(latest)}>
+                        { "Go to last change" }
+                    </button>
+                }
+                { band_button }
+                <button
+                    class="quiet more"
+                    onclick={on_close.reform(|_| ())}
+                >
+                    { "Back" }
+                </button>
+            </div>
+            if end > Run::DEBUGGER_RECORDS_MAX {
+                <p class="note">
+                    { format!(
+                        "Changes in the last {} events.",
+                        with_thousands(Run::DEBUGGER_RECORDS_MAX.into())
+                    ) }
+                </p>
+            }
+            <table
+                class="plain-table dense tight changes"
+                aria-label={format!("History of {name}")}
+            >
+                <thead>
+                    <tr>
+                        <th scope="col">{ "ms" }</th>
+                        <th scope="col">{ "Value" }</th>
+                        <th scope="col">{ "Event" }</th>
+                    </tr>
+                </thead>
+                <tbody>{ for history.iter().map(row) }</tbody>
+            </table>
+        </>
+    }
 }

@@ -1,7 +1,9 @@
 //! The header: the lab menu, Guide, Present, Share, Export and the main menu.
 
 use crate::platform;
-use crate::ui::controls::{Dropdown, close_and_send, close_dropdown, menu_choice, menu_item, picked_files};
+use crate::ui::controls::{
+    Dropdown, close_and_send, close_dropdown, menu_choice, menu_item, picked_files,
+};
 use lightcone_core::diagram::theme::Theme;
 use lightcone_core::labs::{self, program};
 use lightcone_core::protocol::Lab;
@@ -30,33 +32,84 @@ pub(crate) struct Props {
 }
 
 #[component]
-pub(crate) fn Header(Props { model, theme, guide_open, code_open, on_command }: &Props) -> Html {
+pub(crate) fn Header(
+    Props {
+        model,
+        theme,
+        guide_open,
+        code_open,
+        on_command,
+    }: &Props,
+) -> Html {
     let s = model.get();
-    let guide = Command::Guide(if *guide_open { GuideCommand::Leave } else { GuideCommand::Open });
+    let guide = Command::Guide(if *guide_open {
+        GuideCommand::Leave
+    } else {
+        GuideCommand::Open
+    });
     let is_narrow = platform::is_narrow_screen();
     let is_algorithm = s.is_gallery_algorithm();
-    let lab = if s.program().is_some() && !is_algorithm { program::LAB.spec() } else { s.lab().spec() };
-    let subject = html! { <>
-        { lab_menu(lab.title, (!is_algorithm).then_some(lab.id), Html::default(), on_command) }
-        if s.program().is_some() && !is_narrow {
-            <button class="quiet code-toggle" aria-pressed={code_open.to_string()} title="Show or hide the Python program"
-                onclick={on_command.reform(|_| Command::Program(ProgramCommand::ToggleCode))}>{ "Code" }</button>
-        }
-    </> };
-    let buttons = html! { <>
-        if lightcone_model::guide::find_name(s.lab().spec().id).is_some() {
-            <button class="quiet" aria-pressed={guide_open.to_string()} onclick={on_command.reform(move |_| guide.clone())} title="A step-by-step guide to this lab">{ "Guide" }</button>
-        }
-        if !is_narrow {
-            <button class="quiet" onclick={on_command.reform(|_| PRESENT)} title="Show this run step by step on a projector">{ "Present" }</button>
-            <Dropdown class="quiet bare" text="Share">{ share_items(on_command) }</Dropdown>
-        }
-    </> };
-    let menu_items = html! { <>
-        if is_narrow { { menu_item("Present", "", PRESENT, on_command) }{ share_items(on_command) }<hr /> }
-        { run_menu_items(&s, on_command) }
-    </> };
-    HeaderParts { subject, buttons, menu_items, can_export: true }.render(*theme, on_command)
+    let lab = if s.program().is_some() && !is_algorithm {
+        program::LAB.spec()
+    } else {
+        s.lab().spec()
+    };
+    let subject = html! {
+        <>
+            { lab_menu(lab.title, (!is_algorithm).then_some(lab.id), Html::default(), on_command) }
+            if s.program().is_some() && !is_narrow {
+                <button
+                    class="quiet code-toggle"
+                    aria-pressed={code_open.to_string()}
+                    title="Show or hide the Python program"
+                    onclick={on_command.reform(|_| Command::Program(ProgramCommand::ToggleCode))}
+                >
+                    { "Code" }
+                </button>
+            }
+        </>
+    };
+    let buttons = html! {
+        <>
+            if lightcone_model::guide::find_name(s.lab().spec().id).is_some() {
+                <button
+                    class="quiet"
+                    aria-pressed={guide_open.to_string()}
+                    onclick={on_command.reform(move |_| guide.clone())}
+                    title="A step-by-step guide to this lab"
+                >
+                    { "Guide" }
+                </button>
+            }
+            if !is_narrow {
+                <button
+                    class="quiet"
+                    onclick={on_command.reform(|_| PRESENT)}
+                    title="Show this run step by step on a projector"
+                >
+                    { "Present" }
+                </button>
+                <Dropdown class="quiet bare" text="Share">{ share_items(on_command) }</Dropdown>
+            }
+        </>
+    };
+    let menu_items = html! {
+        <>
+            if is_narrow {
+                { menu_item("Present", "", PRESENT, on_command) }
+                { share_items(on_command) }
+                <hr />
+            }
+            { run_menu_items(&s, on_command) }
+        </>
+    };
+    HeaderParts {
+        subject,
+        buttons,
+        menu_items,
+        can_export: true,
+    }
+    .render(*theme, on_command)
 }
 
 /// What differs between the headers of a run and of an imported file.
@@ -73,14 +126,32 @@ impl HeaderParts {
         let is_narrow = platform::is_narrow_screen();
         html! {
             <header class="top">
-                <h1><button class="home" onclick={on_command.reform(|_| Command::StartScreen)} title="Go to the start screen">{ logo() }</button></h1>
+                <h1>
+                    <button
+                        class="home"
+                        onclick={on_command.reform(|_| Command::StartScreen)}
+                        title="Go to the start screen"
+                    >
+                        { logo() }
+                    </button>
+                </h1>
                 { self.subject }
                 <div class="actions">
                     { self.buttons }
-                    if self.can_export && !is_narrow { <button onclick={on_command.reform(|_| EXPORT)}>{ "Export…" }</button> }
-                    <Dropdown class="quiet bare hamburger" label="Menu" text="">
-                        if self.can_export && is_narrow { { menu_item("Export…", "", EXPORT, on_command) } }
-                        { self.menu_items }<hr />{ page_menu_items(theme, on_command) }
+                    if self.can_export && !is_narrow {
+                        <button onclick={on_command.reform(|_| EXPORT)}>{ "Export…" }</button>
+                    }
+                    <Dropdown
+                        class="quiet bare hamburger"
+                        label="Menu"
+                        text=""
+                    >
+                        if self.can_export && is_narrow {
+                            { menu_item("Export…", "", EXPORT, on_command) }
+                        }
+                        { self.menu_items }
+                        <hr/>
+                        { page_menu_items(theme, on_command) }
                     </Dropdown>
                 </div>
             </header>
@@ -89,11 +160,16 @@ impl HeaderParts {
 }
 
 pub(crate) fn logo() -> Html {
-    html! { <>
-        <svg viewBox="0 0 32 32" aria-hidden="true">
-            <path d="M5 5 27 27M27 5 5 27" /><path class="cone" d="M7 4h18l-9 10zM7 28h18l-9-10z" /><circle cx="16" cy="16" r="3.4" />
-        </svg><span>{ "Lightcone" }</span>
-    </> }
+    html! {
+        <>
+            <svg viewBox="0 0 32 32" aria-hidden="true">
+                <path d="M5 5 27 27M27 5 5 27" />
+                <path class="cone" d="M7 4h18l-9 10zM7 28h18l-9-10z" />
+                <circle cx="16" cy="16" r="3.4" />
+            </svg>
+            <span>{ "Lightcone" }</span>
+        </>
+    }
 }
 
 pub(crate) fn lab_menu(
@@ -105,9 +181,17 @@ pub(crate) fn lab_menu(
     let choice = |lab: &'static dyn Lab| {
         let command = match labs::PROGRAMMABLE.contains(&lab) {
             true => Command::Program(ProgramCommand::OpenLatest),
-            false => Command::OpenBuiltin(lab.spec(), lab.spec().introduction().map_or("", |intro| intro.id)),
+            false => Command::OpenBuiltin(
+                lab.spec(),
+                lab.spec().introduction().map_or("", |intro| intro.id),
+            ),
         };
-        menu_choice(lab.spec().title, Some(lab.spec().id) == lab_id, command, on_command)
+        menu_choice(
+            lab.spec().title,
+            Some(lab.spec().id) == lab_id,
+            command,
+            on_command,
+        )
     };
     html! {
         <Dropdown class="lab-menu" label={format!("Lab: {title}")} text={title}>
@@ -121,11 +205,21 @@ pub(crate) fn lab_menu(
 }
 
 fn share_items(on_command: &Callback<Command>) -> Html {
-    let embed = |text, kind| menu_item(text, "", Command::ExportDialog(ExportCommand::CopyEmbedCode(kind)), on_command);
-    html! { <>
-        { menu_item("Copy link", "", Command::CopyLink, on_command) }
-        { embed("Copy as <iframe>", EmbedKind::Iframe) }{ embed("Copy as <lightcone-run>", EmbedKind::CustomElement) }
-    </> }
+    let embed = |text, kind| {
+        menu_item(
+            text,
+            "",
+            Command::ExportDialog(ExportCommand::CopyEmbedCode(kind)),
+            on_command,
+        )
+    };
+    html! {
+        <>
+            { menu_item("Copy link", "", Command::CopyLink, on_command) }
+            { embed("Copy as <iframe>", EmbedKind::Iframe) }
+            { embed("Copy as <lightcone-run>", EmbedKind::CustomElement) }
+        </>
+    }
 }
 
 pub(crate) fn open_file_button(on_command: &Callback<Command>) -> Html {
@@ -138,36 +232,69 @@ pub(crate) fn open_file_button(on_command: &Callback<Command>) -> Html {
         }
     };
     html! {
-        <label class="file" title="A script, scenario, exported SVG, guide, assignment, Python program, log, history or memory trace">
-            { "Open…" }<input type="file" multiple=true {onchange} />
+        <label
+            class="file"
+            title="A script, scenario, exported SVG, guide, assignment, Python program, log, history or memory trace"
+        >
+            { "Open…" }
+            <input type="file" multiple=true {onchange} />
         </label>
     }
 }
 
 fn run_menu_items(s: &Session, on_command: &Callback<Command>) -> Html {
-    let history = |text: &'static str, key: &'static str, step: Option<&str>, command: BranchCommand| {
-        html! {
-            <button disabled={step.is_none()} title={step.map(|step| format!("{text}: {step}"))} onclick={close_and_send(on_command, Command::Branch(command))}>
-                { text }<span aria-hidden="true">{ key }</span>
-            </button>
-        }
-    };
-    html! { <>
-        { open_file_button(on_command) }
-        { menu_item("Save scenario", "", Command::QuickExport(QuickExport::Scenario), on_command) }
-        { menu_item("Exercise…", "Questions and class sheets", Command::Exercise(ExerciseCommand::Open), on_command) }
-        <hr />
-        { history("Undo", "Ctrl+Z", s.undo_history().undo_label(), BranchCommand::Undo) }
-        { history("Redo", "Ctrl+Shift+Z", s.undo_history().redo_label(), BranchCommand::Redo) }
-    </> }
+    let history =
+        |text: &'static str, key: &'static str, step: Option<&str>, command: BranchCommand| {
+            html! {
+                <button
+                    disabled={step.is_none()}
+                    title={step.map(|step| format!("{text}: {step}"))}
+                    onclick={close_and_send(on_command, Command::Branch(command))}
+                >
+                    { text }
+                    <span aria-hidden="true">{ key }</span>
+                </button>
+            }
+        };
+    html! {
+        <>
+            { open_file_button(on_command) }
+            { menu_item(
+                "Save scenario",
+                "",
+                Command::QuickExport(QuickExport::Scenario),
+                on_command,
+            ) }
+            { menu_item(
+            "Exercise…",
+            "Questions and class sheets",
+            Command::Exercise(ExerciseCommand::Open),
+            on_command,
+        ) }
+            <hr />
+            { history("Undo", "Ctrl+Z", s.undo_history().undo_label(), BranchCommand::Undo) }
+            { history("Redo", "Ctrl+Shift+Z", s.undo_history().redo_label(), BranchCommand::Redo) }
+        </>
+    }
 }
 
 /// The entries of the main menu that need no run.
 pub(crate) fn page_menu_items(theme: Theme, on_command: &Callback<Command>) -> Html {
-    html! { <>
-        { menu_item(if theme == Theme::Dark { "Light theme" } else { "Dark theme" }, "t", Command::ToggleTheme, on_command) }
-        { menu_item("Help and shortcuts", "?", Command::Help { open: true }, on_command) }
-        <a href="manual/index.html" target="_blank" rel="noopener">{ "Manual" }</a>
-        <a href="manual/logs.html" target="_blank" rel="noopener">{ "Log your own program" }</a>
-    </> }
+    html! {
+        <>
+            { menu_item(
+            if theme == Theme::Dark {
+                "Light theme"
+            } else {
+                "Dark theme"
+            },
+            "t",
+            Command::ToggleTheme,
+            on_command,
+        ) }
+            { menu_item("Help and shortcuts", "?", Command::Help { open: true }, on_command) }
+            <a href="manual/index.html" target="_blank" rel="noopener">{ "Manual" }</a>
+            <a href="manual/logs.html" target="_blank" rel="noopener">{ "Log your own program" }</a>
+        </>
+    }
 }

@@ -34,59 +34,115 @@ pub(crate) struct PanesProps {
 
 #[component]
 pub(crate) fn Panes(props: &PanesProps) -> Html {
-    let PanesProps { model, views, animation, on_command } = props;
+    let PanesProps {
+        model,
+        views,
+        animation,
+        on_command,
+    } = props;
     let s = model.get();
-    let cluster_pane = views.iter().find(|(_, title)| title == CLUSTER_VIEW).map(|(pane, _)| *pane);
+    let cluster_pane = views
+        .iter()
+        .find(|(_, title)| title == CLUSTER_VIEW)
+        .map(|(pane, _)| *pane);
     let content = |title: &str| match title {
-        RELATION_VIEW => html! { <RelationView model={model.clone()} {on_command} /> },
-        CLOCK_TABLE_VIEW => html! { <ClockTable model={model.clone()} {on_command} /> },
+        RELATION_VIEW => html! {
+            <RelationView model={model.clone()} {on_command} />
+        },
+        CLOCK_TABLE_VIEW => html! {
+            <ClockTable model={model.clone()} {on_command} />
+        },
         _ if s.comparison().is_some() => compared_view(model, title),
         VARIABLES_VIEW if s.program().is_some() => variables_view(model, on_command),
         // The key keeps a view from inheriting the previous one's scroll position.
-        _ => html! { <LabPanel key={title} model={model.clone()} title={title.to_string()} {on_command} /> },
+        _ => {
+            html! {
+                <LabPanel key={title} model={model.clone()} title={title.to_string()} {on_command} />
+            }
+        }
     };
     let others = views.iter().filter(|(_, title)| title != CLUSTER_VIEW);
     // The cluster stays mounted, to keep the positions that the user has set.
-    let cluster =
-        html! { <Cluster model={model.clone()} animation={animation.clone()} pane={cluster_pane} {on_command} /> };
-    html! { <>
-        { render_pane(props, cluster_pane, CLUSTER_VIEW, cluster) }
-        { for others.map(|(pane, title)| render_pane(props, Some(*pane), title, content(title))) }
-    </> }
+    let cluster = html! {
+        <Cluster
+            model={model.clone()}
+            animation={animation.clone()}
+            pane={cluster_pane}
+            {on_command}
+        />
+    };
+    html! {
+        <>
+            { render_pane(props, cluster_pane, CLUSTER_VIEW, cluster) }
+            { for others
+                .map(|(pane, title)| render_pane(props, Some(*pane), title, content(title))) }
+        </>
+    }
 }
 
 #[split_point("tools")]
 fn compared_view(model: &Model, title: &str) -> Html {
-    html! { <ComparedView model={model.clone()} title={title.to_string()} /> }
+    html! {
+        <ComparedView model={model.clone()} title={title.to_string()} />
+    }
 }
 
 fn render_pane(
-    PanesProps { model, views, on_command, .. }: &PanesProps,
+    PanesProps {
+        model,
+        views,
+        on_command,
+        ..
+    }: &PanesProps,
     pane: Option<usize>,
     title: &str,
     content: Html,
 ) -> Html {
     let s = model.get();
     let panel = s.panels().iter().find(|panel| panel.title() == title);
-    let (owned_title, is_table) = (title.to_string(), panel.is_some_and(|panel| !is_picture(panel)));
-    let table = move |s: &Session| match s.panels().iter().find(|panel| panel.title() == owned_title) {
-        Some(panel) => TextTable::from_panel(panel).unwrap_or_default(),
-        None => clock_table(s),
+    let (owned_title, is_table) = (
+        title.to_string(),
+        panel.is_some_and(|panel| !is_picture(panel)),
+    );
+    let table =
+        move |s: &Session| match s.panels().iter().find(|panel| panel.title() == owned_title) {
+            Some(panel) => TextTable::from_panel(panel).unwrap_or_default(),
+            None => clock_table(s),
+        };
+    let has_timers = || {
+        s.frame()
+            .processes
+            .iter()
+            .any(|process| !process.timers.is_empty())
     };
-    let has_timers = || s.frame().processes.iter().any(|process| !process.timers.is_empty());
     let hint = match title {
         CLUSTER_VIEW if s.lab().spec().phases.is_some() && has_timers() => "Rings: timers",
-        RELATION_VIEW if crate::platform::matches_media("(pointer: coarse)") => "Press and hold a second event",
+        RELATION_VIEW if crate::platform::matches_media("(pointer: coarse)") => {
+            "Press and hold a second event"
+        }
         RELATION_VIEW => "Shift-click a second event",
         _ => "",
     };
     let is_table = is_table || title == CLOCK_TABLE_VIEW;
     let model = model.clone();
-    let header = html! { <>
-        if let Some(pane) = pane { { view_picker(&s, pane, title, panel, on_command) } }
-        if is_table { { copy_menu(title, Rc::new(move || table(&model.get())), on_command) } } else { <small>{ hint }</small> }
-    </> };
-    PaneFrame { pane, is_paired: views.len() > 1, is_table }.render(title, header, content)
+    let header = html! {
+        <>
+            if let Some(pane) = pane {
+                { view_picker(&s, pane, title, panel, on_command) }
+            }
+            if is_table {
+                { copy_menu(title, Rc::new(move || table(&model.get())), on_command) }
+            } else {
+                <small>{ hint }</small>
+            }
+        </>
+    };
+    PaneFrame {
+        pane,
+        is_paired: views.len() > 1,
+        is_table,
+    }
+    .render(title, header, content)
 }
 
 pub(crate) struct PaneFrame {
@@ -98,9 +154,16 @@ pub(crate) struct PaneFrame {
 
 impl PaneFrame {
     pub(crate) fn render(self, title: &str, header: Html, content: Html) -> Html {
-        let place = [(self.pane == Some(0)).then_some("left"), self.is_paired.then_some("paired")];
+        let place = [
+            (self.pane == Some(0)).then_some("left"),
+            self.is_paired.then_some("paired"),
+        ];
         html! {
-            <section class={classes!("pane", place[0], place[1], self.is_table.then_some("with-table"))} aria-label={title.to_string()} hidden={self.pane.is_none()}>
+            <section
+                class={classes!("pane", place[0], place[1], self.is_table.then_some("with-table"))}
+                aria-label={title.to_string()}
+                hidden={self.pane.is_none()}
+            >
                 <header>{ header }</header>
                 { content }
             </section>
@@ -112,33 +175,61 @@ fn is_picture(panel: &Panel) -> bool {
     matches!(panel, Panel::Graph { .. } | Panel::Ring { .. })
 }
 
-fn view_picker(s: &Session, pane: usize, title: &str, panel: Option<&Panel>, on_command: &Callback<Command>) -> Html {
+fn view_picker(
+    s: &Session,
+    pane: usize,
+    title: &str,
+    panel: Option<&Panel>,
+    on_command: &Callback<Command>,
+) -> Html {
     let compared = s.comparison().map(|comparison| comparison.run.views());
     let choice = |other: &str| {
-        let differs = compared.as_ref().is_some_and(|c| TableComparison::new(other, [s.panels(), c]).has_differences());
-        let text = if differs { format!("{other} (differs)") } else { other.into() };
-        menu_choice(&text, other == title, Command::Screen(ScreenCommand::SetPane(pane, other.into())), on_command)
+        let differs = compared
+            .as_ref()
+            .is_some_and(|c| TableComparison::new(other, [s.panels(), c]).has_differences());
+        let text = if differs {
+            format!("{other} (differs)")
+        } else {
+            other.into()
+        };
+        menu_choice(
+            &text,
+            other == title,
+            Command::Screen(ScreenCommand::SetPane(pane, other.into())),
+            on_command,
+        )
     };
     let description = match (panel, title) {
         (Some(panel), _) => with_glossary_terms(panel_description(panel).to_string()),
         (_, CLUSTER_VIEW) => cluster_help(s),
         (_, RELATION_VIEW) => "Compares the vector clocks of two events, entry by entry.".into(),
-        _ => "The clock of a process before and after each of its events. Changed entries are bold.".into(),
+        _ => "The clock of a process before and after each of its events. Changed entries are \
+              bold."
+            .into(),
     };
     pane_menu(title, view_titles(s).map(choice).collect(), description)
 }
 
 pub(crate) fn pane_menu(title: &str, choices: Html, description: Html) -> Html {
     html! {
-        <Dropdown class="quiet pane-menu" label={format!("View in this pane: {title}")} text={title.to_string()}>
+        <Dropdown
+            class="quiet pane-menu"
+            label={format!("View in this pane: {title}")}
+            text={title.to_string()}
+        >
             { choices }
-            <hr /><p class="says">{ description }</p>
+            <hr />
+            <p class="says">{ description }</p>
         </Dropdown>
     }
 }
 
 /// The table is made only when it is copied.
-pub(crate) fn copy_menu(title: &str, table: Rc<dyn Fn() -> TextTable>, on_command: &Callback<Command>) -> Html {
+pub(crate) fn copy_menu(
+    title: &str,
+    table: Rc<dyn Fn() -> TextTable>,
+    on_command: &Callback<Command>,
+) -> Html {
     let item = |(format, name): (TableFormat, &'static str)| {
         let (table, on_command) = (table.clone(), on_command.clone());
         let onclick = move |e: MouseEvent| {
@@ -146,9 +237,16 @@ pub(crate) fn copy_menu(title: &str, table: Rc<dyn Fn() -> TextTable>, on_comman
             let text = table().write(format);
             on_command.emit(Command::CopyText("table", text));
         };
-        html! { <button {onclick}>{ name }</button> }
+        html! {
+            <button {onclick}>{ name }</button>
+        }
     };
-    html! { <Dropdown class="quiet bare more" label={format!("Copy {title}")} text="Copy"><h3>{ "Copy as" }</h3>{ for TableFormat::ALL.map(item) }</Dropdown> }
+    html! {
+        <Dropdown class="quiet bare more" label={format!("Copy {title}")} text="Copy">
+            <h3>{ "Copy as" }</h3>
+            { for TableFormat::ALL.map(item) }
+        </Dropdown>
+    }
 }
 
 #[derive(Properties, PartialEq)]
@@ -161,17 +259,43 @@ pub(crate) struct ToolPaneProps {
 }
 
 #[component]
-pub(crate) fn ToolPane(ToolPaneProps { model, tool, is_maximised, on_command, children }: &ToolPaneProps) -> Html {
+pub(crate) fn ToolPane(
+    ToolPaneProps {
+        model,
+        tool,
+        is_maximised,
+        on_command,
+        children,
+    }: &ToolPaneProps,
+) -> Html {
     let copy = |table: fn(&Session) -> TextTable| {
         let model = model.clone();
-        copy_menu(tool.title(), Rc::new(move || table(&model.get())), on_command)
+        copy_menu(
+            tool.title(),
+            Rc::new(move || table(&model.get())),
+            on_command,
+        )
     };
-    let buttons = html! { <>
-        if *tool == Tool::Events { { copy(event_table) } }
-        if *tool == Tool::Metrics { { copy(metrics_table) } }
-        <button class="quiet more maximise" aria-pressed={is_maximised.to_string()} title="Fill the window with this tool (w)"
-            onclick={on_command.reform(|_| Command::Layout(LayoutCommand::ToggleMainArea(MainArea::Whole)))}>{ "Maximise" }</button>
-    </> };
+    let buttons = html! {
+        <>
+            if *tool == Tool::Events {
+                { copy(event_table) }
+            }
+            if *tool == Tool::Metrics {
+                { copy(metrics_table) }
+            }
+            <button
+                class="quiet more maximise"
+                aria-pressed={is_maximised.to_string()}
+                title="Fill the window with this tool (w)"
+                onclick={on_command.reform(|_| {
+                    Command::Layout(LayoutCommand::ToggleMainArea(MainArea::Whole))
+                })}
+            >
+                { "Maximise" }
+            </button>
+        </>
+    };
     let on_close = on_command.reform(|_| Command::Screen(ScreenCommand::OpenTool(None)));
     tool_frame(tool.id(), tool.title(), buttons, on_close, children.clone())
 }

@@ -24,9 +24,15 @@ pub(crate) struct SectionFrame {
 }
 
 impl SectionFrame {
-    /// The section around `content`. `toggle` has the button's text while it is short and while it is expanded.
-    /// With an empty text, there is no button.
-    pub(crate) fn render(&self, name: &str, heading: Html, toggle: [&'static str; 2], content: Html) -> Html {
+    /// The section around `content`. `toggle` has the button's text while it is short and while it
+    /// is expanded. With an empty text, there is no button.
+    pub(crate) fn render(
+        &self,
+        name: &str,
+        heading: Html,
+        toggle: [&'static str; 2],
+        content: Html,
+    ) -> Html {
         let (section, is_expanded) = (self.section, self.is_expanded);
         let id = match section {
             Section::Settings => "settings",
@@ -36,19 +42,39 @@ impl SectionFrame {
             Section::Why => "inspector",
             Section::Rules => "rules",
         };
-        let class =
-            classes!("section", id, is_expanded.then_some("expanded"), self.is_highlighted.then_some("pointed"));
-        let onclick = self.on_command.reform(move |_| Command::Screen(ScreenCommand::Expand(section, !is_expanded)));
+        let class = classes!(
+            "section",
+            id,
+            is_expanded.then_some("expanded"),
+            self.is_highlighted.then_some("pointed")
+        );
+        let onclick = self
+            .on_command
+            .reform(move |_| Command::Screen(ScreenCommand::Expand(section, !is_expanded)));
         // The other sections close with the button that has opened them.
         let can_close = self.covers_pane && matches!(section, Section::Steps | Section::Why);
-        let close = self.on_command.reform(|_| Command::Screen(ScreenCommand::ShowSheet(Sheet::Pane)));
+        let close = self
+            .on_command
+            .reform(|_| Command::Screen(ScreenCommand::ShowSheet(Sheet::Pane)));
         let toggle = toggle[usize::from(is_expanded)];
         html! {
             <section {class} aria-label={name.to_string()} hidden={self.is_hidden}>
                 <header>
                     <h2>{ heading }</h2>
-                    if !toggle.is_empty() { <button class="quiet more" aria-expanded={is_expanded.to_string()} {onclick}>{ toggle }</button> }
-                    if can_close { <button class="quiet more" aria-label="Back to the pane" onclick={close}>{ "✕" }</button> }
+                    if !toggle.is_empty() {
+                        <button
+                            class="quiet more"
+                            aria-expanded={is_expanded.to_string()}
+                            {onclick}
+                        >
+                            { toggle }
+                        </button>
+                    }
+                    if can_close {
+                        <button class="quiet more" aria-label="Back to the pane" onclick={close}>
+                            { "✕" }
+                        </button>
+                    }
                 </header>
                 { content }
             </section>

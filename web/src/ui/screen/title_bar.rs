@@ -39,39 +39,90 @@ pub(crate) fn TitleBar(props: &Props) -> Html {
     };
     let is_embedded = props.mode.is_embedded();
     let is_searching = has_menus && (props.is_search_open || s.view_state().search_state.is_some());
-    let has_clocks = s.lab().spec().clocks != ClockLabels::None || s.lab().spec().own_clock.is_some();
+    let has_clocks =
+        s.lab().spec().clocks != ClockLabels::None || s.lab().spec().own_clock.is_some();
     let has_clock_menu = has_clocks && !platform::is_narrow_screen();
-    let heading = html! { <>
-        <h2 class={classes!((!is_embedded).then_some("sr"))}>{ s.title() }</h2>
-        if !is_embedded {
-            <ScenarioPicker lab={s.lab()} builtin_id={s.builtin_id()} title={s.title()} {on_command} />
-            if let Some(change) = s.undoable_edit() {
-                <button class="quiet more undo" title={format!("Undo: {change} (Ctrl+Z)")} onclick={on_command.reform(|_| Command::Branch(BranchCommand::Undo))}>{ "Undo" }</button>
+    let heading = html! {
+        <>
+            <h2 class={classes!((!is_embedded).then_some("sr"))}>{ s.title() }</h2>
+            if !is_embedded {
+                <ScenarioPicker
+                    lab={s.lab()}
+                    builtin_id={s.builtin_id()}
+                    title={s.title()}
+                    {on_command}
+                />
+                if let Some(change) = s.undoable_edit() {
+                    <button
+                        class="quiet more undo"
+                        title={format!("Undo: {change} (Ctrl+Z)")}
+                        onclick={on_command.reform(|_| Command::Branch(BranchCommand::Undo))}
+                    >
+                        { "Undo" }
+                    </button>
+                }
             }
-        }
-    </> };
-    let menus = html! { <>
-        if has_menus {
-            if is_searching {
-                <SearchField model={props.model.clone()} takes_focus={props.is_search_open} {on_command} />
+        </>
+    };
+    let menus = html! {
+        <>
+            if has_menus {
+                if is_searching {
+                    <SearchField
+                        model={props.model.clone()}
+                        takes_focus={props.is_search_open}
+                        {on_command}
+                    />
+                }
+                if s.lab().capabilities().drawing && !platform::is_narrow_screen() {
+                    { draw_button(&s, on_command) }
+                }
+                if has_clock_menu {
+                    { clock_menu(&s, on_command) }
+                }
+                { view_menu(
+                    &s,
+                    !has_clock_menu,
+                    (!is_embedded).then_some(&props.layout),
+                    on_command,
+                ) }
+                { tools_menu(&s, props, on_command) }
             }
-            if s.lab().capabilities().drawing && !platform::is_narrow_screen() { { draw_button(&s, on_command) } }
-            if has_clock_menu { { clock_menu(&s, on_command) } }
-            { view_menu(&s, !has_clock_menu, (!is_embedded).then_some(&props.layout), on_command) }
-            { tools_menu(&s, props, on_command) }
+            if s.is_zoomed() {
+                <button
+                    class="fit"
+                    onclick={on_command.reform(|_| Command::Session(SessionCommand::Fit))}
+                    title="Show the whole run, or as much as leaves room for its clocks (0)"
+                >
+                    { "Fit" }
+                </button>
+            }
+            if is_embedded {
+                <a
+                    href="./"
+                    target="_blank"
+                    rel="noopener"
+                    onclick={|e: MouseEvent| platform::point_link_at_full_page(&e)}
+                >
+                    { "Open in Lightcone" }
+                </a>
+            }
+        </>
+    };
+    let description = html! {
+        if props.shows_description && !is_embedded {
+            { description(&s, on_command) }
         }
-        if s.is_zoomed() {
-            <button class="fit" onclick={on_command.reform(|_| Command::Session(SessionCommand::Fit))} title="Show the whole run, or as much as leaves room for its clocks (0)">{ "Fit" }</button>
-        }
-        if is_embedded {
-            <a href="./" target="_blank" rel="noopener" onclick={|e: MouseEvent| platform::point_link_at_full_page(&e)}>{ "Open in Lightcone" }</a>
-        }
-    </> };
-    let description = html! { if props.shows_description && !is_embedded { { description(&s, on_command) } } };
+    };
     title_frame(heading, menus, is_searching, description)
 }
 
-pub(crate) fn title_frame(heading: Html, menus: Html, is_searching: bool, description: Html) -> Html {
+pub(crate) fn title_frame(
+    heading: Html,
+    menus: Html,
+    is_searching: bool,
+    description: Html,
+) -> Html {
     html! {
         <div class="title-bar">
             { heading }
@@ -83,14 +134,22 @@ pub(crate) fn title_frame(heading: Html, menus: Html, is_searching: bool, descri
 
 fn description(s: &Session, on_command: &Callback<Command>) -> Html {
     let switches = &s.run().scenario().setup.broken;
-    let compare = Command::Branch(BranchCommand::CompareWithNew(CompareTarget::CorrectProtocol));
+    let compare = Command::Branch(BranchCommand::CompareWithNew(
+        CompareTarget::CorrectProtocol,
+    ));
     html! {
         <p class="description">
             if !switches.is_empty() {
-                <strong class="broken">{ format!("Broken on purpose: {}.", identifier_to_words(&switches.join(", "))) }</strong>
-                <button class="link inline" onclick={on_command.reform(move |_| compare.clone())}>{ "Compare with the correct run" }</button>
+                <strong class="broken">
+                    { format!("Broken on purpose: {}.", identifier_to_words(&switches.join(", "))) }
+                </strong>
+                <button class="link inline" onclick={on_command.reform(move |_| compare.clone())}>
+                    { "Compare with the correct run" }
+                </button>
             }
-            <span>{ s.subtitle() }</span>
+            <span>
+                { s.subtitle() }
+            </span>
         </p>
     }
 }
@@ -98,11 +157,21 @@ fn description(s: &Session, on_command: &Callback<Command>) -> Html {
 fn draw_button(s: &Session, on_command: &Callback<Command>) -> Html {
     let title = match s.can_draw() {
         true => "Add, move and delete events and messages",
-        false => "Runs with faults or generated load cannot be drawn. Edit the script or start a new run.",
+        false => {
+            "Runs with faults or generated load cannot be drawn. Edit the script or start a new \
+             run."
+        }
     };
     html! {
-        <button class="quiet" aria-pressed={s.is_drawing().to_string()} disabled={!s.can_draw()} {title}
-            onclick={on_command.reform(|_| Command::Draw(DrawCommand::Toggle))}>{ "Draw" }</button>
+        <button
+            class="quiet"
+            aria-pressed={s.is_drawing().to_string()}
+            disabled={!s.can_draw()}
+            {title}
+            onclick={on_command.reform(|_| Command::Draw(DrawCommand::Toggle))}
+        >
+            { "Draw" }
+        </button>
     }
 }
 
@@ -111,8 +180,12 @@ fn tools_menu(s: &Session, props: &Props, on_command: &Callback<Command>) -> Htm
     let item = |text: &str, key: &str, command: Command| menu_item(text, key, command, on_command);
     let screen = |text: &str, command: ScreenCommand| item(text, "", Command::Screen(command));
     let tools = |group: &[Tool]| {
-        let offered = group.iter().filter(|tool| props.tools.contains(tool) && !is_embedded);
-        offered.map(|tool| screen(tool.title(), ScreenCommand::OpenTool(Some(*tool)))).collect::<Html>()
+        let offered = group
+            .iter()
+            .filter(|tool| props.tools.contains(tool) && !is_embedded);
+        offered
+            .map(|tool| screen(tool.title(), ScreenCommand::OpenTool(Some(*tool))))
+            .collect::<Html>()
     };
     let is_phone = platform::is_narrow_screen();
     html! {
@@ -123,10 +196,23 @@ fn tools_menu(s: &Session, props: &Props, on_command: &Callback<Command>) -> Htm
                 { screen("Why?", ScreenCommand::ShowSheet(Sheet::Section(Section::Why))) }
             }
             { tools(&[Tool::Events, Tool::Metrics, Tool::History, Tool::MemoryTrace]) }
-            { item(if s.view_state().cut.is_some() { "Remove the cut" } else { "Draw a cut" }, "c", Command::ToggleCut) }
-            <hr /><h3>{ "Try other runs" }</h3>
-            if is_phone && s.can_draw() { { item("Draw", "", Command::Draw(DrawCommand::Toggle)) } }
-            if !is_embedded { { item("Script", "`", Command::Script(ScriptCommand::Show { open: true })) } }
+            { item(
+                if s.view_state().cut.is_some() {
+                    "Remove the cut"
+                } else {
+                    "Draw a cut"
+                },
+                "c",
+                Command::ToggleCut,
+            ) }
+            <hr/>
+            <h3>{ "Try other runs" }</h3>
+            if is_phone && s.can_draw() {
+                { item("Draw", "", Command::Draw(DrawCommand::Toggle)) }
+            }
+            if !is_embedded {
+                { item("Script", "`", Command::Script(ScriptCommand::Show { open: true })) }
+            }
             { tools(&[Tool::Branches]) }
             { item("Compare runs", "", Command::RunDialog(Some(RunDialog::Compare))) }
             { tools(&[Tool::Explore]) }

@@ -14,8 +14,16 @@ use lightcone_model::view_state::ViewCommand;
 use yew::prelude::*;
 
 fn clock_choices(s: &Session, on_command: &Callback<Command>) -> Html {
-    let own = s.lab().spec().own_clock.map(|_| (ClockLabels::Own, "The protocol's"));
-    let stamps = [(ClockLabels::Lamport, "Lamport"), (ClockLabels::Vector, "Vector"), (ClockLabels::Both, "Both")];
+    let own = s
+        .lab()
+        .spec()
+        .own_clock
+        .map(|_| (ClockLabels::Own, "The protocol's"));
+    let stamps = [
+        (ClockLabels::Lamport, "Lamport"),
+        (ClockLabels::Vector, "Vector"),
+        (ClockLabels::Both, "Both"),
+    ];
     let choice = |(labels, name): (ClockLabels, &str)| {
         menu_choice(
             name,
@@ -24,15 +32,21 @@ fn clock_choices(s: &Session, on_command: &Callback<Command>) -> Html {
             on_command,
         )
     };
-    html! { <>
-        { for [(ClockLabels::None, "None")].into_iter().chain(own).map(choice) }
-        if own.is_some() { <h3>{ "Computed by the simulator" }</h3> }
-        { for stamps.map(choice) }
-    </> }
+    html! {
+        <>
+            { for [(ClockLabels::None, "None")].into_iter().chain(own).map(choice) }
+            if own.is_some() {
+                <h3>{ "Computed by the simulator" }</h3>
+            }
+            { for stamps.map(choice) }
+        </>
+    }
 }
 
 pub(super) fn clock_menu(s: &Session, on_command: &Callback<Command>) -> Html {
-    html! { <Dropdown class="quiet" text="Clocks">{ clock_choices(s, on_command) }</Dropdown> }
+    html! {
+        <Dropdown class="quiet" text="Clocks">{ clock_choices(s, on_command) }</Dropdown>
+    }
 }
 
 /// Without a `layout`, the page cannot be rearranged.
@@ -42,28 +56,81 @@ pub(super) fn view_menu(
     layout: Option<&PanelLayout>,
     on_command: &Callback<Command>,
 ) -> Html {
-    let axes = [(Axis::Story, "Story"), (Axis::Time, "To scale"), (Axis::Logical, "Order")];
+    let axes = [
+        (Axis::Story, "Story"),
+        (Axis::Time, "To scale"),
+        (Axis::Logical, "Order"),
+    ];
     let orientations = [(Orientation::Right, "Right"), (Orientation::Down, "Down")];
-    let on_orientation = on_command.reform(|orientation| Command::View(ViewCommand::SetOrientation(orientation)));
+    let on_orientation =
+        on_command.reform(|orientation| Command::View(ViewCommand::SetOrientation(orientation)));
     let on_detail = on_command.reform(|_| Command::View(ViewCommand::ToggleRoutine));
     let on_overview = on_command.reform(|_| Command::View(ViewCommand::ToggleOverview));
     // The link layer is hidden by default, so it does not count.
     let is_hidden = |kind: &&&str| **kind != LINK_LAYER && s.hidden_kinds().contains(kind);
-    let hidden_count = s.index().kinds().iter().filter(is_hidden).count() + s.view_state().collapsed.len();
-    let zoom = [SessionCommand::ZoomAtCursor(1.25), SessionCommand::ZoomAtCursor(0.8), SessionCommand::Fit];
+    let hidden_count =
+        s.index().kinds().iter().filter(is_hidden).count() + s.view_state().collapsed.len();
+    let zoom = [
+        SessionCommand::ZoomAtCursor(1.25),
+        SessionCommand::ZoomAtCursor(0.8),
+        SessionCommand::Fit,
+    ];
     let items = html! {
         <>
-            { menu_item("Search…", "/", Command::Screen(ScreenCommand::Search { open: true }), on_command) }
+            { menu_item(
+                "Search…",
+                "/",
+                Command::Screen(ScreenCommand::Search { open: true }),
+                on_command,
+            ) }
             { checkbox("Overview", s.is_overview(), on_overview) }
             { checkbox("Every event", !s.is_summary(), on_detail) }
-            if has_clocks { <div class="row"><span>{ "Clocks" }</span><div class="segmented" role="group" aria-label="Clocks">{ clock_choices(s, on_command) }</div></div> }
-            <div class="row"><span>{ "Axis" }</span>{ segmented_buttons("Axis", &axes, s.axis(), on_command.reform(|axis| Command::Session(SessionCommand::SetAxis(axis)))) }</div>
-            <div class="row"><span>{ "Time runs" }</span>{ segmented_buttons("Time runs", &orientations, s.view_state().orientation, on_orientation) }</div>
+            if has_clocks {
+                <div class="row">
+                    <span>{ "Clocks" }</span>
+                    <div class="segmented" role="group" aria-label="Clocks">
+                        { clock_choices(s, on_command) }
+                    </div>
+                </div>
+            }
+            <div
+                class="row"
+            >
+                <span>{ "Axis" }</span>
+                { segmented_buttons(
+                    "Axis",
+                    &axes,
+                    s.axis(),
+                    on_command.reform(|axis| Command::Session(SessionCommand::SetAxis(axis))),
+                ) }
+            </div>
+            <div class="row">
+                <span>{ "Time runs" }</span>
+                { segmented_buttons(
+                    "Time runs",
+                    &orientations,
+                    s.view_state().orientation,
+                    on_orientation,
+                ) }
+            </div>
             { zoom_row(zoom.map(Command::Session), "Whole run", on_command) }
-            if s.is_zoomed() { { menu_item("Follow the current time", "f", Command::Session(SessionCommand::FollowCursor), on_command) } }
-            <hr />
+            if s.is_zoomed() {
+                { menu_item(
+                    "Follow the current time",
+                    "f",
+                    Command::Session(SessionCommand::FollowCursor),
+                    on_command,
+                ) }
+            }
+            <hr/>
             { filters(s, on_command) }
-            if let Some(layout) = layout { { layout_items(layout, &PanelSlot::ALL.map(|(slot, _, title)| (slot, title)), on_command) } }
+            if let Some(layout) = layout {
+                { layout_items(
+                    layout,
+                    &PanelSlot::ALL.map(|(slot, _, title)| (slot, title)),
+                    on_command,
+                ) }
+            }
         </>
     };
     view_menu_frame(hidden_count, items)
@@ -74,16 +141,26 @@ pub(crate) fn view_menu_frame(hidden_count: usize, items: Html) -> Html {
         0 => "View".into(),
         count => format!("View ({count} hidden)"),
     };
-    html! { <Dropdown class="quiet view-menu" {text}>{ items }</Dropdown> }
+    html! {
+        <Dropdown class="quiet view-menu" {text}>{ items }</Dropdown>
+    }
 }
 
 /// The commands zoom out, zoom in and show everything.
-pub(crate) fn zoom_row(commands: [Command; 3], fit_text: &'static str, on_command: &Callback<Command>) -> Html {
-    let [zoom_out, zoom_in, fit] = commands.map(|command| on_command.reform(move |_: MouseEvent| command.clone()));
+pub(crate) fn zoom_row(
+    commands: [Command; 3],
+    fit_text: &'static str,
+    on_command: &Callback<Command>,
+) -> Html {
+    let [zoom_out, zoom_in, fit] =
+        commands.map(|command| on_command.reform(move |_: MouseEvent| command.clone()));
     html! {
-        <div class="row"><span>{ "Zoom" }</span>
+        <div class="row">
+            <span>{ "Zoom" }</span>
             <div class="segmented" role="group" aria-label="Zoom">
-                <button onclick={zoom_out} aria-label="Zoom out" title="Zoom out (-)">{ "−" }</button>
+                <button onclick={zoom_out} aria-label="Zoom out" title="Zoom out (-)">
+                    { "−" }
+                </button>
                 <button onclick={zoom_in} aria-label="Zoom in" title="Zoom in (+)">{ "+" }</button>
                 <button onclick={fit} title="Show everything (0)">{ fit_text }</button>
             </div>
@@ -94,20 +171,33 @@ pub(crate) fn zoom_row(commands: [Command; 3], fit_text: &'static str, on_comman
 /// The check boxes for kinds of messages and for lanes.
 fn filters(s: &Session, on_command: &Callback<Command>) -> Html {
     let kind = |&kind: &&'static str| {
-        let onchange = on_command.reform(move |_| Command::Session(SessionCommand::ToggleMessageKind(kind)));
-        checkbox(&capitalised(kind), !s.hidden_kinds().contains(&kind), onchange)
+        let onchange =
+            on_command.reform(move |_| Command::Session(SessionCommand::ToggleMessageKind(kind)));
+        checkbox(
+            &capitalised(kind),
+            !s.hidden_kinds().contains(&kind),
+            onchange,
+        )
     };
     let lane = |(node, name): (NodeId, &String)| {
         let onchange = on_command.reform(move |_| Command::View(ViewCommand::ToggleLane(node)));
         checkbox(name, !s.view_state().collapsed.contains(&node), onchange)
     };
-    html! { <>
-        if s.index().kinds().len() > 1 { { fold("Messages", s.index().kinds().iter().map(kind).collect()) } }
-        { fold("Lanes", (0..).zip(s.run().display_names()).map(lane).collect()) }
-    </> }
+    html! {
+        <>
+            if s.index().kinds().len() > 1 {
+                { fold("Messages", s.index().kinds().iter().map(kind).collect()) }
+            }
+            { fold("Lanes", (0..).zip(s.run().display_names()).map(lane).collect()) }
+        </>
+    }
 }
 
-pub(crate) fn layout_items(layout: &PanelLayout, slots: &[(PanelSlot, &str)], on_command: &Callback<Command>) -> Html {
+pub(crate) fn layout_items(
+    layout: &PanelLayout,
+    slots: &[(PanelSlot, &str)],
+    on_command: &Callback<Command>,
+) -> Html {
     let slot = |&(slot, title): &(PanelSlot, &str)| {
         checkbox(
             title,
@@ -122,21 +212,43 @@ pub(crate) fn layout_items(layout: &PanelLayout, slots: &[(PanelSlot, &str)], on
             on_command.reform(move |_| Command::Layout(LayoutCommand::ToggleMainArea(area))),
         )
     };
-    let content = html! { <>
-        { for slots.iter().map(slot) }
-        { area("Swap the panes and the diagram", MainArea::Views) }{ area("Maximise the panes", MainArea::Whole) }
-        { menu_item("Reset layout", "", Command::Layout(LayoutCommand::ResetLayout), on_command) }
-    </> };
-    html! { <>
-        if !platform::is_narrow_screen() { { fold("Panels", content) } }
-        { menu_item("Diagram only", "d", Command::DiagramOnly, on_command) }
-    </> }
+    let content = html! {
+        <>
+            { for slots.iter().map(slot) }
+            { area("Swap the panes and the diagram", MainArea::Views) }
+            { area("Maximise the panes", MainArea::Whole) }
+            { menu_item(
+                "Reset layout",
+                "",
+                Command::Layout(LayoutCommand::ResetLayout),
+                on_command,
+            ) }
+        </>
+    };
+    html! {
+        <>
+            if !platform::is_narrow_screen() {
+                { fold("Panels", content) }
+            }
+            { menu_item("Diagram only", "d", Command::DiagramOnly, on_command) }
+        </>
+    }
 }
 
 pub(crate) fn fold(name: &'static str, content: Html) -> Html {
-    html! { <details class="fold"><summary>{ name }</summary><div role="group" aria-label={name}>{ content }</div></details> }
+    html! {
+        <details class="fold">
+            <summary>{ name }</summary>
+            <div role="group" aria-label={name}>{ content }</div>
+        </details>
+    }
 }
 
 pub(crate) fn checkbox(name: &str, checked: bool, onchange: Callback<Event>) -> Html {
-    html! { <label class="switch"><input type="checkbox" {checked} {onchange} />{ name }</label> }
+    html! {
+        <label class="switch">
+            <input type="checkbox" {checked} {onchange} />
+            { name }
+        </label>
+    }
 }

@@ -14,13 +14,29 @@ pub(super) struct Completions {
 }
 
 impl Completions {
-    pub(super) fn at(text: &str, caret: usize, scenario: &Scenario, history: &[String]) -> Completions {
+    pub(super) fn at(
+        text: &str,
+        caret: usize,
+        scenario: &Scenario,
+        history: &[String],
+    ) -> Completions {
         let from = text[..caret].rfind('\n').map_or(0, |end| end + 1);
         let mut items = script::complete(text, caret, Some(scenario));
-        let earlier = history.iter().rev().filter(|line| line.starts_with(&text[from..caret]));
-        items.extend(earlier.map(|line| Completion { text: line.clone(), from, says: "Typed earlier" }));
+        let earlier = history
+            .iter()
+            .rev()
+            .filter(|line| line.starts_with(&text[from..caret]));
+        items.extend(earlier.map(|line| Completion {
+            text: line.clone(),
+            from,
+            says: "Typed earlier",
+        }));
         items.retain(|item| text[item.from..caret] != item.text);
-        Completions { items, selected: None, caret }
+        Completions {
+            items,
+            selected: None,
+            caret,
+        }
     }
 
     pub(super) fn select_next(&mut self, is_forward: bool) {
@@ -36,7 +52,11 @@ impl Completions {
     /// The text with a completion, and the new caret.
     pub(super) fn apply(&self, index: usize, text: &str) -> Option<(String, usize)> {
         let (item, rest) = (self.items.get(index)?, text.get(self.caret..)?);
-        let gap = if item.text.ends_with(['=', '/', '?', '}']) || rest.starts_with([' ', ',']) { "" } else { " " };
+        let gap = if item.text.ends_with(['=', '/', '?', '}']) || rest.starts_with([' ', ',']) {
+            ""
+        } else {
+            " "
+        };
         let head = format!("{}{}{gap}", text.get(..item.from)?, item.text);
         Some((format!("{head}{rest}"), head.len()))
     }
@@ -44,14 +64,28 @@ impl Completions {
     pub(super) fn render(&self, on_accept: &Callback<usize>) -> Html {
         let option = |(i, item): (usize, &Completion)| {
             html! {
-                <li id={format!("completion-{i}")} role="option" aria-selected={(self.selected == Some(i)).to_string()} title={item.says} onclick={on_accept.reform(move |_| i)}>
-                    <code>{ &item.text }</code><span>{ item.says }</span>
+                <li
+                    id={format!("completion-{i}")}
+                    role="option"
+                    aria-selected={(self.selected == Some(i)).to_string()}
+                    title={item.says}
+                    onclick={on_accept.reform(move |_| i)}
+                >
+                    <code>{ &item.text }</code>
+                    <span>{ item.says }</span>
                 </li>
             }
         };
         html! {
             // Pressing must not take the focus from the text.
-            <ul id="completions" role="listbox" aria-label="Completions" tabindex="-1" hidden={self.items.is_empty()} onmousedown={|e: MouseEvent| e.prevent_default()}>
+            <ul
+                id="completions"
+                role="listbox"
+                aria-label="Completions"
+                tabindex="-1"
+                hidden={self.items.is_empty()}
+                onmousedown={|e: MouseEvent| e.prevent_default()}
+            >
                 { for self.items.iter().enumerate().map(option) }
             </ul>
         }

@@ -1,4 +1,5 @@
-//! The script's text area. Invisible copies of the text lie behind it, and put marks and completions at their lines.
+//! The script's text area. Invisible copies of the text lie behind it, and put marks and
+//! completions at their lines.
 //!
 //! A large component: any key may change the text, the caret and the completions together.
 
@@ -45,7 +46,14 @@ pub(super) enum Msg {
 /// The caret as a byte offset. The browser counts UTF-16 units.
 fn caret(area: &HtmlTextAreaElement) -> usize {
     let units = area.selection_start().ok().flatten().unwrap_or(u32::MAX) as usize;
-    String::from_utf16_lossy(&area.value().encode_utf16().take(units).collect::<Vec<u16>>()).len()
+    String::from_utf16_lossy(
+        &area
+            .value()
+            .encode_utf16()
+            .take(units)
+            .collect::<Vec<u16>>(),
+    )
+    .len()
 }
 
 fn set_text(area: &HtmlTextAreaElement, text: &str, caret: usize) {
@@ -54,11 +62,14 @@ fn set_text(area: &HtmlTextAreaElement, text: &str, caret: usize) {
     let _ = area.set_selection_range(units, units);
 }
 
-/// Removes a line of [`PANEL_COMMANDS`] that has just been finished, and returns whether it shows the help.
+/// Removes a line of [`PANEL_COMMANDS`] that has just been finished, and returns whether it shows
+/// the help.
 fn take_panel_command(area: &HtmlTextAreaElement) -> Option<bool> {
     let (mut text, caret) = (area.value(), caret(area));
     let finished = text.get(..caret)?.split_inclusive('\n').next_back()?;
-    let (line, shows_help) = PANEL_COMMANDS.into_iter().find(|(line, _)| *line == finished)?;
+    let (line, shows_help) = PANEL_COMMANDS
+        .into_iter()
+        .find(|(line, _)| *line == finished)?;
     text.replace_range(caret - line.len()..caret, "");
     set_text(area, &text, caret - line.len());
     Some(shows_help)
@@ -71,14 +82,26 @@ fn focus_end(area: &HtmlTextAreaElement) {
 
 /// A copy of the text up to a line, which is marked. With a column, so is the word there.
 fn line_mark(text: &str, number: usize, column: Option<usize>) -> Html {
-    let start: usize = text.split_inclusive('\n').take(number - 1).map(str::len).sum();
+    let start: usize = text
+        .split_inclusive('\n')
+        .take(number - 1)
+        .map(str::len)
+        .sum();
     let line = text[start..].lines().next().unwrap_or_default();
-    let (head, tail) =
-        line.split_at(column.and_then(|column| line.char_indices().nth(column - 1)).map_or(line.len(), |(i, _)| i));
+    let (head, tail) = line.split_at(
+        column
+            .and_then(|column| line.char_indices().nth(column - 1))
+            .map_or(line.len(), |(i, _)| i),
+    );
     let (word, rest) = tail.split_at(tail.find([' ', ',']).unwrap_or(tail.len()));
     html! {
-        <div class="copy" aria-hidden="true">{ &text[..start] }
-            <div class={classes!("marked", column.map(|_| "faulty"))}>{ head }<u>{ word }</u>{ rest }</div>
+        <div class="copy" aria-hidden="true">
+            { &text[..start] }
+            <div class={classes!("marked", column.map(|_| "faulty"))}>
+                { head }
+                <u>{ word }</u>
+                { rest }
+            </div>
         </div>
     }
 }
@@ -93,15 +116,31 @@ impl ScriptEditor {
     fn complete(&mut self, props: &Props, area: &HtmlTextAreaElement, is_requested: bool) {
         let text = area.value();
         let (head, rest) = text.split_at(text.floor_char_boundary(caret(area)));
-        let is_wanted =
-            is_requested || !(head.is_empty() || head.ends_with('\n') || rest.starts_with(char::is_alphanumeric));
-        let at_caret = || Completions::at(&text, head.len(), props.model.get().run().scenario(), &props.view.history);
-        self.completions = if is_wanted { at_caret() } else { Completions::default() };
+        let is_wanted = is_requested
+            || !(head.is_empty()
+                || head.ends_with('\n')
+                || rest.starts_with(char::is_alphanumeric));
+        let at_caret = || {
+            Completions::at(
+                &text,
+                head.len(),
+                props.model.get().run().scenario(),
+                &props.view.history,
+            )
+        };
+        self.completions = if is_wanted {
+            at_caret()
+        } else {
+            Completions::default()
+        };
     }
 
     /// Decides at once, because Yew may handle a message too late to prevent a key's default.
     fn key_callback(&self, ctx: &Context<Self>) -> Callback<KeyboardEvent> {
-        let (is_open, selected) = (!self.completions.items.is_empty(), self.completions.selected);
+        let (is_open, selected) = (
+            !self.completions.items.is_empty(),
+            self.completions.selected,
+        );
         ctx.link().batch_callback(move |e: KeyboardEvent| {
             let message = match e.key().as_str() {
                 _ if e.is_composing() || e.shift_key() => return None,
@@ -122,10 +161,18 @@ impl ScriptEditor {
 
     /// Scrolls an element into view without moving the page.
     fn reveal(&self, selector: &str, container: Option<Element>) -> Option<()> {
-        let element = self.scroller.cast::<Element>()?.query_selector(selector).ok()??;
+        let element = self
+            .scroller
+            .cast::<Element>()?
+            .query_selector(selector)
+            .ok()??;
         let container = container.or_else(|| element.parent_element())?;
-        let (outer, inner) = (container.get_bounding_client_rect(), element.get_bounding_client_rect());
-        let distance = (inner.top() - outer.top()).min(0.0) + (inner.bottom() - outer.bottom()).max(0.0);
+        let (outer, inner) = (
+            container.get_bounding_client_rect(),
+            element.get_bounding_client_rect(),
+        );
+        let distance =
+            (inner.top() - outer.top()).min(0.0) + (inner.bottom() - outer.bottom()).max(0.0);
         container.set_scroll_top(container.scroll_top() + distance.ceil() as i32);
         Some(())
     }
@@ -140,7 +187,9 @@ impl Component for ScriptEditor {
     }
 
     fn update(&mut self, ctx: &Context<Self>, message: Msg) -> bool {
-        let (props, Some(area)) = (ctx.props(), self.area.cast::<HtmlTextAreaElement>()) else { return false };
+        let (props, Some(area)) = (ctx.props(), self.area.cast::<HtmlTextAreaElement>()) else {
+            return false;
+        };
         match message {
             Msg::Input { is_typing } => {
                 self.report_edit(props, &area);
@@ -157,7 +206,9 @@ impl Component for ScriptEditor {
                     ctx.link().send_message(Msg::Input { is_typing: true });
                 }
             }
-            Msg::CaretMoved if !self.completions.items.is_empty() && self.completions.caret == caret(&area) => {}
+            Msg::CaretMoved
+                if !self.completions.items.is_empty() && self.completions.caret == caret(&area) => {
+            }
             Msg::CaretMoved => {
                 self.completions = Completions::default();
                 props.on_command.emit(ScriptCommand::Select(caret(&area)));
@@ -170,11 +221,17 @@ impl Component for ScriptEditor {
     }
 
     fn rendered(&mut self, ctx: &Context<Self>, _first: bool) {
-        let (view, Some(area)) = (&ctx.props().view, self.area.cast::<HtmlTextAreaElement>()) else { return };
+        let (view, Some(area)) = (&ctx.props().view, self.area.cast::<HtmlTextAreaElement>())
+        else {
+            return;
+        };
         let before = self.shown.replace(Rc::clone(view));
         if let Some(last) = self.pending.iter().position(|text| *text == view.text) {
             self.pending.drain(..=last);
-        } else if before.as_ref().is_none_or(|before| before.text != view.text) {
+        } else if before
+            .as_ref()
+            .is_none_or(|before| before.text != view.text)
+        {
             self.pending.clear();
             area.set_value(&view.text);
             self.reveal(".marked", self.scroller.cast());
@@ -197,7 +254,10 @@ impl Component for ScriptEditor {
             .map(|error| (error.line, Some(error.column)))
             .or(view.current_line.map(|line| (line, None)));
         let onkeyup = link.batch_callback(|e: KeyboardEvent| {
-            ["Arrow", "Page", "Home", "End"].iter().any(|key| e.key().starts_with(key)).then_some(Msg::CaretMoved)
+            ["Arrow", "Page", "Home", "End"]
+                .iter()
+                .any(|key| e.key().starts_with(key))
+                .then_some(Msg::CaretMoved)
         });
         let on_help = ctx.props().on_help.clone();
         let oninput = link.callback(move |e: InputEvent| {
@@ -205,19 +265,48 @@ impl Component for ScriptEditor {
             if let Some(shows_help) = take_panel_command(&e.target_unchecked_into()) {
                 on_help.emit(shows_help);
             }
-            Msg::Input { is_typing: e.data().is_some_and(|data| !data.contains('\n')) }
+            Msg::Input {
+                is_typing: e.data().is_some_and(|data| !data.contains('\n')),
+            }
         });
         html! {
-            <div class={classes!("script-body", (!self.completions.items.is_empty()).then_some("completing"))} ref={self.scroller.clone()}>
+            <div
+                class={classes!(
+                    "script-body",
+                    (!self.completions.items.is_empty()).then_some("completing")
+                )}
+                ref={self.scroller.clone()}
+            >
                 <div class="script-text">
                     <div class="copy" aria-hidden="true">{ text }{ " " }</div>
                     <div>{ marked.map(|(line, column)| line_mark(&view.text, line, column)) }</div>
-                    <textarea ref={self.area.clone()} rows="1" aria-label="Script text" aria-describedby="script-status" aria-invalid={view.error.is_some().to_string()}
-                        aria-autocomplete="list" aria-controls="completions" aria-activedescendant={self.completions.selected.map(|i| format!("completion-{i}"))}
-                        autocomplete="off" autocapitalize="off" autocorrect="off" spellcheck="false" placeholder="A: a, b send m1"
-                        {oninput} {onkeyup} onkeydown={self.key_callback(ctx)} onclick={link.callback(|_| Msg::CaretMoved)} onblur={link.callback(|_| Msg::Dismiss)} />
+                    <textarea
+                        ref={self.area.clone()}
+                        rows="1"
+                        aria-label="Script text"
+                        aria-describedby="script-status"
+                        aria-invalid={view.error.is_some().to_string()}
+                        aria-autocomplete="list"
+                        aria-controls="completions"
+                        aria-activedescendant={self.completions
+                            .selected
+                            .map(|i| format!("completion-{i}"))}
+                        autocomplete="off"
+                        autocapitalize="off"
+                        autocorrect="off"
+                        spellcheck="false"
+                        placeholder="A: a, b send m1"
+                        {oninput}
+                        {onkeyup}
+                        onkeydown={self.key_callback(ctx)}
+                        onclick={link.callback(|_| Msg::CaretMoved)}
+                        onblur={link.callback(|_| Msg::Dismiss)}
+                    />
                     <div class="above">
-                        <div class="copy" aria-hidden="true">{ text.get(..self.completions.caret) }{ " " }</div>
+                        <div class="copy" aria-hidden="true">
+                            { text.get(..self.completions.caret) }
+                            { " " }
+                        </div>
                         { self.completions.render(&link.callback(Msg::Accept)) }
                     </div>
                 </div>

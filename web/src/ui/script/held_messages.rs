@@ -33,18 +33,30 @@ impl PartialEq for Props {
 
 /// Each message with the space above it, which brings it near its lane.
 fn place(s: &Session, scene: &Scene) -> Vec<(HeldMessage, f32)> {
-    let groups: Vec<_> =
-        s.lanes().into_iter().filter(|_| s.is_holding()).map(|node| (node, s.held_messages_to(node))).collect();
-    let mut spare =
-        scene.height - HEADING_PX - ROW_PX * groups.iter().map(|(_, group)| group.len()).sum::<usize>() as f32;
+    let groups: Vec<_> = s
+        .lanes()
+        .into_iter()
+        .filter(|_| s.is_holding())
+        .map(|node| (node, s.held_messages_to(node)))
+        .collect();
+    let mut spare = scene.height
+        - HEADING_PX
+        - ROW_PX * groups.iter().map(|(_, group)| group.len()).sum::<usize>() as f32;
     let (mut placed, mut y) = (Vec::new(), HEADING_PX);
     for (node, group) in groups.into_iter().filter(|(_, group)| !group.is_empty()) {
-        let lane_y =
-            scene.lanes.get(usize::from(node)).filter(|_| scene.orientation == Orientation::Right).unwrap_or(&0.0);
+        let lane_y = scene
+            .lanes
+            .get(usize::from(node))
+            .filter(|_| scene.orientation == Orientation::Right)
+            .unwrap_or(&0.0);
         let height = ROW_PX * group.len() as f32;
         let mut gap = (lane_y - height / 2.0 - y).min(spare).max(0.0).floor();
         (y, spare) = (y + gap + height, spare - gap);
-        placed.extend(group.into_iter().map(|held| (held, std::mem::take(&mut gap))));
+        placed.extend(
+            group
+                .into_iter()
+                .map(|held| (held, std::mem::take(&mut gap))),
+        );
     }
     placed
 }
@@ -60,22 +72,38 @@ fn empty_text(s: &Session) -> &'static str {
 /// A dashed line from a message's send event to its receiver's lane.
 fn origin_line(s: &Session, scene: &Scene, message: MessageInTransit) -> Option<Html> {
     let from = scene.position_of(s.run().trace().message(message.id).send)?;
-    let lane = *scene.lanes.get(usize::from(message.to)).filter(|at| **at > 0.0)?;
+    let lane = *scene
+        .lanes
+        .get(usize::from(message.to))
+        .filter(|at| **at > 0.0)?;
     let to = scene.along((scene.along((scene.width, scene.height)).0, lane));
-    let class = classes!("overlay", "origin", hue_class(s.index().message_hue(message.id)));
-    Some(
-        html! { <svg {class} aria-hidden="true"><path d={format!("M{} {}L{} {}", from.0, from.1, to.0, to.1)} /></svg> },
-    )
+    let class = classes!(
+        "overlay",
+        "origin",
+        hue_class(s.index().message_hue(message.id))
+    );
+    Some(html! {
+        <svg {class} aria-hidden="true">
+            <path d={format!("M{} {}L{} {}", from.0, from.1, to.0, to.1)} />
+        </svg>
+    })
 }
 
 #[component]
-pub(crate) fn HeldMessages(Props { model, scene, on_command }: &Props) -> Html {
+pub(crate) fn HeldMessages(
+    Props {
+        model,
+        scene,
+        on_command,
+    }: &Props,
+) -> Html {
     let (s, scene) = (model.get(), scene.painted.borrow());
     let (pointed, list) = (use_state_eq(|| None::<MessageInTransit>), use_node_ref());
     let placed = place(&s, &scene);
     let item = |(held, gap): &(HeldMessage, f32)| {
         let (message, route) = (held.message, s.message_route(held.message.id));
-        let [from, to] = [message.from, message.to].map(|node| &s.run().display_names()[usize::from(node)]);
+        let [from, to] =
+            [message.from, message.to].map(|node| &s.run().display_names()[usize::from(node)]);
         let point = |at: Option<MessageInTransit>| {
             let set = pointed.setter();
             Callback::from(move |()| set.set(at))
@@ -88,23 +116,59 @@ pub(crate) fn HeldMessages(Props { model, scene, on_command }: &Props) -> Html {
                 Command::Action(action.clone())
             })
         };
-        let title =
-            held.obstacle.clone().unwrap_or_else(|| format!("Deliver “{}”", s.run().display_message_label(message.id)));
+        let title = held
+            .obstacle
+            .clone()
+            .unwrap_or_else(|| format!("Deliver “{}”", s.run().display_message_label(message.id)));
         html! {
-            <li key={format!("{}.{}", message.id, message.copy)} style={format!("--gap:{gap}px")}
-                class={classes!(hue_class(s.index().message_hue(message.id)), held.obstacle.is_some().then_some("blocked"))}
-                onpointerenter={point(Some(message)).reform(drop)} onpointerleave={point(None).reform(drop)}
-                onfocusin={point(Some(message)).reform(drop)} onfocusout={point(None).reform(drop)}>
-                <button aria-label={format!("Deliver {} {route}", held.label)} {title} onclick={decide(MessageFate::Receive)}><b>{ &held.label }</b>{ " " }<span>{ format!("{from} → {to}") }</span></button>
-                <button aria-label={format!("Lose {} {route}", held.label)} title="Lose this message" onclick={decide(MessageFate::Lose)}>{ "×" }</button>
+            <li
+                key={format!("{}.{}", message.id, message.copy)}
+                style={format!("--gap:{gap}px")}
+                class={classes!(
+                    hue_class(s.index().message_hue(message.id)),
+                    held.obstacle.is_some().then_some("blocked")
+                )}
+                onpointerenter={point(Some(message)).reform(drop)}
+                onpointerleave={point(None).reform(drop)}
+                onfocusin={point(Some(message)).reform(drop)}
+                onfocusout={point(None).reform(drop)}
+            >
+                <button
+                    aria-label={format!("Deliver {} {route}", held.label)}
+                    {title}
+                    onclick={decide(MessageFate::Receive)}
+                >
+                    <b>{ &held.label }</b>
+                    { " " }
+                    <span>{ format!("{from} → {to}") }</span>
+                </button>
+                <button
+                    aria-label={format!("Lose {} {route}", held.label)}
+                    title="Lose this message"
+                    onclick={decide(MessageFate::Lose)}
+                >
+                    { "×" }
+                </button>
             </li>
         }
     };
     let shown = pointed.filter(|message| placed.iter().any(|(held, _)| held.message == *message));
     html! {
         <>
-            <div class="in-transit" role="group" aria-label="In transit" tabindex="-1" ref={list.clone()}>
-                <p>{ if placed.is_empty() { empty_text(&s) } else { "In transit: click to deliver, × to lose" } }</p>
+            <div
+                class="in-transit"
+                role="group"
+                aria-label="In transit"
+                tabindex="-1"
+                ref={list.clone()}
+            >
+                <p>
+                    { if placed.is_empty() {
+                        empty_text(&s)
+                    } else {
+                        "In transit: click to deliver, × to lose"
+                    } }
+                </p>
                 <ul>{ for placed.iter().map(item) }</ul>
             </div>
             // With a varying number of children, Yew would build the list again and lose the focus.

@@ -32,12 +32,21 @@ pub(crate) fn NameForm(props: &Props) -> Html {
         e.prevent_default();
         Command::Script(ScriptCommand::Rename(
             target,
-            submitted.cast::<HtmlInputElement>().map(|field| field.value()).unwrap_or_default(),
+            submitted
+                .cast::<HtmlInputElement>()
+                .map(|field| field.value())
+                .unwrap_or_default(),
         ))
     });
     html! {
         <form class="name-form" {onsubmit}>
-            <input type="text" ref={field} aria-label="Name" autocomplete="off" autocapitalize="off" />
+            <input
+                type="text"
+                ref={field}
+                aria-label="Name"
+                autocomplete="off"
+                autocapitalize="off"
+            />
             <button class="primary">{ "Rename" }</button>
         </form>
     }

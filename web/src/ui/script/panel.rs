@@ -21,52 +21,114 @@ pub(crate) struct Props {
 }
 
 fn examples(s: &Session) -> Vec<String> {
-    let scenarios = s.lab().spec().scenarios.iter().flat_map(|builtin| lightcone_core::labs::parse(&builtin.json()));
-    let own = s.lab().script_profile().examples.iter().map(|text| text.to_string());
-    own.chain(scenarios.map(|scenario| print(&scenario))).take(EXAMPLE_COUNT).collect()
+    let scenarios = s
+        .lab()
+        .spec()
+        .scenarios
+        .iter()
+        .flat_map(|builtin| lightcone_core::labs::parse(&builtin.json()));
+    let own = s
+        .lab()
+        .script_profile()
+        .examples
+        .iter()
+        .map(|text| text.to_string());
+    own.chain(scenarios.map(|scenario| print(&scenario)))
+        .take(EXAMPLE_COUNT)
+        .collect()
 }
 
 #[component]
-pub(crate) fn ScriptPanel(Props { model, view, on_command }: &Props) -> Html {
+pub(crate) fn ScriptPanel(
+    Props {
+        model,
+        view,
+        on_command,
+    }: &Props,
+) -> Html {
     let (s, shows_help) = (model.get(), use_state(|| false));
     let examples = use_memo(s.lab(), |_| examples(&s));
-    let send = |command: ScriptCommand| on_command.reform(move |_: MouseEvent| Command::Script(command.clone()));
-    let start =
-        |label: &str, text: &str| menu_item(label, "", Command::Script(ScriptCommand::Start(text.into())), on_command);
+    let send = |command: ScriptCommand| {
+        on_command.reform(move |_: MouseEvent| Command::Script(command.clone()))
+    };
+    let start = |label: &str, text: &str| {
+        menu_item(
+            label,
+            "",
+            Command::Script(ScriptCommand::Start(text.into())),
+            on_command,
+        )
+    };
     let (set_help, is_help_shown) = (shows_help.setter(), *shows_help);
     let on_help = Callback::from(move |is_shown| set_help.set(is_shown));
-    let lab_line = script::lab_id(&view.text).map(|id| format!("lab {id}\n")).unwrap_or_default();
+    let lab_line = script::lab_id(&view.text)
+        .map(|id| format!("lab {id}\n"))
+        .unwrap_or_default();
     html! {
         <section class="script" aria-label="Script">
             <header>
                 <h2>{ "Script" }</h2>
                 <Dropdown class="quiet" text="Examples">
-                    { for examples.iter().map(|text| start(script::title(text).unwrap_or("Example"), text)) }
-                    <hr />{ start("Empty script", &lab_line) }
+                    { for examples
+                        .iter()
+                        .map(|text| start(script::title(text).unwrap_or("Example"), text)) }
+                    <hr />
+                    { start("Empty script", &lab_line) }
                 </Dropdown>
-                <button class="quiet" aria-expanded={is_help_shown.to_string()} onclick={on_help.reform(move |_| !is_help_shown)}>{ "Commands" }</button>
-                <button class="quiet" aria-label="Close the script" title="Close the script (Esc)" onclick={send(ScriptCommand::Show { open: false })}>{ "×" }</button>
+                <button
+                    class="quiet"
+                    aria-expanded={is_help_shown.to_string()}
+                    onclick={on_help.reform(move |_| !is_help_shown)}
+                >
+                    { "Commands" }
+                </button>
+                <button
+                    class="quiet"
+                    aria-label="Close the script"
+                    title="Close the script (Esc)"
+                    onclick={send(ScriptCommand::Show { open: false })}
+                >
+                    { "×" }
+                </button>
             </header>
-            <ScriptEditor model={model.clone()} view={Rc::clone(view)} {on_help} on_command={on_command.reform(Command::Script)}>
+            <ScriptEditor
+                model={model.clone()}
+                view={Rc::clone(view)}
+                {on_help}
+                on_command={on_command.reform(Command::Script)}
+            >
                 <div id="script-status" role="status">
                     if let Some(error) = &view.error {
                         <p class="script-error">
-                            <b>{ format!("Line {}, column {}: ", error.line, error.column) }</b>{ &error.message }{ ". " }
-                            <button class="link inline" title="Go back to the last text without an error" onclick={send(ScriptCommand::DiscardDraft)}>{ "Discard this edit" }</button>
+                            <b>{ format!("Line {}, column {}: ", error.line, error.column) }</b>
+                            { &error.message }
+                            { ". " }
+                            <button
+                                class="link inline"
+                                title="Go back to the last text without an error"
+                                onclick={send(ScriptCommand::DiscardDraft)}
+                            >
+                                { "Discard this edit" }
+                            </button>
                         </p>
                     }
                     { for view.notes.iter().map(|note| html! { <p>{ note }</p> }) }
                 </div>
                 if let Some(translation) = &view.translation {
                     <p class="translation">
-                        { "The same as a script: " }<button class="link inline" onclick={send(ScriptCommand::DiscardDraft)}>{ "Edit that" }</button>
+                        { "The same as a script: " }
+                        <button class="link inline" onclick={send(ScriptCommand::DiscardDraft)}>
+                            { "Edit that" }
+                        </button>
                         <code>{ translation }</code>
                     </p>
                 }
             </ScriptEditor>
             if is_help_shown {
                 <div class="script-help" role="region" aria-label="Commands" tabindex="0">
-                    { for script::reference(s.run().scenario()).into_iter().map(|(usage, says)| html! { <p><code>{ usage }</code>{ says }</p> }) }
+                    { for script::reference(s.run().scenario()).into_iter().map(
+                        |(usage, says)| html! { <p><code>{ usage }</code>{ says }</p> },
+                    ) }
                 </div>
             }
         </section>

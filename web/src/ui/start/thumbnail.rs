@@ -28,19 +28,27 @@ pub(crate) fn Thumbnail(props: &Props) -> Html {
         let (lab, theme, canvas) = inputs.clone();
         // One task per picture lets the page respond in between.
         let task = Timeout::new(30, move || {
-            if let Some(messages) = lab.and_then(|lab| draw_first_scenario(&lab, &canvas.cast()?, theme)) {
+            if let Some(messages) =
+                lab.and_then(|lab| draw_first_scenario(&lab, &canvas.cast()?, theme))
+            {
                 on_drawn.emit(messages);
             }
         });
         move || drop(task)
     });
-    html! { <canvas class="thumbnail" ref={canvas} aria-hidden="true" /> }
+    html! {
+        <canvas class="thumbnail" ref={canvas} aria-hidden="true" />
+    }
 }
 
 /// Draws a lab's first scenario, and returns the number of its messages.
 fn draw_first_scenario(lab: &str, canvas: &HtmlCanvasElement, theme: Theme) -> Option<u32> {
     let is_laid_out = canvas.client_width() > 0 && canvas.client_height() > 0;
-    let (width, height) = if is_laid_out { (canvas.client_width(), canvas.client_height()) } else { FALLBACK_SIZE_PX };
+    let (width, height) = if is_laid_out {
+        (canvas.client_width(), canvas.client_height())
+    } else {
+        FALLBACK_SIZE_PX
+    };
     let (scene, message_count) = lay_out_first_scenario(BUILT_IN, lab, width, height)?;
     let (context, scale) = platform::size_canvas(canvas, width.into(), height.into())?;
     platform::paint(&context, &scene, theme, scale);

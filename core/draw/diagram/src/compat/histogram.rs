@@ -12,7 +12,10 @@ pub(crate) struct Histogram {
 
 impl Default for Histogram {
     fn default() -> Self {
-        Histogram { counts: Vec::new(), slot_width: 1 }
+        Histogram {
+            counts: Vec::new(),
+            slot_width: 1,
+        }
     }
 }
 
@@ -20,7 +23,11 @@ impl Histogram {
     /// Counts one item, merging neighbouring slots until `at` is in range.
     pub(crate) fn add(&mut self, at: u64) {
         while at / self.slot_width >= SLOTS_MAX as u64 {
-            self.counts = self.counts.chunks(2).map(|pair| pair.iter().sum()).collect();
+            self.counts = self
+                .counts
+                .chunks(2)
+                .map(|pair| pair.iter().sum())
+                .collect();
             self.slot_width *= 2;
         }
         let slot = (at / self.slot_width) as usize;
@@ -38,9 +45,16 @@ impl Histogram {
             let from = slot as f64 * self.slot_width as f64 / per_column;
             let to = (slot as f64 + 1.0) * self.slot_width as f64 / per_column;
             // Split the count evenly among the columns that the slot touches.
-            let (first, last) = (from as usize, ((to - 1e-6).max(from) as usize).min(count.saturating_sub(1)));
+            let (first, last) = (
+                from as usize,
+                ((to - 1e-6).max(from) as usize).min(count.saturating_sub(1)),
+            );
             let share = n as f32 / (last.max(first) - first + 1) as f32;
-            columns.iter_mut().take(last + 1).skip(first).for_each(|column| *column += share);
+            columns
+                .iter_mut()
+                .take(last + 1)
+                .skip(first)
+                .for_each(|column| *column += share);
         }
         columns
     }
@@ -66,7 +80,9 @@ mod tests {
     #[test]
     fn counts_land_in_the_right_column() {
         let mut histogram = Histogram::default();
-        [10, 11, 995_000].into_iter().for_each(|at| histogram.add(at));
+        [10, 11, 995_000]
+            .into_iter()
+            .for_each(|at| histogram.add(at));
         let columns = histogram.resample(100, 1_000_000.0);
         assert_eq!((columns[0], columns[99]), (2.0, 1.0));
         assert_eq!(columns.iter().filter(|c| **c > 0.0).count(), 2);

@@ -51,21 +51,42 @@ impl Overview<'_> {
 
     /// The frame around the visible range.
     pub fn frame(&self) -> Rect {
-        let from = self.x(self.window.0).max(1.0).min(self.width - 2.0 * HANDLE_WIDTH);
-        let to = self.x(self.window.1).min(self.width - 1.0).max(from + 2.0 * HANDLE_WIDTH);
-        Rect { x: from, y: 1.0, w: to - from, h: self.height - 2.0 }
+        let from = self
+            .x(self.window.0)
+            .max(1.0)
+            .min(self.width - 2.0 * HANDLE_WIDTH);
+        let to = self
+            .x(self.window.1)
+            .min(self.width - 1.0)
+            .max(from + 2.0 * HANDLE_WIDTH);
+        Rect {
+            x: from,
+            y: 1.0,
+            w: to - from,
+            h: self.height - 2.0,
+        }
     }
 }
 
 /// Lays out the overview strip, in time linear in the length of the run.
 pub fn lay_out_overview(run: &Run, index: &DiagramIndex, view: &Overview<'_>) -> Scene {
-    let mut strip = OverviewLayout { run, index, view, items: Vec::new() };
+    let mut strip = OverviewLayout {
+        run,
+        index,
+        view,
+        items: Vec::new(),
+    };
     strip.draw_columns();
     strip.draw_faults();
     strip.draw_marks();
     strip.draw_hits();
     strip.draw_window();
-    Scene { width: view.width, height: view.height, items: strip.items, ..Scene::default() }
+    Scene {
+        width: view.width,
+        height: view.height,
+        items: strip.items,
+        ..Scene::default()
+    }
 }
 
 struct OverviewLayout<'a> {
@@ -77,7 +98,13 @@ struct OverviewLayout<'a> {
 
 impl OverviewLayout<'_> {
     fn add_shape(&mut self, shape: Shape, ink: ColourRole, alpha: f32) {
-        self.items.push(SceneItem { shape, ink, alpha, clipped: false, part: None });
+        self.items.push(SceneItem {
+            shape,
+            ink,
+            alpha,
+            clipped: false,
+            part: None,
+        });
     }
 
     fn fill(&mut self, x: f32, y: f32, w: f32, h: f32, ink: ColourRole, alpha: f32) {
@@ -85,12 +112,17 @@ impl OverviewLayout<'_> {
     }
 
     fn x_of(&self, id: RecordId) -> f32 {
-        self.view.x(self.index.units(self.view.axis, self.run.trace(), id))
+        self.view
+            .x(self.index.units(self.view.axis, self.run.trace(), id))
     }
 
     /// End of the axis in the units of the buckets.
     fn histogram_end(&self) -> f64 {
-        if self.view.axis == Axis::Logical { self.view.end / LOGICAL_STEP } else { self.view.end }
+        if self.view.axis == Axis::Logical {
+            self.view.end / LOGICAL_STEP
+        } else {
+            self.view.end
+        }
     }
 
     fn column_count(&self) -> usize {
@@ -123,18 +155,36 @@ impl OverviewLayout<'_> {
             let record = trace.record(id);
             record.node != NO_NODE && has_mark(record.kind)
         };
-        let columns = self.count_per_column((0..indexed_records).filter(|&id| self.is_in_trace(id)).filter(is_marked));
+        let columns = self.count_per_column(
+            (0..indexed_records)
+                .filter(|&id| self.is_in_trace(id))
+                .filter(is_marked),
+        );
         let max_count = columns.iter().copied().fold(1.0, f32::max);
-        let (floor, available_px) = (self.view.height - 2.0, self.view.height - MARKS_HEIGHT - 4.0);
+        let (floor, available_px) = (
+            self.view.height - 2.0,
+            self.view.height - MARKS_HEIGHT - 4.0,
+        );
         let mut points = vec![(MARGIN, floor)];
         for (i, count) in columns.into_iter().enumerate() {
             let x = MARGIN + i as f32 * COLUMN_PX;
-            let y = if count > 0.0 { floor - available_px * (0.12 + 0.88 * (count / max_count).sqrt()) } else { floor };
+            let y = if count > 0.0 {
+                floor - available_px * (0.12 + 0.88 * (count / max_count).sqrt())
+            } else {
+                floor
+            };
             points.extend([(x, y), (x + COLUMN_PX, y)]);
         }
         points.push((points[points.len() - 1].0, floor));
         self.add_shape(Shape::Polygon(points), ColourRole::Lane, 0.62);
-        self.fill(MARGIN, floor, self.view.plot_width(), 1.0, ColourRole::Lane, 0.8);
+        self.fill(
+            MARGIN,
+            floor,
+            self.view.plot_width(),
+            1.0,
+            ColourRole::Lane,
+            0.8,
+        );
     }
 
     /// Hatches partitions and underlines downtime.
@@ -161,42 +211,98 @@ impl OverviewLayout<'_> {
 
     fn draw_partition(&mut self, from: Option<f32>, to: f32) {
         let Some(from) = from else { return };
-        let rect = Rect { x: from, y: MARKS_HEIGHT, w: (to - from).max(1.0), h: self.view.height - MARKS_HEIGHT - 2.0 };
+        let rect = Rect {
+            x: from,
+            y: MARKS_HEIGHT,
+            w: (to - from).max(1.0),
+            h: self.view.height - MARKS_HEIGHT - 2.0,
+        };
         self.add_shape(Shape::Hatched(rect), ColourRole::Hatch, 0.8);
     }
 
     fn draw_downtime(&mut self, from: Option<f32>, to: f32) {
         let Some(from) = from else { return };
-        self.fill(from, self.view.height - 4.0, (to - from).max(1.0), 3.0, ColourRole::Bad, 0.7);
+        self.fill(
+            from,
+            self.view.height - 4.0,
+            (to - from).max(1.0),
+            3.0,
+            ColourRole::Bad,
+            0.7,
+        );
     }
 
     /// Draws a cross for each crash (at most one per column) and a wedge for each violation.
     fn draw_marks(&mut self) {
-        let crashes = self.index.changes().iter().filter(|&&id| self.run.trace().record(id).kind == RecordKind::Crash);
+        let crashes = self
+            .index
+            .changes()
+            .iter()
+            .filter(|&&id| self.run.trace().record(id).kind == RecordKind::Crash);
         let mut last = f32::MIN;
         for x in crashes.map(|&id| self.x_of(id)).collect::<Vec<_>>() {
             if x - last < COLUMN_PX {
                 continue;
             }
             last = x;
-            for (a, b) in [((x - 3.0, 2.0), (x + 3.0, 8.0)), ((x - 3.0, 8.0), (x + 3.0, 2.0))] {
-                self.add_shape(Shape::Line { from: a, to: b, width: 1.8, dash: None }, ColourRole::Bad, 1.0);
+            for (a, b) in [
+                ((x - 3.0, 2.0), (x + 3.0, 8.0)),
+                ((x - 3.0, 8.0), (x + 3.0, 2.0)),
+            ] {
+                self.add_shape(
+                    Shape::Line {
+                        from: a,
+                        to: b,
+                        width: 1.8,
+                        dash: None,
+                    },
+                    ColourRole::Bad,
+                    1.0,
+                );
             }
         }
         for &id in self.index.violations() {
             let x = self.x_of(id);
-            self.fill(x - 1.0, 1.0, 2.0, self.view.height - 2.0, ColourRole::Bad, 1.0);
-            self.add_shape(Shape::Polygon(vec![(x - 6.0, 1.0), (x + 6.0, 1.0), (x, 10.0)]), ColourRole::Bad, 1.0);
+            self.fill(
+                x - 1.0,
+                1.0,
+                2.0,
+                self.view.height - 2.0,
+                ColourRole::Bad,
+                1.0,
+            );
+            self.add_shape(
+                Shape::Polygon(vec![(x - 6.0, 1.0), (x + 6.0, 1.0), (x, 10.0)]),
+                ColourRole::Bad,
+                1.0,
+            );
         }
     }
 
     fn draw_hits(&mut self) {
-        let Some(search) = self.view.search else { return };
-        let hits = search.hits().iter().copied().filter(|&id| self.is_in_trace(id));
+        let Some(search) = self.view.search else {
+            return;
+        };
+        let hits = search
+            .hits()
+            .iter()
+            .copied()
+            .filter(|&id| self.is_in_trace(id));
         let columns = self.count_per_column(hits);
-        for (i, _) in columns.iter().enumerate().filter(|(_, count)| **count > 0.0) {
+        for (i, _) in columns
+            .iter()
+            .enumerate()
+            .filter(|(_, count)| **count > 0.0)
+        {
             let x = MARGIN + i as f32 * COLUMN_PX;
-            self.fill(x, 1.0, COLUMN_PX - 1.0, self.view.height - 3.0, ColourRole::Future, 0.85);
+            self.fill(
+                x,
+                1.0,
+                COLUMN_PX - 1.0,
+                self.view.height - 3.0,
+                ColourRole::Future,
+                0.85,
+            );
         }
     }
 
@@ -205,12 +311,33 @@ impl OverviewLayout<'_> {
         let now = view.x(view.now);
         self.fill(now - 0.75, 0.0, 1.5, view.height, ColourRole::Accent, 0.9);
         self.fill(0.0, 0.0, frame.x, view.height, ColourRole::Paper, 0.55);
-        self.fill(frame.x + frame.w, 0.0, view.width - frame.x - frame.w, view.height, ColourRole::Paper, 0.55);
+        self.fill(
+            frame.x + frame.w,
+            0.0,
+            view.width - frame.x - frame.w,
+            view.height,
+            ColourRole::Paper,
+            0.55,
+        );
         let Rect { x, y, w, h } = frame;
         let corners = vec![(x, y), (x + w, y), (x + w, y + h), (x, y + h), (x, y)];
-        self.add_shape(Shape::Path { points: corners, width: 1.5 }, ColourRole::Accent, 1.0);
+        self.add_shape(
+            Shape::Path {
+                points: corners,
+                width: 1.5,
+            },
+            ColourRole::Accent,
+            1.0,
+        );
         for x in [x, x + w - HANDLE_WIDTH] {
-            self.fill(x, y + h * 0.22, HANDLE_WIDTH, h * 0.56, ColourRole::Accent, 1.0);
+            self.fill(
+                x,
+                y + h * 0.22,
+                HANDLE_WIDTH,
+                h * 0.56,
+                ColourRole::Accent,
+                1.0,
+            );
         }
     }
 }
@@ -278,19 +405,33 @@ mod tests {
 
     /// The height of each of ten columns in pixels, and the columns in which P1 sends.
     fn heights_and_hits(run: &Run, index: &DiagramIndex, axis: Axis) -> (Vec<u32>, Vec<u32>) {
-        let mut search = Search::new(Query::parse("kind:send node:P1", run, index).expect("a query"));
+        let mut search =
+            Search::new(Query::parse("kind:send node:P1", run, index).expect("a query"));
         while !search.advance(run, index, 7) {}
         let end = index.end(axis, 1_000_000.0);
-        let view =
-            Overview { width: 50.0, height: 1000.0, axis, end, window: (0.0, end), now: 0.0, search: Some(&search) };
+        let view = Overview {
+            width: 50.0,
+            height: 1000.0,
+            axis,
+            end,
+            window: (0.0, end),
+            now: 0.0,
+            search: Some(&search),
+        };
         let (mut heights, mut hits) = (Vec::new(), Vec::new());
         for item in lay_out_overview(run, index, &view).items {
             match (item.shape, item.ink) {
                 (Shape::Polygon(points), ColourRole::Lane) => {
                     let floor = points[0].1;
-                    heights.extend(points[1..].chunks_exact(2).map(|top| (floor - top[0].1).round() as u32));
+                    heights.extend(
+                        points[1..]
+                            .chunks_exact(2)
+                            .map(|top| (floor - top[0].1).round() as u32),
+                    );
                 }
-                (Shape::Fill(rect), ColourRole::Future) => hits.push(((rect.x - MARGIN) / COLUMN_PX) as u32),
+                (Shape::Fill(rect), ColourRole::Future) => {
+                    hits.push(((rect.x - MARGIN) / COLUMN_PX) as u32)
+                }
                 _ => {}
             }
         }
@@ -305,19 +446,31 @@ mod tests {
         expanded.toggle_gap(&run, index.folds(0.0, f64::MAX)[0].from_us);
         assert_eq!(
             heights_and_hits(&run, &index, Axis::Time),
-            (vec![988, 595, 0, 0, 507, 394, 0, 231, 763, 0], vec![0, 1, 8])
+            (
+                vec![988, 595, 0, 0, 507, 394, 0, 231, 763, 0],
+                vec![0, 1, 8]
+            )
         );
         assert_eq!(
             heights_and_hits(&run, &index, Axis::Logical),
-            (vec![988, 810, 891, 810, 891, 780, 865, 916, 838, 464], vec![0, 1, 2, 3, 4, 5, 7, 8])
+            (
+                vec![988, 810, 891, 810, 891, 780, 865, 916, 838, 464],
+                vec![0, 1, 2, 3, 4, 5, 7, 8]
+            )
         );
         assert_eq!(
             heights_and_hits(&run, &index, Axis::Story),
-            (vec![828, 928, 896, 568, 436, 568, 507, 343, 988, 343], vec![0, 1, 2, 3, 8])
+            (
+                vec![828, 928, 896, 568, 436, 568, 507, 343, 988, 343],
+                vec![0, 1, 2, 3, 8]
+            )
         );
         assert_eq!(
             heights_and_hits(&run, &expanded, Axis::Story),
-            (vec![901, 988, 308, 0, 0, 0, 387, 583, 543, 803], vec![0, 1, 8, 9])
+            (
+                vec![901, 988, 308, 0, 0, 0, 387, 583, 543, 803],
+                vec![0, 1, 8, 9]
+            )
         );
     }
 }

@@ -8,7 +8,8 @@ use lightcone_engine::Run;
 use lightcone_spec::ClockLabels;
 use lightcone_trace::{RecordId, RecordKind};
 
-/// Font sizes of clocks, and of clocks that are the lab's subject in a small and in a large diagram.
+/// Font sizes of clocks, and of clocks that are the lab's subject in a small and in a large
+/// diagram.
 const PLAIN_SIZE: f32 = 12.0;
 const LARGE_SIZES: [f32; 2] = [14.0, 18.0];
 /// A diagram is large from this width and height on. A figure's height follows from its clocks.
@@ -34,17 +35,30 @@ pub(crate) struct Clock {
 
 impl Clock {
     pub(crate) fn name_size(&self) -> f32 {
-        if self.is_named_by_user { self.size } else { (self.size - 4.0).max(PLAIN_SIZE) }
+        if self.is_named_by_user {
+            self.size
+        } else {
+            (self.size - 4.0).max(PLAIN_SIZE)
+        }
     }
 
     /// Where the timestamp starts, measured from the start of the name.
     pub(crate) fn indent(&self) -> f32 {
-        let gap = if self.name.is_empty() || self.runs.is_empty() { 0.0 } else { NAME_GAP };
+        let gap = if self.name.is_empty() || self.runs.is_empty() {
+            0.0
+        } else {
+            NAME_GAP
+        };
         text_width(&self.name, self.name_size(), self.runs.is_empty()) + gap
     }
 
     pub(crate) fn width(&self) -> f32 {
-        self.indent() + self.runs.iter().map(|(text, bold)| text_width(text, self.size, *bold)).sum::<f32>()
+        self.indent()
+            + self
+                .runs
+                .iter()
+                .map(|(text, bold)| text_width(text, self.size, *bold))
+                .sum::<f32>()
     }
 }
 
@@ -58,14 +72,23 @@ pub(super) fn add_clocks(run: &Run, index: &DiagramIndex, view: &DiagramView, ma
     let fits_largest = run.names().len() <= LARGEST_ENTRIES_MAX
         && view.width >= LARGE_VIEW_PX.0
         && (view.footer || view.height >= LARGE_VIEW_PX.1);
-    let size = if is_featured && has_room { LARGE_SIZES[usize::from(fits_largest)] } else { PLAIN_SIZE };
+    let size = if is_featured && has_room {
+        LARGE_SIZES[usize::from(fits_largest)]
+    } else {
+        PLAIN_SIZE
+    };
     for mark in marks.iter_mut().filter(|mark| mark.bar.is_none()) {
         let record = run.trace().record(mark.id);
         // Deliveries and replies do not tick, but they may change the protocol's own clock.
         let changes_own = |id: &RecordId| {
             view.labels == ClockLabels::Own
-                && matches!(run.trace().record(*id).kind, RecordKind::Deliver | RecordKind::Reply)
-                && run.protocol_clock(*id).is_some_and(|(before, after)| before != after)
+                && matches!(
+                    run.trace().record(*id).kind,
+                    RecordKind::Deliver | RecordKind::Reply
+                )
+                && run
+                    .protocol_clock(*id)
+                    .is_some_and(|(before, after)| before != after)
         };
         if !(record.kind.ticks() || changes_own(&mark.id)) {
             continue;
@@ -79,23 +102,49 @@ pub(super) fn add_clocks(run: &Run, index: &DiagramIndex, view: &DiagramView, ma
                 .and_then(|hints| hints.name.clone())
                 .filter(|_| is_featured || is_named_by_user),
         };
-        let mut clock =
-            Clock { name: name.unwrap_or_default(), is_named_by_user, runs: Vec::new(), size, is_wrong: false };
-        let shared = mark.shared.iter().copied().find(changes_own).filter(|_| run.protocol_clock(mark.id).is_none());
-        write_timestamp(run, view, shared.unwrap_or(mark.id), is_featured, &mut clock);
+        let mut clock = Clock {
+            name: name.unwrap_or_default(),
+            is_named_by_user,
+            runs: Vec::new(),
+            size,
+            is_wrong: false,
+        };
+        let shared = mark
+            .shared
+            .iter()
+            .copied()
+            .find(changes_own)
+            .filter(|_| run.protocol_clock(mark.id).is_none());
+        write_timestamp(
+            run,
+            view,
+            shared.unwrap_or(mark.id),
+            is_featured,
+            &mut clock,
+        );
         mark.clock = Some(clock).filter(|clock| clock.width() > 0.0);
     }
 }
 
-fn write_timestamp(run: &Run, view: &DiagramView, id: RecordId, marks_changes: bool, clock: &mut Clock) {
+fn write_timestamp(
+    run: &Run,
+    view: &DiagramView,
+    id: RecordId,
+    marks_changes: bool,
+    clock: &mut Clock,
+) {
     let is_comparable = run.scenario().lab.spec().own_clock.is_none();
     // Finding the protocol's clock may mean searching the past.
-    let protocol_clock = (is_comparable || view.labels == ClockLabels::Own).then(|| run.protocol_clock(id)).flatten();
+    let protocol_clock = (is_comparable || view.labels == ClockLabels::Own)
+        .then(|| run.protocol_clock(id))
+        .flatten();
     let lamport = run.trace().record(id).lamport;
     let vector = run.observer_clock(id).unwrap_or_default();
     let text = match (view.labels, &protocol_clock) {
         (ClockLabels::None, _) | (ClockLabels::Own, None) => return,
-        _ if view.veil.is_some_and(|from| id >= from) => return clock.runs.push(("?".into(), true)),
+        _ if view.veil.is_some_and(|from| id >= from) => {
+            return clock.runs.push(("?".into(), true));
+        }
         (ClockLabels::Lamport, _) => return clock.runs.push((lamport.to_string(), marks_changes)),
         (ClockLabels::Own, Some((_, after))) => format_compact(after),
         (ClockLabels::Vector, _) => format_vector(&vector),
@@ -104,24 +153,41 @@ fn write_timestamp(run: &Run, view: &DiagramView, id: RecordId, marks_changes: b
     match protocol_clock {
         Some((_, after)) if is_comparable && after != vector => {
             clock.is_wrong = true;
-            clock.runs.push((format!("{} ≠ {text}", format_vector(&after)), false));
+            clock
+                .runs
+                .push((format!("{} ≠ {text}", format_vector(&after)), false));
         }
         Some((before, after)) if marks_changes && view.labels == ClockLabels::Vector => {
-            clock.runs = mark_changes(&before, &after, if clock.size == LARGE_SIZES[1] { ", " } else { "," });
+            clock.runs = mark_changes(
+                &before,
+                &after,
+                if clock.size == LARGE_SIZES[1] {
+                    ", "
+                } else {
+                    ","
+                },
+            );
         }
         _ => clock.runs.push((text, false)),
     }
 }
 
 /// A vector in pieces, with the entries in bold that differ from `before`.
-pub(crate) fn mark_changes<T: PartialEq + ToString>(before: &[T], after: &[T], separator: &str) -> Vec<(String, bool)> {
+pub(crate) fn mark_changes<T: PartialEq + ToString>(
+    before: &[T],
+    after: &[T],
+    separator: &str,
+) -> Vec<(String, bool)> {
     let (mut runs, mut plain) = (Vec::new(), String::new());
     for (i, entry) in after.iter().enumerate() {
         plain += if i == 0 { "(" } else { separator };
         if before.get(i) == Some(entry) {
             plain += &entry.to_string();
         } else {
-            runs.extend([(std::mem::take(&mut plain), false), (entry.to_string(), true)]);
+            runs.extend([
+                (std::mem::take(&mut plain), false),
+                (entry.to_string(), true),
+            ]);
         }
     }
     runs.push((plain + ")", false));
@@ -133,7 +199,13 @@ mod tests {
     #[test]
     fn only_changed_entries_are_bold() {
         let runs = super::mark_changes(&[0, 0, 1], &[2, 0, 2], ",");
-        let expected = [("(", false), ("2", true), (",0,", false), ("2", true), (")", false)];
+        let expected = [
+            ("(", false),
+            ("2", true),
+            (",0,", false),
+            ("2", true),
+            (")", false),
+        ];
         assert_eq!(runs, expected.map(|(text, bold)| (text.to_string(), bold)));
     }
 }

@@ -6,8 +6,12 @@ use super::{DiagramIndex, HoldBack};
 impl DiagramIndex {
     /// The finished holds that overlap a time range, followed by all unfinished ones.
     pub fn holds_between(&self, from_us: u64, to_us: u64) -> impl Iterator<Item = HoldBack> {
-        let open =
-            self.waiting.iter().map(|(key, &from)| HoldBack { node: key.receiver, origin: key.origin, from, to: None });
+        let open = self.waiting.iter().map(|(key, &from)| HoldBack {
+            node: key.receiver,
+            origin: key.origin,
+            from,
+            to: None,
+        });
         self.holds.overlapping(from_us, to_us).copied().chain(open)
     }
 

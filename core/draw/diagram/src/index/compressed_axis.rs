@@ -1,8 +1,10 @@
-//! The compressed axis ([`Axis::Story`](crate::Axis::Story)), which spreads out events and compresses idle time.
+//! The compressed axis ([`Axis::Story`](crate::Axis::Story)), which spreads out events and
+//! compresses idle time.
 //!
-//! Its unit is the mean message delay, so a run looks the same on every screen. An idle period keeps its length up to
-//! two units; the rest shrinks to at most one more. Marks of one process are a minimum distance apart, even at the same
-//! instant. Routine events are placed by their time and do not stretch the axis.
+//! Its unit is the mean message delay, so a run looks the same on every screen. An idle period
+//! keeps its length up to two units; the rest shrinks to at most one more. Marks of one process are
+//! a minimum distance apart, even at the same instant. Routine events are placed by their time and
+//! do not stretch the axis.
 //!
 //! A position never depends on later events, so the picture stays still while a run grows.
 
@@ -75,42 +77,57 @@ impl CompressedAxis {
 
     /// An empty axis that remembers the expanded gaps.
     pub(crate) fn cleared(&self) -> CompressedAxis {
-        CompressedAxis { expanded_gaps: self.expanded_gaps.clone(), ..CompressedAxis::default() }
+        CompressedAxis {
+            expanded_gaps: self.expanded_gaps.clone(),
+            ..CompressedAxis::default()
+        }
     }
 
     /// Places the next record. It takes up no space unless `kept`.
     pub(crate) fn add_record(&mut self, run: &Run, id: RecordId, record: &Record, kept: bool) {
         if self.positions.is_empty() {
-            let unit_us = run.scenario().network.delay.mean_us().clamp(UNIT_BOUNDS_US.0, UNIT_BOUNDS_US.1);
+            let unit_us = run
+                .scenario()
+                .network
+                .delay
+                .mean_us()
+                .clamp(UNIT_BOUNDS_US.0, UNIT_BOUNDS_US.1);
             self.unit = unit_us as f64;
             self.last_mark_positions = vec![f64::MIN; run.names().len()];
         }
         let before = self.positions.last().copied().unwrap_or(0.0);
-        let measured = self
-            .anchors
-            .last()
-            .map_or(record.at_us as f64, |anchor| self.position_after_anchor(anchor, record.at_us as f64));
+        let measured = self.anchors.last().map_or(record.at_us as f64, |anchor| {
+            self.position_after_anchor(anchor, record.at_us as f64)
+        });
         let mut position = measured.max(before);
         if !self.routine.add_record(run, record) && kept {
             // A reply is drawn above the event that produced it.
-            if super::takes_step(record.kind) && record.kind != RecordKind::Reply && record.node != NO_NODE {
+            if super::takes_step(record.kind)
+                && record.kind != RecordKind::Reply
+                && record.node != NO_NODE
+            {
                 let last = &mut self.last_mark_positions[usize::from(record.node)];
                 position = position.max(*last + self.unit * MARK_SPACING_UNITS);
                 *last = position;
             }
             self.gaps.extend(self.trailing_gap(record.at_us, position));
             let open = self.expanded_gaps.contains(&record.at_us);
-            self.anchors.push(AxisAnchor { id, at_us: record.at_us, position, expanded: open });
+            self.anchors.push(AxisAnchor {
+                id,
+                at_us: record.at_us,
+                position,
+                expanded: open,
+            });
         }
         self.positions.push(position);
     }
 
-    /// The gap from the last beat to time `to_us` at position `to`, if it is long enough for a label.
+    /// The gap from the last beat to time `to_us` at position `to`, if it is long enough for a
+    /// label.
     pub(super) fn trailing_gap(&self, to_us: u64, to: f64) -> Option<IdleGap> {
-        let anchor = self
-            .anchors
-            .last()
-            .filter(|anchor| to_us.saturating_sub(anchor.at_us) as f64 >= GAP_MIN_UNITS * self.unit)?;
+        let anchor = self.anchors.last().filter(|anchor| {
+            to_us.saturating_sub(anchor.at_us) as f64 >= GAP_MIN_UNITS * self.unit
+        })?;
         Some(IdleGap {
             from_us: anchor.at_us,
             to_us,
@@ -128,7 +145,9 @@ impl CompressedAxis {
         }
         let excess = (units - TO_SCALE_UNITS).max(0.0);
         anchor.position
-            + self.unit * (units.min(TO_SCALE_UNITS) + COMPRESSED_UNITS_MAX * excess / (excess + HALF_SATURATION_UNITS))
+            + self.unit
+                * (units.min(TO_SCALE_UNITS)
+                    + COMPRESSED_UNITS_MAX * excess / (excess + HALF_SATURATION_UNITS))
     }
 
     pub(crate) fn routine(&self) -> &RoutineClassifier {
@@ -141,15 +160,26 @@ impl CompressedAxis {
     }
 
     pub(crate) fn position(&self, id: RecordId) -> f64 {
-        self.positions.get(id as usize).or(self.positions.last()).copied().unwrap_or(0.0)
+        self.positions
+            .get(id as usize)
+            .or(self.positions.last())
+            .copied()
+            .unwrap_or(0.0)
     }
 
     /// Position of a time. If events occur at that time, the position of the first.
     pub(crate) fn position_at(&self, us: f64) -> f64 {
-        let next = self.anchors.partition_point(|anchor| (anchor.at_us as f64) < us);
-        match (self.anchors.get(next), next.checked_sub(1).map(|last| &self.anchors[last])) {
+        let next = self
+            .anchors
+            .partition_point(|anchor| (anchor.at_us as f64) < us);
+        match (
+            self.anchors.get(next),
+            next.checked_sub(1).map(|last| &self.anchors[last]),
+        ) {
             (Some(anchor), _) if anchor.at_us as f64 == us => anchor.position,
-            (next, Some(last)) => self.position_after_anchor(last, us).min(next.map_or(f64::MAX, |next| next.position)),
+            (next, Some(last)) => self
+                .position_after_anchor(last, us)
+                .min(next.map_or(f64::MAX, |next| next.position)),
             (_, None) => us.max(0.0),
         }
     }
@@ -158,25 +188,39 @@ impl CompressedAxis {
     pub(crate) fn position_after_record(&self, id: RecordId, us: f64) -> f64 {
         let next = self.anchors.partition_point(|anchor| anchor.id <= id);
         match next.checked_sub(1).map(|last| &self.anchors[last]) {
-            Some(last) => {
-                self.position_after_anchor(last, us).min(self.anchors.get(next).map_or(f64::MAX, |next| next.position))
-            }
+            Some(last) => self.position_after_anchor(last, us).min(
+                self.anchors
+                    .get(next)
+                    .map_or(f64::MAX, |next| next.position),
+            ),
             None => us,
         }
     }
 
     /// The time at a position, in µs.
     pub(crate) fn time_at(&self, position: f64) -> f64 {
-        let next = self.anchors.partition_point(|anchor| anchor.position <= position);
-        let Some(last) = next.checked_sub(1).map(|last| &self.anchors[last]) else { return position };
-        let until = self.anchors.get(next).map_or(f64::MAX, |next| next.at_us as f64);
+        let next = self
+            .anchors
+            .partition_point(|anchor| anchor.position <= position);
+        let Some(last) = next.checked_sub(1).map(|last| &self.anchors[last]) else {
+            return position;
+        };
+        let until = self
+            .anchors
+            .get(next)
+            .map_or(f64::MAX, |next| next.at_us as f64);
         let units = (position - last.position) / self.unit.max(1.0);
         if last.expanded {
             return (last.at_us as f64 + units * self.unit).min(until);
         }
         let rest = (units - TO_SCALE_UNITS).max(0.0);
-        // The inverse of `position_after_anchor`. It diverges at the end of a gap, so clamp the input.
-        let rest = rest.min(if until < f64::MAX { COMPRESSED_UNITS_MAX - 1e-9 } else { FINAL_GAP_UNITS });
+        // The inverse of `position_after_anchor`. It diverges at the end of a gap, so clamp the
+        // input.
+        let rest = rest.min(if until < f64::MAX {
+            COMPRESSED_UNITS_MAX - 1e-9
+        } else {
+            FINAL_GAP_UNITS
+        });
         let excess = HALF_SATURATION_UNITS * rest / (COMPRESSED_UNITS_MAX - rest);
         (last.at_us as f64 + (units.min(TO_SCALE_UNITS) + excess) * self.unit).min(until)
     }
@@ -187,7 +231,9 @@ impl CompressedAxis {
 
     /// Position of the end of a run that is known up to `end_us`.
     pub(crate) fn end(&self, end_us: f64) -> f64 {
-        self.position_at(end_us).max(self.positions.last().copied().unwrap_or(0.0)) + self.unit * MARK_SPACING_UNITS
+        self.position_at(end_us)
+            .max(self.positions.last().copied().unwrap_or(0.0))
+            + self.unit * MARK_SPACING_UNITS
     }
 
     /// The gaps between two positions.
@@ -217,16 +263,35 @@ mod tests {
     fn idle_time_becomes_a_gap_with_its_length() {
         let (run, index) = run_and_index(MOSTLY_IDLE);
         let folds = index.compressed_axis.gaps(0.0, f64::MAX);
-        assert_eq!(folds.iter().map(|f| (f.from_us, f.to_us)).collect::<Vec<_>>(), [(20_000, 50_000_000)]);
+        assert_eq!(
+            folds
+                .iter()
+                .map(|f| (f.from_us, f.to_us))
+                .collect::<Vec<_>>(),
+            [(20_000, 50_000_000)]
+        );
         let all = index.end(Axis::Story, 60_000_000.0);
-        assert!(all < 100_000.0, "a minute with four events takes {all} units");
+        assert!(
+            all < 100_000.0,
+            "a minute with four events takes {all} units"
+        );
         assert!(run.trace().len() > 4);
     }
 
     #[test]
     fn positions_and_times_round_trip() {
         let (run, index) = run_and_index(MOSTLY_IDLE);
-        for us in [0.0, 5_000.0, 10_000.0, 15_000.0, 20_000.0, 25_000.0, 1_000_000.0, 50_000_000.0, 50_004_000.0] {
+        for us in [
+            0.0,
+            5_000.0,
+            10_000.0,
+            15_000.0,
+            20_000.0,
+            25_000.0,
+            1_000_000.0,
+            50_000_000.0,
+            50_004_000.0,
+        ] {
             let position = index.units_at(Axis::Story, run.trace(), us);
             let round_trip_us = index.us_at(Axis::Story, run.trace(), position);
             assert!(

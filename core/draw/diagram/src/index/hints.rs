@@ -1,4 +1,5 @@
-//! How each message, band and mark of a run is drawn: the lab's hints, and defaults for whatever it leaves unsaid.
+//! How each message, band and mark of a run is drawn: the lab's hints, and defaults for whatever it
+//! leaves unsaid.
 
 use super::tracks::TrackTable;
 use crate::lanes::Lane;
@@ -7,7 +8,9 @@ use lightcone_base::format::{capitalised, shorten};
 use lightcone_engine::{HintSource, HintedRecord, Run};
 use lightcone_protocol::TrackOwner;
 use lightcone_trace::frame::{Band, Status};
-use lightcone_trace::hints::{BandHint, BandShape, CutHint, Hint, Hue, MessageHint, RunHints, Stroke};
+use lightcone_trace::hints::{
+    BandHint, BandShape, CutHint, Hint, Hue, MessageHint, RunHints, Stroke,
+};
 use lightcone_trace::{MessageId, NO_NODE, NONE, NodeId, Record, RecordId, RecordKind};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -18,7 +21,15 @@ use std::sync::Arc;
 const UNNAMED_KIND: &str = "message";
 const CHIP_CHARS_MAX: usize = 14;
 /// The hue for each tone of a [`Band`].
-const TONE_HUES: [Hue; 7] = [Hue::Blue, Hue::Amber, Hue::Green, Hue::Magenta, Hue::Purple, Hue::Teal, Hue::Grey];
+const TONE_HUES: [Hue; 7] = [
+    Hue::Blue,
+    Hue::Amber,
+    Hue::Green,
+    Hue::Magenta,
+    Hue::Purple,
+    Hue::Teal,
+    Hue::Grey,
+];
 
 /// What a lab has said about one record.
 #[derive(Clone, Debug, Default)]
@@ -46,7 +57,8 @@ struct ProcessHints {
     role: &'static str,
     /// The message that started the process's current step, or [`NONE`].
     input: MessageId,
-    /// The process's last bookkeeping multicast on a timer, unless it has sent something else since.
+    /// The process's last bookkeeping multicast on a timer, unless it has sent something else
+    /// since.
     last_heartbeat: Range<MessageId>,
     /// The first bookkeeping message to it that was lost since its last input, or [`NONE`].
     first_loss: MessageId,
@@ -92,14 +104,21 @@ impl HintTable {
         let (mut hints, mut track_hints) = (Vec::new(), Vec::new());
         if let Some(&band) = band_change {
             self.processes[usize::from(record.node)].state = band;
-            hints.push(Hint::Band(record.node, band.map(|band| default_band(run, band))));
+            hints.push(Hint::Band(
+                record.node,
+                band.map(|band| default_band(run, band)),
+            ));
         }
         self.add_defaults(run, id, is_routine, &mut hints);
         if let Some(source) = &mut self.source
             && record.node != NO_NODE
         {
             let band = self.processes[usize::from(record.node)].state;
-            let hinted = HintedRecord { id, band, changes_band: band_change.is_some() };
+            let hinted = HintedRecord {
+                id,
+                band,
+                changes_band: band_change.is_some(),
+            };
             run.collect_hints(source, hinted, &mut hints);
             run.collect_track_hints(source, hinted, &mut track_hints);
         }
@@ -129,15 +148,23 @@ impl HintTable {
         if record.node != NO_NODE {
             self.track_process(run, record, is_routine);
             self.update_band(id, record.node, is_routine);
-            if matches!(record.kind, RecordKind::Crash | RecordKind::Restart | RecordKind::Pause | RecordKind::Resume) {
+            if matches!(
+                record.kind,
+                RecordKind::Crash | RecordKind::Restart | RecordKind::Pause | RecordKind::Resume
+            ) {
                 self.tracks.set_status(
                     id,
                     TrackOwner::Process(record.node),
                     self.processes[usize::from(record.node)].status,
                 );
             }
-            track_hints.into_iter().for_each(|hint| self.tracks.apply(id, hint));
-        } else if record.kind == RecordKind::Drop && record.message != NONE && is_routine(record.message) {
+            track_hints
+                .into_iter()
+                .for_each(|hint| self.tracks.apply(id, hint));
+        } else if record.kind == RecordKind::Drop
+            && record.message != NONE
+            && is_routine(record.message)
+        {
             let receiver = &mut self.processes[usize::from(run.trace().message(record.message).to)];
             receiver.first_loss = receiver.first_loss.min(record.message);
         }
@@ -163,19 +190,36 @@ impl HintTable {
         self.bands = vec![Vec::new(); run.names().len() + self.run.groups.len()];
     }
 
-    fn add_defaults(&mut self, run: &Run, id: RecordId, is_routine: &dyn Fn(MessageId) -> bool, hints: &mut Vec<Hint>) {
+    fn add_defaults(
+        &mut self,
+        run: &Run,
+        id: RecordId,
+        is_routine: &dyn Fn(MessageId) -> bool,
+        hints: &mut Vec<Hint>,
+    ) {
         let record = run.trace().record(id);
         // A lab with hints has its own names and colours for items.
         let next_hue = Hue::of_item(self.items.len());
-        let item = self.source.is_none().then(|| run.application_message(id)).flatten();
+        let item = self
+            .source
+            .is_none()
+            .then(|| run.application_message(id))
+            .flatten();
         let item_hue = item.map(|item| *self.items.entry(item).or_insert(next_hue));
-        if let (RecordKind::Deliver, Some(hue), Some((origin, number))) = (record.kind, item_hue, item) {
-            hints.push(Hint::Chip(format!("{}#{number}", run.display_names()[usize::from(origin)]), hue));
+        if let (RecordKind::Deliver, Some(hue), Some((origin, number))) =
+            (record.kind, item_hue, item)
+        {
+            hints.push(Hint::Chip(
+                format!("{}#{number}", run.display_names()[usize::from(origin)]),
+                hue,
+            ));
         }
         for message in sent_messages(record) {
             let kind = run.message_kind(message);
             let hint = if is_routine(message) {
-                MessageHint::new(Hue::Grey).faint().hidden_as("routine messages")
+                MessageHint::new(Hue::Grey)
+                    .faint()
+                    .hidden_as("routine messages")
             } else {
                 MessageHint::new(item_hue.unwrap_or_else(|| self.kind_hue(kind)))
             };
@@ -186,11 +230,20 @@ impl HintTable {
 
     /// Deliveries with the same label are taken to deliver the same thing.
     fn add_default_chip(&mut self, run: &Run, id: RecordId) {
-        self.records.entry(id).or_default().chip.get_or_insert_with(|| {
-            let (text, next_hue) =
-                (shorten(&run.display_label(id), CHIP_CHARS_MAX), Hue::of_item(self.chip_hues.len()));
-            (text.clone(), *self.chip_hues.entry(text).or_insert(next_hue))
-        });
+        self.records
+            .entry(id)
+            .or_default()
+            .chip
+            .get_or_insert_with(|| {
+                let (text, next_hue) = (
+                    shorten(&run.display_label(id), CHIP_CHARS_MAX),
+                    Hue::of_item(self.chip_hues.len()),
+                );
+                (
+                    text.clone(),
+                    *self.chip_hues.entry(text).or_insert(next_hue),
+                )
+            });
     }
 
     fn kind_hue(&mut self, kind: &'static str) -> Hue {
@@ -205,15 +258,24 @@ impl HintTable {
     }
 
     fn intern(&mut self, hint: MessageHint) -> Rc<MessageHint> {
-        self.distinct_messages.get(&hint).cloned().unwrap_or_else(|| {
-            let hint = Rc::new(hint);
-            self.distinct_messages.insert(Rc::clone(&hint));
-            hint
-        })
+        self.distinct_messages
+            .get(&hint)
+            .cloned()
+            .unwrap_or_else(|| {
+                let hint = Rc::new(hint);
+                self.distinct_messages.insert(Rc::clone(&hint));
+                hint
+            })
     }
 
     fn change_message(&mut self, message: MessageId, change: &dyn Fn(&mut MessageHint)) {
-        let Some(mut hint) = self.messages.get(message as usize).map(|hint| MessageHint::clone(hint)) else { return };
+        let Some(mut hint) = self
+            .messages
+            .get(message as usize)
+            .map(|hint| MessageHint::clone(hint))
+        else {
+            return;
+        };
         change(&mut hint);
         self.messages[message as usize] = self.intern(hint);
     }
@@ -225,12 +287,21 @@ impl HintTable {
     fn apply(&mut self, id: RecordId, hint: Hint) {
         match hint {
             Hint::Message(message, hint) => self.messages[message as usize] = self.intern(hint),
-            Hint::Fade(message) => self.change_message(message, &|hint| hint.stroke = Stroke::Faint),
+            Hint::Fade(message) => {
+                self.change_message(message, &|hint| hint.stroke = Stroke::Faint)
+            }
             Hint::Reveal(message) => self.reveal(message),
             Hint::Band(node, band) => self.processes[usize::from(node)].running_band = band,
-            Hint::GroupBand(group, band) => drop(push_band(&mut self.bands[self.processes.len() + group], id, band)),
+            Hint::GroupBand(group, band) => drop(push_band(
+                &mut self.bands[self.processes.len() + group],
+                id,
+                band,
+            )),
             Hint::Footnote(node, text) => {
-                if let Some(BandStart { band: Some(band), .. }) = self.bands[usize::from(node)].last_mut() {
+                if let Some(BandStart {
+                    band: Some(band), ..
+                }) = self.bands[usize::from(node)].last_mut()
+                {
                     Arc::make_mut(band).footnote = Some(text.clone());
                 }
                 if let Some(band) = &mut self.processes[usize::from(node)].running_band {
@@ -249,18 +320,29 @@ impl HintTable {
     }
 
     /// Follows a process's status, and reveals the routine messages that explain a timeout.
-    fn track_process(&mut self, run: &Run, record: &Record, is_routine: &dyn Fn(MessageId) -> bool) {
+    fn track_process(
+        &mut self,
+        run: &Run,
+        record: &Record,
+        is_routine: &dyn Fn(MessageId) -> bool,
+    ) {
         let node = usize::from(record.node);
         let process = &mut self.processes[node];
         match record.kind {
             RecordKind::Receive => (process.input, process.first_loss) = (record.message, NONE),
             RecordKind::Timeout | RecordKind::Request => process.input = NONE,
             RecordKind::Send if process.input == NONE && record.count > 1 => {
-                let is_heartbeat =
-                    is_routine(record.message) || self.messages[record.message as usize].bookkeeping.is_some();
-                process.last_heartbeat = if is_heartbeat { sent_messages(record) } else { 0..0 };
+                let is_heartbeat = is_routine(record.message)
+                    || self.messages[record.message as usize].bookkeeping.is_some();
+                process.last_heartbeat = if is_heartbeat {
+                    sent_messages(record)
+                } else {
+                    0..0
+                };
             }
-            RecordKind::Crash => (process.status, process.input, process.first_loss) = (Status::Crashed, NONE, NONE),
+            RecordKind::Crash => {
+                (process.status, process.input, process.first_loss) = (Status::Crashed, NONE, NONE)
+            }
             RecordKind::Pause => process.status = Status::Paused,
             RecordKind::Restart | RecordKind::Resume => process.status = Status::Up,
             _ => {}
@@ -272,15 +354,24 @@ impl HintTable {
                         let label = hint.wordings.iter().flatten().next().cloned();
                         let label = label.unwrap_or_else(|| run.display_message_label(message));
                         let is_plain_word = label.chars().skip(1).all(char::is_lowercase);
-                        let noun = if is_plain_word { label.to_lowercase() } else { label.clone() };
+                        let noun = if is_plain_word {
+                            label.to_lowercase()
+                        } else {
+                            label.clone()
+                        };
                         hint.wordings = Some(vec![format!("Last {noun}"), label]);
                     }
                 });
             }
         } else if record.kind == RecordKind::Timeout
-            && run
-                .timer_of(record)
-                .is_some_and(|timer| !run.scenario().lab.spec().diagram.routine_timers.contains(&timer))
+            && run.timer_of(record).is_some_and(|timer| {
+                !run.scenario()
+                    .lab
+                    .spec()
+                    .diagram
+                    .routine_timers
+                    .contains(&timer)
+            })
         {
             let missed = std::mem::replace(&mut process.first_loss, NONE);
             self.reveal(missed);
@@ -289,15 +380,26 @@ impl HintTable {
 
     fn update_band(&mut self, id: RecordId, node: NodeId, is_routine: &dyn Fn(MessageId) -> bool) {
         let lane = usize::from(node);
-        let ProcessHints { running_band, status, input, .. } = &self.processes[lane];
-        let current = self.bands[lane].last().and_then(|start| start.band.as_deref());
+        let ProcessHints {
+            running_band,
+            status,
+            input,
+            ..
+        } = &self.processes[lane];
+        let current = self.bands[lane]
+            .last()
+            .and_then(|start| start.band.as_deref());
         if *status == Status::Up && current == running_band.as_ref() {
             return;
         }
         let band = band_with_status(running_band.as_ref(), *status);
         let input = *input;
         // A change of state needs its cause, even if that is only a heartbeat.
-        if push_band(&mut self.bands[lane], id, band) && input != NONE && is_routine(input) && self.has_new_hue(lane) {
+        if push_band(&mut self.bands[lane], id, band)
+            && input != NONE
+            && is_routine(input)
+            && self.has_new_hue(lane)
+        {
             self.reveal(input);
         }
     }
@@ -320,7 +422,9 @@ impl HintTable {
     }
 
     pub(crate) fn role(&self, node: NodeId) -> &'static str {
-        self.processes.get(usize::from(node)).map_or("", |process| process.role)
+        self.processes
+            .get(usize::from(node))
+            .map_or("", |process| process.role)
     }
 
     pub(crate) fn cuts(&self) -> &[CutHint] {
@@ -332,13 +436,20 @@ impl HintTable {
         self.source.is_some()
     }
 
-    /// The bands of a process, or of group `n` at `processes + n`, that start in `records`, after the one before them.
+    /// The bands of a process, or of group `n` at `processes + n`, that start in `records`, after
+    /// the one before them.
     pub(crate) fn bands(&self, lane: usize, records: &Range<RecordId>) -> &[BandStart] {
-        self.bands.get(lane).map_or(&[], |all| starts_among(all, records))
+        self.bands
+            .get(lane)
+            .map_or(&[], |all| starts_among(all, records))
     }
 
     /// Like [`HintTable::bands`], for a lane that may be a track.
-    pub(crate) fn lane_bands<'a>(&'a self, lane: &'a Lane, records: &Range<RecordId>) -> &'a [BandStart] {
+    pub(crate) fn lane_bands<'a>(
+        &'a self,
+        lane: &'a Lane,
+        records: &Range<RecordId>,
+    ) -> &'a [BandStart] {
         match &lane.track {
             Some(row) => starts_among(self.tracks.band_starts(row), records),
             None => self.bands(lane.band_slot, records),
@@ -347,15 +458,26 @@ impl HintTable {
 }
 
 fn starts_among<'a>(all: &'a [BandStart], records: &Range<RecordId>) -> &'a [BandStart] {
-    let from = all.partition_point(|start| start.record < records.start).saturating_sub(1);
-    &all[from..all.partition_point(|start| start.record < records.end).max(from)]
+    let from = all
+        .partition_point(|start| start.record < records.start)
+        .saturating_sub(1);
+    &all[from..all
+        .partition_point(|start| start.record < records.end)
+        .max(from)]
 }
 
 /// Returns whether the band is new.
-pub(super) fn push_band(starts: &mut Vec<BandStart>, record: RecordId, band: Option<BandHint>) -> bool {
+pub(super) fn push_band(
+    starts: &mut Vec<BandStart>,
+    record: RecordId,
+    band: Option<BandHint>,
+) -> bool {
     let is_new = starts.last().and_then(|start| start.band.as_deref()) != band.as_ref();
     if is_new {
-        starts.push(BandStart { record, band: band.map(Arc::new) });
+        starts.push(BandStart {
+            record,
+            band: band.map(Arc::new),
+        });
     }
     is_new
 }
@@ -363,30 +485,49 @@ pub(super) fn push_band(starts: &mut Vec<BandStart>, record: RecordId, band: Opt
 pub(super) fn band_with_status(running: Option<&BandHint>, status: Status) -> Option<BandHint> {
     match status {
         Status::Up => running.cloned(),
-        Status::Crashed => Some(BandHint { shape: BandShape::Dashed, ..BandHint::new(Hue::Red, &["Crashed"]) }),
+        Status::Crashed => Some(BandHint {
+            shape: BandShape::Dashed,
+            ..BandHint::new(Hue::Red, &["Crashed"])
+        }),
         Status::Paused => Some(paused_band(running)),
     }
 }
 
 /// The messages of a send. Those of a multicast have consecutive ids.
 pub(crate) fn sent_messages(record: &Record) -> Range<MessageId> {
-    if record.kind == RecordKind::Send { record.message..record.message + u32::from(record.count) } else { 0..0 }
+    if record.kind == RecordKind::Send {
+        record.message..record.message + u32::from(record.count)
+    } else {
+        0..0
+    }
 }
 
 fn default_band(run: &Run, band: Band) -> BandHint {
     let (long, short) = (capitalised(&band_label(run, band)), capitalised(band.word));
     let hue = TONE_HUES[usize::from(band.tone) % TONE_HUES.len()];
-    if long == short { BandHint::new(hue, &[&long]) } else { BandHint::new(hue, &[&long, &short]) }
+    if long == short {
+        BandHint::new(hue, &[&long])
+    } else {
+        BandHint::new(hue, &[&long, &short])
+    }
 }
 
 /// A paused process keeps its state, and that is often the point: it still holds the lock.
 fn paused_band(running: Option<&BandHint>) -> BandHint {
     let state = running.filter(|band| band.hue != Hue::Grey);
-    let long = state.and_then(|band| band.wordings.get(band.wordings.len() / 2)).map(|word| format!("{word}, paused"));
+    let long = state
+        .and_then(|band| band.wordings.get(band.wordings.len() / 2))
+        .map(|word| format!("{word}, paused"));
     BandHint {
         wordings: long.into_iter().chain(["Paused".into()]).collect(),
         // Red dashes would look like a crash.
-        hue: state.map_or(Hue::Grey, |band| if band.hue == Hue::Red { Hue::Magenta } else { band.hue }),
+        hue: state.map_or(Hue::Grey, |band| {
+            if band.hue == Hue::Red {
+                Hue::Magenta
+            } else {
+                band.hue
+            }
+        }),
         shape: BandShape::Dashed,
         footnote: None,
     }

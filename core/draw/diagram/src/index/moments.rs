@@ -53,14 +53,23 @@ pub(super) struct MomentTracker {
 }
 
 impl MomentTracker {
-    pub(super) fn add_record(&mut self, run: &Run, id: RecordId, record: &Record, is_routine: bool) {
+    pub(super) fn add_record(
+        &mut self,
+        run: &Run,
+        id: RecordId,
+        record: &Record,
+        is_routine: bool,
+    ) {
         if let Some(word) = run.milestone(record)
             && self.seen_kinds.insert(word)
         {
             self.moments.push((id, MomentKind::Milestone(word)));
         }
         use RecordKind::{Crash, Heal, Partition, Pause, Restart, Resume, Violation};
-        if matches!(record.kind, Crash | Restart | Pause | Resume | Partition | Heal | Violation) {
+        if matches!(
+            record.kind,
+            Crash | Restart | Pause | Resume | Partition | Heal | Violation
+        ) {
             // Only faults need a limit: there are few first occurrences.
             if self.fault_count < MOMENTS_MAX {
                 self.fault_count += 1;
@@ -86,15 +95,22 @@ impl MomentTracker {
         }
     }
 
-    /// Handles a band change. Initial bands and changes already covered by the phases are not moments.
+    /// Handles a band change. Initial bands and changes already covered by the phases are not
+    /// moments.
     pub(super) fn add_band_change(&mut self, run: &Run, change: &BandChange) {
         let Some(band) = change.band else { return };
-        let phases = run.scenario().lab.spec().phases.filter(|p| p.is_phase_band(band.word));
+        let phases = run
+            .scenario()
+            .lab
+            .spec()
+            .phases
+            .filter(|p| p.is_phase_band(band.word));
         self.band_changed |= phases.is_some();
         let is_covered = phases.is_some_and(|p| !p.stands.contains(&band.word));
         let is_initial = run.trace().record(change.record).kind == RecordKind::Boot;
         if self.seen_bands.insert((change.node, band.word)) && !is_covered && !is_initial {
-            self.moments.push((change.record, MomentKind::BandChange(change.node, band)));
+            self.moments
+                .push((change.record, MomentKind::BandChange(change.node, band)));
         }
     }
 
@@ -130,31 +146,51 @@ impl MomentKind {
             MomentKind::Fault => describe_event(run, id),
             MomentKind::Milestone(word) => {
                 let event = describe_event(run, id);
-                if event.contains(word) { event } else { format!("{word}: {event}") }
+                if event.contains(word) {
+                    event
+                } else {
+                    format!("{word}: {event}")
+                }
             }
             MomentKind::First(noun) => {
                 let event = describe_event(run, id);
                 // The label may be more exact than the kind: a prevote is not a vote.
-                let noun = event.split(' ').find(|word| word.ends_with(noun)).unwrap_or(noun);
+                let noun = event
+                    .split(' ')
+                    .find(|word| word.ends_with(noun))
+                    .unwrap_or(noun);
                 format!("first {noun}: {event}")
             }
             MomentKind::BandChange(node, band) => {
-                format!("{}: {}", run.display_names()[usize::from(node)], band_label(run, band))
+                format!(
+                    "{}: {}",
+                    run.display_names()[usize::from(node)],
+                    band_label(run, band)
+                )
             }
-            MomentKind::ElectionResult(phase, spec) if phase.leader.is_some() => phase.text(&spec, run.display_names()),
-            MomentKind::ElectionResult(phase, spec) => format!("{} {}: no winner", spec.word, phase.number),
+            MomentKind::ElectionResult(phase, spec) if phase.leader.is_some() => {
+                phase.text(&spec, run.display_names())
+            }
+            MomentKind::ElectionResult(phase, spec) => {
+                format!("{} {}: no winner", spec.word, phase.number)
+            }
         }
     }
 }
 
 impl DiagramIndex {
-    /// The record that decides a phase: the one that makes its leader, or the last vote if nobody wins.
+    /// The record that decides a phase: the one that makes its leader, or the last vote if nobody
+    /// wins.
     pub fn deciding_record(&self, run: &Run, phase: usize) -> Option<RecordId> {
         let phases = self.phases();
         let current = phases.get(phase)?;
         if current.leader.is_some() {
             // A leader that the run starts with is shown once all processes have started.
-            return Some(current.record.max(run.trace().count_until(0).saturating_sub(1)));
+            return Some(
+                current
+                    .record
+                    .max(run.trace().count_until(0).saturating_sub(1)),
+            );
         }
         // For the latest phase, use the last vote so far.
         let next = phases.get(phase + 1);
@@ -163,12 +199,18 @@ impl DiagramIndex {
         }
         let end_us = next.map_or(u64::MAX, |next| next.from_us);
         // No election took place in the initial phase, or in one that only lost its leader.
-        let before = phase.checked_sub(1).map_or(0, |before| phases[before].number);
+        let before = phase
+            .checked_sub(1)
+            .map_or(0, |before| phases[before].number);
         if before >= current.number {
             return None;
         }
         let at_us = |id: &RecordId| run.trace().record(*id).at_us;
-        let last = self.moments.votes.partition_point(|id| at_us(id) < end_us).checked_sub(1)?;
+        let last = self
+            .moments
+            .votes
+            .partition_point(|id| at_us(id) < end_us)
+            .checked_sub(1)?;
         Some(self.moments.votes[last]).filter(|id| at_us(id) >= current.from_us)
     }
 
@@ -184,31 +226,64 @@ impl DiagramIndex {
 
     fn described_moments(&self, run: &Run, max_chars: usize) -> Vec<KeyMoment> {
         let at_us = |id: RecordId| run.trace().record(id).at_us;
-        let mut all: Vec<_> = self.moments.moments.iter().copied().filter(|(id, _)| *id < run.trace().len()).collect();
+        let mut all: Vec<_> = self
+            .moments
+            .moments
+            .iter()
+            .copied()
+            .filter(|(id, _)| *id < run.trace().len())
+            .collect();
         if let Some(spec) = run.scenario().lab.spec().phases {
             let decided = |(i, phase): (usize, &Phase)| {
                 let is_open = phase.leader.is_none() && i + 1 == self.phases().len();
-                Some((self.deciding_record(run, i).filter(|_| !is_open)?, MomentKind::ElectionResult(*phase, spec)))
+                Some((
+                    self.deciding_record(run, i).filter(|_| !is_open)?,
+                    MomentKind::ElectionResult(*phase, spec),
+                ))
             };
-            all.extend(self.phases().iter().enumerate().filter_map(decided).take(MOMENTS_MAX));
+            all.extend(
+                self.phases()
+                    .iter()
+                    .enumerate()
+                    .filter_map(decided)
+                    .take(MOMENTS_MAX),
+            );
         }
         all.sort_by_key(|(id, _)| at_us(*id));
         let instants = all.chunk_by(|a, b| at_us(a.0) == at_us(b.0));
-        instants.filter_map(|instant| merge_instant(run, instant, max_chars)).take(MOMENTS_MAX).collect()
+        instants
+            .filter_map(|instant| merge_instant(run, instant, max_chars))
+            .take(MOMENTS_MAX)
+            .collect()
     }
 }
 
 /// One moment for everything that happens in one instant.
-fn merge_instant(run: &Run, instant: &[(RecordId, MomentKind)], max_chars: usize) -> Option<KeyMoment> {
-    let (main, &(record, _)) = instant.iter().enumerate().max_by_key(|(_, (id, kind))| (kind.priority(), *id))?;
+fn merge_instant(
+    run: &Run,
+    instant: &[(RecordId, MomentKind)],
+    max_chars: usize,
+) -> Option<KeyMoment> {
+    let (main, &(record, _)) = instant
+        .iter()
+        .enumerate()
+        .max_by_key(|(_, (id, kind))| (kind.priority(), *id))?;
     let mut description = String::new();
     for (i, &(id, kind)) in instant.iter().enumerate() {
         let next = kind.describe(run, id);
         if !description.contains(&next) && (i == main || description.chars().count() < max_chars) {
-            description = if description.is_empty() { next } else { format!("{description}; {next}") };
+            description = if description.is_empty() {
+                next
+            } else {
+                format!("{description}; {next}")
+            };
         }
     }
     let at_us = run.trace().record(record).at_us;
     // Within the first instant, some processes have not started yet.
-    Some(KeyMoment { at_us, record: (at_us > 0).then_some(record), words: description })
+    Some(KeyMoment {
+        at_us,
+        record: (at_us > 0).then_some(record),
+        words: description,
+    })
 }

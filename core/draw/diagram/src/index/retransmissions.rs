@@ -1,4 +1,5 @@
-//! Finds the retransmission that brought a lost message. The trace names only the original send as its cause.
+//! Finds the retransmission that brought a lost message. The trace names only the original send as
+//! its cause.
 
 use super::sent_messages;
 use lightcone_engine::Run;
@@ -21,22 +22,32 @@ pub(crate) struct Retransmissions {
 impl Retransmissions {
     pub(super) fn add_record(&mut self, run: &Run, id: RecordId) {
         let (trace, record) = (run.trace(), run.trace().record(id));
-        let Some(cause) = (record.cause != NONE).then(|| trace.record(record.cause)) else { return };
+        let Some(cause) = (record.cause != NONE).then(|| trace.record(record.cause)) else {
+            return;
+        };
         match record.kind {
             RecordKind::Link if cause.kind == RecordKind::Send && cause.node == record.node => {
                 let peer = run.link_peer(id);
-                if let Some(message) = sent_messages(cause).find(|&message| Some(trace.message(message).to) == peer) {
+                if let Some(message) =
+                    sent_messages(cause).find(|&message| Some(trace.message(message).to) == peer)
+                {
                     self.attempts.entry(message).or_default().surviving.push(id);
                 }
             }
             RecordKind::Drop if record.message != NONE => {
                 let attempts = self.attempts.entry(record.message).or_default();
                 attempts.is_original_lost |= cause.kind == RecordKind::Send;
-                attempts.surviving.retain(|&attempt| attempt != record.cause);
+                attempts
+                    .surviving
+                    .retain(|&attempt| attempt != record.cause);
             }
             RecordKind::Receive => {
-                let attempts = self.attempts.remove(&record.message).filter(|attempts| attempts.is_original_lost);
-                self.by_arrival.extend(attempts.and_then(|attempts| Some((id, *attempts.surviving.first()?))));
+                let attempts = self
+                    .attempts
+                    .remove(&record.message)
+                    .filter(|attempts| attempts.is_original_lost);
+                self.by_arrival
+                    .extend(attempts.and_then(|attempts| Some((id, *attempts.surviving.first()?))));
             }
             _ => {}
         }

@@ -1,7 +1,8 @@
-//! Detects routine traffic, which takes no room on the compressed axis: heartbeats, keep-alives, the link layer.
+//! Detects routine traffic, which takes no room on the compressed axis: heartbeats, keep-alives,
+//! the link layer.
 //!
-//! Each lab lists its routine messages; a reply is routine if the message it answers is. A lost routine message is
-//! still shown if its receiver's next input is a non-routine timeout.
+//! Each lab lists its routine messages; a reply is routine if the message it answers is. A lost
+//! routine message is still shown if its receiver's next input is a non-routine timeout.
 
 use super::super::message_kinds::{LINK_LAYER, message_kind_of_record};
 use super::sent_messages;
@@ -37,10 +38,12 @@ impl RoutineClassifier {
             RecordKind::Link | RecordKind::Violation => true,
             // The user has chosen it.
             RecordKind::Timeout if run.scenario().setup.is_holding_at(record.at_us) => false,
-            RecordKind::Timeout => {
-                run.timer_of(record).is_some_and(|timer| spec.diagram.routine_timers.contains(&timer))
+            RecordKind::Timeout => run
+                .timer_of(record)
+                .is_some_and(|timer| spec.diagram.routine_timers.contains(&timer)),
+            RecordKind::Receive | RecordKind::Drop if record.message != NONE => {
+                self.is_routine_message(record.message)
             }
-            RecordKind::Receive | RecordKind::Drop if record.message != NONE => self.is_routine_message(record.message),
             RecordKind::Send => self.classify_send(run, record),
             _ => message_kind_of_record(run, record)
                 .is_some_and(|kind| kind == LINK_LAYER || spec.diagram.routine.contains(&kind)),
@@ -51,7 +54,11 @@ impl RoutineClassifier {
     fn classify_send(&mut self, run: &Run, send: &Record) -> bool {
         let spec = run.scenario().lab.spec();
         let is_held = run.scenario().setup.is_holding_at(send.at_us);
-        let answers_routine = self.last_input_is_routine.get(usize::from(send.node)).copied().unwrap_or_default();
+        let answers_routine = self
+            .last_input_is_routine
+            .get(usize::from(send.node))
+            .copied()
+            .unwrap_or_default();
         self.messages.extend(sent_messages(send).map(|message| {
             let kind = run.message_kind(message);
             !is_held
@@ -79,7 +86,9 @@ impl RoutineClassifier {
         }
         match record.kind {
             RecordKind::Timeout if !is_routine => self.missed.extend(self.lost[node].drain(..)),
-            RecordKind::Receive | RecordKind::Timeout | RecordKind::Crash => self.lost[node].clear(),
+            RecordKind::Receive | RecordKind::Timeout | RecordKind::Crash => {
+                self.lost[node].clear()
+            }
             _ => {}
         }
     }
@@ -89,7 +98,10 @@ impl RoutineClassifier {
     }
 
     pub(crate) fn is_routine_message(&self, message: MessageId) -> bool {
-        self.messages.get(message as usize).copied().unwrap_or_default()
+        self.messages
+            .get(message as usize)
+            .copied()
+            .unwrap_or_default()
     }
 
     pub(crate) fn was_missed(&self, message: MessageId) -> bool {

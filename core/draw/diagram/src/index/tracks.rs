@@ -15,7 +15,8 @@ const SUBJECTS_MAX: usize = 64;
 /// The rows that all lanes with tracks share, and the limits for one lane.
 const ROWS_MAX: usize = 12;
 const LANE_ROWS: (usize, usize) = (2, 4);
-/// Tracks with this many changes all matter equally, so that they keep their rows while a long run plays.
+/// Tracks with this many changes all matter equally, so that they keep their rows while a long run
+/// plays.
 const BUSY_CHANGES: usize = 8;
 
 /// A subject's number, in order of first appearance.
@@ -49,7 +50,11 @@ pub(crate) struct TrackTable {
 
 impl TrackTable {
     fn intern(&mut self, subject: Rc<str>) -> SubjectId {
-        let position = self.subjects.iter().position(|known| *known == subject).unwrap_or(self.subjects.len());
+        let position = self
+            .subjects
+            .iter()
+            .position(|known| *known == subject)
+            .unwrap_or(self.subjects.len());
         if position == self.subjects.len() && position < SUBJECTS_MAX {
             self.subjects.push(subject);
         }
@@ -60,20 +65,43 @@ impl TrackTable {
         match hint {
             TrackHint::Declare(owner, subject, band) => {
                 let subject = self.intern(subject);
-                self.tracks.entry(owner).or_default().entry(subject).or_insert_with(|| {
-                    let mut starts = vec![BandStart { record: 0, band: band.clone().map(Arc::new) }];
-                    for &(record, status) in self.status_changes.get(&owner).into_iter().flatten() {
-                        push_band(&mut starts, record, band_with_status(band.as_ref(), status));
-                    }
-                    Track { running_band: band, starts }
-                });
+                self.tracks
+                    .entry(owner)
+                    .or_default()
+                    .entry(subject)
+                    .or_insert_with(|| {
+                        let mut starts = vec![BandStart {
+                            record: 0,
+                            band: band.clone().map(Arc::new),
+                        }];
+                        for &(record, status) in
+                            self.status_changes.get(&owner).into_iter().flatten()
+                        {
+                            push_band(&mut starts, record, band_with_status(band.as_ref(), status));
+                        }
+                        Track {
+                            running_band: band,
+                            starts,
+                        }
+                    });
             }
             TrackHint::Band(owner, subject, band) => {
                 let subject = self.intern(subject);
-                let last_change = self.status_changes.get(&owner).and_then(|changes| changes.last());
+                let last_change = self
+                    .status_changes
+                    .get(&owner)
+                    .and_then(|changes| changes.last());
                 let status = last_change.map_or(Status::Up, |(_, status)| *status);
-                if let Some(track) = self.tracks.get_mut(&owner).and_then(|tracks| tracks.get_mut(&subject)) {
-                    push_band(&mut track.starts, id, band_with_status(band.as_ref(), status));
+                if let Some(track) = self
+                    .tracks
+                    .get_mut(&owner)
+                    .and_then(|tracks| tracks.get_mut(&subject))
+                {
+                    push_band(
+                        &mut track.starts,
+                        id,
+                        band_with_status(band.as_ref(), status),
+                    );
                     track.running_band = band;
                 }
             }
@@ -87,9 +115,21 @@ impl TrackTable {
     }
 
     pub(super) fn set_status(&mut self, id: RecordId, owner: TrackOwner, status: Status) {
-        self.status_changes.entry(owner).or_default().push((id, status));
-        for track in self.tracks.get_mut(&owner).into_iter().flat_map(BTreeMap::values_mut) {
-            push_band(&mut track.starts, id, band_with_status(track.running_band.as_ref(), status));
+        self.status_changes
+            .entry(owner)
+            .or_default()
+            .push((id, status));
+        for track in self
+            .tracks
+            .get_mut(&owner)
+            .into_iter()
+            .flat_map(BTreeMap::values_mut)
+        {
+            push_band(
+                &mut track.starts,
+                id,
+                band_with_status(track.running_band.as_ref(), status),
+            );
         }
     }
 
@@ -98,7 +138,9 @@ impl TrackTable {
     }
 
     pub(super) fn band_starts<'a>(&'a self, row: &'a TrackRow) -> &'a [BandStart] {
-        let track = row.subject.and_then(|subject| self.tracks.get(&row.owner)?.get(&subject));
+        let track = row
+            .subject
+            .and_then(|subject| self.tracks.get(&row.owner)?.get(&subject));
         track.map_or(std::slice::from_ref(&row.initial), |track| &track.starts)
     }
 
@@ -107,17 +149,26 @@ impl TrackTable {
         let rows_max = (ROWS_MAX / self.tracks.len().max(1)).clamp(LANE_ROWS.0, LANE_ROWS.1);
         let mut rows = Vec::new();
         for (&owner, tracks) in &self.tracks {
-            let mut chosen: Vec<SubjectId> =
-                tracks.keys().copied().filter(|&id| usize::from(id) < SUBJECTS_MAX).collect();
+            let mut chosen: Vec<SubjectId> = tracks
+                .keys()
+                .copied()
+                .filter(|&id| usize::from(id) < SUBJECTS_MAX)
+                .collect();
             if tracks.len() > rows_max {
-                chosen.sort_unstable_by_key(|id| (Reverse(tracks[id].starts.len().min(BUSY_CHANGES)), *id));
+                chosen.sort_unstable_by_key(|id| {
+                    (Reverse(tracks[id].starts.len().min(BUSY_CHANGES)), *id)
+                });
                 chosen.truncate(rows_max - 1);
             }
             chosen.sort_unstable_by_key(|&id| &self.subjects[usize::from(id)]);
             rows.extend(chosen.iter().map(|id| TrackRow {
                 owner,
                 subject: Some(*id),
-                label: if self.subjects.len() > 1 { Arc::from(&*self.subjects[usize::from(*id)]) } else { "".into() },
+                label: if self.subjects.len() > 1 {
+                    Arc::from(&*self.subjects[usize::from(*id)])
+                } else {
+                    "".into()
+                },
                 initial: tracks[id].starts[0].clone(),
             }));
             if chosen.len() < tracks.len() {
@@ -125,7 +176,10 @@ impl TrackTable {
                     owner,
                     subject: None,
                     label: "others".into(),
-                    initial: BandStart { record: 0, band: None },
+                    initial: BandStart {
+                        record: 0,
+                        band: None,
+                    },
                 });
             }
         }

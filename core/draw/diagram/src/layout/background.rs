@@ -1,4 +1,5 @@
-//! What lies behind the arrows: lanes with their bands, partitions, light cones, and the density of a crowded view.
+//! What lies behind the arrows: lanes with their bands, partitions, light cones, and the density of
+//! a crowded view.
 
 use super::RowLayout;
 use crate::index::has_mark;
@@ -22,23 +23,41 @@ impl RowLayout<'_> {
     pub(super) fn draw_lanes(&mut self) {
         for lane in 0..self.content.lanes.all.len() {
             let is_thin = self.content.lanes.all[lane].is_thin;
-            self.painter.draw_lane(self.lane_y(lane), self.plot.x, self.plot_end(), if is_thin { 0.5 } else { 1.0 });
+            self.painter.draw_lane(
+                self.lane_y(lane),
+                self.plot.x,
+                self.plot_end(),
+                if is_thin { 0.5 } else { 1.0 },
+            );
             if !is_thin {
                 self.collect_bands(lane);
             }
         }
-        if let Some(focus) = self.focus.filter(|_| self.shows_cones_as_bands() && !self.content.is_dense) {
+        if let Some(focus) = self
+            .focus
+            .filter(|_| self.shows_cones_as_bands() && !self.content.is_dense)
+        {
             self.collect_cones(focus);
         }
-        for band in self.bands.iter().filter(|band| band.hint.shape != BandShape::Solid || self.content.is_dense) {
+        for band in self
+            .bands
+            .iter()
+            .filter(|band| band.hint.shape != BandShape::Solid || self.content.is_dense)
+        {
             self.painter.draw_band(band);
         }
     }
 
     fn collect_bands(&mut self, lane: usize) {
-        let starts =
-            drawn_bands(self.trace, self.index, self.view, &self.content.lanes.all[lane], &self.content.records);
-        // What a process starts with reaches to the left edge, even if the axis starts later than the run.
+        let starts = drawn_bands(
+            self.trace,
+            self.index,
+            self.view,
+            &self.content.lanes.all[lane],
+            &self.content.records,
+        );
+        // What a process starts with reaches to the left edge, even if the axis starts later than
+        // the run.
         let x_of = |id: RecordId| {
             if self.trace.record(id).at_us == 0 && self.projection.scale.is_some() {
                 self.plot.x
@@ -46,20 +65,38 @@ impl RowLayout<'_> {
                 self.projection.x_of(id)
             }
         };
-        let (mut idle_count, mut from) = (0, starts.first().map_or(0.0, |start| x_of(start.record)));
+        let (mut idle_count, mut from) =
+            (0, starts.first().map_or(0.0, |start| x_of(start.record)));
         let mut slivers: Vec<BandSpan> = Vec::new();
         for (i, start) in starts.iter().enumerate() {
             let end = starts.get(i + 1).map(|next| x_of(next.record));
             let end = end.or_else(|| self.end_of_unfinished_box(start.band.as_ref()?, from));
-            let to = end.unwrap_or(self.plot_end()).min(self.plot_end()).max(from);
-            let (left, is_idle) =
-                (from.max(self.plot.x), start.band.as_ref().is_some_and(|band| band.hue == Hue::Grey));
-            let is_folded = self.view.overview().is_some_and(|plan| plan.fold_at(start.record).is_some());
-            if let Some(hint) = start.band.as_ref().filter(|_| is_folded && (0.0..SLIVER_PX_MAX).contains(&(to - left)))
+            let to = end
+                .unwrap_or(self.plot_end())
+                .min(self.plot_end())
+                .max(from);
+            let (left, is_idle) = (
+                from.max(self.plot.x),
+                start
+                    .band
+                    .as_ref()
+                    .is_some_and(|band| band.hue == Hue::Grey),
+            );
+            let is_folded = self
+                .view
+                .overview()
+                .is_some_and(|plan| plan.fold_at(start.record).is_some());
+            if let Some(hint) = start
+                .band
+                .as_ref()
+                .filter(|_| is_folded && (0.0..SLIVER_PX_MAX).contains(&(to - left)))
             {
                 // Thousands of turns may share a few pixels.
-                let is_covered =
-                    slivers.iter().rev().take(4).any(|other| other.hint.hue == hint.hue && to - other.from < 2.0);
+                let is_covered = slivers
+                    .iter()
+                    .rev()
+                    .take(4)
+                    .any(|other| other.hint.hue == hint.hue && to - other.from < 2.0);
                 slivers.extend((!is_covered).then(|| BandSpan {
                     y: self.lane_y(lane),
                     from: left,
@@ -71,37 +108,73 @@ impl RowLayout<'_> {
                 idle_count = if is_idle { idle_count + 1 } else { 0 };
                 let hint = match hint.shape {
                     BandShape::Solid if !self.view.shares_marks() || is_folded => {
-                        Arc::new(BandHint { shape: BandShape::Plain, footnote: None, ..BandHint::clone(hint) })
+                        Arc::new(BandHint {
+                            shape: BandShape::Plain,
+                            footnote: None,
+                            ..BandHint::clone(hint)
+                        })
                     }
                     _ => Arc::clone(hint),
                 };
                 let is_darker = is_idle && idle_count % 2 == 0;
-                self.bands.push(BandSpan { y: self.lane_y(lane), from: left, to, hint, is_darker });
+                self.bands.push(BandSpan {
+                    y: self.lane_y(lane),
+                    from: left,
+                    to,
+                    hint,
+                    is_darker,
+                });
             }
             from = to;
         }
-        slivers.iter().for_each(|sliver| self.painter.draw_sliver(sliver));
+        slivers
+            .iter()
+            .for_each(|sliver| self.painter.draw_sliver(sliver));
     }
 
-    /// A state lasts until it changes, but a transaction in progress is drawn only as far as it has got, with room for its name.
+    /// A state lasts until it changes, but a transaction in progress is drawn only as far as it has
+    /// got, with room for its name.
     fn end_of_unfinished_box(&self, band: &BandHint, from: f32) -> Option<f32> {
-        let name = band.wordings.first().filter(|_| band.shape == BandShape::Solid)?;
-        let known = self.x_of_now()?.max(self.projection.x_of(self.trace.len() - 1));
+        let name = band
+            .wordings
+            .first()
+            .filter(|_| band.shape == BandShape::Solid)?;
+        let known = self
+            .x_of_now()?
+            .max(self.projection.x_of(self.trace.len() - 1));
         Some(known.max(from + crate::font::text_width(name, SMALL_FONT, true) + SMALL_FONT))
     }
 
     /// Adds bands for the causal past and future of an event.
     fn collect_cones(&mut self, focus: RecordId) {
-        let name = self.index.hints.record(focus).and_then(|hints| hints.name.as_deref());
+        let name = self
+            .index
+            .hints
+            .record(focus)
+            .and_then(|hints| hints.name.as_deref());
         let band = |hue: Hue, word: &str| {
-            let long = name.filter(|_| self.view.folded).map(|name| format!("{word} of {name}"));
-            Arc::new(BandHint { wordings: long.into_iter().chain([word.into()]).collect(), hue, ..BandHint::default() })
+            let long = name
+                .filter(|_| self.view.folded)
+                .map(|name| format!("{word} of {name}"));
+            Arc::new(BandHint {
+                wordings: long.into_iter().chain([word.into()]).collect(),
+                hue,
+                ..BandHint::default()
+            })
         };
         let (past, future) = (band(Hue::Blue, "Past"), band(Hue::Green, "Future"));
         for lane in 0..self.content.lanes.all.len() {
-            let lane_marks = || self.content.marks.iter().filter(move |mark| mark.lane == lane).map(|mark| mark.id);
-            let last_past = lane_marks().rfind(|&id| id == focus || happened_before(self.trace, id, focus));
-            let first_future = lane_marks().find(|&id| id == focus || happened_before(self.trace, focus, id));
+            let lane_marks = || {
+                self.content
+                    .marks
+                    .iter()
+                    .filter(move |mark| mark.lane == lane)
+                    .map(|mark| mark.id)
+            };
+            let last_past =
+                lane_marks().rfind(|&id| id == focus || happened_before(self.trace, id, focus));
+            let first_future =
+                lane_marks().find(|&id| id == focus || happened_before(self.trace, focus, id));
             let span = |from: f32, to: f32, hint: &Arc<BandHint>| BandSpan {
                 y: self.lane_y(lane),
                 from: from.max(self.plot.x),
@@ -110,14 +183,19 @@ impl RowLayout<'_> {
                 is_darker: false,
             };
             let before = last_past.map(|id| span(self.plot.x, self.projection.x_of(id), &past));
-            let after = first_future.map(|id| span(self.projection.x_of(id), self.plot_end(), &future));
+            let after =
+                first_future.map(|id| span(self.projection.x_of(id), self.plot_end(), &future));
             self.bands.extend(before.into_iter().chain(after));
         }
     }
 
     /// Boxes lie on top of the arrows that reach them.
     pub(super) fn draw_solid_bands(&mut self) {
-        for band in self.bands.iter().filter(|band| band.hint.shape == BandShape::Solid) {
+        for band in self
+            .bands
+            .iter()
+            .filter(|band| band.hint.shape == BandShape::Solid)
+        {
             self.painter.draw_band(band);
         }
     }
@@ -130,16 +208,24 @@ impl RowLayout<'_> {
 
     /// Draws a histogram of the events on each lane, with marks only for faults and search hits.
     pub(super) fn draw_density(&mut self) {
-        let (lanes, columns) = (self.content.lanes.all.len(), (self.plot.w / COLUMN_PX).ceil() as usize + 1);
+        let (lanes, columns) = (
+            self.content.lanes.all.len(),
+            (self.plot.w / COLUMN_PX).ceil() as usize + 1,
+        );
         let mut counts = vec![0_u32; lanes * columns];
         let (mut first, end) = (self.content.records.start, self.content.records.end);
-        // There may be 100,000 records, so find each column's bounds instead of each record's position.
+        // There may be 100,000 records, so find each column's bounds instead of each record's
+        // position.
         for column in 0..columns {
-            let right = self.projection.units(self.plot.x + (column + 1) as f32 * COLUMN_PX);
+            let right = self
+                .projection
+                .units(self.plot.x + (column + 1) as f32 * COLUMN_PX);
             let last = if column + 1 == columns {
                 end
             } else {
-                self.index.first_record_after(self.view.axis, self.trace, right).clamp(first, end)
+                self.index
+                    .first_record_after(self.view.axis, self.trace, right)
+                    .clamp(first, end)
             };
             for record in (first..last)
                 .map(|id| self.trace.record(id))
@@ -157,7 +243,12 @@ impl RowLayout<'_> {
         );
         for (i, &count) in counts.iter().enumerate().filter(|(_, count)| **count > 0) {
             // Below the band, whose word stays readable.
-            let y = self.lane_y(i / columns) + if self.bands.is_empty() { 1.0 } else { self.painter.band_half() + 1.0 };
+            let y = self.lane_y(i / columns)
+                + if self.bands.is_empty() {
+                    1.0
+                } else {
+                    self.painter.band_half() + 1.0
+                };
             let bar = Rect {
                 x: self.plot.x + (i % columns) as f32 * COLUMN_PX,
                 y,
@@ -166,7 +257,12 @@ impl RowLayout<'_> {
             };
             self.painter.add(Shape::Fill(bar), ColourRole::Muted, 0.7);
         }
-        let marked = self.index.changes().iter().chain(&self.view.hits).filter(|id| self.content.records.contains(id));
+        let marked = self
+            .index
+            .changes()
+            .iter()
+            .chain(&self.view.hits)
+            .filter(|id| self.content.records.contains(id));
         for id in marked.copied().take(DENSE_MARKS_MAX).collect::<Vec<_>>() {
             self.draw_lone_mark(id);
         }
@@ -174,7 +270,9 @@ impl RowLayout<'_> {
 
     fn draw_lone_mark(&mut self, id: RecordId) {
         let record = self.trace.record(id);
-        let Some(lane) = self.content.lanes.open(record.node) else { return };
+        let Some(lane) = self.content.lanes.open(record.node) else {
+            return;
+        };
         let at = (self.projection.x_of(id), self.lane_y(lane));
         let spot = MarkSpot {
             kind: record.kind,
@@ -193,6 +291,10 @@ impl RowLayout<'_> {
         self.draw_rings(&spot, &|ringed| ringed == id);
         self.painter.owner = None;
         self.painter.placer.reserve(self.painter.spot_rect(&spot));
-        self.painter.scene.events.push(EventHitbox { id, at, folded: false });
+        self.painter.scene.events.push(EventHitbox {
+            id,
+            at,
+            folded: false,
+        });
     }
 }

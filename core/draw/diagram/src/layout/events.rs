@@ -24,7 +24,13 @@ impl RowLayout<'_> {
     pub(super) fn place_marks(&mut self) {
         let spot = |mark: &Mark| {
             let x = self.projection.x_of(mark.id);
-            let extent = |clock: &Clock| if self.painter.is_vertical() { clock.size + 4.0 } else { clock.width() };
+            let extent = |clock: &Clock| {
+                if self.painter.is_vertical() {
+                    clock.size + 4.0
+                } else {
+                    clock.width()
+                }
+            };
             MarkSpot {
                 kind: mark.kind,
                 lane: mark.lane,
@@ -34,7 +40,8 @@ impl RowLayout<'_> {
                 alpha: self.alpha_of(mark.id),
                 is_faint: mark.is_faint,
                 chip: mark.chip.clone(),
-                pin: (mark.chip.is_some() && self.view.axis == Axis::Time).then(|| (x, self.lane_y(mark.lane))),
+                pin: (mark.chip.is_some() && self.view.axis == Axis::Time)
+                    .then(|| (x, self.lane_y(mark.lane))),
                 clock_px: mark.clock.as_ref().map_or(0.0, |clock| extent(clock) + 7.0),
             }
         };
@@ -44,7 +51,9 @@ impl RowLayout<'_> {
 
     /// Whether a box on the lane stands for a mark.
     pub(super) fn is_in_box(&self, x: f32, lane: usize) -> bool {
-        self.bands.iter().any(|band| band.covers(x, self.lane_y(lane)))
+        self.bands
+            .iter()
+            .any(|band| band.covers(x, self.lane_y(lane)))
     }
 
     pub(super) fn draw_marks(&mut self) {
@@ -57,9 +66,16 @@ impl RowLayout<'_> {
             let shared = self.content.marks[i].shared.clone();
             let position = spot.pin.unwrap_or((spot.x, spot.at.1));
             // A pinned record gets a group of its own in an SVG file, even if it shares the mark.
-            for owner in shared.iter().copied().filter(|id| pinned.binary_search(id).is_ok()).chain([id]) {
+            for owner in shared
+                .iter()
+                .copied()
+                .filter(|id| pinned.binary_search(id).is_ok())
+                .chain([id])
+            {
                 self.painter.owner = Some(ShapeOwner::Event(owner));
-                if let Some((lanes, hue)) = self.content.marks[i].bar.as_ref().filter(|_| owner == id) {
+                if let Some((lanes, hue)) =
+                    self.content.marks[i].bar.as_ref().filter(|_| owner == id)
+                {
                     let area = self.painter.draw_bar(spot.at.0, lanes, *hue);
                     self.painter.scene.ballots.push((area, id));
                 }
@@ -71,21 +87,45 @@ impl RowLayout<'_> {
             }
             self.draw_rings(&spot, &|ringed| ringed == id || shared.contains(&ringed));
             self.painter.owner = None;
-            let (chip, scene) =
-                (spot.chip.is_some().then(|| (self.painter.spot_rect(&spot), id)), &mut self.painter.scene);
+            let (chip, scene) = (
+                spot.chip
+                    .is_some()
+                    .then(|| (self.painter.spot_rect(&spot), id)),
+                &mut self.painter.scene,
+            );
             scene.ballots.extend(chip);
-            scene.events.push(EventHitbox { id, at: position, folded: false });
-            scene.events.extend(shared.into_iter().map(|id| EventHitbox { id, at: position, folded: true }));
+            scene.events.push(EventHitbox {
+                id,
+                at: position,
+                folded: false,
+            });
+            scene
+                .events
+                .extend(shared.into_iter().map(|id| EventHitbox {
+                    id,
+                    at: position,
+                    folded: true,
+                }));
         }
     }
 
-    /// A summary has no marks for the starts of processes, but scripts locate them to find the lanes.
+    /// A summary has no marks for the starts of processes, but scripts locate them to find the
+    /// lanes.
     pub(super) fn locate_boots(&mut self) {
         let at_start = 0..self.trace.count_until(0).min(self.content.records.end);
         for id in at_start.filter(|&id| self.trace.record(id).kind == RecordKind::Boot) {
-            let (lane, x) = (self.content.lanes.open(self.trace.record(id).node), self.projection.x_of(id));
-            if let Some(lane) = lane.filter(|_| self.content.mark_of(id).is_none() && self.is_in_row(x)) {
-                self.painter.scene.events.push(EventHitbox { id, at: (x, self.lane_y(lane)), folded: true });
+            let (lane, x) = (
+                self.content.lanes.open(self.trace.record(id).node),
+                self.projection.x_of(id),
+            );
+            if let Some(lane) =
+                lane.filter(|_| self.content.mark_of(id).is_none() && self.is_in_row(x))
+            {
+                self.painter.scene.events.push(EventHitbox {
+                    id,
+                    at: (x, self.lane_y(lane)),
+                    folded: true,
+                });
             }
         }
     }
@@ -93,16 +133,33 @@ impl RowLayout<'_> {
     /// Draws the rings of the records that a mark stands for.
     pub(super) fn draw_rings(&mut self, spot: &MarkSpot, represents: &dyn Fn(RecordId) -> bool) {
         let view = self.view;
-        let selected = view.chosen.into_iter().flatten().chain(view.focus).chain(view.ringed.iter().copied());
+        let selected = view
+            .chosen
+            .into_iter()
+            .flatten()
+            .chain(view.focus)
+            .chain(view.ringed.iter().copied());
         let rings = [
             (selected.into_iter().any(represents), ColourRole::Accent),
             (view.lit.iter().copied().any(represents), ColourRole::Bad),
-            (view.hits.iter().copied().any(represents), ColourRole::Future),
+            (
+                view.hits.iter().copied().any(represents),
+                ColourRole::Future,
+            ),
         ];
-        for (n, (_, ink)) in rings.into_iter().filter(|(applies, _)| *applies).enumerate() {
+        for (n, (_, ink)) in rings
+            .into_iter()
+            .filter(|(applies, _)| *applies)
+            .enumerate()
+        {
             let distance = 4.0 + 3.5 * n as f32;
             self.painter.draw_ring(spot, distance, ink);
-            self.painter.placer.add_area(self.painter.spot_rect(spot).padded(distance + 1.0, distance + 1.0), 3.5);
+            self.painter.placer.add_area(
+                self.painter
+                    .spot_rect(spot)
+                    .padded(distance + 1.0, distance + 1.0),
+                3.5,
+            );
         }
     }
 
@@ -119,21 +176,37 @@ impl RowLayout<'_> {
         }
         for (n, &i) in clocked.iter().enumerate() {
             let (spot, clock) = (&self.spots[i], self.content.marks[i].clock.as_ref());
-            let is_near = |other: &&MarkSpot| (other.x - spot.x).abs() < NEIGHBOUR_PX + spot.clock_px;
+            let is_near =
+                |other: &&MarkSpot| (other.x - spot.x).abs() < NEIGHBOUR_PX + spot.clock_px;
             let (before, after) = self.spots.split_at(i);
-            let near = before.iter().rev().take_while(is_near).chain(after.iter().take_while(is_near));
+            let near = before
+                .iter()
+                .rev()
+                .take_while(is_near)
+                .chain(after.iter().take_while(is_near));
             let neighbours: Vec<Point> = near.map(|other| other.at).collect();
             let later = clocked[n + 1..]
                 .iter()
                 .map(|&next| &self.spots[next])
                 .take_while(is_near)
                 .filter(|next| next.lane == spot.lane);
-            let next_x = later.map(|next| next.at.0 - next.clock_px / 2.0).fold(f32::MAX, f32::min);
-            let is_drawn = clock.is_some_and(|clock| self.painter.draw_clock(spot, clock, &neighbours, next_x));
+            let next_x = later
+                .map(|next| next.at.0 - next.clock_px / 2.0)
+                .fold(f32::MAX, f32::min);
+            let is_drawn = clock
+                .is_some_and(|clock| self.painter.draw_clock(spot, clock, &neighbours, next_x));
             self.painter.scene.clockless += u32::from(!is_drawn);
             if let Some(clock) = clock.filter(|clock| clock.is_named_by_user && !is_drawn) {
                 // The name alone may still fit.
-                self.painter.draw_clock(spot, &Clock { runs: Vec::new(), ..clock.clone() }, &neighbours, next_x);
+                self.painter.draw_clock(
+                    spot,
+                    &Clock {
+                        runs: Vec::new(),
+                        ..clock.clone()
+                    },
+                    &neighbours,
+                    next_x,
+                );
             }
         }
     }
@@ -145,15 +218,22 @@ impl RowLayout<'_> {
             return;
         }
         for (id, letter) in self.view.chosen.into_iter().zip(["a", "b"]) {
-            if let Some(at) =
-                id.and_then(|id| Some(self.spots[self.content.mark_of(id)?].at)).filter(|at| self.is_in_row(at.0))
+            if let Some(at) = id
+                .and_then(|id| Some(self.spots[self.content.mark_of(id)?].at))
+                .filter(|at| self.is_in_row(at.0))
             {
-                self.painter.write_beside(at, letter, TextStyle::bold(NAME_FONT, ColourRole::Accent), 10.0);
+                self.painter.write_beside(
+                    at,
+                    letter,
+                    TextStyle::bold(NAME_FONT, ColourRole::Accent),
+                    10.0,
+                );
             }
         }
     }
 
-    /// Writes the notes, and the callouts that no step has written. Where there is no room, they are left out.
+    /// Writes the notes, and the callouts that no step has written. Where there is no room, they
+    /// are left out.
     pub(super) fn draw_notes(&mut self, written: &[usize]) {
         if self.spots.len() > ANNOTATED_MARKS_MAX {
             return;
@@ -165,34 +245,59 @@ impl RowLayout<'_> {
                 continue;
             }
             if let Some(note) = &mark.note {
-                let style = TextStyle { alpha: spot.alpha, ..TextStyle::MUTED };
+                let style = TextStyle {
+                    alpha: spot.alpha,
+                    ..TextStyle::MUTED
+                };
                 let Size { w, h } = self.painter.text_size(note, style);
                 // Above or below a track, the note would seem to belong to the next one.
-                let is_on_track =
-                    self.painter.track_spacing.is_some() && self.content.lanes.all[mark.lane].track.is_some();
-                let mut inline = [9.0, 28.0]
-                    .into_iter()
-                    .filter(|_| is_on_track)
-                    .map(|dx| (Rect { x: spot.at.0 + dx, y: spot.at.1 - h / 2.0, w, h }, 0.0));
+                let is_on_track = self.painter.track_spacing.is_some()
+                    && self.content.lanes.all[mark.lane].track.is_some();
+                let mut inline = [9.0, 28.0].into_iter().filter(|_| is_on_track).map(|dx| {
+                    (
+                        Rect {
+                            x: spot.at.0 + dx,
+                            y: spot.at.1 - h / 2.0,
+                            w,
+                            h,
+                        },
+                        0.0,
+                    )
+                });
                 if let Some(rect) = self.painter.placer.place(&mut inline, INLINE_COST_MAX) {
                     self.painter.write(rect, note.clone(), style);
                     continue;
                 }
-                let _ = self.painter.write_beside(spot.at, note, style, NOTE_COST_MAX)
-                    || w > 90.0 && self.painter.write_beside(spot.at, &shorten(note, 12), style, NOTE_COST_MAX);
+                let _ = self
+                    .painter
+                    .write_beside(spot.at, note, style, NOTE_COST_MAX)
+                    || w > 90.0
+                        && self.painter.write_beside(
+                            spot.at,
+                            &shorten(note, 12),
+                            style,
+                            NOTE_COST_MAX,
+                        );
             }
             // In a closed step, only a mark without an arrow needs its callout.
-            let is_lone =
-                matches!(mark.kind, RecordKind::Local | RecordKind::Timeout) && self.trace.record(mark.id).code == 0;
+            let is_lone = matches!(mark.kind, RecordKind::Local | RecordKind::Timeout)
+                && self.trace.record(mark.id).code == 0;
             let is_wanted = self
                 .view
                 .overview()
                 .and_then(|plan| plan.section_of(mark.id))
                 .is_some_and(|section| section.is_open || is_lone);
-            if let Some(callout) = mark.callout.as_ref().filter(|_| (is_wanted || !has_steps) && !written.contains(&i))
+            if let Some(callout) = mark
+                .callout
+                .as_ref()
+                .filter(|_| (is_wanted || !has_steps) && !written.contains(&i))
             {
-                let style = TextStyle { alpha: spot.alpha, ..TextStyle::bold(SMALL_FONT, ColourRole::Text) };
-                self.painter.write_beside(spot.at, callout, style, CALLOUT_COST_MAX);
+                let style = TextStyle {
+                    alpha: spot.alpha,
+                    ..TextStyle::bold(SMALL_FONT, ColourRole::Text)
+                };
+                self.painter
+                    .write_beside(spot.at, callout, style, CALLOUT_COST_MAX);
             }
         }
     }

@@ -9,30 +9,47 @@ use lightcone_base::format::pluralize;
 use lightcone_trace::hints::Stroke;
 use lightcone_trace::{NodeId, RecordKind};
 
-/// The note counts more idle processes than this instead of naming them, and more clock entries than that.
+/// The note counts more idle processes than this instead of naming them, and more clock entries
+/// than that.
 const IDLE_NAMED_MAX: usize = 2;
 const ENTRIES_NAMED_MAX: usize = 4;
 
 impl RowLayout<'_> {
     pub(super) fn describe_symbols(&mut self, lines: &[ArrowLine]) {
-        let spots = || self.spots.iter().filter(|spot| self.is_in_row(spot.x) && !self.is_in_box(spot.x, spot.lane));
+        let spots = || {
+            self.spots
+                .iter()
+                .filter(|spot| self.is_in_row(spot.x) && !self.is_in_box(spot.x, spot.lane))
+        };
         let has_kind = |kind: RecordKind| match kind {
             RecordKind::Drop => lines.iter().any(|line| line.end == ArrowEnd::Lost),
             _ => spots().any(|spot| spot.kind == kind),
         };
-        let has_stroke = |stroke: Stroke| lines.iter().any(|line| line.stroke == stroke && !line.hitbox.link);
-        let has_band =
-            |letter: &str| self.bands.iter().any(|band| band.hint.wordings.last().is_some_and(|word| word == letter));
+        let has_stroke = |stroke: Stroke| {
+            lines
+                .iter()
+                .any(|line| line.stroke == stroke && !line.hitbox.link)
+        };
+        let has_band = |letter: &str| {
+            self.bands
+                .iter()
+                .any(|band| band.hint.wordings.last().is_some_and(|word| word == letter))
+        };
         // Where letters need the room, dots and rings go without saying.
-        let is_obvious =
-            |kind: RecordKind| self.has_columns() && matches!(kind, RecordKind::Send | RecordKind::Receive);
+        let is_obvious = |kind: RecordKind| {
+            self.has_columns() && matches!(kind, RecordKind::Send | RecordKind::Receive)
+        };
         let mut legend = LegendSymbol::all(self.index);
         legend.retain(|&(symbol, _)| match symbol {
             LegendSymbol::Band(key) => has_band(key.letter),
             LegendSymbol::Event(kind) => has_kind(kind) && !is_obvious(kind),
             LegendSymbol::Routine => has_stroke(Stroke::Faint) && self.index.hints.is_from_lab(),
             LegendSymbol::Notification => has_stroke(Stroke::Dashed),
-            LegendSymbol::Violation => self.view.lit.iter().any(|&id| self.content.mark_of(id).is_some()),
+            LegendSymbol::Violation => self
+                .view
+                .lit
+                .iter()
+                .any(|&id| self.content.mark_of(id).is_some()),
             LegendSymbol::Tear | LegendSymbol::Vote { .. } => false,
         });
         self.painter.scene.legend = legend;
@@ -43,9 +60,19 @@ impl RowLayout<'_> {
         if self.content.is_dense {
             remarks.push("Too many events to draw. Zoom in to see messages.".into());
         }
-        let is_to_scale = self.projection.scale.is_some_and(|scale| scale.is_to_scale && scale.silences.is_empty());
+        let is_to_scale = self
+            .projection
+            .scale
+            .is_some_and(|scale| scale.is_to_scale && scale.silences.is_empty());
         if self.view.is_overview() {
-            remarks.push(if self.view.axis == Axis::Time { "Overview." } else { "Overview, not to scale." }.into());
+            remarks.push(
+                if self.view.axis == Axis::Time {
+                    "Overview."
+                } else {
+                    "Overview, not to scale."
+                }
+                .into(),
+            );
             if self.content.marks.iter().any(|mark| mark.bar.is_some()) {
                 remarks.push("A bar is a round of messages between the marked processes.".into());
             }
@@ -57,35 +84,78 @@ impl RowLayout<'_> {
         }
         if self.run.scenario().setup.ends_holding()
             && self.view.seen_us.is_none()
-            && self.painter.scene.arrows.iter().any(|arrow| arrow.in_flight)
+            && self
+                .painter
+                .scene
+                .arrows
+                .iter()
+                .any(|arrow| arrow.in_flight)
         {
             remarks.push("Dashed arrows that end between lanes are still in transit.".into());
         }
         remarks.extend(self.explain_clocks().or_else(|| self.name_clocks()));
         if self.painter.scene.clockless > 0 && !self.content.is_dense {
-            let noun = if self.view.labels == lightcone_spec::ClockLabels::None { "name" } else { "clock" };
-            remarks
-                .push(format!("No room for {}.", pluralize(self.painter.scene.clockless, noun, &format!("{noun}s"))));
+            let noun = if self.view.labels == lightcone_spec::ClockLabels::None {
+                "name"
+            } else {
+                "clock"
+            };
+            remarks.push(format!(
+                "No room for {}.",
+                pluralize(self.painter.scene.clockless, noun, &format!("{noun}s"))
+            ));
         }
-        let between = self.index.hints.run.groups.first().map(|group| format!("traffic between {}", group.plural));
-        let name = |&plural: &&str| between.clone().filter(|_| plural == WITHIN_GROUP).unwrap_or_else(|| plural.into());
-        let hidden = self.idle_lanes().into_iter().chain(self.content.hidden.iter().map(name)).collect();
-        (self.painter.scene.note.remarks, self.painter.scene.note.hidden) = (remarks, hidden);
+        let between = self
+            .index
+            .hints
+            .run
+            .groups
+            .first()
+            .map(|group| format!("traffic between {}", group.plural));
+        let name = |&plural: &&str| {
+            between
+                .clone()
+                .filter(|_| plural == WITHIN_GROUP)
+                .unwrap_or_else(|| plural.into())
+        };
+        let hidden = self
+            .idle_lanes()
+            .into_iter()
+            .chain(self.content.hidden.iter().map(name))
+            .collect();
+        (
+            self.painter.scene.note.remarks,
+            self.painter.scene.note.hidden,
+        ) = (remarks, hidden);
     }
 
     fn name_clocks(&self) -> Option<String> {
-        self.content.marks.iter().filter_map(|mark| mark.clock.as_ref()).find(|clock| !clock.runs.is_empty())?;
-        self.index.clock_title(self.view.labels).map(|title| format!("{title}."))
+        self.content
+            .marks
+            .iter()
+            .filter_map(|mark| mark.clock.as_ref())
+            .find(|clock| !clock.runs.is_empty())?;
+        self.index
+            .clock_title(self.view.labels)
+            .map(|title| format!("{title}."))
     }
 
     /// Says how to read vectors in which changes are marked.
     fn explain_clocks(&self) -> Option<String> {
-        self.content.marks.iter().filter_map(|mark| mark.clock.as_ref()).find(|clock| clock.runs.len() > 1)?;
+        self.content
+            .marks
+            .iter()
+            .filter_map(|mark| mark.clock.as_ref())
+            .find(|clock| clock.runs.len() > 1)?;
         let entries = match self.run.display_names() {
-            [first, .., last] if self.run.names().len() > ENTRIES_NAMED_MAX => format!("{first}, …, {last}"),
+            [first, .., last] if self.run.names().len() > ENTRIES_NAMED_MAX => {
+                format!("{first}, …, {last}")
+            }
             names => names.join(", "),
         };
-        Some(format!("Clocks read ({entries}). Bold: changed by this event."))
+        Some(format!(
+            "Clocks read ({entries}). Bold: changed by this event."
+        ))
     }
 
     /// The lanes that are left out, such as "idle clients".
@@ -93,16 +163,22 @@ impl RowLayout<'_> {
         let all = 0..self.run.names().len() as NodeId;
         let idle: Vec<NodeId> = all
             .clone()
-            .filter(|&node| self.content.lanes.of_node(node).is_none() && self.index.filter().is_none())
+            .filter(|&node| {
+                self.content.lanes.of_node(node).is_none() && self.index.filter().is_none()
+            })
             .collect();
         let role = self.run.role(*idle.first()?);
-        let is_whole_role =
-            idle.len() > 1 && all.into_iter().all(|node| idle.contains(&node) == (self.run.role(node) == role));
+        let is_whole_role = idle.len() > 1
+            && all
+                .into_iter()
+                .all(|node| idle.contains(&node) == (self.run.role(node) == role));
         Some(match idle.len() {
             _ if is_whole_role && !role.ends_with('s') => format!("idle {}s", role.to_lowercase()),
             ..=IDLE_NAMED_MAX => {
-                let names: Vec<&str> =
-                    idle.iter().map(|&node| self.run.display_names()[usize::from(node)].as_str()).collect();
+                let names: Vec<&str> = idle
+                    .iter()
+                    .map(|&node| self.run.display_names()[usize::from(node)].as_str())
+                    .collect();
                 format!("idle {}", names.join(" and "))
             }
             count => format!("{count} idle processes"),

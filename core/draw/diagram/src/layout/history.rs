@@ -1,8 +1,8 @@
-//! A history as an interval chart: one row per client and one bar from each call to its return. The linearization
-//! points are numbered and joined in the order found.
+//! A history as an interval chart: one row per client and one bar from each call to its return. The
+//! linearization points are numbered and joined in the order found.
 //!
-//! Only the order of calls and returns affects the verdict, so the axis is not to scale: bars stretch to fit their
-//! labels.
+//! Only the order of calls and returns affects the verdict, so the axis is not to scale: bars
+//! stretch to fit their labels.
 
 mod axis;
 mod draw;
@@ -19,7 +19,9 @@ use crate::scene::{Point, Rect, Scene};
 use axis::HistoryAxis;
 use draw::Window;
 use lightcone_base::json::millis_text;
-use lightcone_consistency::{CheckResult, Consistency, History, Operation, Verdict, operation_label};
+use lightcone_consistency::{
+    CheckResult, Consistency, History, Operation, Verdict, operation_label,
+};
 use rows::{assign_rows, shares_rows};
 use std::collections::BTreeSet;
 pub use visible_range::trim_judgements;
@@ -114,7 +116,11 @@ impl HistoryGeometry {
                     // The heading already shows the key.
                     operation.key = None;
                 }
-                let prefix = if shared_rows { format!("{}: ", operation.process) } else { String::new() };
+                let prefix = if shared_rows {
+                    format!("{}: ", operation.process)
+                } else {
+                    String::new()
+                };
                 let reached = judgement.verdict != Verdict::No || placed.contains(&n);
                 geometry.bars.push(OperationBar::new(
                     judgement,
@@ -150,28 +156,50 @@ impl HistoryGeometry {
             let rows = bars.iter().map(|bar| bar.y + ROW_PX).fold(0.0, f32::max);
             bars.iter_mut().for_each(|bar| bar.y += y);
             y += rows;
-            geometry.linearization_points.push(linearization_points(judgement, bars, &axis));
+            geometry
+                .linearization_points
+                .push(linearization_points(judgement, bars, &axis));
         }
         geometry.height = y;
         geometry.time_labels = time_labels(history, &geometry.bars);
         geometry.faults = pack_faults(history, &axis);
-        geometry.violation = judgements.iter().find_map(|judgement| violation_marker(judgement, &geometry.bars));
+        geometry.violation = judgements
+            .iter()
+            .find_map(|judgement| violation_marker(judgement, &geometry.bars));
         geometry
     }
 
     /// Height of the header above the rows.
     fn header_height(&self) -> f32 {
-        let lines = self.faults.iter().map(|(_, _, line, _)| line + 1).max().unwrap_or(0);
-        RULER_HEIGHT + lines as f32 * FAULT_ROW_PX + if self.violation.is_some() { VIOLATION_ROW_PX } else { 0.0 }
+        let lines = self
+            .faults
+            .iter()
+            .map(|(_, _, line, _)| line + 1)
+            .max()
+            .unwrap_or(0);
+        RULER_HEIGHT
+            + lines as f32 * FAULT_ROW_PX
+            + if self.violation.is_some() {
+                VIOLATION_ROW_PX
+            } else {
+                0.0
+            }
     }
 
     fn names(&self, width: f32) -> NameColumn {
-        NameColumn::new(&Vec::from_iter(self.lanes.iter().map(|(_, name)| name.as_str())), width)
+        NameColumn::new(
+            &Vec::from_iter(self.lanes.iter().map(|(_, name)| name.as_str())),
+            width,
+        )
     }
 
-    /// The least size of the whole chart in pixels, for a viewport of the given width. It fills a larger viewport.
+    /// The least size of the whole chart in pixels, for a viewport of the given width. It fills a
+    /// larger viewport.
     pub fn extent(&self, width: f32) -> Point {
-        (self.names(width).width + self.width + RIGHT_MARGIN, self.header_height() + self.height)
+        (
+            self.names(width).width + self.width + RIGHT_MARGIN,
+            self.header_height() + self.height,
+        )
     }
 
     /// Bounds of an operation's bar and label in the viewport.
@@ -183,18 +211,28 @@ impl HistoryGeometry {
     /// The operation at a point of the picture.
     pub fn operation_at(&self, viewport: &HistoryViewport, at: Point) -> Option<usize> {
         let window = Window::new(self, viewport);
-        let bar = self.bars.iter().find(|bar| window.area(bar).padded(3.0, 6.0).contains(at))?;
+        let bar = self
+            .bars
+            .iter()
+            .find(|bar| window.area(bar).padded(3.0, 6.0).contains(at))?;
         (at.0 >= window.plot.x && at.1 >= window.plot.y).then_some(bar.operation)
     }
 
-    /// Lays out the visible part. [`Scene::event_at`] finds its operations. The legend and the note are not drawn.
+    /// Lays out the visible part. [`Scene::event_at`] finds its operations. The legend and the note
+    /// are not drawn.
     pub fn lay_out(&self, viewport: &HistoryViewport) -> Scene {
         Window::new(self, viewport).draw()
     }
 }
 
 impl OperationBar {
-    fn new(judgement: &CheckResult, n: usize, operation: &Operation, label: String, reached: bool) -> OperationBar {
+    fn new(
+        judgement: &CheckResult,
+        n: usize,
+        operation: &Operation,
+        label: String,
+        reached: bool,
+    ) -> OperationBar {
         let is_update = !operation.call.only_reads();
         let role = if judgement.breaks.contains(&n) {
             ViolationRole::Unplaceable
@@ -224,7 +262,11 @@ impl OperationBar {
 }
 
 /// Where the operations of an order took effect.
-fn linearization_points(judgement: &CheckResult, bars: &[OperationBar], axis: &HistoryAxis) -> Vec<(Point, usize)> {
+fn linearization_points(
+    judgement: &CheckResult,
+    bars: &[OperationBar],
+    axis: &HistoryAxis,
+) -> Vec<(Point, usize)> {
     if judgement.consistency == Consistency::Causal {
         return Vec::new();
     }
@@ -236,7 +278,12 @@ fn linearization_points(judgement: &CheckResult, bars: &[OperationBar], axis: &H
         };
         Some(((x, bar.y + BAR_TOP_PX + BAR_PX / 2.0), place + 1))
     };
-    judgement.order.iter().enumerate().filter_map(point).collect()
+    judgement
+        .order
+        .iter()
+        .enumerate()
+        .filter_map(point)
+        .collect()
 }
 
 /// Position and label of the first violation.
@@ -246,13 +293,18 @@ fn violation_marker(judgement: &CheckResult, bars: &[OperationBar]) -> Option<(f
     }
     let broken = judgement.breaks.first()?;
     let bar = bars.iter().find(|bar| bar.operation == *broken)?;
-    Some((bar.to, format!("{} up to here", judgement.consistency.adjective())))
+    Some((
+        bar.to,
+        format!("{} up to here", judgement.consistency.adjective()),
+    ))
 }
 
 /// Labels for as many call times as fit.
 fn time_labels(history: &History, bars: &[OperationBar]) -> Vec<(f32, String)> {
-    let mut calls: Vec<(f32, u64)> =
-        bars.iter().filter_map(|bar| Some((bar.from, history.operations[bar.operation].invoked.at_us?))).collect();
+    let mut calls: Vec<(f32, u64)> = bars
+        .iter()
+        .filter_map(|bar| Some((bar.from, history.operations[bar.operation].invoked.at_us?)))
+        .collect();
     calls.sort_by(|a, b| a.0.total_cmp(&b.0));
     let mut last = f32::MIN;
     calls.retain(|(x, _)| {
@@ -262,7 +314,10 @@ fn time_labels(history: &History, bars: &[OperationBar]) -> Vec<(f32, String)> {
         }
         has_room
     });
-    calls.into_iter().map(|(x, at_us)| (x, format!("{} ms", millis_text(at_us)))).collect()
+    calls
+        .into_iter()
+        .map(|(x, at_us)| (x, format!("{} ms", millis_text(at_us))))
+        .collect()
 }
 
 /// Packs the faults into as few lines as possible.
@@ -270,8 +325,14 @@ fn pack_faults(history: &History, axis: &HistoryAxis) -> Vec<(f32, f32, usize, S
     let mut ends: Vec<f32> = Vec::new();
     let mut placed = Vec::new();
     for fault in &history.faults {
-        let (from, to) = (axis.x_at_position(fault.from), fault.to.map_or(axis.width, |to| axis.x_at_position(to)));
-        let line = ends.iter().position(|end| *end <= from).unwrap_or(ends.len());
+        let (from, to) = (
+            axis.x_at_position(fault.from),
+            fault.to.map_or(axis.width, |to| axis.x_at_position(to)),
+        );
+        let line = ends
+            .iter()
+            .position(|end| *end <= from)
+            .unwrap_or(ends.len());
         if line == ends.len() {
             ends.push(to);
         }
@@ -285,7 +346,11 @@ fn pack_faults(history: &History, axis: &HistoryAxis) -> Vec<(f32, f32, usize, S
 pub fn lay_out_history(history: &History, judgements: &[CheckResult]) -> Scene {
     let geometry = HistoryGeometry::new(history, judgements);
     let size = geometry.extent(f32::MAX);
-    geometry.lay_out(&HistoryViewport { scroll: (0.0, 0.0), size, chosen: None })
+    geometry.lay_out(&HistoryViewport {
+        scroll: (0.0, 0.0),
+        size,
+        chosen: None,
+    })
 }
 
 #[cfg(test)]

@@ -1,5 +1,5 @@
-//! An imported log as a space-time diagram. The axis is logical, since hosts share no clock. Each host has a lane;
-//! messages come from the vector clocks, from message ids or from the wording.
+//! An imported log as a space-time diagram. The axis is logical, since hosts share no clock. Each
+//! host has a lane; messages come from the vector clocks, from message ids or from the wording.
 
 mod arrows;
 mod axis;
@@ -110,12 +110,15 @@ impl LogGeometry {
         let mut by_step: Vec<u32> = (0..placed.len() as u32).collect();
         by_step.sort_by_key(|n| placed[*n as usize].step);
         let steps = by_step.last().map_or(0, |n| placed[*n as usize].step);
-        let step_offsets =
-            (0..=steps + 1).map(|step| by_step.partition_point(|n| placed[*n as usize].step < step) as u32);
+        let step_offsets = (0..=steps + 1)
+            .map(|step| by_step.partition_point(|n| placed[*n as usize].step < step) as u32);
         let step_offsets = step_offsets.collect();
-        let arrows = (0..)
-            .zip(&placed)
-            .flat_map(|(n, place)| place.heard.iter().map(move |&(source, exact)| (source, n, exact)));
+        let arrows = (0..).zip(&placed).flat_map(|(n, place)| {
+            place
+                .heard
+                .iter()
+                .map(move |&(source, exact)| (source, n, exact))
+        });
         let mut geometry = LogGeometry {
             arrows: arrows.collect(),
             kinds: vec![RecordKind::Local; placed.len()],
@@ -133,24 +136,37 @@ impl LogGeometry {
         geometry
     }
 
-    /// The first view of a log. A small log fills the size, and a long one has room for most labels and scrolls.
+    /// The first view of a log. A small log fills the size, and a long one has room for most labels
+    /// and scrolls.
     pub fn fit(&self, execution: &Execution, size: (f32, f32)) -> LogViewport<'static> {
-        let lane_px =
-            ((size.1 - RULER_HEIGHT) / execution.hosts.len().max(1) as f32).clamp(LANE_RANGE_PX.0, LANE_RANGE_PX.1);
+        let lane_px = ((size.1 - RULER_HEIGHT) / execution.hosts.len().max(1) as f32)
+            .clamp(LANE_RANGE_PX.0, LANE_RANGE_PX.1);
         let sample = &self.by_step[..self.by_step.len().min(SAMPLED_EVENTS_MAX)];
         let step_for = |&n: &u32| {
-            (self.label(execution, n, TEXT_MAX_PX, lane_px / 2.0).width() + LABEL_GAP_PX) / self.label_room(n).max(1.0)
+            (self.label(execution, n, TEXT_MAX_PX, lane_px / 2.0).width() + LABEL_GAP_PX)
+                / self.label_room(n).max(1.0)
         };
         let mut wanted: Vec<u32> = sample.iter().map(|n| step_for(n) as u32 + 1).collect();
         wanted.sort_unstable();
-        let wanted_px =
-            wanted.get(wanted.len() * 4 / 5).map_or(0.0, |px| *px as f32).clamp(LOG_STEP_PX, LOG_LABELLED_STEP_PX);
-        let whole_px = (size.0 - HostLanes::new(execution, size.0).names.width - RIGHT_MARGIN) / self.length().max(1.0);
-        LogViewport::plain(if whole_px >= SQUEEZE_MIN * wanted_px { whole_px } else { wanted_px }, lane_px, size)
+        let wanted_px = wanted
+            .get(wanted.len() * 4 / 5)
+            .map_or(0.0, |px| *px as f32)
+            .clamp(LOG_STEP_PX, LOG_LABELLED_STEP_PX);
+        let whole_px = (size.0 - HostLanes::new(execution, size.0).names.width - RIGHT_MARGIN)
+            / self.length().max(1.0);
+        LogViewport::plain(
+            if whole_px >= SQUEEZE_MIN * wanted_px {
+                whole_px
+            } else {
+                wanted_px
+            },
+            lane_px,
+            size,
+        )
     }
 
-    /// Sets the axis. `Some` folds runs of steps without messages, except those that start at the listed steps. `None`
-    /// spaces all steps evenly.
+    /// Sets the axis. `Some` folds runs of steps without messages, except those that start at the
+    /// listed steps. `None` spaces all steps evenly.
     pub fn set_compression(&mut self, compression: Option<&[u32]>) {
         let Some(expanded) = compression else {
             self.axis = StepAxis::even(self.steps());
@@ -160,13 +176,17 @@ impl LogGeometry {
         for (place, kind) in self.placed.iter().zip(&self.kinds) {
             busy[place.step as usize] |= *kind != RecordKind::Local;
         }
-        self.wrong.keys().for_each(|n| busy[self.step(*n) as usize] = true);
+        self.wrong
+            .keys()
+            .for_each(|n| busy[self.step(*n) as usize] = true);
         self.axis = StepAxis::compressed(&busy, expanded);
     }
 
     /// The first step of the fold that hides an event, if any.
     pub fn gap_hiding(&self, event: u32) -> Option<u32> {
-        self.axis.collapsed_gap_at(self.step(event)).map(|gap| gap.from)
+        self.axis
+            .collapsed_gap_at(self.step(event))
+            .map(|gap| gap.from)
     }
 
     /// Length of the axis in step widths.
@@ -185,13 +205,21 @@ impl LogGeometry {
     }
 
     fn events_in(&self, steps: &RangeInclusive<u32>) -> &[u32] {
-        let begin = |step: u32| self.step_offsets.get(step as usize).map_or(self.by_step.len(), |n| *n as usize);
-        self.by_step.get(begin(*steps.start())..begin(steps.end() + 1)).unwrap_or_default()
+        let begin = |step: u32| {
+            self.step_offsets
+                .get(step as usize)
+                .map_or(self.by_step.len(), |n| *n as usize)
+        };
+        self.by_step
+            .get(begin(*steps.start())..begin(steps.end() + 1))
+            .unwrap_or_default()
     }
 
     /// Length of the longest chain of events.
     pub fn steps(&self) -> u32 {
-        self.by_step.last().map_or(0, |n| self.placed[*n as usize].step)
+        self.by_step
+            .last()
+            .map_or(0, |n| self.placed[*n as usize].step)
     }
 
     /// The step of an event, counted from 1.
@@ -199,7 +227,8 @@ impl LogGeometry {
         self.placed[event as usize].step
     }
 
-    /// The remote events that the host learns of at this event, each with whether it is the send itself.
+    /// The remote events that the host learns of at this event, each with whether it is the send
+    /// itself.
     pub fn message_sources(&self, event: u32) -> &[(u32, bool)] {
         &self.placed[event as usize].heard
     }
@@ -218,24 +247,35 @@ impl LogGeometry {
 
     /// Position of an event in the whole picture, in pixels.
     pub fn place(&self, execution: &Execution, viewport: &LogViewport<'_>, event: u32) -> Point {
-        let whole = LogViewport { scroll: (0.0, 0.0), ..viewport.clone() };
-        ScreenGeometry::new(&HostLanes::new(execution, whole.size.0), &whole).event_position(self, execution, event)
+        let whole = LogViewport {
+            scroll: (0.0, 0.0),
+            ..viewport.clone()
+        };
+        ScreenGeometry::new(&HostLanes::new(execution, whole.size.0), &whole)
+            .event_position(self, execution, event)
     }
 
-    /// Lays out the visible part. As for a run, the scene has a legend and a note, but they are not drawn.
+    /// Lays out the visible part. As for a run, the scene has a legend and a note, but they are not
+    /// drawn.
     pub fn lay_out(&self, execution: &Execution, viewport: &LogViewport<'_>) -> Scene {
         let lanes = HostLanes::new(execution, viewport.size.0);
         let screen = ScreenGeometry::new(&lanes, viewport);
         // Marks and lines may extend into the viewport from outside.
         let place = viewport.scroll.0 / viewport.step_px;
         let first = self.first_step_after(place).saturating_sub(2);
-        let last = self.first_step_after((place + screen.plot.w / viewport.step_px + 3.0).min(self.length()));
+        let last = self
+            .first_step_after((place + screen.plot.w / viewport.step_px + 3.0).min(self.length()));
         let mut scene = self.draw(execution, &screen, &(first..=last));
         self.describe(execution, &mut scene);
         scene
     }
 
-    fn draw(&self, execution: &Execution, screen: &ScreenGeometry<'_>, steps: &RangeInclusive<u32>) -> Scene {
+    fn draw(
+        &self,
+        execution: &Execution,
+        screen: &ScreenGeometry<'_>,
+        steps: &RangeInclusive<u32>,
+    ) -> Scene {
         let viewport = screen.viewport;
         let scene = Scene {
             width: viewport.size.0,
@@ -253,17 +293,23 @@ impl LogGeometry {
         let rounds = painter.draw_arrows(&lines);
         let mut with_text = BTreeSet::new();
         for &n in self.events_in(steps) {
-            if self.gap_hiding(n).is_some() || !screen.clip.contains(screen.event_position(self, execution, n)) {
+            if self.gap_hiding(n).is_some()
+                || !screen
+                    .clip
+                    .contains(screen.event_position(self, execution, n))
+            {
                 continue;
             }
             self.draw_event(&mut painter, execution, screen, n);
-            let has_room =
-                viewport.step_px >= LABELLED_STEP_MIN_PX && !screen.is_collapsed(execution.events[n as usize].host);
+            let has_room = viewport.step_px >= LABELLED_STEP_MIN_PX
+                && !screen.is_collapsed(execution.events[n as usize].host);
             if has_room && self.draw_label(&mut painter, execution, screen, n) {
                 with_text.insert(n);
             }
         }
-        bands.iter().for_each(|band| bands::label_band(&mut painter, band));
+        bands
+            .iter()
+            .for_each(|band| bands::label_band(&mut painter, band));
         // An event's text already names its message.
         for line in &mut lines {
             if screen.is_figure
@@ -280,10 +326,20 @@ impl LogGeometry {
         painter.finish()
     }
 
-    fn draw_event(&self, painter: &mut Painter, execution: &Execution, screen: &ScreenGeometry<'_>, n: u32) {
-        let (at, lane) = (screen.event_position(self, execution, n), execution.events[n as usize].host as usize);
-        let (ink, alpha) =
-            screen.viewport.chosen[0].map_or((self.inks[n as usize], 1.0), |_| screen.event_style(execution, n));
+    fn draw_event(
+        &self,
+        painter: &mut Painter,
+        execution: &Execution,
+        screen: &ScreenGeometry<'_>,
+        n: u32,
+    ) {
+        let (at, lane) = (
+            screen.event_position(self, execution, n),
+            execution.events[n as usize].host as usize,
+        );
+        let (ink, alpha) = screen.viewport.chosen[0].map_or((self.inks[n as usize], 1.0), |_| {
+            screen.event_style(execution, n)
+        });
         let spot = MarkSpot {
             kind: self.kinds[n as usize],
             lane,
@@ -300,40 +356,81 @@ impl LogGeometry {
         painter.draw_mark(&spot);
         painter.owner = None;
         painter.placer.reserve(painter.spot_rect(&spot));
-        painter.scene.events.push(EventHitbox { id: n, at, folded: false });
+        painter.scene.events.push(EventHitbox {
+            id: n,
+            at,
+            folded: false,
+        });
         let rings = [
-            (screen.viewport.chosen.contains(&Some(n)), ColourRole::Accent),
+            (
+                screen.viewport.chosen.contains(&Some(n)),
+                ColourRole::Accent,
+            ),
             (self.wrong.contains_key(&n), ColourRole::Bad),
-            (screen.viewport.found.binary_search(&n).is_ok(), ColourRole::Future),
+            (
+                screen.viewport.found.binary_search(&n).is_ok(),
+                ColourRole::Future,
+            ),
         ];
-        for (i, (_, ink)) in rings.into_iter().filter(|(applies, _)| *applies).enumerate() {
+        for (i, (_, ink)) in rings
+            .into_iter()
+            .filter(|(applies, _)| *applies)
+            .enumerate()
+        {
             painter.draw_ring(&spot, 4.0 + 3.5 * i as f32, ink);
         }
     }
 
     /// Fills in the legend and the note.
     fn describe(&self, execution: &Execution, scene: &mut Scene) {
-        let has_kind = |kind: RecordKind| scene.events.iter().any(|event| self.kinds[event.id as usize] == kind);
-        let marks = EVENT_MEANINGS.into_iter().filter(|(kind, _)| has_kind(*kind));
-        scene.legend = marks.map(|(kind, meaning)| (LegendSymbol::Event(kind), meaning)).collect();
+        let has_kind = |kind: RecordKind| {
+            scene
+                .events
+                .iter()
+                .any(|event| self.kinds[event.id as usize] == kind)
+        };
+        let marks = EVENT_MEANINGS
+            .into_iter()
+            .filter(|(kind, _)| has_kind(*kind));
+        scene.legend = marks
+            .map(|(kind, meaning)| (LegendSymbol::Event(kind), meaning))
+            .collect();
         self.describe_arrows(execution, scene);
-        if scene.events.iter().any(|event| self.wrong.contains_key(&event.id)) {
+        if scene
+            .events
+            .iter()
+            .any(|event| self.wrong.contains_key(&event.id))
+        {
             scene.legend.push((LegendSymbol::Violation, "Wrong clock"));
         }
         let remarks = &mut scene.note.remarks;
         if execution.clocks == ClockKind::Inferred {
-            remarks.push(format!("The order across lanes follows {}, and is not causal.", execution.order.source()));
-            remarks
-                .extend((!execution.inferred.is_empty()).then(|| "Dashed arrows are inferred from the text.".into()));
+            remarks.push(format!(
+                "The order across lanes follows {}, and is not causal.",
+                execution.order.source()
+            ));
+            remarks.extend(
+                (!execution.inferred.is_empty())
+                    .then(|| "Dashed arrows are inferred from the text.".into()),
+            );
         }
         remarks.extend(self.explain_clocks(execution));
         if scene.clockless > 0 {
-            remarks.push(format!("No room for {}.", pluralize(scene.clockless, "clock", "clocks")));
+            remarks.push(format!(
+                "No room for {}.",
+                pluralize(scene.clockless, "clock", "clocks")
+            ));
         }
     }
 }
 
 /// Lays out a whole execution as a [`LogFigure`]. `compress` folds steps without messages.
 pub fn lay_out_log(execution: &Execution, compress: bool) -> Scene {
-    LogFigure { folds_gaps: compress, is_unbounded: true, ..LogFigure::default() }.lay_out(execution).scene
+    LogFigure {
+        folds_gaps: compress,
+        is_unbounded: true,
+        ..LogFigure::default()
+    }
+    .lay_out(execution)
+    .scene
 }

@@ -11,7 +11,8 @@ use lightcone_trace::frame::InFlightFrame;
 use lightcone_trace::hints::{Hue, MessageHint, Stroke};
 use lightcone_trace::{DropReason, MessageId, NONE, RecordId, RecordKind, drop_reason};
 
-/// The opacity of an arrow that only passes through the picture, or is beside the point of an explanation.
+/// The opacity of an arrow that only passes through the picture, or is beside the point of an
+/// explanation.
 const MINOR_ALPHA: f32 = 0.35;
 /// With more arrows than this on a screen, none is labelled.
 const LABELLED_ARROWS_MAX: usize = 900;
@@ -27,30 +28,42 @@ impl RowLayout<'_> {
             .map(|(i, drawn): (u64, _)| u64::from(drawn.arrow.origin) << 32 | i)
             .collect();
         order.sort_unstable();
-        let mut lines: Vec<ArrowLine> =
-            order.into_iter().map(|key| self.finished_line(&self.content.arrows[key as u32 as usize])).collect();
-        let unfinished = self
-            .frame
-            .in_flight
-            .iter()
-            .filter(|flight| self.is_flight_shown(flight) && known_line(&lines, flight).is_none());
-        let growing: Vec<ArrowLine> = unfinished.filter_map(|flight| self.growing_line(flight)).collect();
+        let mut lines: Vec<ArrowLine> = order
+            .into_iter()
+            .map(|key| self.finished_line(&self.content.arrows[key as u32 as usize]))
+            .collect();
+        let unfinished =
+            self.frame.in_flight.iter().filter(|flight| {
+                self.is_flight_shown(flight) && known_line(&lines, flight).is_none()
+            });
+        let growing: Vec<ArrowLine> = unfinished
+            .filter_map(|flight| self.growing_line(flight))
+            .collect();
         lines.extend(growing);
-        lines.retain(|line| line.hitbox.to.0 >= self.plot.x - 8.0 && line.hitbox.from.0 <= self.plot_end() + 8.0);
+        lines.retain(|line| {
+            line.hitbox.to.0 >= self.plot.x - 8.0 && line.hitbox.from.0 <= self.plot_end() + 8.0
+        });
         lines
     }
 
     fn is_flight_shown(&self, flight: &InFlightFrame) -> bool {
         let is_listed = match flight.message.filter(|_| !flight.link) {
-            Some(message) => self.content.hides(self.run, self.index, self.view, message).is_none(),
+            Some(message) => self
+                .content
+                .hides(self.run, self.index, self.view, message)
+                .is_none(),
             None => !self.view.hidden.contains(&LINK_LAYER),
         };
-        // The page lists held messages beside the diagram. The user's own are part of the picture too.
+        // The page lists held messages beside the diagram. The user's own are part of the picture
+        // too.
         let scenario = self.run.scenario();
         let is_in_tray = scenario.setup.ends_holding()
             && self.view.seen_us.is_some()
             && scenario.lab.script_profile().rows.is_none();
-        is_listed && !is_in_tray && flight.origin < self.content.records.end && !self.index.excludes(flight.origin)
+        is_listed
+            && !is_in_tray
+            && flight.origin < self.content.records.end
+            && !self.index.excludes(flight.origin)
     }
 
     /// The end of an arrow at a record: its mark, or the edge of the box that stands for it.
@@ -59,9 +72,25 @@ impl RowLayout<'_> {
         let (x, y) = spot.unwrap_or((self.projection.x_of(id), self.lane_y(lane)));
         if self.is_in_box(x, lane) {
             let y = self.lane_y(lane);
-            return ((x, y + self.painter.band_half().copysign(self.lane_y(other_lane) - y)), 0.0);
+            return (
+                (
+                    x,
+                    y + self
+                        .painter
+                        .band_half()
+                        .copysign(self.lane_y(other_lane) - y),
+                ),
+                0.0,
+            );
         }
-        ((x, y), if spot.is_some() { self.painter.mark_radius() + 0.8 } else { 0.0 })
+        (
+            (x, y),
+            if spot.is_some() {
+                self.painter.mark_radius() + 0.8
+            } else {
+                0.0
+            },
+        )
     }
 
     fn finished_line(&self, drawn: &Transmission) -> ArrowLine {
@@ -90,7 +119,10 @@ impl RowLayout<'_> {
         {
             line.wordings = vec![format!("{shortest} resent"), "resent".into()];
         }
-        let is_thin = drawn.lanes.iter().any(|&lane| self.content.lanes.all[lane].is_thin);
+        let is_thin = drawn
+            .lanes
+            .iter()
+            .any(|&lane| self.content.lanes.all[lane].is_thin);
         let is_passing = from.0 < self.plot.x && to.0 > self.plot_end() && self.view.rows <= 1;
         if end != ArrowEnd::Lost {
             line.alpha = line.alpha.min(self.alpha_of(arrow.end));
@@ -102,12 +134,22 @@ impl RowLayout<'_> {
     }
 
     fn styled_line(&self, hitbox: ArrowHitbox, hint: &MessageHint, end: ArrowEnd) -> ArrowLine {
-        let is_beside_the_point = !self.view.evidence.is_empty() && self.focus.is_none() && !self.is_evidence(&hitbox);
-        let alpha = if is_beside_the_point { MINOR_ALPHA } else { self.alpha_of(hitbox.origin) };
-        let is_backwards =
-            !hitbox.link && self.view.cut.as_ref().is_some_and(|cut| cut.backwards.contains(&hitbox.message));
-        let is_labelled =
-            !hitbox.link && alpha >= 1.0 && self.content.arrows.len() <= self.painter.per_screen(LABELLED_ARROWS_MAX);
+        let is_beside_the_point =
+            !self.view.evidence.is_empty() && self.focus.is_none() && !self.is_evidence(&hitbox);
+        let alpha = if is_beside_the_point {
+            MINOR_ALPHA
+        } else {
+            self.alpha_of(hitbox.origin)
+        };
+        let is_backwards = !hitbox.link
+            && self
+                .view
+                .cut
+                .as_ref()
+                .is_some_and(|cut| cut.backwards.contains(&hitbox.message));
+        let is_labelled = !hitbox.link
+            && alpha >= 1.0
+            && self.content.arrows.len() <= self.painter.per_screen(LABELLED_ARROWS_MAX);
         let wordings = match &hint.wordings {
             _ if !is_labelled => Vec::new(),
             _ if hitbox.copy > 1 => vec!["duplicate".into()],
@@ -117,16 +159,36 @@ impl RowLayout<'_> {
         ArrowLine {
             hitbox,
             end,
-            ink: if is_backwards { ColourRole::Bad } else { ColourRole::ink(hint.hue) },
-            stroke: if is_backwards { Stroke::Strong } else { hint.stroke },
-            alpha: if is_backwards || self.is_evidence(&hitbox) { 1.0 } else { alpha },
-            dash: if hitbox.link { Some((1.5, 3.0)) } else { (hitbox.copy > 1).then_some((7.0, 3.0)) },
+            ink: if is_backwards {
+                ColourRole::Bad
+            } else {
+                ColourRole::ink(hint.hue)
+            },
+            stroke: if is_backwards {
+                Stroke::Strong
+            } else {
+                hint.stroke
+            },
+            alpha: if is_backwards || self.is_evidence(&hitbox) {
+                1.0
+            } else {
+                alpha
+            },
+            dash: if hitbox.link {
+                Some((1.5, 3.0))
+            } else {
+                (hitbox.copy > 1).then_some((7.0, 3.0))
+            },
             is_heavy: is_backwards,
-            wordings: wordings.into_iter().filter(|text| !text.is_empty()).collect(),
+            wordings: wordings
+                .into_iter()
+                .filter(|text| !text.is_empty())
+                .collect(),
         }
     }
 
-    /// Where a lost message ends: on the lane of a crashed receiver, at the partition, or just short of the receiver.
+    /// Where a lost message ends: on the lane of a crashed receiver, at the partition, or just
+    /// short of the receiver.
     fn loss_point(&self, drawn: &Transmission, from: Point) -> Point {
         let (id, [sender, receiver]) = (drawn.arrow.end, drawn.lanes);
         let x = self.projection.x_of(id).max(from.0 + 7.0);
@@ -134,26 +196,40 @@ impl RowLayout<'_> {
         if reason == DropReason::Crashed || sender == receiver {
             return (x, self.lane_y(receiver));
         }
-        let towards = |lane: usize| if sender < receiver { lane + 1 } else { lane - 1 };
-        let mut route =
-            std::iter::successors(Some(sender), |&lane| Some(towards(lane)).filter(|&next| next != receiver));
-        let partition = self
-            .index
-            .changes()
-            .iter()
-            .copied()
-            .rfind(|&change| change < id && self.trace.record(change).kind == RecordKind::Partition);
+        let towards = |lane: usize| {
+            if sender < receiver {
+                lane + 1
+            } else {
+                lane - 1
+            }
+        };
+        let mut route = std::iter::successors(Some(sender), |&lane| {
+            Some(towards(lane)).filter(|&next| next != receiver)
+        });
+        let partition = self.index.changes().iter().copied().rfind(|&change| {
+            change < id && self.trace.record(change).kind == RecordKind::Partition
+        });
         let is_blocked = |lane: usize| {
             reason == DropReason::Partition
-                && partition.is_some_and(|cut| self.side_of(cut, towards(lane)) != self.side_of(cut, sender))
+                && partition.is_some_and(|cut| {
+                    self.side_of(cut, towards(lane)) != self.side_of(cut, sender)
+                })
         };
-        let last = route.find(|&lane| is_blocked(lane) || towards(lane) == receiver).unwrap_or(sender);
-        (x, f32::midpoint(self.lane_y(last), self.lane_y(towards(last))))
+        let last = route
+            .find(|&lane| is_blocked(lane) || towards(lane) == receiver)
+            .unwrap_or(sender);
+        (
+            x,
+            f32::midpoint(self.lane_y(last), self.lane_y(towards(last))),
+        )
     }
 
     /// A message in transit whose end is not known yet.
     fn growing_line(&self, flight: &InFlightFrame) -> Option<ArrowLine> {
-        let (sender, receiver) = (self.content.lanes.of_node(flight.from)?, self.content.lanes.of_node(flight.to)?);
+        let (sender, receiver) = (
+            self.content.lanes.of_node(flight.from)?,
+            self.content.lanes.of_node(flight.to)?,
+        );
         let (from, _) = self.end_point(flight.origin, sender, receiver);
         let now_us = self
             .view
@@ -162,76 +238,141 @@ impl RowLayout<'_> {
             .unwrap_or(self.frame.at_us.max(self.run.scenario().until_us))
             .max(flight.sent_us);
         let is_held = self.run.scenario().setup.is_holding_at(now_us);
-        let now_us = if is_held { now_us } else { now_us.min(flight.arrive_us.max(flight.sent_us)) };
-        let x = self.x_of_now().unwrap_or_else(|| self.projection.x_of_time(now_us as f64)).max(from.0 + 0.5);
-        let fraction =
-            (now_us - flight.sent_us) as f32 / (flight.arrive_us.max(flight.sent_us + 1) - flight.sent_us) as f32;
+        let now_us = if is_held {
+            now_us
+        } else {
+            now_us.min(flight.arrive_us.max(flight.sent_us))
+        };
+        let x = self
+            .x_of_now()
+            .unwrap_or_else(|| self.projection.x_of_time(now_us as f64))
+            .max(from.0 + 0.5);
+        let fraction = (now_us - flight.sent_us) as f32
+            / (flight.arrive_us.max(flight.sent_us + 1) - flight.sent_us) as f32;
         let to = (
             x,
             from.1
-                + (self.lane_y(receiver) - from.1) * if is_held { HELD_FRACTION } else { fraction.clamp(0.03, 0.93) },
+                + (self.lane_y(receiver) - from.1)
+                    * if is_held {
+                        HELD_FRACTION
+                    } else {
+                        fraction.clamp(0.03, 0.93)
+                    },
         );
         let frame_hint = MessageHint::new(Hue::Grey).faint();
-        let hint = flight.message.filter(|_| !flight.link).and_then(|message| self.index.hints.message(message));
-        let line =
-            self.styled_line(in_transit(flight, from, to), hint.map_or(&frame_hint, |hint| hint), ArrowEnd::Head(0.0));
-        Some(ArrowLine { dash: if is_held { Some((4.0, 3.0)) } else { line.dash }, ..line })
+        let hint = flight
+            .message
+            .filter(|_| !flight.link)
+            .and_then(|message| self.index.hints.message(message));
+        let line = self.styled_line(
+            in_transit(flight, from, to),
+            hint.map_or(&frame_hint, |hint| hint),
+            ArrowEnd::Head(0.0),
+        );
+        Some(ArrowLine {
+            dash: if is_held { Some((4.0, 3.0)) } else { line.dash },
+            ..line
+        })
     }
 
     /// Puts a dot on each arrow whose message is in transit at the cursor.
     pub(super) fn draw_messages_in_transit(&mut self, lines: &[ArrowLine]) {
         let Some(x) = self.x_of_now() else { return };
         for flight in &self.frame.in_flight {
-            let Some(line) = known_line(lines, flight) else { continue };
+            let Some(line) = known_line(lines, flight) else {
+                continue;
+            };
             let ArrowHitbox { from, to, .. } = line.hitbox;
             let fraction = ((x - from.0) / (to.0 - from.0).max(0.01)).clamp(0.02, 0.97);
-            let at = (from.0 + (to.0 - from.0) * fraction, from.1 + (to.1 - from.1) * fraction);
+            let at = (
+                from.0 + (to.0 - from.0) * fraction,
+                from.1 + (to.1 - from.1) * fraction,
+            );
             self.painter.owner = Some(ShapeOwner::Arrow(self.painter.scene.arrows.len()));
             self.painter.add(
                 Shape::Disc { at, r: DOT_RADIUS },
                 line.ink,
-                line.alpha * if line.stroke == Stroke::Faint { 0.6 } else { 1.0 },
+                line.alpha
+                    * if line.stroke == Stroke::Faint {
+                        0.6
+                    } else {
+                        1.0
+                    },
             );
             self.painter.owner = None;
             self.painter.scene.arrows.push(in_transit(flight, from, at));
         }
     }
 
-    /// Whether an arrow explains something. Retransmissions do not, since there can be any number of them.
+    /// Whether an arrow explains something. Retransmissions do not, since there can be any number
+    /// of them.
     fn is_evidence(&self, arrow: &ArrowHitbox) -> bool {
         let is_cited = |message: MessageId| {
-            self.view.evidence.contains(&message) && self.trace.message(message).send == arrow.origin
+            self.view.evidence.contains(&message)
+                && self.trace.message(message).send == arrow.origin
         };
         is_cited(arrow.message)
     }
 
-    /// Underlays the arrows behind an explanation, and one causal path between the two selected events.
+    /// Underlays the arrows behind an explanation, and one causal path between the two selected
+    /// events.
     pub(super) fn highlight(&mut self, lines: &[ArrowLine]) {
         for line in lines {
             if self.is_evidence(&line.hitbox) {
-                self.painter.line([line.hitbox.from, line.hitbox.to], 8.0, None, ColourRole::Accent, 0.22);
+                self.painter.line(
+                    [line.hitbox.from, line.hitbox.to],
+                    8.0,
+                    None,
+                    ColourRole::Accent,
+                    0.22,
+                );
             }
         }
-        let [Some(a), Some(b)] = self.view.chosen else { return };
+        let [Some(a), Some(b)] = self.view.chosen else {
+            return;
+        };
         if a.max(b) < self.trace.len() {
-            let points: Vec<Point> =
-                path(self.trace, a.min(b), a.max(b)).into_iter().filter_map(|id| self.point_of(id)).collect();
+            let points: Vec<Point> = path(self.trace, a.min(b), a.max(b))
+                .into_iter()
+                .filter_map(|id| self.point_of(id))
+                .collect();
             for pair in points.windows(2) {
-                self.painter.line([pair[0], pair[1]], 5.0, None, ColourRole::Accent, 0.42);
+                self.painter
+                    .line([pair[0], pair[1]], 5.0, None, ColourRole::Accent, 0.42);
             }
         }
     }
 }
 
-/// The finished arrow of a message that is in transit at the cursor, if the run is known beyond the cursor.
+/// The finished arrow of a message that is in transit at the cursor, if the run is known beyond the
+/// cursor.
 fn known_line<'a>(lines: &'a [ArrowLine], flight: &InFlightFrame) -> Option<&'a ArrowLine> {
     lines.iter().find(|line| {
-        let ArrowHitbox { origin, message, copy, in_flight, .. } = line.hitbox;
-        !in_flight && (origin, message, copy) == (flight.origin, flight.message.unwrap_or(NONE), flight.copy)
+        let ArrowHitbox {
+            origin,
+            message,
+            copy,
+            in_flight,
+            ..
+        } = line.hitbox;
+        !in_flight
+            && (origin, message, copy)
+                == (flight.origin, flight.message.unwrap_or(NONE), flight.copy)
     })
 }
 
 fn in_transit(flight: &InFlightFrame, from: Point, to: Point) -> ArrowHitbox {
-    let InFlightFrame { copy, origin, link, .. } = *flight;
-    ArrowHitbox { message: flight.message.unwrap_or(NONE), copy, origin, end: None, from, to, in_flight: true, link }
+    let InFlightFrame {
+        copy, origin, link, ..
+    } = *flight;
+    ArrowHitbox {
+        message: flight.message.unwrap_or(NONE),
+        copy,
+        origin,
+        end: None,
+        from,
+        to,
+        in_flight: true,
+        link,
+    }
 }

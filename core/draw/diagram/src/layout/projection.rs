@@ -5,7 +5,8 @@ use crate::{Axis, AxisScale, DiagramIndex, DiagramView, LOGICAL_STEP};
 use lightcone_trace::{RecordId, Trace};
 use std::ops::Range;
 
-/// How far beyond a figure's edge the far end of an arrow lies, if the figure's scale does not cover it.
+/// How far beyond a figure's edge the far end of an arrow lies, if the figure's scale does not
+/// cover it.
 const BEYOND_PX: f64 = 70.0;
 
 pub(super) struct Projection<'a> {
@@ -31,10 +32,20 @@ impl<'a> Projection<'a> {
         row: Option<u8>,
     ) -> Projection<'a> {
         let scale = view.scale.as_deref().filter(|_| view.axis == Axis::Story);
-        let [start, end] = [view.from, view.to].map(|units| scale.map_or(units, |scale| scale.px(units)));
+        let [start, end] =
+            [view.from, view.to].map(|units| scale.map_or(units, |scale| scale.px(units)));
         let length = (end - start) / row.map_or(1.0, |_| view.rows.into());
         let from = start + length * f64::from(row.unwrap_or(0));
-        Projection { trace, index, view, scale, from, to: from + length, left, width }
+        Projection {
+            trace,
+            index,
+            view,
+            scale,
+            from,
+            to: from + length,
+            left,
+            width,
+        }
     }
 
     fn to_screen(&self, at: f64) -> f32 {
@@ -57,9 +68,10 @@ impl<'a> Projection<'a> {
             None => self.index.units(self.view.axis, self.trace, id),
             Some(scale) if id < scale.records.start => -BEYOND_PX,
             Some(scale) if id >= scale.records.end => scale.length() + BEYOND_PX,
-            Some(scale) => {
-                scale.px_of_record(id).map_or_else(|| scale.px_at_time(self.trace.record(id).at_us as f64), f64::from)
-            }
+            Some(scale) => scale.px_of_record(id).map_or_else(
+                || scale.px_at_time(self.trace.record(id).at_us as f64),
+                f64::from,
+            ),
         })
     }
 
@@ -72,7 +84,8 @@ impl<'a> Projection<'a> {
         }
     }
 
-    /// The position of a record that is not in the trace yet. A scale is made for the whole run, and has room for it.
+    /// The position of a record that is not in the trace yet. A scale is made for the whole run,
+    /// and has room for it.
     pub(super) fn x_of_upcoming(&self, id: RecordId, at_us: u64) -> f32 {
         match self.scale {
             Some(scale) => self.to_screen(scale.px_of_cursor(self.trace, Some(id), at_us)),
@@ -81,16 +94,18 @@ impl<'a> Projection<'a> {
     }
 
     pub(super) fn x_of_time(&self, us: f64) -> f32 {
-        self.to_screen(
-            self.scale
-                .map_or_else(|| self.index.units_at(self.view.axis, self.trace, us), |scale| scale.px_at_time(us)),
-        )
+        self.to_screen(self.scale.map_or_else(
+            || self.index.units_at(self.view.axis, self.trace, us),
+            |scale| scale.px_at_time(us),
+        ))
     }
 
     /// The position of the cursor, which is after `event` at time `us`.
     pub(super) fn x_of_cursor(&self, event: Option<RecordId>, us: u64) -> f32 {
         let Some(scale) = self.scale else {
-            return self.x(self.index.cursor_units(self.view.axis, self.trace, event, us as f64));
+            return self.x(self
+                .index
+                .cursor_units(self.view.axis, self.trace, event, us as f64));
         };
         self.to_screen(scale.px_of_cursor(self.trace, event, us))
     }
@@ -98,9 +113,16 @@ impl<'a> Projection<'a> {
     /// The times at the row's ends.
     pub(super) fn range_us(&self) -> [f64; 2] {
         // Pad the logical axis by a step, since a record without its own step lies between two.
-        let padding = if self.view.axis == Axis::Logical { LOGICAL_STEP } else { 0.0 };
+        let padding = if self.view.axis == Axis::Logical {
+            LOGICAL_STEP
+        } else {
+            0.0
+        };
         let time = |at: f64| {
-            self.scale.map_or_else(|| self.index.us_at(self.view.axis, self.trace, at), |scale| scale.time_at(at))
+            self.scale.map_or_else(
+                || self.index.us_at(self.view.axis, self.trace, at),
+                |scale| scale.time_at(at),
+            )
         };
         [self.from - padding, self.to + padding].map(|at| time(at).max(0.0))
     }
@@ -108,11 +130,23 @@ impl<'a> Projection<'a> {
     /// The records in the row.
     pub(super) fn records(&self) -> Range<RecordId> {
         let [from_us, to_us] = self.range_us();
-        let (first, end) = (self.trace.first_at(from_us as u64), self.trace.count_until(to_us.ceil() as u64));
-        let Some(scale) = self.scale else { return first..end.max(first) };
+        let (first, end) = (
+            self.trace.first_at(from_us as u64),
+            self.trace.count_until(to_us.ceil() as u64),
+        );
+        let Some(scale) = self.scale else {
+            return first..end.max(first);
+        };
         // The scale's ends also stand for all earlier and later times that it covers.
-        let first = if self.from <= 0.5 { 0 } else { first }.max(scale.records.start).min(self.trace.len());
-        let end = if self.to >= scale.length() - 0.5 { self.trace.len() } else { end }.min(scale.records.end);
+        let first = if self.from <= 0.5 { 0 } else { first }
+            .max(scale.records.start)
+            .min(self.trace.len());
+        let end = if self.to >= scale.length() - 0.5 {
+            self.trace.len()
+        } else {
+            end
+        }
+        .min(scale.records.end);
         first..end.max(first)
     }
 
@@ -124,15 +158,29 @@ impl<'a> Projection<'a> {
                 scale
                     .silences
                     .iter()
-                    .map(|silence| Silence { from_px: moved(silence.from_px), to_px: moved(silence.to_px), ..*silence })
+                    .map(|silence| Silence {
+                        from_px: moved(silence.from_px),
+                        to_px: moved(silence.to_px),
+                        ..*silence
+                    })
                     .collect()
             }
             None if self.view.axis == Axis::Story => {
-                let closed = self.index.gaps(self.from, self.to, known_us).into_iter().filter(|gap| !gap.open);
+                let closed = self
+                    .index
+                    .gaps(self.from, self.to, known_us)
+                    .into_iter()
+                    .filter(|gap| !gap.open);
                 let margin = 0.2 * self.index.story_unit();
                 let column = |gap: crate::IdleGap| {
-                    let (from_px, to_px) = (self.x(gap.from - 6.0 * margin), self.x(gap.to - margin));
-                    Silence { from_us: gap.from_us, to_us: gap.to_us, from_px, to_px }
+                    let (from_px, to_px) =
+                        (self.x(gap.from - 6.0 * margin), self.x(gap.to - margin));
+                    Silence {
+                        from_us: gap.from_us,
+                        to_us: gap.to_us,
+                        from_px,
+                        to_px,
+                    }
                 };
                 closed.map(column).collect()
             }

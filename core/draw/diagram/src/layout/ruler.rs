@@ -1,4 +1,5 @@
-//! What stands above the lanes: the cursor's time, the lengths of silences, and round times or the headings of columns.
+//! What stands above the lanes: the cursor's time, the lengths of silences, and round times or the
+//! headings of columns.
 
 use super::{RIGHT_MARGIN, RowLayout};
 use crate::label_placer::Size;
@@ -26,8 +27,9 @@ struct RulerLabels(Vec<Rect>);
 impl RulerLabels {
     /// Takes a place if it is at least `spacing` pixels from all others.
     fn take(&mut self, label: Rect, spacing: f32) -> bool {
-        let is_free =
-            self.0.iter().all(|other| label.x >= other.x + other.w + spacing || other.x >= label.x + label.w + spacing);
+        let is_free = self.0.iter().all(|other| {
+            label.x >= other.x + other.w + spacing || other.x >= label.x + label.w + spacing
+        });
         self.0.extend(is_free.then_some(label));
         is_free
     }
@@ -47,7 +49,10 @@ impl RowLayout<'_> {
             return;
         }
         let mut labels = RulerLabels(self.draw_cursor_time().into_iter().collect());
-        let known_us = self.trace.last_us().max(self.view.now_us.or(self.view.seen_us).unwrap_or(0));
+        let known_us = self
+            .trace
+            .last_us()
+            .max(self.view.now_us.or(self.view.seen_us).unwrap_or(0));
         let silences = self.draw_silences(known_us, &mut labels);
         if self.view.axis == Axis::Story {
             self.label_expanded_gaps(known_us, &mut labels);
@@ -62,30 +67,56 @@ impl RowLayout<'_> {
     }
 
     pub(super) fn has_columns(&self) -> bool {
-        let is_spaced = self.view.folded && !self.view.is_overview() && self.projection.scale.is_some();
-        is_spaced && !self.painter.is_vertical() && self.content.marks.iter().any(|mark| mark.column.is_some())
+        let is_spaced =
+            self.view.folded && !self.view.is_overview() && self.projection.scale.is_some();
+        is_spaced
+            && !self.painter.is_vertical()
+            && self.content.marks.iter().any(|mark| mark.column.is_some())
     }
 
     /// The place of a label centred on `x`, moved inwards if it would stick out of the picture.
     fn ruler_rect(&self, x: f32, text: &str, style: TextStyle) -> Rect {
         let Size { w, h } = self.painter.text_size(text, style);
-        let start = if self.painter.is_vertical() { self.plot.x - 7.0 } else { 2.0 };
-        Rect { x: (x - w / 2.0).min(self.plot_end() + RIGHT_MARGIN - w).max(start), y: self.plot.y - 5.0 - h, w, h }
+        let start = if self.painter.is_vertical() {
+            self.plot.x - 7.0
+        } else {
+            2.0
+        };
+        Rect {
+            x: (x - w / 2.0)
+                .min(self.plot_end() + RIGHT_MARGIN - w)
+                .max(start),
+            y: self.plot.y - 5.0 - h,
+            w,
+            h,
+        }
     }
 
     fn write_in_ruler(&mut self, rect: Rect, text: String, style: TextStyle) {
-        self.painter.add_unclipped(self.painter.text_shape(rect, None, text, style), style.ink, 1.0);
+        self.painter.add_unclipped(
+            self.painter.text_shape(rect, None, text, style),
+            style.ink,
+            1.0,
+        );
     }
 
     fn draw_grid_line(&mut self, x: f32) {
-        self.painter.line([(x, self.plot.y), (x, self.plot.y + self.plot.h - 8.0)], 1.0, None, ColourRole::Grid, 0.75);
+        self.painter.line(
+            [(x, self.plot.y), (x, self.plot.y + self.plot.h - 8.0)],
+            1.0,
+            None,
+            ColourRole::Grid,
+            0.75,
+        );
     }
 
     /// Draws a tick if there is room for its label exactly above it, and returns whether there was.
     fn try_tick(&mut self, x: f32, text: String, spacing: f32, labels: &mut RulerLabels) -> bool {
         let rect = self.ruler_rect(x, &text, TextStyle::MUTED);
-        let fits =
-            self.is_in_row(x) && (rect.x + rect.w / 2.0 - x).abs() < 0.1 && rect.y >= 0.0 && labels.take(rect, spacing);
+        let fits = self.is_in_row(x)
+            && (rect.x + rect.w / 2.0 - x).abs() < 0.1
+            && rect.y >= 0.0
+            && labels.take(rect, spacing);
         if fits {
             self.draw_grid_line(x);
             self.write_in_ruler(rect, text, TextStyle::MUTED);
@@ -98,9 +129,16 @@ impl RowLayout<'_> {
     }
 
     fn draw_even_ticks(&mut self, labels: &mut RulerLabels) {
-        let (from, to) = (self.projection.units(self.plot.x), self.projection.units(self.plot_end()));
+        let (from, to) = (
+            self.projection.units(self.plot.x),
+            self.projection.units(self.plot_end()),
+        );
         let step = nice_step((to - from) / f64::from(self.plot.w) * self.tick_spacing());
-        let step = if self.view.axis == Axis::Logical { step.max(LOGICAL_STEP) } else { step };
+        let step = if self.view.axis == Axis::Logical {
+            step.max(LOGICAL_STEP)
+        } else {
+            step
+        };
         let mut tick = (from / step).ceil().max(0.0) * step;
         while tick <= to {
             let text = match self.view.axis {
@@ -112,13 +150,29 @@ impl RowLayout<'_> {
         }
     }
 
-    /// Ticks on the story axis. There are none inside a grey column, where a pixel can stand for seconds.
-    fn draw_ticks_between(&mut self, silences: &[Silence], known_us: u64, labels: &mut RulerLabels) {
+    /// Ticks on the story axis. There are none inside a grey column, where a pixel can stand for
+    /// seconds.
+    fn draw_ticks_between(
+        &mut self,
+        silences: &[Silence],
+        known_us: u64,
+        labels: &mut RulerLabels,
+    ) {
         let [first, last] = self.projection.range_us();
-        let last =
-            if self.projection.scale.is_some() { last } else { last.min(known_us as f64 + self.index.story_unit()) };
-        let starts = std::iter::once(first).chain(silences.iter().map(|silence| first.max(silence.to_us as f64)));
-        let ends = silences.iter().map(|silence| last.min(silence.from_us as f64)).chain([last]);
+        let last = if self.projection.scale.is_some() {
+            last
+        } else {
+            last.min(known_us as f64 + self.index.story_unit())
+        };
+        let starts = std::iter::once(first).chain(
+            silences
+                .iter()
+                .map(|silence| first.max(silence.to_us as f64)),
+        );
+        let ends = silences
+            .iter()
+            .map(|silence| last.min(silence.from_us as f64))
+            .chain([last]);
         let stretches: Vec<(f64, f64)> = starts.zip(ends).filter(|(from, to)| from <= to).collect();
         let px = |us: f64| f64::from(self.projection.x_of_time(us));
         let total_us: f64 = stretches.iter().map(|(from, to)| to - from).sum();
@@ -131,7 +185,9 @@ impl RowLayout<'_> {
                 if count > 0 {
                     break;
                 }
-                let times = (0..200).map(|i| ((from / step).ceil() + f64::from(i)) * step).take_while(|us| *us <= to);
+                let times = (0..200)
+                    .map(|i| ((from / step).ceil() + f64::from(i)) * step)
+                    .take_while(|us| *us <= to);
                 for us in times {
                     count += u32::from(self.try_tick(
                         self.projection.x_of_time(us),
@@ -143,7 +199,12 @@ impl RowLayout<'_> {
             }
             if count == 0 && (to / 1e3).floor() * 1e3 >= from {
                 let us = (f64::midpoint(from, to) / 1e3).round() * 1e3;
-                self.try_tick(self.projection.x_of_time(us), format_time(us as u64), LABEL_SPACING, labels);
+                self.try_tick(
+                    self.projection.x_of_time(us),
+                    format_time(us as u64),
+                    LABEL_SPACING,
+                    labels,
+                );
             }
         }
     }
@@ -152,22 +213,45 @@ impl RowLayout<'_> {
     fn draw_silences(&mut self, known_us: u64, labels: &mut RulerLabels) -> Vec<Silence> {
         let silences = self.projection.silences(known_us);
         for silence in &silences {
-            let (left, right) = (silence.from_px.max(self.plot.x), silence.to_px.min(self.plot_end()));
-            let column = Rect { x: left, y: self.plot.y, w: (right - left).max(2.0), h: self.plot.h - 6.0 };
-            self.painter.add(rounded_rect(column, 4.0), ColourRole::tint(Hue::Grey), 0.55);
+            let (left, right) = (
+                silence.from_px.max(self.plot.x),
+                silence.to_px.min(self.plot_end()),
+            );
+            let column = Rect {
+                x: left,
+                y: self.plot.y,
+                w: (right - left).max(2.0),
+                h: self.plot.h - 6.0,
+            };
+            self.painter
+                .add(rounded_rect(column, 4.0), ColourRole::tint(Hue::Grey), 0.55);
             let length = format_duration(silence.to_us - silence.from_us);
             let middle = f32::midpoint(left, right);
-            let fitting = [format!("{length} pass"), format!("+{length}")].into_iter().find_map(|text| {
-                let rect = self.ruler_rect(middle, &text, TextStyle::MUTED);
-                (rect.y >= 0.0 && labels.take(rect, LABEL_SPACING)).then_some((rect, text))
-            });
+            let fitting = [format!("{length} pass"), format!("+{length}")]
+                .into_iter()
+                .find_map(|text| {
+                    let rect = self.ruler_rect(middle, &text, TextStyle::MUTED);
+                    (rect.y >= 0.0 && labels.take(rect, LABEL_SPACING)).then_some((rect, text))
+                });
             if let Some((rect, text)) = fitting {
                 self.write_in_ruler(rect, text, TextStyle::MUTED);
             }
-            let gaps = self.index.gaps(self.projection.units(left), self.projection.units(right), known_us);
+            let gaps = self.index.gaps(
+                self.projection.units(left),
+                self.projection.units(right),
+                known_us,
+            );
             if let Some(gap) = gaps.into_iter().max_by_key(|gap| gap.to_us - gap.from_us) {
-                let rect = Rect { x: middle - column.w.max(48.0) / 2.0, y: 0.0, w: column.w.max(48.0), h: self.plot.y };
-                self.painter.scene.folds.push(GapHitbox { from_us: gap.from_us, rect });
+                let rect = Rect {
+                    x: middle - column.w.max(48.0) / 2.0,
+                    y: 0.0,
+                    w: column.w.max(48.0),
+                    h: self.plot.y,
+                };
+                self.painter.scene.folds.push(GapHitbox {
+                    from_us: gap.from_us,
+                    rect,
+                });
             }
         }
         silences
@@ -175,23 +259,44 @@ impl RowLayout<'_> {
 
     /// A silence that the user has expanded keeps a label, so that it can be collapsed again.
     fn label_expanded_gaps(&mut self, known_us: u64, labels: &mut RulerLabels) {
-        let (from, to) = (self.projection.units(self.plot.x), self.projection.units(self.plot_end()));
-        for gap in self.index.gaps(from, to, known_us).into_iter().filter(|gap| gap.open) {
+        let (from, to) = (
+            self.projection.units(self.plot.x),
+            self.projection.units(self.plot_end()),
+        );
+        for gap in self
+            .index
+            .gaps(from, to, known_us)
+            .into_iter()
+            .filter(|gap| gap.open)
+        {
             let text = format!("› {} ‹", format_duration(gap.to_us - gap.from_us));
-            let rect = self.ruler_rect(self.projection.x(gap.from).max(self.plot.x), &text, TextStyle::MUTED);
+            let rect = self.ruler_rect(
+                self.projection.x(gap.from).max(self.plot.x),
+                &text,
+                TextStyle::MUTED,
+            );
             if labels.take(rect, LABEL_SPACING) {
                 self.write_in_ruler(rect, text, TextStyle::MUTED);
             }
-            self.painter
-                .scene
-                .folds
-                .push(GapHitbox { from_us: gap.from_us, rect: Rect { y: 0.0, h: self.plot.y, ..rect } });
+            self.painter.scene.folds.push(GapHitbox {
+                from_us: gap.from_us,
+                rect: Rect {
+                    y: 0.0,
+                    h: self.plot.y,
+                    ..rect
+                },
+            });
         }
     }
 
-    /// The step that belongs in the heading of a mark's column: that of its request, or of the reply to it.
+    /// The step that belongs in the heading of a mark's column: that of its request, or of the
+    /// reply to it.
     pub(super) fn step_in_heading(&self, mark: usize) -> Option<usize> {
-        let mark = self.content.marks.get(mark).filter(|mark| mark.column.is_some() && self.view.excerpt.numbered)?;
+        let mark = self
+            .content
+            .marks
+            .get(mark)
+            .filter(|mark| mark.column.is_some() && self.view.excerpt.numbered)?;
         let is_request = |id| id == mark.step.start;
         self.view.excerpt.events.iter().position(|event| {
             let record = self.trace.record(event.id);
@@ -200,21 +305,44 @@ impl RowLayout<'_> {
     }
 
     fn draw_column_headings(&mut self) {
-        let starts = self.content.marks.iter().enumerate().filter(|(_, mark)| mark.column.is_some());
-        let starts: Vec<(usize, f32)> = starts.map(|(i, mark)| (i, self.projection.x_of(mark.id) - 10.0)).collect();
+        let starts = self
+            .content
+            .marks
+            .iter()
+            .enumerate()
+            .filter(|(_, mark)| mark.column.is_some());
+        let starts: Vec<(usize, f32)> = starts
+            .map(|(i, mark)| (i, self.projection.x_of(mark.id) - 10.0))
+            .collect();
         for (n, &(mark, x)) in starts.iter().enumerate() {
             if !self.is_in_row(x + 10.0) {
                 continue;
             }
-            let end = starts.get(n + 1).map_or(f32::MAX, |(_, next)| *next).min(self.plot_end() + RIGHT_MARGIN);
-            self.painter.line([(x, 2.0), (x, self.plot.y + self.plot.h - 8.0)], 1.0, None, ColourRole::Grid, 0.75);
+            let end = starts
+                .get(n + 1)
+                .map_or(f32::MAX, |(_, next)| *next)
+                .min(self.plot_end() + RIGHT_MARGIN);
+            self.painter.line(
+                [(x, 2.0), (x, self.plot.y + self.plot.h - 8.0)],
+                1.0,
+                None,
+                ColourRole::Grid,
+                0.75,
+            );
             let (step, y) = (self.step_in_heading(mark), self.plot.y / 2.0 + 1.0);
             if let Some(step) = step {
                 self.draw_number((x + 12.0, y), step);
             }
-            let style = if step.is_some() { TextStyle::bold(SMALL_FONT, ColourRole::Text) } else { TextStyle::MUTED };
+            let style = if step.is_some() {
+                TextStyle::bold(SMALL_FONT, ColourRole::Text)
+            } else {
+                TextStyle::MUTED
+            };
             let left = x + 4.0 + if step.is_some() { NUMBER_PX } else { 0.0 };
-            let heading = self.content.marks[mark].column.as_deref().unwrap_or_default();
+            let heading = self.content.marks[mark]
+                .column
+                .as_deref()
+                .unwrap_or_default();
             if end - left > 2.0 * SMALL_FONT {
                 let text = truncate_to_width(heading, style.size, style.bold, end - left - 2.0);
                 self.painter.add_unclipped(
@@ -228,19 +356,45 @@ impl RowLayout<'_> {
 
     /// The place and the time of the cursor, if it is visible.
     fn cursor(&self) -> Option<(f32, u64)> {
-        self.x_of_now().filter(|x| self.is_in_row(*x) && !self.view.hides_cursor).zip(self.view.now_us)
+        self.x_of_now()
+            .filter(|x| self.is_in_row(*x) && !self.view.hides_cursor)
+            .zip(self.view.now_us)
     }
 
     fn draw_cursor_time(&mut self) -> Option<Rect> {
-        let ((x, now_us), style) = (self.cursor()?, TextStyle::bold(SMALL_FONT, ColourRole::Accent));
+        let ((x, now_us), style) = (
+            self.cursor()?,
+            TextStyle::bold(SMALL_FONT, ColourRole::Accent),
+        );
         // With time downwards, the ruler is too narrow for many digits.
-        let texts = [format_time(now_us), format_time(now_us / 1_000 * 1_000), format_duration(now_us)].into_iter();
+        let texts = [
+            format_time(now_us),
+            format_time(now_us / 1_000 * 1_000),
+            format_duration(now_us),
+        ]
+        .into_iter();
         let (rect, text) = texts
-            .map(|text| (self.ruler_rect(x.min(self.plot_end() - 4.0), &text, style), text))
+            .map(|text| {
+                (
+                    self.ruler_rect(x.min(self.plot_end() - 4.0), &text, style),
+                    text,
+                )
+            })
             .find(|(rect, _)| rect.y >= 2.0)?;
-        let rect = Rect { x: rect.x.min(self.plot_end() + RIGHT_MARGIN - rect.w - 7.0), ..rect };
-        let (dx, dy) = if self.painter.is_vertical() { transposed((2.0, 3.0)) } else { (7.0, 3.0) };
-        self.painter.add_unclipped(rounded_rect(rect.padded(dx, dy), 9.0), ColourRole::tint(Hue::Blue), 1.0);
+        let rect = Rect {
+            x: rect.x.min(self.plot_end() + RIGHT_MARGIN - rect.w - 7.0),
+            ..rect
+        };
+        let (dx, dy) = if self.painter.is_vertical() {
+            transposed((2.0, 3.0))
+        } else {
+            (7.0, 3.0)
+        };
+        self.painter.add_unclipped(
+            rounded_rect(rect.padded(dx, dy), 9.0),
+            ColourRole::tint(Hue::Blue),
+            1.0,
+        );
         self.write_in_ruler(rect, text, style);
         Some(rect.padded(dx, 0.0))
     }
@@ -275,5 +429,9 @@ fn format_duration(us: u64) -> String {
 /// The next larger number of the form 1, 2 or 5 times a power of ten.
 fn nice_step(at_least: f64) -> f64 {
     let power = 10.0_f64.powi(at_least.max(1.0).log10().floor() as i32);
-    [1.0, 2.0, 5.0, 10.0].into_iter().map(|f| f * power).find(|&s| s >= at_least * 0.999).unwrap_or(power * 10.0)
+    [1.0, 2.0, 5.0, 10.0]
+        .into_iter()
+        .map(|f| f * power)
+        .find(|&s| s >= at_least * 0.999)
+        .unwrap_or(power * 10.0)
 }

@@ -18,14 +18,27 @@ const CLOSE: &str = "Close";
 
 impl RowLayout<'_> {
     pub(super) fn draw_sections(&mut self, plan: &OverviewPlan) {
-        let known = plan.sections.iter().take_while(|section| section.first < self.trace.len());
+        let known = plan
+            .sections
+            .iter()
+            .take_while(|section| section.first < self.trace.len());
         for (i, section) in known.enumerate() {
             let x = self.projection.x_of(section.first);
-            let next = plan.sections.get(i + 1).and_then(|next| self.projection.x_of_planned(next.first));
-            let next = next.map_or(f32::MAX, |next| next - OVERHANG).min(self.plot_end() + RIGHT_MARGIN - 3.0);
+            let next = plan
+                .sections
+                .get(i + 1)
+                .and_then(|next| self.projection.x_of_planned(next.first));
+            let next = next
+                .map_or(f32::MAX, |next| next - OVERHANG)
+                .min(self.plot_end() + RIGHT_MARGIN - 3.0);
             let last = self.projection.x_of_planned(section.last).unwrap_or(next);
             let bottom = self.plot.y + self.plot.h - 3.0;
-            let mut target = Rect { x: x - OVERHANG, y: 0.0, w: next - x + OVERHANG, h: self.plot.y };
+            let mut target = Rect {
+                x: x - OVERHANG,
+                y: 0.0,
+                w: next - x + OVERHANG,
+                h: self.plot.y,
+            };
             if section.is_open {
                 let right = (next - 1.0).max(last + OVERHANG);
                 if let Some(frame) = self.clipped_column(target.x - 1.0, right, 1.0, bottom) {
@@ -34,8 +47,12 @@ impl RowLayout<'_> {
             } else if section.detail == StepDetail::Folded
                 && let Some(column) = self.clipped_column(x, last, self.plot.y, bottom)
             {
-                self.painter.add(rounded_rect(column, 4.0), ColourRole::tint(Hue::Grey), 0.55);
-                self.painter.scene.folds.push(GapHitbox { from_us: i as u64, rect: column });
+                self.painter
+                    .add(rounded_rect(column, 4.0), ColourRole::tint(Hue::Grey), 0.55);
+                self.painter.scene.folds.push(GapHitbox {
+                    from_us: i as u64,
+                    rect: column,
+                });
             }
             if self.is_in_row(x) {
                 self.draw_heading(section, x, next);
@@ -43,21 +60,30 @@ impl RowLayout<'_> {
             }
             (target.w, target.x) = (next - target.x.max(0.0), target.x.max(0.0));
             if target.w > 0.0 {
-                self.painter.scene.folds.push(GapHitbox { from_us: i as u64, rect: target });
+                self.painter.scene.folds.push(GapHitbox {
+                    from_us: i as u64,
+                    rect: target,
+                });
             }
         }
     }
 
     /// Writes under each grey bar what it is.
     pub(super) fn label_bars(&mut self) {
-        let Some(plan) = self.view.overview() else { return };
+        let Some(plan) = self.view.overview() else {
+            return;
+        };
         for (mark, spot) in self.content.marks.iter().zip(&self.spots) {
             if let Some((lanes, _)) = mark.bar.as_ref().filter(|_| self.is_in_row(spot.x))
                 && let Some(caption) = plan.bars[&mark.id].caption
             {
                 let size = self.painter.text_size(caption, TextStyle::MUTED);
-                let y = self.lane_y(lanes[lanes.len() - 1]) + self.painter.band_half() + 3.0 + size.h / 2.0;
-                let mut place = std::iter::once((Rect::around((spot.x, y), size.w + OVERHANG, size.h), 0.0));
+                let y = self.lane_y(lanes[lanes.len() - 1])
+                    + self.painter.band_half()
+                    + 3.0
+                    + size.h / 2.0;
+                let mut place =
+                    std::iter::once((Rect::around((spot.x, y), size.w + OVERHANG, size.h), 0.0));
                 if let Some(rect) = self.painter.placer.place(&mut place, 0.9) {
                     self.painter.write(rect, caption.into(), TextStyle::MUTED);
                 }
@@ -67,30 +93,57 @@ impl RowLayout<'_> {
 
     fn clipped_column(&self, left: f32, right: f32, top: f32, bottom: f32) -> Option<Rect> {
         let is_visible = left < self.plot_end() && right > self.plot.x + OVERHANG;
-        let (left, right) = (left.max(self.plot.x - 20.0), right.min(self.plot_end() + 20.0));
-        is_visible.then_some(Rect { x: left, y: top, w: (right - left).max(2.0), h: bottom - top })
+        let (left, right) = (
+            left.max(self.plot.x - 20.0),
+            right.min(self.plot_end() + 20.0),
+        );
+        is_visible.then_some(Rect {
+            x: left,
+            y: top,
+            w: (right - left).max(2.0),
+            h: bottom - top,
+        })
     }
 
     /// Scripts find a closed event without a bar at the start of its step.
     fn locate_section(&mut self, section: &Section, x: f32) {
         if self.content.mark_of(section.first).is_none() {
             let y = self.point_of(section.first).map_or(self.plot.y, |(_, y)| y);
-            self.painter.scene.events.push(EventHitbox { id: section.first, at: (x, y), folded: true });
+            self.painter.scene.events.push(EventHitbox {
+                id: section.first,
+                at: (x, y),
+                folded: true,
+            });
         }
     }
 
     fn draw_heading(&mut self, section: &Section, x: f32, end: f32) {
         let steps = &self.view.excerpt;
-        let step = steps.events.iter().position(|event| event.id == section.first).filter(|_| steps.numbered);
+        let step = steps
+            .events
+            .iter()
+            .position(|event| event.id == section.first)
+            .filter(|_| steps.numbered);
         if let Some(step) = step {
             self.draw_number((x, LINE_YS[0]), step);
         }
         if self.painter.is_vertical() {
-            let fits = text_width(&section.time, SMALL_FONT, false) < self.plot.y - NUMBER_PX && end > x;
-            let rect = Rect { x: x - SMALL_FONT / 2.0, y: NUMBER_PX + 2.0, w: SMALL_FONT, h: 0.0 };
+            let fits =
+                text_width(&section.time, SMALL_FONT, false) < self.plot.y - NUMBER_PX && end > x;
+            let rect = Rect {
+                x: x - SMALL_FONT / 2.0,
+                y: NUMBER_PX + 2.0,
+                w: SMALL_FONT,
+                h: 0.0,
+            };
             if fits {
                 self.painter.add(
-                    self.painter.text_shape(rect, Some(0.0), section.time.clone(), TextStyle::MUTED),
+                    self.painter.text_shape(
+                        rect,
+                        Some(0.0),
+                        section.time.clone(),
+                        TextStyle::MUTED,
+                    ),
                     ColourRole::Muted,
                     1.0,
                 );
@@ -104,18 +157,35 @@ impl RowLayout<'_> {
         let Some(heading) = heading else { return };
         let mut write = |x: f32, line: usize, text: &str, style: TextStyle| {
             if x + text_width(text, style.size, style.bold) < end {
-                let shape = style.shape((x, LINE_YS[line] + SMALL_FONT * 0.35), TextAnchor::Start, text.into());
+                let shape = style.shape(
+                    (x, LINE_YS[line] + SMALL_FONT * 0.35),
+                    TextAnchor::Start,
+                    text.into(),
+                );
                 self.painter.add(shape, style.ink, 1.0);
             }
         };
-        write(left, 0, heading, TextStyle::bold(SMALL_FONT, ColourRole::Text));
+        write(
+            left,
+            0,
+            heading,
+            TextStyle::bold(SMALL_FONT, ColourRole::Text),
+        );
         write(left, 1, &section.time, TextStyle::MUTED);
         let close = end - text_width(CLOSE, SMALL_FONT, false) - OVERHANG;
         if section.is_open
             && self.view.now_us.is_some()
             && close > left + text_width(heading, SMALL_FONT, true) + OVERHANG
         {
-            write(close, 0, CLOSE, TextStyle { ink: ColourRole::Accent, ..TextStyle::MUTED });
+            write(
+                close,
+                0,
+                CLOSE,
+                TextStyle {
+                    ink: ColourRole::Accent,
+                    ..TextStyle::MUTED
+                },
+            );
         }
     }
 }

@@ -46,12 +46,20 @@ pub(super) fn fill(
     draw: &mut dyn FnMut(Sheet) -> ImportedFigure,
 ) -> ImportedFigure {
     let fixed = preset.map(FigurePreset::width).or(width);
-    let (width, width_max) = (fixed.unwrap_or(WIDTH_DEFAULT), fixed.unwrap_or(ONE_ROW_WIDTH_MAX));
+    let (width, width_max) = (
+        fixed.unwrap_or(WIDTH_DEFAULT),
+        fixed.unwrap_or(ONE_ROW_WIDTH_MAX),
+    );
     let mut figure;
     if preset == Some(FigurePreset::Slide) {
         figure = fill_slide(width, caption, draw);
     } else {
-        figure = draw(Sheet { width, width_max, height_max: HEIGHT_MAX, is_slide: false });
+        figure = draw(Sheet {
+            width,
+            width_max,
+            height_max: HEIGHT_MAX,
+            is_slide: false,
+        });
         add_text(&mut figure.scene, caption);
     }
     figure.scene.millimetres = preset.map(FigurePreset::width_mm);
@@ -59,13 +67,21 @@ pub(super) fn fill(
 }
 
 /// Takes the largest type at which everything fits, or else the smallest.
-fn fill_slide(width: f32, caption: &str, draw: &mut dyn FnMut(Sheet) -> ImportedFigure) -> ImportedFigure {
+fn fill_slide(
+    width: f32,
+    caption: &str,
+    draw: &mut dyn FnMut(Sheet) -> ImportedFigure,
+) -> ImportedFigure {
     let mut draw_at = |width: f32| {
         let mut text_px = 0.0;
         // The height of the footer is known only after drawing.
         loop {
-            let mut figure =
-                draw(Sheet { width, width_max: width, height_max: width / SLIDE_RATIO - text_px, is_slide: true });
+            let mut figure = draw(Sheet {
+                width,
+                width_max: width,
+                height_max: width / SLIDE_RATIO - text_px,
+                is_slide: true,
+            });
             let needed_px = add_text(&mut figure.scene, caption);
             if needed_px <= text_px + 0.1 {
                 return figure;
@@ -101,7 +117,13 @@ fn add_text(scene: &mut Scene, caption: &str) -> f32 {
         for line in wrap_text(caption, SMALL_FONT, scene.width - 2.0 * MARGIN) {
             scene.height += CAPTION_LINE_PX;
             let shape = TextStyle::MUTED.shape((MARGIN, scene.height), TextAnchor::Start, line);
-            scene.items.push(SceneItem { shape, ink: ColourRole::Text, alpha: 1.0, clipped: false, part: None });
+            scene.items.push(SceneItem {
+                shape,
+                ink: ColourRole::Text,
+                alpha: 1.0,
+                clipped: false,
+                part: None,
+            });
         }
         scene.height += 2.0 * MARGIN;
     }

@@ -10,7 +10,9 @@ use lightcone_trace::{Action, RecordId, RecordKind};
 
 const NUMBER_RADIUS: f32 = 9.5;
 /// How far a number may move along its lane. From `LEADER_PX` on, a line joins it to its mark.
-const SHIFTS: [f32; 11] = [0.0, 12.0, -12.0, 22.0, -22.0, 34.0, -34.0, 48.0, -48.0, 66.0, -66.0];
+const SHIFTS: [f32; 11] = [
+    0.0, 12.0, -12.0, 22.0, -22.0, 34.0, -34.0, 48.0, -48.0, 66.0, -66.0,
+];
 const LEADER_PX: f32 = 20.0;
 
 /// Where a step's number goes.
@@ -24,7 +26,9 @@ struct PlacedNumber {
 
 impl RowLayout<'_> {
     fn starts_section(&self, id: RecordId) -> bool {
-        self.view.overview().is_some_and(|plan| plan.starts_section(id))
+        self.view
+            .overview()
+            .is_some_and(|plan| plan.starts_section(id))
     }
 
     /// Keeps words off the lines that steps without a mark will get.
@@ -36,8 +40,16 @@ impl RowLayout<'_> {
                 && self.content.mark_of(id).is_none()
                 && self.trace.record(id).kind != RecordKind::Drop
             {
-                let (x, top) = (self.projection.x_of(id), self.plot.y + 2.0 * NUMBER_RADIUS + 10.0);
-                self.painter.placer.add_line((x, top), (x, self.plot.y + self.plot.h), 0.5, usize::MAX);
+                let (x, top) = (
+                    self.projection.x_of(id),
+                    self.plot.y + 2.0 * NUMBER_RADIUS + 10.0,
+                );
+                self.painter.placer.add_line(
+                    (x, top),
+                    (x, self.plot.y + self.plot.h),
+                    0.5,
+                    usize::MAX,
+                );
             }
         }
     }
@@ -52,46 +64,85 @@ impl RowLayout<'_> {
             .collect();
         let is_step = |id: RecordId| self.view.excerpt.has(id);
         // Further violations are mostly consequences of the first.
-        let drawn = violations.iter().enumerate().filter(|&(n, violation)| n == 0 || is_step(violation.id));
-        let drawn: Vec<(RecordId, &str)> = drawn.map(|(_, violation)| (violation.id, violation.rule)).collect();
+        let drawn = violations
+            .iter()
+            .enumerate()
+            .filter(|&(n, violation)| n == 0 || is_step(violation.id));
+        let drawn: Vec<(RecordId, &str)> = drawn
+            .map(|(_, violation)| (violation.id, violation.rule))
+            .collect();
         let in_headings: Vec<usize> = if self.has_columns() {
-            (0..self.spots.len()).filter_map(|mark| self.step_in_heading(mark)).collect()
+            (0..self.spots.len())
+                .filter_map(|mark| self.step_in_heading(mark))
+                .collect()
         } else {
             Vec::new()
         };
         let (mut numbers, mut written) = (Vec::new(), Vec::new());
-        for (number, event) in
-            self.view.excerpt.events.iter().enumerate().filter(|(number, _)| !in_headings.contains(number))
+        for (number, event) in self
+            .view
+            .excerpt
+            .events
+            .iter()
+            .enumerate()
+            .filter(|(number, _)| !in_headings.contains(number))
         {
             // Its sentence names the event, and a number beside it would look like a Lamport clock.
-            if self.index.hints.run.features_clocks && event.is_automatic() && event.user_name(self.run).is_some() {
+            if self.index.hints.run.features_clocks
+                && event.is_automatic()
+                && event.user_name(self.run).is_some()
+            {
                 continue;
             }
             let is_in_heading = self.starts_section(event.id);
-            if is_in_heading && event.is_automatic() && self.trace.record(event.id).kind != RecordKind::Violation {
+            if is_in_heading
+                && event.is_automatic()
+                && self.trace.record(event.id).kind != RecordKind::Violation
+            {
                 continue;
             }
-            if let Some(at) = self.locate_step(event.id).filter(|_| self.view.excerpt.numbered && !is_in_heading) {
+            if let Some(at) = self
+                .locate_step(event.id)
+                .filter(|_| self.view.excerpt.numbered && !is_in_heading)
+            {
                 let (centre, mark) = (self.place_number(at), self.content.mark_of(event.id));
-                numbers.push(PlacedNumber { step: number, at, centre, mark });
+                numbers.push(PlacedNumber {
+                    step: number,
+                    at,
+                    centre,
+                    mark,
+                });
             }
         }
         for at_one_event in numbers.chunk_by(|a, b| a.at == b.at) {
             // They are read from left to right, whichever got the better place.
             let mut centres: Vec<Point> = at_one_event.iter().map(|number| number.centre).collect();
             centres.sort_by(|a, b| a.0.total_cmp(&b.0));
-            at_one_event.iter().zip(centres).for_each(|(number, centre)| self.draw_number(centre, number.step));
+            at_one_event
+                .iter()
+                .zip(centres)
+                .for_each(|(number, centre)| self.draw_number(centre, number.step));
         }
         let spec = self.run.scenario().lab.spec();
         for &(id, rule) in &drawn {
-            if let Some((x, _)) =
-                if self.view.excerpt.has(id) { Some((self.projection.x_of(id), 0.0)) } else { self.locate_step(id) }
-            {
+            if let Some((x, _)) = if self.view.excerpt.has(id) {
+                Some((self.projection.x_of(id), 0.0))
+            } else {
+                self.locate_step(id)
+            } {
                 self.write_violation(x, format!("rule “{}” violated", spec.plain_name(rule)));
             }
         }
-        if let Some(rule) = self.view.excerpt.eventual_violation.filter(|_| self.is_last_row) {
-            self.write_violation(self.plot_end(), format!("rule “{}” violated in the end", spec.plain_name(rule)));
+        if let Some(rule) = self
+            .view
+            .excerpt
+            .eventual_violation
+            .filter(|_| self.is_last_row)
+        {
+            self.write_violation(
+                self.plot_end(),
+                format!("rule “{}” violated in the end", spec.plain_name(rule)),
+            );
         }
         for PlacedNumber { centre, mark, .. } in numbers {
             if let Some(mark) = mark.filter(|mark| !written.contains(mark))
@@ -103,7 +154,8 @@ impl RowLayout<'_> {
         written
     }
 
-    /// Where a step is, if it is in this row. One that has no mark on a lane gets a line across the lanes.
+    /// Where a step is, if it is in this row. One that has no mark on a lane gets a line across the
+    /// lanes.
     fn locate_step(&mut self, id: RecordId) -> Option<Point> {
         if !self.content.records.contains(&id) {
             return None;
@@ -115,26 +167,58 @@ impl RowLayout<'_> {
         if !self.is_in_row(x) {
             return None;
         }
-        let cross = self.painter.scene.arrows.iter().find(|arrow| arrow.end == Some(id)).map(|arrow| arrow.to);
+        let cross = self
+            .painter
+            .scene
+            .arrows
+            .iter()
+            .find(|arrow| arrow.end == Some(id))
+            .map(|arrow| arrow.to);
         let (top, bottom) = (self.plot.y + 2.0, self.plot.y + self.plot.h - 6.0);
         // A request that is refused, or has to wait, concerns only its process.
         let requester = self.run.action_of(id).and_then(|action| {
-            if let Action::Request(request) = action { self.content.lanes.of_node(request.node) } else { None }
+            if let Action::Request(request) = action {
+                self.content.lanes.of_node(request.node)
+            } else {
+                None
+            }
         });
-        let local = self.enclosure_corner(id).or(requester.map(|lane| (x, self.lane_y(lane))));
-        let at = cross.or(local).unwrap_or((x, self.painter.lane_ys.first().copied().unwrap_or(top)));
+        let local = self
+            .enclosure_corner(id)
+            .or(requester.map(|lane| (x, self.lane_y(lane))));
+        let at = cross
+            .or(local)
+            .unwrap_or((x, self.painter.lane_ys.first().copied().unwrap_or(top)));
         self.painter.owner = Some(ShapeOwner::Event(id));
         match cross {
-            Some(at) => self.painter.add(Shape::Ring { at, r: 7.5, width: 0.8, filled: false }, ColourRole::Muted, 1.0),
+            Some(at) => self.painter.add(
+                Shape::Ring {
+                    at,
+                    r: 7.5,
+                    width: 0.8,
+                    filled: false,
+                },
+                ColourRole::Muted,
+                1.0,
+            ),
             None if local.is_some() => self.painter.draw_anchor(at),
             None => {
-                let ink = if kind == RecordKind::Violation { ColourRole::Bad } else { ColourRole::Muted };
-                self.painter.line([(x, top), (x, bottom)], 1.2, Some((6.0, 3.0)), ink, 1.0);
+                let ink = if kind == RecordKind::Violation {
+                    ColourRole::Bad
+                } else {
+                    ColourRole::Muted
+                };
+                self.painter
+                    .line([(x, top), (x, bottom)], 1.2, Some((6.0, 3.0)), ink, 1.0);
                 self.painter.scene.items[self.backdrop_len..].rotate_right(1);
             }
         }
         self.painter.owner = None;
-        self.painter.scene.events.push(EventHitbox { id, at: (x, at.1), folded: cross.is_some() });
+        self.painter.scene.events.push(EventHitbox {
+            id,
+            at: (x, at.1),
+            folded: cross.is_some(),
+        });
         // A violation's number goes to the event that completes it.
         let culprit = self
             .view
@@ -149,13 +233,26 @@ impl RowLayout<'_> {
         Some(culprit.map_or(at, |spot| spot.at))
     }
 
-    /// A caption refers to the number, so it gets a place even where there is no room. Returns its centre.
+    /// A caption refers to the number, so it gets a place even where there is no room. Returns its
+    /// centre.
     fn place_number(&mut self, at: Point) -> Point {
-        let (side, offset) = (2.0 * NUMBER_RADIUS, self.painter.band_half() + NUMBER_RADIUS + 3.0);
-        let is_lowest =
-            self.painter.lane_ys.len() > 1 && self.painter.lane_ys.last().is_some_and(|last| at.1 >= last - 1.0);
+        let (side, offset) = (
+            2.0 * NUMBER_RADIUS,
+            self.painter.band_half() + NUMBER_RADIUS + 3.0,
+        );
+        let is_lowest = self.painter.lane_ys.len() > 1
+            && self
+                .painter
+                .lane_ys
+                .last()
+                .is_some_and(|last| at.1 >= last - 1.0);
         let outwards = if is_lowest { 1.0 } else { -1.0 };
-        let rows = [(outwards, 0.0), (-outwards, 0.05), (1.9 * outwards, 1.6), (-1.9 * outwards, 1.65)];
+        let rows = [
+            (outwards, 0.0),
+            (-outwards, 0.05),
+            (1.9 * outwards, 1.6),
+            (-1.9 * outwards, 1.65),
+        ];
         let around = |shift: f32| {
             rows.map(|(row, cost)| {
                 let rect = Rect::around((at.0 + shift, at.1 + row * offset), side, side);
@@ -163,21 +260,37 @@ impl RowLayout<'_> {
                 (
                     rect,
                     cost + shift.abs() * 0.02
-                        + 0.12 * self.painter.placer.crossings(&rect.padded(12.0, 4.0), None).min(3.0),
+                        + 0.12
+                            * self
+                                .painter
+                                .placer
+                                .crossings(&rect.padded(12.0, 4.0), None)
+                                .min(3.0),
                 )
             })
         };
         let places: Vec<(Rect, f32)> = SHIFTS.into_iter().flat_map(around).collect();
-        let place = self.painter.placer.place(&mut places.into_iter(), FORBIDDEN);
-        let centre =
-            place.map_or((at.0, at.1 + outwards * offset), |rect| (rect.x + NUMBER_RADIUS, rect.y + NUMBER_RADIUS));
-        let is_between_marks = self
-            .spots
-            .iter()
-            .any(|spot| spot.at != at && spot.at.1 == at.1 && (spot.at.0 - centre.0).abs() < (at.0 - centre.0).abs());
-        if (centre.0 - at.0).abs() > LEADER_PX || (centre.1 - at.1).abs() > offset + 1.0 || is_between_marks {
+        let place = self
+            .painter
+            .placer
+            .place(&mut places.into_iter(), FORBIDDEN);
+        let centre = place.map_or((at.0, at.1 + outwards * offset), |rect| {
+            (rect.x + NUMBER_RADIUS, rect.y + NUMBER_RADIUS)
+        });
+        let is_between_marks = self.spots.iter().any(|spot| {
+            spot.at != at
+                && spot.at.1 == at.1
+                && (spot.at.0 - centre.0).abs() < (at.0 - centre.0).abs()
+        });
+        if (centre.0 - at.0).abs() > LEADER_PX
+            || (centre.1 - at.1).abs() > offset + 1.0
+            || is_between_marks
+        {
             self.painter.line(
-                [centre, point_before_end(centre, at, self.painter.mark_radius() + 2.0)],
+                [
+                    centre,
+                    point_before_end(centre, at, self.painter.mark_radius() + 2.0),
+                ],
                 1.0,
                 None,
                 ColourRole::Text,
@@ -187,22 +300,45 @@ impl RowLayout<'_> {
         centre
     }
 
-    /// Draws the number of the step at a position in the list. The step that the cursor has reached last stands out.
+    /// Draws the number of the step at a position in the list. The step that the cursor has reached
+    /// last stands out.
     pub(super) fn draw_number(&mut self, centre: Point, step: usize) {
-        let reached = self.view.excerpt.events.partition_point(|event| event.id < self.frame.position);
-        let ink = if self.view.now_us.is_some() && step + 1 == reached { ColourRole::Accent } else { ColourRole::Text };
-        self.painter.draw_number(centre, NUMBER_RADIUS, step + 1, ink);
+        let reached = self
+            .view
+            .excerpt
+            .events
+            .partition_point(|event| event.id < self.frame.position);
+        let ink = if self.view.now_us.is_some() && step + 1 == reached {
+            ColourRole::Accent
+        } else {
+            ColourRole::Text
+        };
+        self.painter
+            .draw_number(centre, NUMBER_RADIUS, step + 1, ink);
     }
 
     /// Writes a mark's callout beside its step's number, if there is room.
     fn write_callout(&mut self, number: Point, mark: usize) -> bool {
-        let Some(text) = &self.content.marks[mark].callout else { return false };
+        let Some(text) = &self.content.marks[mark].callout else {
+            return false;
+        };
         let style = TextStyle::bold(SMALL_FONT, ColourRole::Text).with_halo();
         let (Size { w, h }, gap) = (self.painter.text_size(text, style), NUMBER_RADIUS + 5.0);
-        let places = [(number.0 + gap, 0.0), (number.0 - gap - w, 0.1)]
-            .map(|(x, cost)| (Rect { x, y: number.1 - h / 2.0, w, h }, cost));
+        let places = [(number.0 + gap, 0.0), (number.0 - gap - w, 0.1)].map(|(x, cost)| {
+            (
+                Rect {
+                    x,
+                    y: number.1 - h / 2.0,
+                    w,
+                    h,
+                },
+                cost,
+            )
+        });
         let place = self.painter.placer.place(&mut places.into_iter(), 1.2);
-        place.inspect(|rect| self.painter.write(*rect, text.clone(), style)).is_some()
+        place
+            .inspect(|rect| self.painter.write(*rect, text.clone(), style))
+            .is_some()
     }
 
     /// A violation concerns all lanes, so its text may go anywhere across them.
@@ -223,7 +359,17 @@ impl RowLayout<'_> {
         ];
         let rows = (0..(plot.h / 4.0) as u32).map(|row| 4.0 * row as f32);
         let mut places = rows.flat_map(|dy| {
-            xs.map(|(left, cost)| (Rect { x: inside(left), y: plot.y + dy, w, h }, cost + dy * 0.000_5))
+            xs.map(|(left, cost)| {
+                (
+                    Rect {
+                        x: inside(left),
+                        y: plot.y + dy,
+                        w,
+                        h,
+                    },
+                    cost + dy * 0.000_5,
+                )
+            })
         });
         if let Some(rect) = self.painter.placer.place(&mut places, FORBIDDEN) {
             self.painter.write(rect, text, style);

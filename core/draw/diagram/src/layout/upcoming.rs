@@ -10,7 +10,8 @@ use lightcone_trace::{Record, RecordId};
 
 const RADIUS: f32 = 8.5;
 
-/// Adds a circled question mark to the scene of a view, at a record that the run has not simulated yet.
+/// Adds a circled question mark to the scene of a view, at a record that the run has not simulated
+/// yet.
 pub fn ring_upcoming_event(
     scene: &mut Scene,
     run: &Run,
@@ -19,14 +20,36 @@ pub fn ring_upcoming_event(
     id: RecordId,
     record: &Record,
 ) {
-    let Some(&across) = scene.lanes.get(usize::from(record.node)) else { return };
+    let Some(&across) = scene.lanes.get(usize::from(record.node)) else {
+        return;
+    };
     let (start, length) = scene.plot_span();
-    let along = Projection::new(run.trace(), index, view, start, length, None).x_of_upcoming(id, record.at_us);
-    let at = if view.orientation == Orientation::Down { (across, along) } else { (along, across) };
+    let along = Projection::new(run.trace(), index, view, start, length, None)
+        .x_of_upcoming(id, record.at_us);
+    let at = if view.orientation == Orientation::Down {
+        (across, along)
+    } else {
+        (along, across)
+    };
     let ink = ColourRole::Accent;
     let shapes = [
-        Shape::Ring { at, r: RADIUS, width: 2.0, filled: true },
-        TextStyle::bold(SMALL_FONT, ink).shape((at.0, at.1 + SMALL_FONT * 0.35), TextAnchor::Middle, "?".into()),
+        Shape::Ring {
+            at,
+            r: RADIUS,
+            width: 2.0,
+            filled: true,
+        },
+        TextStyle::bold(SMALL_FONT, ink).shape(
+            (at.0, at.1 + SMALL_FONT * 0.35),
+            TextAnchor::Middle,
+            "?".into(),
+        ),
     ];
-    scene.items.extend(shapes.map(|shape| SceneItem { shape, ink, alpha: 1.0, clipped: true, part: None }));
+    scene.items.extend(shapes.map(|shape| SceneItem {
+        shape,
+        ink,
+        alpha: 1.0,
+        clipped: true,
+        part: None,
+    }));
 }

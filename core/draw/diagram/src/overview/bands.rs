@@ -18,68 +18,129 @@ pub(crate) fn drawn_bands<'a>(
     lane: &'a Lane,
     records: &Range<RecordId>,
 ) -> Cow<'a, [BandStart]> {
-    let Some(plan) = view.overview() else { return index.hints.lane_bands(lane, records).into() };
+    let Some(plan) = view.overview() else {
+        return index.hints.lane_bands(lane, records).into();
+    };
     let records = with_whole_folds(plan, records);
     let starts = merge_idle_bands(index.hints.lane_bands(lane, &records));
     merge_folded_bands(plan, &starts, records.end.min(trace.len())).into()
 }
 
-/// Joins idle bands in a row that have the same shortest wording, such as those of a follower in several terms.
+/// Joins idle bands in a row that have the same shortest wording, such as those of a follower in
+/// several terms.
 pub(crate) fn merge_idle_bands(starts: &[BandStart]) -> Vec<BandStart> {
     fn idle_word(start: &BandStart) -> Option<&String> {
-        start.band.as_ref().filter(|band| band.hue == Hue::Grey)?.wordings.last()
+        start
+            .band
+            .as_ref()
+            .filter(|band| band.hue == Hue::Grey)?
+            .wordings
+            .last()
     }
     let merge = |similar: &[BandStart]| match idle_word(&similar[0]).filter(|_| similar.len() > 1) {
-        Some(word) => BandStart { record: similar[0].record, band: Some(Arc::new(BandHint::new(Hue::Grey, &[word]))) },
+        Some(word) => BandStart {
+            record: similar[0].record,
+            band: Some(Arc::new(BandHint::new(Hue::Grey, &[word]))),
+        },
         None => similar[0].clone(),
     };
-    starts.chunk_by(|a, b| idle_word(a).is_some() && idle_word(a) == idle_word(b)).map(merge).collect()
+    starts
+        .chunk_by(|a, b| idle_word(a).is_some() && idle_word(a) == idle_word(b))
+        .map(merge)
+        .collect()
 }
 
-/// Joins the bands of one colour that follow each other in a folded column. Alternating ones stay, and show the turns.
-fn merge_folded_bands(plan: &OverviewPlan, starts: &[BandStart], known_records: RecordId) -> Vec<BandStart> {
-    let key = |start: &BandStart| Some((plan.fold_at(start.record)?.first, start.band.as_ref()?.hue));
+/// Joins the bands of one colour that follow each other in a folded column. Alternating ones stay,
+/// and show the turns.
+fn merge_folded_bands(
+    plan: &OverviewPlan,
+    starts: &[BandStart],
+    known_records: RecordId,
+) -> Vec<BandStart> {
+    let key =
+        |start: &BandStart| Some((plan.fold_at(start.record)?.first, start.band.as_ref()?.hue));
     let mut merged = Vec::new();
-    let mut chunks = starts.chunk_by(|a, b| key(a).is_some() && key(a) == key(b)).peekable();
+    let mut chunks = starts
+        .chunk_by(|a, b| key(a).is_some() && key(a) == key(b))
+        .peekable();
     while let Some(similar) = chunks.next() {
-        let [BandStart { record, band: Some(first) }, .., BandStart { band: Some(last), .. }] = similar else {
+        let [
+            BandStart {
+                record,
+                band: Some(first),
+            },
+            ..,
+            BandStart {
+                band: Some(last), ..
+            },
+        ] = similar
+        else {
             merged.push(similar[0].clone());
             continue;
         };
         let wordings = range_wordings(first, last, similar.len());
         let names_last_state = wordings.iter().any(|text| text.contains('…'));
-        let band = BandHint { wordings, hue: first.hue, ..BandHint::default() };
-        merged.push(BandStart { record: *record, band: Some(Arc::new(band)) });
+        let band = BandHint {
+            wordings,
+            hue: first.hue,
+            ..BandHint::default()
+        };
+        merged.push(BandStart {
+            record: *record,
+            band: Some(Arc::new(band)),
+        });
         // A state that outlasts the next step gets its own words back.
-        let later = plan.story.step_at(*record).and_then(|fold| plan.sections.get(fold + 1));
+        let later = plan
+            .story
+            .step_at(*record)
+            .and_then(|fold| plan.sections.get(fold + 1));
         let end = chunks.peek().map_or(known_records, |next| next[0].record);
         if let Some(later) = later.filter(|later| later.last < end && !names_last_state) {
-            merged.push(BandStart { record: later.first, band: Some(Arc::clone(last)) });
+            merged.push(BandStart {
+                record: later.first,
+                band: Some(Arc::clone(last)),
+            });
         }
     }
     merged
 }
 
-/// Widens a range to whole folded columns, so that a band's count does not depend on how much of it is in view.
+/// Widens a range to whole folded columns, so that a band's count does not depend on how much of it
+/// is in view.
 fn with_whole_folds(plan: &OverviewPlan, records: &Range<RecordId>) -> Range<RecordId> {
-    let start = plan.fold_at(records.start).map_or(records.start, |fold| fold.first);
-    start..plan.fold_at(records.end).map_or(records.end, |fold| fold.last + 1)
+    let start = plan
+        .fold_at(records.start)
+        .map_or(records.start, |fold| fold.first);
+    start
+        ..plan
+            .fold_at(records.end)
+            .map_or(records.end, |fold| fold.last + 1)
 }
 
-/// "Candidate, term 3 … 25" and "Candidate ×23". Bands that differ in more than a final number get only common words.
+/// "Candidate, term 3 … 25" and "Candidate ×23". Bands that differ in more than a final number get
+/// only common words.
 fn range_wordings(first: &BandHint, last: &BandHint, count: usize) -> Vec<String> {
     let range = |(from, to): (&String, &String)| {
-        let [from_stem, to_stem] = [from, to].map(|text| text.trim_end_matches(|c: char| c.is_ascii_digit()));
+        let [from_stem, to_stem] =
+            [from, to].map(|text| text.trim_end_matches(|c: char| c.is_ascii_digit()));
         let is_number = to_stem.is_empty() || to_stem.ends_with(' ');
-        (from_stem == to_stem && from != to && is_number).then(|| format!("{from} … {}", &to[to_stem.len()..]))
+        (from_stem == to_stem && from != to && is_number)
+            .then(|| format!("{from} … {}", &to[to_stem.len()..]))
     };
     let pairs = || first.wordings.iter().zip(&last.wordings);
     let is_counted = pairs().any(|pair| range(pair).is_some());
-    let common = |word: &String| if is_counted { format!("{word} ×{count}") } else { word.clone() };
+    let common = |word: &String| {
+        if is_counted {
+            format!("{word} ×{count}")
+        } else {
+            word.clone()
+        }
+    };
     let is_shortest = |word: &String| first.wordings.last() == Some(word) && first.hue != Hue::Grey;
     pairs()
         .filter_map(|(from, to)| {
-            range((from, to)).or_else(|| (from == to && (is_counted || is_shortest(from))).then(|| common(from)))
+            range((from, to))
+                .or_else(|| (from == to && (is_counted || is_shortest(from))).then(|| common(from)))
         })
         .collect()
 }

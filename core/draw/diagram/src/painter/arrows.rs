@@ -7,8 +7,8 @@ use crate::scene::{ArrowHitbox, LabelHitbox, Point, Rect, ShapeOwner};
 use crate::theme::ColourRole;
 use lightcone_trace::hints::Stroke;
 
-/// An arrow belongs to the round before it if it starts at most this far after that round's end. Lost ones reach
-/// further, since they are usually retries.
+/// An arrow belongs to the round before it if it starts at most this far after that round's end.
+/// Lost ones reach further, since they are usually retries.
 const ROUND_GAP_PX: [f32; 2] = [30.0, 140.0];
 /// A longer round gets another label.
 const ROUND_LENGTH_PX: f32 = 380.0;
@@ -16,7 +16,8 @@ const ROUND_LENGTH_PX: f32 = 380.0;
 const ROUNDS_MAX: usize = 160;
 /// The number of a round's arrows that its label tries.
 const ARROWS_TRIED: usize = 8;
-/// A label takes a shorter wording rather than a place that costs more than the first, and is left out above the second.
+/// A label takes a shorter wording rather than a place that costs more than the first, and is left
+/// out above the second.
 const CLEAR_COST: f32 = 0.85;
 const CROWDED_COST: f32 = 2.9;
 
@@ -74,17 +75,30 @@ impl Painter {
                     && first.wordings == line.wordings
             };
             let recent = rounds.len().saturating_sub(24);
-            let round = rounds[recent..].iter().rposition(is_same).map_or(rounds.len(), |found| recent + found);
+            let round = rounds[recent..]
+                .iter()
+                .rposition(is_same)
+                .map_or(rounds.len(), |found| recent + found);
             if round == rounds.len() {
-                rounds.push(Round { arrows: Vec::new(), from: from.0, to: to.0 });
+                rounds.push(Round {
+                    arrows: Vec::new(),
+                    from: from.0,
+                    to: to.0,
+                });
             }
-            let Round { arrows, to: end, .. } = &mut rounds[round];
+            let Round {
+                arrows, to: end, ..
+            } = &mut rounds[round];
             *end = end.max(to.0);
             arrows.insert(if line.is_minor() { arrows.len() } else { 0 }, i);
-            self.placer.add_line(from, to, if line.is_minor() { 0.55 } else { 1.0 }, round);
+            self.placer
+                .add_line(from, to, if line.is_minor() { 0.55 } else { 1.0 }, round);
         }
         for is_minor in [true, false] {
-            lines.iter().filter(|line| line.is_minor() == is_minor).for_each(|line| self.draw_arrow(line));
+            lines
+                .iter()
+                .filter(|line| line.is_minor() == is_minor)
+                .for_each(|line| self.draw_arrow(line));
         }
         rounds
     }
@@ -96,18 +110,32 @@ impl Painter {
             Stroke::Faint => (1.1, line.alpha * FAINT_ALPHA, 8.0, None),
             Stroke::Dashed => (1.2, line.alpha, 8.0, Some((4.0, 2.5))),
         };
-        let (width, dash) = (if line.is_heavy { 2.0 * width } else { width }, line.dash.or(dash));
+        let (width, dash) = (
+            if line.is_heavy { 2.0 * width } else { width },
+            line.dash.or(dash),
+        );
         self.owner = Some(ShapeOwner::Arrow(self.scene.arrows.len()));
         // A message from a lane to itself would vanish in the lane, so it takes a detour.
         if (from.1 - to.1).abs() < 1.0 {
-            let top = (f32::midpoint(from.0, to.0), from.1 - (self.lane_spacing * 0.36).min(22.0));
+            let top = (
+                f32::midpoint(from.0, to.0),
+                from.1 - (self.lane_spacing * 0.36).min(22.0),
+            );
             self.line([from, top], width, dash, ink, alpha);
             from = top;
         }
         match line.end {
             ArrowEnd::Lost => {
-                self.line([from, point_before_end(from, to, 4.0)], 1.1, Some((4.0, 3.0)), ink, line.alpha * 0.65);
-                cross(to, 3.6, 1.7).into_iter().for_each(|stroke| self.add(stroke, ink, line.alpha));
+                self.line(
+                    [from, point_before_end(from, to, 4.0)],
+                    1.1,
+                    Some((4.0, 3.0)),
+                    ink,
+                    line.alpha * 0.65,
+                );
+                cross(to, 3.6, 1.7)
+                    .into_iter()
+                    .for_each(|stroke| self.add(stroke, ink, line.alpha));
                 self.placer.reserve(Rect::around(to, 9.0, 9.0));
             }
             ArrowEnd::Head(distance) => {
@@ -115,7 +143,11 @@ impl Painter {
                 let tip = point_before_end(from, to, distance);
                 let base = point_before_end(from, tip, head * 0.8);
                 self.line([from, base], width, dash, ink, alpha);
-                self.add(arrowhead(from, tip, head.min((tip.0 - from.0).hypot(tip.1 - from.1))), ink, alpha);
+                self.add(
+                    arrowhead(from, tip, head.min((tip.0 - from.0).hypot(tip.1 - from.1))),
+                    ink,
+                    alpha,
+                );
                 let (middle, half) = (point_before_end(from, tip, head * 0.55), head * 1.15);
                 self.placer.reserve(Rect::around(middle, half, half));
             }
@@ -129,15 +161,21 @@ impl Painter {
         let bounds = self.placer.bounds;
         let is_wanted = |round: &Round| {
             let middle = f32::midpoint(round.from, round.to);
-            !lines[round.arrows[0]].wordings.is_empty() && (bounds.x..=bounds.x + bounds.w).contains(&middle)
+            !lines[round.arrows[0]].wordings.is_empty()
+                && (bounds.x..=bounds.x + bounds.w).contains(&middle)
         };
-        let wanted: Vec<usize> = (0..rounds.len()).filter(|&i| is_wanted(&rounds[i])).collect();
+        let wanted: Vec<usize> = (0..rounds.len())
+            .filter(|&i| is_wanted(&rounds[i]))
+            .collect();
         self.scene.named.1 += wanted.len() as u32;
         if wanted.len() > self.per_screen(ROUNDS_MAX) {
             return;
         }
         for is_faint in [false, true] {
-            for &i in wanted.iter().filter(|&&i| (lines[rounds[i].arrows[0]].stroke == Stroke::Faint) == is_faint) {
+            for &i in wanted
+                .iter()
+                .filter(|&&i| (lines[rounds[i].arrows[0]].stroke == Stroke::Faint) == is_faint)
+            {
                 self.scene.named.0 += u32::from(self.label_round(lines, &rounds[i], i));
             }
         }
@@ -146,8 +184,11 @@ impl Painter {
     fn label_round(&mut self, lines: &[ArrowLine], round: &Round, number: usize) -> bool {
         let first = &lines[round.arrows[0]];
         let is_faint = first.stroke == Stroke::Faint;
-        let ink =
-            if first.ink == ColourRole::ink(lightcone_trace::hints::Hue::Grey) { ColourRole::Muted } else { first.ink };
+        let ink = if first.ink == ColourRole::ink(lightcone_trace::hints::Hue::Grey) {
+            ColourRole::Muted
+        } else {
+            first.ink
+        };
         let style = TextStyle {
             size: if is_faint { SMALL_FONT } else { LABEL_FONT },
             bold: !is_faint,
@@ -158,24 +199,38 @@ impl Painter {
         let mut best: Option<(f32, Rect, &String, &ArrowLine)> = None;
         // The slowest message of a round is usually the one that matters.
         let duration = |line: &ArrowLine| line.hitbox.to.0 - line.hitbox.from.0;
-        let longest = round.arrows.iter().map(|&i| duration(&lines[i])).fold(1.0, f32::max);
+        let longest = round
+            .arrows
+            .iter()
+            .map(|&i| duration(&lines[i]))
+            .fold(1.0, f32::max);
         for (shortening, text) in first.wordings.iter().enumerate() {
             let size = self.text_size(text, style);
             for line in round.arrows.iter().take(ARROWS_TRIED).map(|&i| &lines[i]) {
                 let short_arrow_penalty = 0.25 * (1.0 - duration(line) / longest);
                 let penalty = short_arrow_penalty
                     + shortening as f32 * 0.45
-                    + if line.is_minor() && !first.is_minor() { 0.3 } else { 0.0 };
+                    + if line.is_minor() && !first.is_minor() {
+                        0.3
+                    } else {
+                        0.0
+                    };
                 // A label right beside another round's arrow could be read as that one's.
-                let ambiguity_penalty =
-                    |rect: &Rect| 0.2 * self.placer.crossings(&rect.padded(12.0, 7.0), Some(number)).min(3.0);
+                let ambiguity_penalty = |rect: &Rect| {
+                    0.2 * self
+                        .placer
+                        .crossings(&rect.padded(12.0, 7.0), Some(number))
+                        .min(3.0)
+                };
                 let places = self
                     .places_beside(line, size)
                     .into_iter()
                     .filter(|(rect, _)| self.placer.cover(rect) < CROWDED_COST);
-                let mut places = places.map(|(rect, cost)| (rect, cost + penalty + ambiguity_penalty(&rect)));
-                if let Some((rect, cost)) =
-                    self.placer.cheapest(&mut places, best.map_or(CROWDED_COST, |(cost, ..)| cost))
+                let mut places =
+                    places.map(|(rect, cost)| (rect, cost + penalty + ambiguity_penalty(&rect)));
+                if let Some((rect, cost)) = self
+                    .placer
+                    .cheapest(&mut places, best.map_or(CROWDED_COST, |(cost, ..)| cost))
                 {
                     best = Some((cost, rect, text, line));
                 }
@@ -184,12 +239,17 @@ impl Painter {
                 break;
             }
         }
-        let Some((_, rect, text, line)) = best else { return false };
+        let Some((_, rect, text, line)) = best else {
+            return false;
+        };
         self.placer.reserve(rect.padded(4.0, 0.5));
         self.placer.add_area(rect.padded(14.0, 8.0), 0.2);
         let (x, y) = (rect.x + rect.w / 2.0, rect.y + rect.h / 2.0);
-        let ends =
-            if self.is_vertical() { ((x, rect.y), (x, rect.y + rect.h)) } else { ((rect.x, y), (rect.x + rect.w, y)) };
+        let ends = if self.is_vertical() {
+            ((x, rect.y), (x, rect.y + rect.h))
+        } else {
+            ((rect.x, y), (rect.x + rect.w, y))
+        };
         self.scene.labels.push(LabelHitbox {
             of: (line.hitbox.message, line.hitbox.copy),
             line: ends,
@@ -199,26 +259,66 @@ impl Painter {
         true
     }
 
-    /// The places to the left and right of an arrow, in each gap between lanes that it crosses, with their penalties.
+    /// The places to the left and right of an arrow, in each gap between lanes that it crosses,
+    /// with their penalties.
     fn places_beside(&self, line: &ArrowLine, size: Size) -> Vec<(Rect, f32)> {
         let (ArrowHitbox { from, to, .. }, Size { w, h }) = (line.hitbox, size);
         let (top, bottom) = (from.1.min(to.1), from.1.max(to.1));
         if bottom - top < 1.0 {
-            let above: Point =
-                (f32::midpoint(from.0, to.0), top - (self.lane_spacing * 0.36).min(22.0) - h / 2.0 - 2.0);
-            return vec![(Rect::around(above, w, h), 0.0), (Rect { x: to.0 + 4.0, y: above.1 + 2.0, w, h }, 0.2)];
+            let above: Point = (
+                f32::midpoint(from.0, to.0),
+                top - (self.lane_spacing * 0.36).min(22.0) - h / 2.0 - 2.0,
+            );
+            return vec![
+                (Rect::around(above, w, h), 0.0),
+                (
+                    Rect {
+                        x: to.0 + 4.0,
+                        y: above.1 + 2.0,
+                        w,
+                        h,
+                    },
+                    0.2,
+                ),
+            ];
         }
         let slope = (to.0 - from.0) / (to.1 - from.1);
         let mut places = Vec::new();
-        for gap in self.lane_ys.windows(2).filter(|gap| gap[1] > top + 4.0 && gap[0] < bottom - 4.0).take(8) {
-            let (middle, reach) = (f32::midpoint(gap[0], gap[1]), ((gap[1] - gap[0] - h) / 2.0 - 5.0).max(0.0));
+        for gap in self
+            .lane_ys
+            .windows(2)
+            .filter(|gap| gap[1] > top + 4.0 && gap[0] < bottom - 4.0)
+            .take(8)
+        {
+            let (middle, reach) = (
+                f32::midpoint(gap[0], gap[1]),
+                ((gap[1] - gap[0] - h) / 2.0 - 5.0).max(0.0),
+            );
             for share in [0.0, -0.25, 0.25, -0.5, 0.5, -0.75, 0.75, -1.0, 1.0_f32] {
                 let y = middle + share * reach;
                 if (top - h / 2.0..=bottom + h / 2.0).contains(&y) {
-                    let (x, clearance) = (from.0 + slope * (y - from.1), 5.0 + slope.abs() * h / 2.0);
-                    let penalty = share.abs() * 0.12 + 0.25 * ((y - top) / (bottom - top) - 0.5).abs();
-                    places.push((Rect { x: x - clearance - w, y: y - h / 2.0, w, h }, penalty));
-                    places.push((Rect { x: x + clearance, y: y - h / 2.0, w, h }, penalty + 0.02));
+                    let (x, clearance) =
+                        (from.0 + slope * (y - from.1), 5.0 + slope.abs() * h / 2.0);
+                    let penalty =
+                        share.abs() * 0.12 + 0.25 * ((y - top) / (bottom - top) - 0.5).abs();
+                    places.push((
+                        Rect {
+                            x: x - clearance - w,
+                            y: y - h / 2.0,
+                            w,
+                            h,
+                        },
+                        penalty,
+                    ));
+                    places.push((
+                        Rect {
+                            x: x + clearance,
+                            y: y - h / 2.0,
+                            w,
+                            h,
+                        },
+                        penalty + 0.02,
+                    ));
                 }
             }
         }

@@ -11,7 +11,8 @@ use std::sync::Arc;
 
 const CORNER_RADIUS: f32 = 4.0;
 const SLIVER_PX_MIN: f32 = 3.5;
-/// How far a solid band reaches beyond its records, so that arrows end on its edge and not at its corners.
+/// How far a solid band reaches beyond its records, so that arrows end on its edge and not at its
+/// corners.
 pub(super) const SOLID_OVERHANG: f32 = 8.0;
 /// The font size of a band whose word is one letter.
 const LETTER_FONT: f32 = 15.0;
@@ -50,14 +51,37 @@ impl BandSpan {
 impl Painter {
     pub(crate) fn draw_lane(&mut self, y: f32, from: f32, to: f32, alpha: f32) {
         // Its ends stay behind the round corners of bands.
-        self.line([(from + 1.0, y), (to - 1.0, y)], 1.5, None, ColourRole::Lane, 0.55 * alpha);
-        self.placer.add_area(Rect { x: from, y: y - 1.0, w: to - from, h: 2.0 }, LANE_COST);
+        self.line(
+            [(from + 1.0, y), (to - 1.0, y)],
+            1.5,
+            None,
+            ColourRole::Lane,
+            0.55 * alpha,
+        );
+        self.placer.add_area(
+            Rect {
+                x: from,
+                y: y - 1.0,
+                w: to - from,
+                h: 2.0,
+            },
+            LANE_COST,
+        );
     }
 
     fn band_rect(&self, span: &BandSpan) -> Rect {
         let half = self.band_half();
-        let rect = Rect { x: span.from, y: span.y - half, w: span.to - span.from, h: 2.0 * half };
-        if span.hint.shape == BandShape::Solid { rect.padded(SOLID_OVERHANG, 0.0) } else { rect.padded(-0.8, 0.0) }
+        let rect = Rect {
+            x: span.from,
+            y: span.y - half,
+            w: span.to - span.from,
+            h: 2.0 * half,
+        };
+        if span.hint.shape == BandShape::Solid {
+            rect.padded(SOLID_OVERHANG, 0.0)
+        } else {
+            rect.padded(-0.8, 0.0)
+        }
     }
 
     pub(crate) fn draw_band(&mut self, span: &BandSpan) {
@@ -68,48 +92,96 @@ impl Painter {
         self.add(rounded_rect(rect, CORNER_RADIUS), span.fill(), 1.0);
         if span.hint.shape == BandShape::Dashed {
             let Rect { x, y, w, h } = rect;
-            let (left, right) = (x + CORNER_RADIUS.min(w / 2.0), x + w - CORNER_RADIUS.min(w / 2.0));
+            let (left, right) = (
+                x + CORNER_RADIUS.min(w / 2.0),
+                x + w - CORNER_RADIUS.min(w / 2.0),
+            );
             for y in [y, y + h] {
-                self.line([(left, y), (right, y)], 1.0, Some((4.0, 3.0)), ColourRole::ink(span.hint.hue), 0.6);
+                self.line(
+                    [(left, y), (right, y)],
+                    1.0,
+                    Some((4.0, 3.0)),
+                    ColourRole::ink(span.hint.hue),
+                    0.6,
+                );
             }
         }
     }
 
-    /// Draws a band that has no room for round corners. It is stronger, so that short turns show among long waits.
+    /// Draws a band that has no room for round corners. It is stronger, so that short turns show
+    /// among long waits.
     pub(crate) fn draw_sliver(&mut self, span: &BandSpan) {
-        let rect = Rect { x: span.from, w: (span.to - span.from).max(SLIVER_PX_MIN), ..self.band_rect(span) };
+        let rect = Rect {
+            x: span.from,
+            w: (span.to - span.from).max(SLIVER_PX_MIN),
+            ..self.band_rect(span)
+        };
         self.add(Shape::Fill(rect), span.fill(), 1.0);
         if !matches!(span.hint.hue, Hue::Grey | Hue::Amber) {
             self.add(Shape::Fill(rect), ColourRole::ink(span.hint.hue), 0.4);
         }
     }
 
-    /// Writes the longest wording that fits between the marks of a band. Afterwards, other labels avoid the band.
+    /// Writes the longest wording that fits between the marks of a band. Afterwards, other labels
+    /// avoid the band.
     pub(crate) fn label_band(&mut self, span: &BandSpan) {
         let rect = self.band_rect(span);
         if rect.h >= SMALL_FONT + 1.0 {
-            // A word without a crossing is better than a longer one with a crossing, unless it is only a letter.
-            let is_word = |text: &&String| text.chars().count() > 3 || span.hint.wordings.len() == 1;
-            let clear = span.hint.wordings.iter().filter(is_word).map(|text| (text, 0.9));
+            // A word without a crossing is better than a longer one with a crossing, unless it is
+            // only a letter.
+            let is_word =
+                |text: &&String| text.chars().count() > 3 || span.hint.wordings.len() == 1;
+            let clear = span
+                .hint
+                .wordings
+                .iter()
+                .filter(is_word)
+                .map(|text| (text, 0.9));
             let crossed = span.hint.wordings.iter().map(|text| (text, FORBIDDEN));
-            let _ = clear.chain(crossed).any(|(text, cost_max)| self.write_in_band(span, rect, text, cost_max));
+            let _ = clear
+                .chain(crossed)
+                .any(|(text, cost_max)| self.write_in_band(span, rect, text, cost_max));
         }
-        self.placer.add_area(rect, if span.hint.shape == BandShape::Solid { FORBIDDEN } else { BAND_COST });
+        self.placer.add_area(
+            rect,
+            if span.hint.shape == BandShape::Solid {
+                FORBIDDEN
+            } else {
+                BAND_COST
+            },
+        );
         if let Some(footnote) = &span.hint.footnote {
             // Without room, the last word says the most: "memory" of "data from memory".
-            let wordings = [footnote.as_str(), footnote.split_once(' ').map_or("", |(_, rest)| rest)];
+            let wordings = [
+                footnote.as_str(),
+                footnote.split_once(' ').map_or("", |(_, rest)| rest),
+            ];
             let _ = wordings.into_iter().any(|text| {
                 let Size { w, h } = self.text_size(text, TextStyle::MUTED);
-                let place = Rect { x: rect.x + (rect.w - w) / 2.0, y: rect.y + rect.h + 4.0, w, h };
-                let place = self.placer.place(&mut std::iter::once((place, 0.0)), 1.0).filter(|_| !text.is_empty());
-                place.inspect(|place| self.write(*place, text.into(), TextStyle::MUTED)).is_some()
+                let place = Rect {
+                    x: rect.x + (rect.w - w) / 2.0,
+                    y: rect.y + rect.h + 4.0,
+                    w,
+                    h,
+                };
+                let place = self
+                    .placer
+                    .place(&mut std::iter::once((place, 0.0)), 1.0)
+                    .filter(|_| !text.is_empty());
+                place
+                    .inspect(|place| self.write(*place, text.into(), TextStyle::MUTED))
+                    .is_some()
             });
         }
     }
 
     fn write_in_band(&mut self, span: &BandSpan, band: Rect, text: &str, cost_max: f32) -> bool {
-        let (is_solid, is_idle) = (span.hint.shape == BandShape::Solid, span.hint.hue == Hue::Grey);
-        let is_letter = text.chars().count() == 1 && text.chars().all(char::is_alphabetic) && band.h >= 20.0;
+        let (is_solid, is_idle) = (
+            span.hint.shape == BandShape::Solid,
+            span.hint.hue == Hue::Grey,
+        );
+        let is_letter =
+            text.chars().count() == 1 && text.chars().all(char::is_alphabetic) && band.h >= 20.0;
         let style = TextStyle {
             size: if is_letter {
                 LETTER_FONT
@@ -130,46 +202,82 @@ impl Painter {
         };
         let w = text_width(text, style.size, style.bold);
         let bounds = self.placer.bounds;
-        let (left, right) = (band.x.max(bounds.x) + 2.0, (band.x + band.w).min(bounds.x + bounds.w) - w - 2.0);
+        let (left, right) = (
+            band.x.max(bounds.x) + 2.0,
+            (band.x + band.w).min(bounds.x + bounds.w) - w - 2.0,
+        );
         if right < left {
             return false;
         }
-        let at = |x: f32| Rect { x, y: span.y - style.size / 2.0, w, h: style.size };
+        let at = |x: f32| Rect {
+            x,
+            y: span.y - style.size / 2.0,
+            w,
+            h: style.size,
+        };
         let place = if is_solid {
             Some((at(f32::midpoint(left, right)), 0.0))
         } else {
-            let (first, step) = ((left + 6.0).min(f32::midpoint(left, right)), ((right - left) / 80.0).max(2.0));
-            let xs = (0..).map(|i| first + i as f32 * step).take_while(|x| *x <= right);
+            let (first, step) = (
+                (left + 6.0).min(f32::midpoint(left, right)),
+                ((right - left) / 80.0).max(2.0),
+            );
+            let xs = (0..)
+                .map(|i| first + i as f32 * step)
+                .take_while(|x| *x <= right);
             // The lane itself costs the same everywhere, so it does not count.
-            // The words of lanes that end up idle line up at the right edge, out of the way of the story.
+            // The words of lanes that end up idle line up at the right edge, out of the way of the
+            // story.
             let is_tail = is_idle
                 && self.track_spacing.is_none()
                 && band.x > bounds.x + 12.0
                 && band.x + band.w > bounds.x + bounds.w - 12.0
                 && !is_letter;
             let is_above = |(word, x): &&(String, f32)| {
-                word == text && (first..=right).contains(x) && !is_letter && self.track_spacing.is_none()
+                word == text
+                    && (first..=right).contains(x)
+                    && !is_letter
+                    && self.track_spacing.is_none()
             };
-            let above = self.idle_words.iter().rev().take(16).find(is_above).map(|(_, x)| *x);
+            let above = self
+                .idle_words
+                .iter()
+                .rev()
+                .take(16)
+                .find(is_above)
+                .map(|(_, x)| *x);
             let preferred_x = above.unwrap_or(if is_tail { right - 6.0 } else { first });
-            let places = xs
-                .chain([preferred_x.max(first)])
-                .map(|x| (at(x).padded(3.5, 0.0), (x - preferred_x).abs() * 0.000_3 - LANE_COST));
-            self.placer.cheapest(&mut places.filter(|(rect, _)| self.placer.cover(rect) <= LANE_COST), cost_max)
+            let places = xs.chain([preferred_x.max(first)]).map(|x| {
+                (
+                    at(x).padded(3.5, 0.0),
+                    (x - preferred_x).abs() * 0.000_3 - LANE_COST,
+                )
+            });
+            self.placer.cheapest(
+                &mut places.filter(|(rect, _)| self.placer.cover(rect) <= LANE_COST),
+                cost_max,
+            )
         };
-        let Some((rect, cost)) = place else { return false };
+        let Some((rect, cost)) = place else {
+            return false;
+        };
         if cost > 0.3 && self.placer.crossings(&rect, None) > 0.0 {
             self.add(Shape::Fill(rect), span.fill(), 1.0);
         }
         self.placer.reserve(rect);
-        self.idle_words.extend(is_idle.then(|| (text.into(), rect.x + (rect.w - w) / 2.0)));
+        self.idle_words
+            .extend(is_idle.then(|| (text.into(), rect.x + (rect.w - w) / 2.0)));
         if is_letter {
             self.write(rect, text.into(), style);
             return true;
         }
         // With time downwards, a word runs along its band.
         let (middle, offset) = (rect.x + rect.w / 2.0, style.size * 0.35);
-        let baseline = if self.is_vertical() { span.y - offset } else { span.y + offset };
+        let baseline = if self.is_vertical() {
+            span.y - offset
+        } else {
+            span.y + offset
+        };
         let mut word = style.shape((middle, baseline), TextAnchor::Middle, text.into());
         if let (Shape::Text { along, .. }, true) = (&mut word, self.is_vertical()) {
             *along = Some((0.0, 1.0));

@@ -1,6 +1,8 @@
 //! Marks, chips and the clocks beside them.
 
-use super::{BAR_WIDTH, CHIP_GAP, FAINT_ALPHA, LABEL_FONT, MARK_SPACING, Painter, SMALL_FONT, TextStyle};
+use super::{
+    BAR_WIDTH, CHIP_GAP, FAINT_ALPHA, LABEL_FONT, MARK_SPACING, Painter, SMALL_FONT, TextStyle,
+};
 use crate::content::Clock;
 use crate::font::text_width;
 use crate::label_placer::{FORBIDDEN, Size};
@@ -28,7 +30,8 @@ pub(crate) struct MarkSpot {
     pub(crate) lane: usize,
     /// Its position on the axis.
     pub(crate) x: f32,
-    /// Where it is drawn: a chip is to the right of its position, and a mark in a pile is off its lane.
+    /// Where it is drawn: a chip is to the right of its position, and a mark in a pile is off its
+    /// lane.
     pub(crate) at: Point,
     pub(crate) ink: ColourRole,
     pub(crate) alpha: f32,
@@ -43,22 +46,39 @@ pub(crate) struct MarkSpot {
 impl Painter {
     /// The area that a mark covers.
     pub(crate) fn spot_rect(&self, spot: &MarkSpot) -> Rect {
-        let radius = self.mark_radius() * if spot.kind == RecordKind::Crash { 1.5 } else { 1.25 };
-        let chip = spot
-            .chip
-            .as_deref()
-            .map(|text| self.upright(chip_width(text), CHIP_PX.min(self.lane_spacing - 2.0).max(15.0)));
-        let Size { w, h } = chip.unwrap_or(Size { w: 2.0 * radius, h: 2.0 * radius });
+        let radius = self.mark_radius()
+            * if spot.kind == RecordKind::Crash {
+                1.5
+            } else {
+                1.25
+            };
+        let chip = spot.chip.as_deref().map(|text| {
+            self.upright(
+                chip_width(text),
+                CHIP_PX.min(self.lane_spacing - 2.0).max(15.0),
+            )
+        });
+        let Size { w, h } = chip.unwrap_or(Size {
+            w: 2.0 * radius,
+            h: 2.0 * radius,
+        });
         Rect::around(spot.at, w, h)
     }
 
-    /// Moves chips to the right of the mark before them, and piles up marks that would overlap. `spots` are in the
-    /// order of their events.
+    /// Moves chips to the right of the mark before them, and piles up marks that would overlap.
+    /// `spots` are in the order of their events.
     pub(crate) fn arrange_marks(&mut self, spots: &mut [MarkSpot]) {
         let mut by_lane = vec![Vec::new(); self.lane_ys.len()];
-        spots.iter().enumerate().for_each(|(i, spot)| by_lane[spot.lane].push(i));
+        spots
+            .iter()
+            .enumerate()
+            .for_each(|(i, spot)| by_lane[spot.lane].push(i));
         for lane in &by_lane {
-            let had_chips: Vec<usize> = lane.iter().copied().filter(|&i| spots[i].chip.is_some()).collect();
+            let had_chips: Vec<usize> = lane
+                .iter()
+                .copied()
+                .filter(|&i| spots[i].chip.is_some())
+                .collect();
             self.arrange_chips(spots, lane);
             // A chip beside the plain mark of a later delivery would seem to follow it.
             for pair in had_chips.windows(2).rev() {
@@ -74,7 +94,8 @@ impl Painter {
             self.placer.reserve(self.spot_rect(spot));
             spot.pin = spot.pin.filter(|_| spot.chip.is_some());
             if let Some(pin) = spot.pin {
-                self.placer.reserve(Rect::around(pin, MARK_SPACING, MARK_SPACING));
+                self.placer
+                    .reserve(Rect::around(pin, MARK_SPACING, MARK_SPACING));
             }
         }
     }
@@ -94,14 +115,23 @@ impl Painter {
                     .take(64)
                     .map(|&next| &spots[next])
                     .find(|next| next.chip.is_none() && next.x > spots[i].x);
-                let limit = next.map_or(f32::MAX, |next| next.x - clearance).min(if spots[i].x < end {
-                    end + 4.0
-                } else {
-                    f32::MAX
-                });
+                let limit =
+                    next.map_or(f32::MAX, |next| next.x - clearance)
+                        .min(if spots[i].x < end {
+                            end + 4.0
+                        } else {
+                            f32::MAX
+                        });
                 let reach = (self.spot_rect(&spots[i]).w + CHIP_GAP) / 2.0;
-                let breadth = if self.is_vertical() { self.spot_rect(&spots[i]).h + CHIP_GAP } else { 0.0 };
-                let centre = spots[i].x.max(edge + reach).max(clock_edges[0] + spots[i].clock_px / 2.0);
+                let breadth = if self.is_vertical() {
+                    self.spot_rect(&spots[i]).h + CHIP_GAP
+                } else {
+                    0.0
+                };
+                let centre = spots[i]
+                    .x
+                    .max(edge + reach)
+                    .max(clock_edges[0] + spots[i].clock_px / 2.0);
                 if centre + reach <= limit && self.lane_spacing >= 17.0_f32.max(breadth) {
                     (spots[i].at.0, half) = (centre, reach);
                 } else {
@@ -117,15 +147,22 @@ impl Painter {
 
     fn pile_up(&self, spots: &mut [MarkSpot], lane: &[usize]) {
         let distance = self.mark_radius() * 2.2;
-        let marks: Vec<usize> =
-            lane.iter().copied().filter(|&i| spots[i].chip.is_none() || spots[i].pin.is_some()).collect();
+        let marks: Vec<usize> = lane
+            .iter()
+            .copied()
+            .filter(|&i| spots[i].chip.is_none() || spots[i].pin.is_some())
+            .collect();
         let xs: Vec<f32> = marks.iter().map(|&i| spots[i].x).collect();
         let mut first = 0;
         for pile in xs.chunk_by(|a, b| b - a < distance) {
-            // The position of the last mark on each level. A mark takes the first level on which it touches none.
+            // The position of the last mark on each level. A mark takes the first level on which it
+            // touches none.
             let mut levels: Vec<f32> = Vec::new();
             let mut choose_level = |&x: &f32| {
-                let level = levels.iter().position(|last| x - last >= distance).unwrap_or(levels.len());
+                let level = levels
+                    .iter()
+                    .position(|last| x - last >= distance)
+                    .unwrap_or(levels.len());
                 levels.resize(levels.len().max(level + 1), x);
                 levels[level] = x;
                 level as f32
@@ -133,12 +170,22 @@ impl Painter {
             let chosen: Vec<f32> = pile.iter().map(&mut choose_level).collect();
             let depth = (levels.len() - 1) as f32;
             // A clock at the side of its mark must be nearer to it than to the next level.
-            let clock_px = marks[first..][..pile.len()].iter().map(|&i| spots[i].clock_px).fold(0.0, f32::max);
-            let for_clocks = if depth > 1.0 { clock_px / 2.0 + distance } else { clock_px.min(distance + 4.0) };
-            let step = (distance + 2.0).max(for_clocks).min(self.lane_spacing * PILE_SHARE_MAX / depth.max(1.0));
+            let clock_px = marks[first..][..pile.len()]
+                .iter()
+                .map(|&i| spots[i].clock_px)
+                .fold(0.0, f32::max);
+            let for_clocks = if depth > 1.0 {
+                clock_px / 2.0 + distance
+            } else {
+                clock_px.min(distance + 4.0)
+            };
+            let step = (distance + 2.0)
+                .max(for_clocks)
+                .min(self.lane_spacing * PILE_SHARE_MAX / depth.max(1.0));
             for (&i, level) in marks[first..].iter().zip(chosen) {
                 let MarkSpot { at, pin, chip, .. } = &mut spots[i];
-                pin.as_mut().filter(|_| chip.is_some()).unwrap_or(at).1 += (level - depth / 2.0) * step;
+                pin.as_mut().filter(|_| chip.is_some()).unwrap_or(at).1 +=
+                    (level - depth / 2.0) * step;
             }
             first += pile.len();
         }
@@ -147,13 +194,29 @@ impl Painter {
     pub(crate) fn draw_mark(&mut self, spot: &MarkSpot) {
         if let Some(text) = &spot.chip {
             if let Some(at) = spot.pin {
-                self.draw_mark(&MarkSpot { at, chip: None, ..spot.clone() });
+                self.draw_mark(&MarkSpot {
+                    at,
+                    chip: None,
+                    ..spot.clone()
+                });
             }
             let rect = self.spot_rect(spot);
             self.add(rounded_rect(rect, 4.0), spot.ink, spot.alpha);
-            return self.write(rect, text.clone(), TextStyle::bold(LABEL_FONT, ColourRole::Paper));
+            return self.write(
+                rect,
+                text.clone(),
+                TextStyle::bold(LABEL_FONT, ColourRole::Paper),
+            );
         }
-        let (r, alpha) = (self.mark_radius(), spot.alpha * if spot.is_faint { FAINT_ALPHA + 0.1 } else { 1.0 });
+        let (r, alpha) = (
+            self.mark_radius(),
+            spot.alpha
+                * if spot.is_faint {
+                    FAINT_ALPHA + 0.1
+                } else {
+                    1.0
+                },
+        );
         if alpha < 1.0 && matches!(spot.kind, RecordKind::Send | RecordKind::Receive) {
             // Otherwise the lane would show through.
             self.add(Shape::Disc { at: spot.at, r }, ColourRole::Paper, 1.0);
@@ -166,11 +229,22 @@ impl Painter {
     /// Draws a closed round across some lanes, with a ring on each. Returns its area.
     pub(crate) fn draw_bar(&mut self, x: f32, lanes: &[usize], hue: Hue) -> Rect {
         let (top, bottom) = (self.lane_ys[lanes[0]], self.lane_ys[lanes[lanes.len() - 1]]);
-        let rect = Rect { x, y: top, w: 0.0, h: bottom - top }.padded(BAR_WIDTH / 2.0, BAR_WIDTH * 0.62);
+        let rect = Rect {
+            x,
+            y: top,
+            w: 0.0,
+            h: bottom - top,
+        }
+        .padded(BAR_WIDTH / 2.0, BAR_WIDTH * 0.62);
         self.draw_box(rect, BAR_WIDTH / 2.0, hue, 1.0);
         for &lane in lanes {
             self.add(
-                Shape::Ring { at: (x, self.lane_ys[lane]), r: 3.0, width: 1.3, filled: true },
+                Shape::Ring {
+                    at: (x, self.lane_ys[lane]),
+                    r: 3.0,
+                    width: 1.3,
+                    filled: true,
+                },
                 ColourRole::ink(hue),
                 1.0,
             );
@@ -179,9 +253,17 @@ impl Painter {
         rect
     }
 
-    /// An invisible mark, which gives an event inside a box its place and its tooltip in an SVG file.
+    /// An invisible mark, which gives an event inside a box its place and its tooltip in an SVG
+    /// file.
     pub(crate) fn draw_anchor(&mut self, at: Point) {
-        self.add(Shape::Disc { at, r: self.mark_radius() }, ColourRole::Text, 0.0);
+        self.add(
+            Shape::Disc {
+                at,
+                r: self.mark_radius(),
+            },
+            ColourRole::Text,
+            0.0,
+        );
     }
 
     /// Draws a ring around a mark, `distance` pixels away from it.
@@ -190,7 +272,16 @@ impl Painter {
         if spot.chip.is_some() {
             self.draw_outline(rect, 6.0, ink);
         } else {
-            self.add(Shape::Ring { at: spot.at, r: rect.w / 2.0, width: 2.0, filled: false }, ink, 1.0);
+            self.add(
+                Shape::Ring {
+                    at: spot.at,
+                    r: rect.w / 2.0,
+                    width: 2.0,
+                    filled: false,
+                },
+                ink,
+                1.0,
+            );
         }
     }
 
@@ -205,36 +296,99 @@ impl Painter {
     pub(crate) fn draw_number(&mut self, at: Point, r: f32, number: usize, ink: ColourRole) {
         let text = number.to_string();
         let pill = Rect::around(at, text_width(&text, SMALL_FONT, true) + 5.0, 2.0 * r);
-        self.add(if text.len() > 2 { rounded_rect(pill, r) } else { Shape::Disc { at, r } }, ink, 1.0);
-        self.write(Rect::around(at, 1.0, 1.0), text, TextStyle::bold(SMALL_FONT, ColourRole::Paper));
+        self.add(
+            if text.len() > 2 {
+                rounded_rect(pill, r)
+            } else {
+                Shape::Disc { at, r }
+            },
+            ink,
+            1.0,
+        );
+        self.write(
+            Rect::around(at, 1.0, 1.0),
+            text,
+            TextStyle::bold(SMALL_FONT, ColourRole::Paper),
+        );
     }
 
-    /// Writes a clock where its own mark is the nearest, and returns whether there was such a place.
+    /// Writes a clock where its own mark is the nearest, and returns whether there was such a
+    /// place.
     ///
-    /// `neighbours` are the marks nearby. `next_x` is where the next clock of the lane needs the room.
-    pub(crate) fn draw_clock(&mut self, spot: &MarkSpot, clock: &Clock, neighbours: &[Point], next_x: f32) -> bool {
-        let (Size { w, h }, mark) = (self.upright(clock.width(), clock.size), self.spot_rect(spot));
+    /// `neighbours` are the marks nearby. `next_x` is where the next clock of the lane needs the
+    /// room.
+    pub(crate) fn draw_clock(
+        &mut self,
+        spot: &MarkSpot,
+        clock: &Clock,
+        neighbours: &[Point],
+        next_x: f32,
+    ) -> bool {
+        let (Size { w, h }, mark) = (
+            self.upright(clock.width(), clock.size),
+            self.spot_rect(spot),
+        );
         let ((x, y), bounds) = (spot.at, self.placer.bounds);
         let off_lane = (y - self.lane_ys[spot.lane]).abs();
         let offset = (mark.h / 2.0 + 1.5).max(self.band_half() + 1.0 - off_lane);
-        let centred = (x - w / 2.0).min(bounds.x + bounds.w - w - 0.1).max(bounds.x);
-        let xs = [(centred, 0.0), (x - w * 0.75, 0.1), (x - w * 0.25, 0.1), (x - w - 2.0, 0.2), (x + 2.0, 0.2)];
-        let xs = xs.into_iter().filter(|&(left, _)| left <= centred || left + w + 5.0 <= next_x);
+        let centred = (x - w / 2.0)
+            .min(bounds.x + bounds.w - w - 0.1)
+            .max(bounds.x);
+        let xs = [
+            (centred, 0.0),
+            (x - w * 0.75, 0.1),
+            (x - w * 0.25, 0.1),
+            (x - w - 2.0, 0.2),
+            (x + 2.0, 0.2),
+        ];
+        let xs = xs
+            .into_iter()
+            .filter(|&(left, _)| left <= centred || left + w + 5.0 <= next_x);
         let rows = [(y - offset - h, 0.0), (y + offset, 0.05)];
         let around = xs.flat_map(|(x, a)| rows.map(|(y, b)| (Rect { x, y, w, h }, a + b)));
-        // A mark inside a pile has room only at its sides, where an arrowhead or a chip may be in the way.
-        let sides = (0..SIDE_PLACES).map(|i| 2.0 + 5.0 * i as f32).flat_map(|gap| {
-            let lefts = [mark.x + mark.w + gap, mark.x - w - gap];
-            lefts.map(|x| (Rect { x, y: y - h / 2.0, w, h }, 6.0 + gap * 0.3))
-        });
+        // A mark inside a pile has room only at its sides, where an arrowhead or a chip may be in
+        // the way.
+        let sides = (0..SIDE_PLACES)
+            .map(|i| 2.0 + 5.0 * i as f32)
+            .flat_map(|gap| {
+                let lefts = [mark.x + mark.w + gap, mark.x - w - gap];
+                lefts.map(|x| {
+                    (
+                        Rect {
+                            x,
+                            y: y - h / 2.0,
+                            w,
+                            h,
+                        },
+                        6.0 + gap * 0.3,
+                    )
+                })
+            });
         // On a crowded lane, the outer rows are still free.
-        let outer = [y - offset - 2.0 * h - 1.0, y + offset + h + 1.0].map(|y| (Rect { x: centred, y, w, h }, 8.0));
+        let outer = [y - offset - 2.0 * h - 1.0, y + offset + h + 1.0].map(|y| {
+            (
+                Rect {
+                    x: centred,
+                    y,
+                    w,
+                    h,
+                },
+                8.0,
+            )
+        });
         let is_own = |rect: &Rect| {
             let distance = |at: &Point| (at.0 - rect.x - w / 2.0).hypot(at.1 - rect.y - h / 2.0);
-            neighbours.iter().all(|other| *other == spot.at || distance(other) > distance(&spot.at))
+            neighbours
+                .iter()
+                .all(|other| *other == spot.at || distance(other) > distance(&spot.at))
         };
-        let mut places = around.chain(sides).chain(outer).filter(|(rect, _)| is_own(rect));
-        let Some(rect) = self.placer.place(&mut places, FORBIDDEN) else { return false };
+        let mut places = around
+            .chain(sides)
+            .chain(outer)
+            .filter(|(rect, _)| is_own(rect));
+        let Some(rect) = self.placer.place(&mut places, FORBIDDEN) else {
+            return false;
+        };
         self.write_clock(rect, clock, spot.alpha);
         true
     }
@@ -245,16 +399,34 @@ impl Painter {
         }
         if !clock.name.is_empty() {
             let is_alone = clock.runs.is_empty();
-            let style = TextStyle { size: clock.name_size(), bold: is_alone, ..TextStyle::MUTED };
+            let style = TextStyle {
+                size: clock.name_size(),
+                bold: is_alone,
+                ..TextStyle::MUTED
+            };
             // On the same baseline as the timestamp.
             let lowered = (clock.size - style.size) * 0.35;
             let rect = if self.is_vertical() {
-                Rect { x: rect.x + lowered, ..rect }
+                Rect {
+                    x: rect.x + lowered,
+                    ..rect
+                }
             } else {
-                Rect { y: rect.y + lowered, ..rect }
+                Rect {
+                    y: rect.y + lowered,
+                    ..rect
+                }
             };
-            let ink = if is_alone || clock.is_named_by_user { ColourRole::Text } else { ColourRole::Muted };
-            self.add(self.text_shape(rect, Some(0.0), clock.name.clone(), style), ink, alpha);
+            let ink = if is_alone || clock.is_named_by_user {
+                ColourRole::Text
+            } else {
+                ColourRole::Muted
+            };
+            self.add(
+                self.text_shape(rect, Some(0.0), clock.name.clone(), style),
+                ink,
+                alpha,
+            );
         }
         let mut indent = clock.indent();
         for (text, bold) in &clock.runs {
@@ -265,9 +437,17 @@ impl Painter {
             } else {
                 ColourRole::Muted
             };
-            let style = TextStyle { size: clock.size, bold: *bold, ..TextStyle::MUTED };
+            let style = TextStyle {
+                size: clock.size,
+                bold: *bold,
+                ..TextStyle::MUTED
+            };
             let start = (clock.runs.len() > 1 || indent > 0.0).then_some(indent);
-            self.add(self.text_shape(rect, start, text.clone(), style), ink, alpha);
+            self.add(
+                self.text_shape(rect, start, text.clone(), style),
+                ink,
+                alpha,
+            );
             indent += text_width(text, clock.size, *bold);
         }
     }

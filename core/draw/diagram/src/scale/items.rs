@@ -11,7 +11,8 @@ use lightcone_engine::Run;
 use lightcone_trace::hints::{BandHint, BandShape, Hue, Stroke};
 use lightcone_trace::{RecordId, RecordKind};
 
-/// A silence becomes a column if it lasts this many message delays, and this share of the picture's time.
+/// A silence becomes a column if it lasts this many message delays, and this share of the picture's
+/// time.
 pub(super) const SILENCE_DELAYS_MIN: f64 = 8.0;
 pub(super) const SILENCE_SHARE_MIN: f64 = 0.12;
 /// A band or a label never claims more room than this.
@@ -68,7 +69,8 @@ pub(super) struct Item {
     pub(super) clock_px: f32,
     pub(super) heading_px: f32,
     pub(super) band: Option<BandNeed>,
-    /// The item that sent the arrow that ends here, and the first and last gap between lanes that the arrow crosses.
+    /// The item that sent the arrow that ends here, and the first and last gap between lanes that
+    /// the arrow crosses.
     pub(super) arrow: Option<(usize, [usize; 2])>,
     /// The room that the arrow's label needs, if it is the one to carry it.
     pub(super) label_px: f32,
@@ -104,36 +106,58 @@ pub(super) struct Collector<'a> {
 impl Collector<'_> {
     /// The extent of a text along the axis.
     fn extent(&self, width: f32, size: f32) -> f32 {
-        if self.view.orientation == Orientation::Down { size + 4.0 } else { width }
+        if self.view.orientation == Orientation::Down {
+            size + 4.0
+        } else {
+            width
+        }
     }
 
     fn item(&self, id: RecordId) -> Item {
         let trace = self.run.trace();
-        Item { id, at_us: trace.record(id).at_us, units: self.index.units(Axis::Story, trace, id), ..Item::default() }
+        Item {
+            id,
+            at_us: trace.record(id).at_us,
+            units: self.index.units(Axis::Story, trace, id),
+            ..Item::default()
+        }
     }
 
     pub(super) fn add_marks(&mut self) {
         let mut host = 0;
         for mark in &self.content.marks {
-            let width = mark
-                .chip
-                .as_deref()
-                .map_or(MARK_SPACING, |text| self.extent(painter::chip_width(text), 27.0) + CHIP_GAP);
-            let width = if mark.bar.is_some() { width.max(BAR_WIDTH + CHIP_GAP) } else { width };
+            let width = mark.chip.as_deref().map_or(MARK_SPACING, |text| {
+                self.extent(painter::chip_width(text), 27.0) + CHIP_GAP
+            });
+            let width = if mark.bar.is_some() {
+                width.max(BAR_WIDTH + CHIP_GAP)
+            } else {
+                width
+            };
             if mark.is_attached {
                 self.items[host].trail += width;
             } else {
                 host = self.items.len();
             }
-            let heading = mark.column.as_deref().filter(|_| self.view.folded && !self.view.is_overview());
+            let heading = mark
+                .column
+                .as_deref()
+                .filter(|_| self.view.folded && !self.view.is_overview());
             self.items.push(Item {
                 lane: Some(mark.lane),
                 half_width: width / 2.0,
                 is_attached: mark.is_attached,
-                bar: mark.bar.as_ref().map(|(lanes, _)| [lanes[0], lanes[lanes.len() - 1]]),
-                clock_px: mark.clock.as_ref().map_or(0.0, |clock| self.extent(clock.width(), clock.size) + 7.0),
-                heading_px: heading
-                    .map_or(0.0, |text| self.extent(text_width(text, SMALL_FONT, true) + HEADING_PADDING, 30.0)),
+                bar: mark
+                    .bar
+                    .as_ref()
+                    .map(|(lanes, _)| [lanes[0], lanes[lanes.len() - 1]]),
+                clock_px: mark
+                    .clock
+                    .as_ref()
+                    .map_or(0.0, |clock| self.extent(clock.width(), clock.size) + 7.0),
+                heading_px: heading.map_or(0.0, |text| {
+                    self.extent(text_width(text, SMALL_FONT, true) + HEADING_PADDING, 30.0)
+                }),
                 ..self.item(mark.id)
             });
         }
@@ -141,8 +165,14 @@ impl Collector<'_> {
 
     /// Adds the start of each step of an overview, and the end of each folded column.
     pub(super) fn add_sections(&mut self, plan: &OverviewPlan) {
-        for section in plan.sections.iter().filter(|section| self.content.records.contains(&section.first)) {
-            let extent = |text: &str, is_bold| self.extent(text_width(text, SMALL_FONT, is_bold), 0.0) + HEADING_GAP;
+        for section in plan
+            .sections
+            .iter()
+            .filter(|section| self.content.records.contains(&section.first))
+        {
+            let extent = |text: &str, is_bold| {
+                self.extent(text_width(text, SMALL_FONT, is_bold), 0.0) + HEADING_GAP
+            };
             let has_number = self.view.excerpt.has(section.first);
             let text_px = match plan.compression {
                 _ if section.is_open || plan.compression <= Compression::Outlines => {
@@ -154,28 +184,54 @@ impl Collector<'_> {
                 _ => 0.0,
             };
             let heading_px = text_px + if has_number { NUMBER_PX } else { 0.0 };
-            self.items.push(Item { heading_px, is_sequential: true, allows_break: true, ..self.item(section.first) });
-            if section.detail == StepDetail::Folded && self.content.records.contains(&section.last) {
-                self.items.push(Item { is_sequential: true, ..self.item(section.last) });
+            self.items.push(Item {
+                heading_px,
+                is_sequential: true,
+                allows_break: true,
+                ..self.item(section.first)
+            });
+            if section.detail == StepDetail::Folded && self.content.records.contains(&section.last)
+            {
+                self.items.push(Item {
+                    is_sequential: true,
+                    ..self.item(section.last)
+                });
             }
         }
     }
 
     /// Adds the changes of a lane's band, and returns the band that the lane starts with.
     pub(super) fn add_bands(&mut self, lane: usize) -> BandNeed {
-        let (records, trace, row) = (&self.content.records, self.run.trace(), &self.content.lanes.all[lane]);
-        let starts = if row.is_thin { &[] } else { self.index.hints.lane_bands(row, records) };
+        let (records, trace, row) = (
+            &self.content.records,
+            self.run.trace(),
+            &self.content.lanes.all[lane],
+        );
+        let starts = if row.is_thin {
+            &[]
+        } else {
+            self.index.hints.lane_bands(row, records)
+        };
         let merged = self.view.overview().map(|_| merge_idle_bands(starts));
         let starts = merged.as_deref().unwrap_or(starts);
         let time = |start: &BandStart| trace.record(start.record).at_us;
-        let first_us = self.content.marks.first().map_or(0, |mark| trace.record(mark.id).at_us);
+        let first_us = self
+            .content
+            .marks
+            .first()
+            .map_or(0, |mark| trace.record(mark.id).at_us);
         let (mut first_band, mut seen) = (BandNeed::default(), Vec::<&String>::new());
         for (n, start) in starts.iter().enumerate() {
             let (previous, next) = (starts[..n].last(), starts.get(n + 1));
-            let fold = self.view.overview().and_then(|plan| plan.fold_at(start.record));
+            let fold = self
+                .view
+                .overview()
+                .and_then(|plan| plan.fold_at(start.record));
             if let Some(fold) = fold {
                 // Inside the column, bands are to scale. Only those before and after it get room.
-                if previous.is_none_or(|previous| previous.record < fold.first) && records.contains(&fold.first) {
+                if previous.is_none_or(|previous| previous.record < fold.first)
+                    && records.contains(&fold.first)
+                {
                     self.items.push(Item {
                         lane: Some(lane),
                         band: Some(BandNeed::default()),
@@ -186,31 +242,48 @@ impl Collector<'_> {
             }
             let keeps_instants = row.track.is_some() && is_letter(start);
             let lasts = next.is_none_or(|next| {
-                keeps_instants && time(start) > 0 || time(next) > time(start) && !self.is_transient(start, next)
+                keeps_instants && time(start) > 0
+                    || time(next) > time(start) && !self.is_transient(start, next)
             });
             let band = start.band.as_deref().filter(|_| lasts);
             let word = band.and_then(|band| self.tight_wording(band));
             // A lane's last state is part of the outcome, even if the lane has had it before.
-            let is_new = word.is_some_and(|word| !seen.contains(&word) || next.is_none() && seen.last() != Some(&word));
-            let mut need = band.map(|band| band_need(band, word, is_new, self.view.shares_marks())).unwrap_or_default();
+            let is_new = word.is_some_and(|word| {
+                !seen.contains(&word) || next.is_none() && seen.last() != Some(&word)
+            });
+            let mut need = band
+                .map(|band| band_need(band, word, is_new, self.view.shares_marks()))
+                .unwrap_or_default();
             if next.is_some() && self.is_in_crowded_open_step(start.record) && !need.is_solid {
                 need.word_px[1] = 0.0;
             }
             if keeps_instants && band.is_some() {
                 need.word_px = need.word_px.map(|px| px.max(LETTER_PX));
             }
-            if self.view.is_overview() && next.is_none() && band.is_some_and(|band| band.hue != Hue::Grey) {
+            if self.view.is_overview()
+                && next.is_none()
+                && band.is_some_and(|band| band.hue != Hue::Grey)
+            {
                 need.word_px[0] = need.word_px[2];
                 need.word_px[1] = need.word_px[2];
                 need.word_px[2] = need.word_px[3];
             }
             if start.record < records.start || time(start) == 0 && first_us > 0 {
-                first_band = BandNeed { word_px: need.word_px.map(|px| px.min(need.word_px[2])), ..need };
+                first_band = BandNeed {
+                    word_px: need.word_px.map(|px| px.min(need.word_px[2])),
+                    ..need
+                };
             } else {
-                let is_instant =
-                    |previous: &BandStart| is_letter(previous) && time(previous) == time(start) && time(start) > 0;
+                let is_instant = |previous: &BandStart| {
+                    is_letter(previous) && time(previous) == time(start) && time(start) > 0
+                };
                 let is_sequential = row.track.is_some() && previous.is_some_and(is_instant);
-                self.items.push(Item { lane: Some(lane), band: Some(need), is_sequential, ..self.item(start.record) });
+                self.items.push(Item {
+                    lane: Some(lane),
+                    band: Some(need),
+                    is_sequential,
+                    ..self.item(start.record)
+                });
             }
             seen.extend(word.filter(|_| is_new));
         }
@@ -218,39 +291,66 @@ impl Collector<'_> {
     }
 
     fn is_in_crowded_open_step(&self, id: RecordId) -> bool {
-        let plan = self.view.overview().filter(|plan| plan.compression > Compression::Outlines);
-        plan.and_then(|plan| plan.section_of(id)).is_some_and(|section| section.is_open)
+        let plan = self
+            .view
+            .overview()
+            .filter(|plan| plan.compression > Compression::Outlines);
+        plan.and_then(|plan| plan.section_of(id))
+            .is_some_and(|section| section.is_open)
     }
 
     /// The wording that gets room when there is little. In an overview, the steps say the rest.
     fn tight_wording<'b>(&self, band: &'b BandHint) -> Option<&'b String> {
-        let shortest_word = band.wordings.last().filter(|word| self.view.is_overview() && word.chars().count() > 3);
+        let shortest_word = band
+            .wordings
+            .last()
+            .filter(|word| self.view.is_overview() && word.chars().count() > 3);
         shortest_word.or(band.wordings.get(band.wordings.len() / 2))
     }
 
-    /// Whether a band begins and ends in one closed round, as that of a candidate does, or before the story.
+    /// Whether a band begins and ends in one closed round, as that of a candidate does, or before
+    /// the story.
     fn is_transient(&self, start: &BandStart, next: &BandStart) -> bool {
-        let Some(plan) = self.view.overview() else { return false };
+        let Some(plan) = self.view.overview() else {
+            return false;
+        };
         if plan.story.step_at(next.record).is_none() {
             return true;
         }
         let log = &plan.story.log;
-        let is_cause = log.owner(next.record).is_some_and(|episode| log.episode(episode).first == start.record);
-        let bar = plan.bar_of(next.record).filter(|bar| is_cause || plan.bar_of(start.record) == Some(*bar));
-        bar.is_some_and(|bar| plan.bars[&bar].members.contains(&self.run.trace().record(start.record).node))
+        let is_cause = log
+            .owner(next.record)
+            .is_some_and(|episode| log.episode(episode).first == start.record);
+        let bar = plan
+            .bar_of(next.record)
+            .filter(|bar| is_cause || plan.bar_of(start.record) == Some(*bar));
+        bar.is_some_and(|bar| {
+            plan.bars[&bar]
+                .members
+                .contains(&self.run.trace().record(start.record).node)
+        })
     }
 
     /// Decides how each interval is scaled.
     pub(super) fn classify_intervals(&mut self) {
-        let Some((first, last)) = self.items.first().zip(self.items.last()) else { return };
+        let Some((first, last)) = self.items.first().zip(self.items.last()) else {
+            return;
+        };
         let span_us = (last.at_us - first.at_us) as f64;
-        let silence_us = (SILENCE_DELAYS_MIN * self.index.story_unit()).max(SILENCE_SHARE_MIN * span_us);
+        let silence_us =
+            (SILENCE_DELAYS_MIN * self.index.story_unit()).max(SILENCE_SHARE_MIN * span_us);
         // Going backwards, the earliest start of an arrow that ends later.
         let mut earliest_sender = usize::MAX;
         for i in (1..self.items.len()).rev() {
-            earliest_sender = self.items[i].arrow.map_or(earliest_sender, |(sender, _)| sender.min(earliest_sender));
+            earliest_sender = self.items[i]
+                .arrow
+                .map_or(earliest_sender, |(sender, _)| sender.min(earliest_sender));
             let (before, item) = (&self.items[i - 1], &self.items[i]);
-            let previous = self.items[..i].iter().rev().take(64).take_while(|other| other.at_us == before.at_us);
+            let previous = self.items[..i]
+                .iter()
+                .rev()
+                .take(64)
+                .take_while(|other| other.at_us == before.at_us);
             let overhang = previous.map(|other| other.trail).fold(0.0, f32::max);
             let is_expanded = || {
                 let mut gaps = self.index.folds(before.units, item.units).iter();
@@ -271,11 +371,15 @@ impl Collector<'_> {
         self.limit_open_steps();
     }
 
-    /// A step with many round trips must not squeeze the others, so it gives up room when they have to.
+    /// A step with many round trips must not squeeze the others, so it gives up room when they have
+    /// to.
     fn limit_open_steps(&mut self) {
-        let Some(plan) = self.view.overview() else { return };
+        let Some(plan) = self.view.overview() else {
+            return;
+        };
         let is_open = |item: &Item| {
-            plan.section_of(item.id).is_some_and(|section| section.is_open && section.detail == StepDetail::Arrows)
+            plan.section_of(item.id)
+                .is_some_and(|section| section.is_open && section.detail == StepDetail::Arrows)
         };
         let (mut open_px, mut stretches) = (1.0, [1.0; 2]);
         for item in &self.items {
@@ -286,7 +390,8 @@ impl Collector<'_> {
         }
         let is_crowded = plan.compression > Compression::Outlines;
         let px_factor = OPEN_SHARE_MAX[usize::from(is_crowded)] * self.view.width / open_px;
-        let stretch_factor = OPEN_STRETCH_RATIO_MAX[usize::from(is_crowded)] * stretches[0] / stretches[1];
+        let stretch_factor =
+            OPEN_STRETCH_RATIO_MAX[usize::from(is_crowded)] * stretches[0] / stretches[1];
         for item in self.items.iter_mut().filter(|item| is_open(item)) {
             if let Interval::Elastic { px, stretch } = &mut item.interval {
                 *px *= px_factor.min(1.0);
@@ -303,22 +408,35 @@ impl Collector<'_> {
         let delays = (us / self.index.story_unit() as f32).min(1.5);
         let (px, stretch) = match plan.section_of(item.id) {
             _ if let Some(fold) = plan.fold_at(item.id).filter(|fold| fold.first < item.id) => {
-                let [from_us, to_us] = [fold.first, fold.last].map(|id| self.run.trace().record(id).at_us);
-                let share = if to_us > from_us { us / (to_us - from_us) as f32 } else { 1.0 };
-                (share * FOLD_PX[usize::from(plan.compression > Compression::Outlines)], share * FOLD_STRETCH)
+                let [from_us, to_us] =
+                    [fold.first, fold.last].map(|id| self.run.trace().record(id).at_us);
+                let share = if to_us > from_us {
+                    us / (to_us - from_us) as f32
+                } else {
+                    1.0
+                };
+                (
+                    share * FOLD_PX[usize::from(plan.compression > Compression::Outlines)],
+                    share * FOLD_STRETCH,
+                )
             }
             _ if item.allows_break => (MARK_SPACING, 2.0),
             Some(section) if section.is_open && section.detail == StepDetail::Arrows => {
-                // The wait for a timer, and whatever follows the outcome, need less room than the messages that decide it.
-                let weight =
-                    if item.id > section.last || item.arrow.is_none() && delays > 1.0 { 0.25 * delays } else { delays };
+                // The wait for a timer, and whatever follows the outcome, need less room than the
+                // messages that decide it.
+                let weight = if item.id > section.last || item.arrow.is_none() && delays > 1.0 {
+                    0.25 * delays
+                } else {
+                    delays
+                };
                 (OPEN_DELAY_PX * weight, OPEN_STRETCH * weight)
             }
             Some(section) if section.detail == StepDetail::Arrows => (0.0, delays),
             // An author's step needs room for its number.
             _ if self.view.excerpt.has(item.id) && item.half_width > 0.0 => (0.0, 2.0),
             _ if item.arrow.is_some() => (0.0, 0.5 * delays),
-            // A state that outlasts a round, such as that of an old leader, must not end behind the bar.
+            // A state that outlasts a round, such as that of an old leader, must not end behind the
+            // bar.
             _ if item.band.is_some()
                 && plan.bar_of(before.id).is_some()
                 && plan.bar_of(item.id).is_none()
@@ -327,7 +445,9 @@ impl Collector<'_> {
                 (BAR_WIDTH + MARK_SPACING / 2.0, delays)
             }
             // A wait between two turns must not vanish.
-            _ if item.band.is_some() && plan.bar_of(item.id).is_none() && delays > 1.0 => (BAND_PX_MIN, 0.4 * delays),
+            _ if item.band.is_some() && plan.bar_of(item.id).is_none() && delays > 1.0 => {
+                (BAND_PX_MIN, 0.4 * delays)
+            }
             _ if log.owner(item.id) == log.owner(before.id) => (0.0, 0.0),
             // A partition's outline must not touch the bar of its consequence.
             _ if self.run.trace().record(before.id).kind == RecordKind::Partition => {
@@ -343,17 +463,31 @@ impl Collector<'_> {
         let trace = self.run.trace();
         let ends = self.content.arrows.iter().map(|drawn| drawn.arrow.end);
         let losses = ends.filter(|&id| trace.record(id).kind == RecordKind::Drop);
-        let cuts = self
-            .index
-            .changes()
+        let cuts = self.index.changes().iter().copied().filter(|&id| {
+            matches!(
+                trace.record(id).kind,
+                RecordKind::Partition | RecordKind::Heal
+            )
+        });
+        let steps = self
+            .view
+            .excerpt
+            .events
             .iter()
-            .copied()
-            .filter(|&id| matches!(trace.record(id).kind, RecordKind::Partition | RecordKind::Heal));
-        let steps =
-            self.view.excerpt.events.iter().map(|event| event.id).filter(|&id| self.content.mark_of(id).is_none());
-        let resent =
-            self.content.arrows.iter().filter(|drawn| drawn.start != drawn.arrow.origin).map(|drawn| drawn.start);
-        for id in losses.chain(resent).chain(cuts).chain(steps).chain(self.index.violations().iter().copied()) {
+            .map(|event| event.id)
+            .filter(|&id| self.content.mark_of(id).is_none());
+        let resent = self
+            .content
+            .arrows
+            .iter()
+            .filter(|drawn| drawn.start != drawn.arrow.origin)
+            .map(|drawn| drawn.start);
+        for id in losses
+            .chain(resent)
+            .chain(cuts)
+            .chain(steps)
+            .chain(self.index.violations().iter().copied())
+        {
             if self.content.records.contains(&id) {
                 self.items.push(self.item(id));
             }
@@ -361,21 +495,29 @@ impl Collector<'_> {
     }
 
     fn item_of(&self, id: RecordId) -> Option<usize> {
-        let id = self.content.mark_of(id).map_or(id, |mark| self.content.marks[mark].id);
+        let id = self
+            .content
+            .mark_of(id)
+            .map_or(id, |mark| self.content.marks[mark].id);
         let first = self.items.partition_point(|item| item.id < id);
         let mut same = self.items[first..].iter().take_while(|item| item.id == id);
         Some(first + same.position(|item| item.band.is_none() && !item.is_sequential)?)
     }
 
-    /// Ties the end of each arrow to its start, and gives the first arrow of each round room for the label.
+    /// Ties the end of each arrow to its start, and gives the first arrow of each round room for
+    /// the label.
     pub(super) fn link_arrows(&mut self) {
         let mut rounds: Vec<(&Transmission, u64)> = Vec::new();
         let trace = self.run.trace();
         for drawn in &self.content.arrows {
-            let (Some(from), Some(to)) = (self.item_of(drawn.start), self.item_of(drawn.arrow.end)) else {
+            let (Some(from), Some(to)) = (self.item_of(drawn.start), self.item_of(drawn.arrow.end))
+            else {
                 continue;
             };
-            let (sent_us, ended_us) = (trace.record(drawn.start).at_us, trace.record(drawn.arrow.end).at_us);
+            let (sent_us, ended_us) = (
+                trace.record(drawn.start).at_us,
+                trace.record(drawn.arrow.end).at_us,
+            );
             rounds.retain(|(_, until_us)| *until_us >= sent_us);
             let is_same = |other: &Transmission| {
                 other.hint.wordings == drawn.hint.wordings
@@ -383,31 +525,52 @@ impl Collector<'_> {
             };
             let width = match &drawn.hint.wordings {
                 _ if rounds.iter().any(|(other, _)| is_same(other)) => 0.0,
-                Some(wordings) => {
-                    wordings.get(wordings.len() / 2).map_or(0.0, |text| text_width(text, LABEL_FONT, true))
-                }
-                None => text_width(&self.run.display_message_label(drawn.arrow.message), LABEL_FONT, true),
+                Some(wordings) => wordings
+                    .get(wordings.len() / 2)
+                    .map_or(0.0, |text| text_width(text, LABEL_FONT, true)),
+                None => text_width(
+                    &self.run.display_message_label(drawn.arrow.message),
+                    LABEL_FONT,
+                    true,
+                ),
             };
             rounds.push((drawn, ended_us));
-            let share = if drawn.hint.stroke == Stroke::Faint { 0.7 } else { 1.0 };
+            let share = if drawn.hint.stroke == Stroke::Faint {
+                0.7
+            } else {
+                1.0
+            };
             let [a, b] = drawn.lanes;
-            let label_px =
-                if width > 0.0 { share * (self.extent(width, LABEL_FONT).min(WORD_PX_MAX) + 12.0) } else { 0.0 };
-            (self.items[to].arrow, self.items[to].label_px) = (Some((from.min(to), [a.min(b), a.max(b)])), label_px);
+            let label_px = if width > 0.0 {
+                share * (self.extent(width, LABEL_FONT).min(WORD_PX_MAX) + 12.0)
+            } else {
+                0.0
+            };
+            (self.items[to].arrow, self.items[to].label_px) =
+                (Some((from.min(to), [a.min(b), a.max(b)])), label_px);
         }
     }
 }
 
 fn is_letter(start: &BandStart) -> bool {
-    start.band.as_ref().and_then(|band| band.wordings.last()).is_some_and(|word| word.chars().count() == 1)
+    start
+        .band
+        .as_ref()
+        .and_then(|band| band.wordings.last())
+        .is_some_and(|word| word.chars().count() == 1)
 }
 
 fn band_need(band: &BandHint, short: Option<&String>, is_new: bool, draws_boxes: bool) -> BandNeed {
-    let width = |word: &String| text_width(word, BAND_FONT, band.hue != Hue::Grey).min(WORD_PX_MAX) + WORD_PADDING;
+    let width = |word: &String| {
+        text_width(word, BAND_FONT, band.hue != Hue::Grey).min(WORD_PX_MAX) + WORD_PADDING
+    };
     let [long, short] = [band.wordings.first(), short].map(|word| word.map_or(0.0, width));
     if band.shape == BandShape::Solid && draws_boxes {
         // A box reaches beyond its first and last record.
-        return BandNeed { word_px: [short, short, long, long].map(|px| px - WORD_PADDING), is_solid: true };
+        return BandNeed {
+            word_px: [short, short, long, long].map(|px| px - WORD_PADDING),
+            is_solid: true,
+        };
     }
     let (is_idle, once) = (band.hue == Hue::Grey, if is_new { short } else { 0.0 });
     BandNeed {
@@ -415,7 +578,11 @@ fn band_need(band: &BandHint, short: Option<&String>, is_new: bool, draws_boxes:
             0.0,
             if is_idle { 0.0 } else { once },
             if is_idle { once } else { short },
-            if is_idle { short } else { long.max(AMPLE_BAND_PX) },
+            if is_idle {
+                short
+            } else {
+                long.max(AMPLE_BAND_PX)
+            },
         ],
         is_solid: false,
     }

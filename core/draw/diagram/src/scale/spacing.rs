@@ -1,10 +1,13 @@
-//! Finds an [`AxisScale`]: the largest number of pixels per microsecond at which everything has its room.
+//! Finds an [`AxisScale`]: the largest number of pixels per microsecond at which everything has its
+//! room.
 //!
-//! One pass from left to right places each instant at its time, or further right if a mark, a clock, the word of a
-//! band or the label of an arrow needs that. The length of the result grows with the scale, so bisection finds it.
+//! One pass from left to right places each instant at its time, or further right if a mark, a
+//! clock, the word of a band or the label of an arrow needs that. The length of the result grows
+//! with the scale, so bisection finds it.
 
 use super::items::{
-    BandNeed, Collector, HEADING_PADDING, Interval, Item, SILENCE_DELAYS_MIN, SILENCE_SHARE_MIN, WORD_PADDING,
+    BandNeed, Collector, HEADING_PADDING, Interval, Item, SILENCE_DELAYS_MIN, SILENCE_SHARE_MIN,
+    WORD_PADDING,
 };
 use super::{AxisScale, Knot, Silence};
 use crate::content::Content;
@@ -22,7 +25,8 @@ const SLANT_PX: f32 = 7.0;
 const MARGIN_PX: f32 = 14.0;
 /// A picture starts at time 0 if that adds less than this share of its time, and so no grey column.
 const LEAD_SHARE_MAX: f64 = SILENCE_SHARE_MIN;
-/// If marks would be pushed by more than this share of the length, long intervals shrink to make room.
+/// If marks would be pushed by more than this share of the length, long intervals shrink to make
+/// room.
 const DISTORTION_MAX: f32 = 0.1;
 /// The share of the scale that must remain after making room for the longest wordings.
 const AMPLE_SCALE_MIN: f64 = 0.88;
@@ -65,7 +69,9 @@ struct LaneCursor {
 
 impl LaneCursor {
     fn add_mark(&mut self, centre: f32, half_width: f32) {
-        self.widest_gap = self.widest_gap.max(centre - half_width - self.edge.max(self.band_start));
+        self.widest_gap = self
+            .widest_gap
+            .max(centre - half_width - self.edge.max(self.band_start));
         self.edge = centre + half_width;
     }
 
@@ -88,21 +94,28 @@ struct Placement {
     pushed: f32,
 }
 
-/// Spaces instants whose times mean nothing equally, unless an arrow would then run through an event on a lane between
-/// its ends.
+/// Spaces instants whose times mean nothing equally, unless an arrow would then run through an
+/// event on a lane between its ends.
 fn space_by_order(items: &mut [Item]) {
     const STRETCHES: [f32; 4] = [1.0, 1.5, 2.0, 2.5];
     const CLEARANCE_MIN: f32 = 0.4;
     let mut xs: Vec<f32> = Vec::with_capacity(items.len());
     while let Some(first) = items.get(xs.len()) {
-        let instant = xs.len()..items.partition_point(|item| item.at_us <= first.at_us).max(xs.len() + 1);
+        let instant = xs.len()
+            ..items
+                .partition_point(|item| item.at_us <= first.at_us)
+                .max(xs.len() + 1);
         let previous = xs.last().copied().unwrap_or(0.0);
         let shortfall = |stretch: &f32| {
-            let clearances =
-                instant.clone().filter_map(|end| arrow_clearance(items, &xs, &items[end], previous + stretch));
+            let clearances = instant
+                .clone()
+                .filter_map(|end| arrow_clearance(items, &xs, &items[end], previous + stretch));
             CLEARANCE_MIN - clearances.fold(CLEARANCE_MIN, f32::min)
         };
-        let stretch = STRETCHES.into_iter().min_by(|a, b| shortfall(a).total_cmp(&shortfall(b))).unwrap_or(1.0);
+        let stretch = STRETCHES
+            .into_iter()
+            .min_by(|a, b| shortfall(a).total_cmp(&shortfall(b)))
+            .unwrap_or(1.0);
         items[instant.start].interval = Interval::Elastic { px: 0.0, stretch };
         xs.resize(instant.end, previous + stretch);
     }
@@ -113,13 +126,22 @@ fn arrow_clearance(items: &[Item], xs: &[f32], end: &Item, end_x: f32) -> Option
     /// Keeps the layout linear.
     const PASSED_ITEMS_MAX: usize = 100;
     let (sender, _) = end.arrow?;
-    let (start_x, from, to) = (*xs.get(sender)?, items[sender].lane? as f32, end.lane? as f32);
+    let (start_x, from, to) = (
+        *xs.get(sender)?,
+        items[sender].lane? as f32,
+        end.lane? as f32,
+    );
     let distance = |(item, x): (&Item, &f32)| {
         let fraction = (item.lane? as f32 - from) / (to - from);
         (item.half_width > 0.0 && fraction > 0.0 && fraction < 1.0)
             .then(|| (start_x + fraction * (end_x - start_x) - x).abs())
     };
-    items[sender..].iter().zip(&xs[sender..]).take(PASSED_ITEMS_MAX).filter_map(distance).reduce(f32::min)
+    items[sender..]
+        .iter()
+        .zip(&xs[sender..])
+        .take(PASSED_ITEMS_MAX)
+        .filter_map(distance)
+        .reduce(f32::min)
 }
 
 /// Everything that needs room along the axis of a view.
@@ -153,53 +175,82 @@ impl Spacing {
         end_us: Option<u64>,
     ) -> Spacing {
         let (trace, records) = (run.trace(), content.records.clone());
-        let mut collector = Collector { run, index, view, content, items: Vec::new() };
+        let mut collector = Collector {
+            run,
+            index,
+            view,
+            content,
+            items: Vec::new(),
+        };
         if let Some(plan) = view.overview() {
             collector.add_sections(plan);
         }
         collector.add_marks();
-        let mut first_bands: Vec<BandNeed> =
-            (0..content.lanes.all.len()).map(|lane| collector.add_bands(lane)).collect();
+        let mut first_bands: Vec<BandNeed> = (0..content.lanes.all.len())
+            .map(|lane| collector.add_bands(lane))
+            .collect();
         if view.is_overview() {
             // An overview starts with its first step.
-            first_bands
-                .iter_mut()
-                .for_each(|band| band.word_px = band.word_px.map(|px| if px > 2.0 * WORD_PADDING { 0.0 } else { px }));
+            first_bands.iter_mut().for_each(|band| {
+                band.word_px = band
+                    .word_px
+                    .map(|px| if px > 2.0 * WORD_PADDING { 0.0 } else { px })
+            });
         }
         collector.add_network_events();
-        let time = |id: Option<RecordId>| id.filter(|&id| id < trace.len()).map(|id| trace.record(id).at_us);
-        let bounds_us = (time(records.start.checked_sub(1)).unwrap_or(0), time(Some(records.end)).unwrap_or(u64::MAX));
+        let time = |id: Option<RecordId>| {
+            id.filter(|&id| id < trace.len())
+                .map(|id| trace.record(id).at_us)
+        };
+        let bounds_us = (
+            time(records.start.checked_sub(1)).unwrap_or(0),
+            time(Some(records.end)).unwrap_or(u64::MAX),
+        );
         // A mark comes before the change of band that it causes.
-        let mut order: Vec<u64> =
-            (0..).zip(&collector.items).map(|(i, item): (u64, _)| u64::from(item.id) << 32 | i).collect();
+        let mut order: Vec<u64> = (0..)
+            .zip(&collector.items)
+            .map(|(i, item): (u64, _)| u64::from(item.id) << 32 | i)
+            .collect();
         order.sort_unstable();
-        let mut items: Vec<Item> = order.into_iter().map(|key| collector.items[key as u32 as usize].clone()).collect();
+        let mut items: Vec<Item> = order
+            .into_iter()
+            .map(|key| collector.items[key as u32 as usize].clone())
+            .collect();
         let instant = |id: RecordId, at_us: u64| Item {
             id,
             at_us,
             units: index.units_at(Axis::Story, trace, at_us as f64),
             ..Item::default()
         };
-        let (first_us, last_us) =
-            (items.first().map_or(0, |item| item.at_us), items.last().map_or(0, |item| item.at_us));
+        let (first_us, last_us) = (
+            items.first().map_or(0, |item| item.at_us),
+            items.last().map_or(0, |item| item.at_us),
+        );
         // On screen, the axis should not shift when the user adds the first event.
         let on_screen_us = end_us.map_or(0.0, |_| SILENCE_DELAYS_MIN * index.story_unit());
         let lead_max_us = on_screen_us.max(LEAD_SHARE_MAX * last_us as f64);
-        if items.is_empty() || records.start == 0 && first_us > 0 && (first_us as f64) < lead_max_us {
+        if items.is_empty() || records.start == 0 && first_us > 0 && (first_us as f64) < lead_max_us
+        {
             items.insert(0, instant(0, bounds_us.0));
         }
         // Held messages need room for their arrows.
-        let ends_with_held =
-            run.scenario().setup.ends_holding() && records.end >= trace.len() && !run.frame().in_flight.is_empty();
+        let ends_with_held = run.scenario().setup.ends_holding()
+            && records.end >= trace.len()
+            && !run.frame().in_flight.is_empty();
         let end_us = end_us.or(ends_with_held.then_some(run.scenario().until_us));
-        items.extend(end_us.filter(|&end_us| end_us > last_us).map(|end_us| instant(RecordId::MAX, end_us)));
+        items.extend(
+            end_us
+                .filter(|&end_us| end_us > last_us)
+                .map(|end_us| instant(RecordId::MAX, end_us)),
+        );
         collector.items = items;
         collector.link_arrows();
         collector.classify_intervals();
         if run.scenario().setup.is_always_holding() && !view.is_overview() {
             space_by_order(&mut collector.items);
         }
-        let has_columns = view.is_overview() || collector.items.iter().any(|item| item.heading_px > 0.0);
+        let has_columns =
+            view.is_overview() || collector.items.iter().any(|item| item.heading_px > 0.0);
         let (items, delay_us) = (collector.items, index.story_unit());
         Spacing {
             items,
@@ -210,13 +261,25 @@ impl Spacing {
             row_px: 1_000.0,
             is_wrapped: false,
             has_columns,
-            heading_saving: match view.excerpt.events.iter().any(crate::KeyEvent::is_automatic) {
+            heading_saving: match view
+                .excerpt
+                .events
+                .iter()
+                .any(crate::KeyEvent::is_automatic)
+            {
                 _ if view.is_overview() => 0.0,
                 // Each column then has a number.
                 true => HEADING_PADDING / 6.0,
                 false => HEADING_PADDING / 2.0,
             },
-            label_gaps: content.lanes.all.iter().skip(1).map(|below| !below.is_continuation).chain([true]).collect(),
+            label_gaps: content
+                .lanes
+                .all
+                .iter()
+                .skip(1)
+                .map(|below| !below.is_continuation)
+                .chain([true])
+                .collect(),
             overview: view.overview().cloned(),
             tracks: index.hints.tracks.rows(),
         }
@@ -229,16 +292,30 @@ impl Spacing {
 
     /// The shortest length in which everything has its room.
     pub(crate) fn length_min(&self, label_room: LabelRoom) -> f32 {
-        self.place(Pass { px_per_us: 0.0, to_scale_us: f64::MAX, label_room }).length
+        self.place(Pass {
+            px_per_us: 0.0,
+            to_scale_us: f64::MAX,
+            label_room,
+        })
+        .length
     }
 
     fn interval_px(&self, before: &Item, item: &Item, pass: Pass) -> f32 {
         let us = (item.at_us - before.at_us) as f64;
         match item.interval {
-            Interval::Elastic { px, stretch } => px + stretch * (self.delay_us * pass.px_per_us) as f32,
-            Interval::Silence if !self.has_columns => (self.row_px * 0.08).clamp(32.0, 92.0) + item.overhang,
-            _ if us <= pass.to_scale_us || item.interval == Interval::Expanded => (us * pass.px_per_us) as f32,
-            _ => (pass.to_scale_us * (1.0 + 0.3 * (us / pass.to_scale_us).ln()) * pass.px_per_us) as f32,
+            Interval::Elastic { px, stretch } => {
+                px + stretch * (self.delay_us * pass.px_per_us) as f32
+            }
+            Interval::Silence if !self.has_columns => {
+                (self.row_px * 0.08).clamp(32.0, 92.0) + item.overhang
+            }
+            _ if us <= pass.to_scale_us || item.interval == Interval::Expanded => {
+                (us * pass.px_per_us) as f32
+            }
+            _ => {
+                (pass.to_scale_us * (1.0 + 0.3 * (us / pass.to_scale_us).ln()) * pass.px_per_us)
+                    as f32
+            }
         }
     }
 
@@ -249,8 +326,12 @@ impl Spacing {
         let unwrapped = self.place_blocks(pass, false, &[]);
         let (mut widths, mut end) = (vec![0.0; self.items.len()], unwrapped.length);
         for (i, item) in self.items.iter().enumerate().rev() {
-            let trail = item.band.map_or(item.trail, |band| band.word_px[0].min(WORD_PADDING));
-            end = end.max(unwrapped.px[i] + trail + MARGIN_PX).max(unwrapped.px[i] + item.heading_px);
+            let trail = item
+                .band
+                .map_or(item.trail, |band| band.word_px[0].min(WORD_PADDING));
+            end = end
+                .max(unwrapped.px[i] + trail + MARGIN_PX)
+                .max(unwrapped.px[i] + item.heading_px);
             if item.allows_break {
                 (widths[i], end) = (end - unwrapped.px[i], 0.0);
             }
@@ -260,37 +341,73 @@ impl Spacing {
 
     /// `block_widths` has the width of the unbreakable block that starts at each item, or 0.
     fn place_blocks(&self, pass: Pass, is_wrapped: bool, block_widths: &[f32]) -> Placement {
-        let within_row = |item: &Item, px: f32| if is_wrapped { self.within_row(item, px) } else { px };
-        let lanes = self.first_bands.iter().map(|&band| LaneCursor { band, ..LaneCursor::default() }).collect();
+        let within_row = |item: &Item, px: f32| {
+            if is_wrapped {
+                self.within_row(item, px)
+            } else {
+                px
+            }
+        };
+        let lanes = self
+            .first_bands
+            .iter()
+            .map(|&band| LaneCursor {
+                band,
+                ..LaneCursor::default()
+            })
+            .collect();
         let gap_edges = vec![0.0; self.first_bands.len() + 1];
         let mut state = PassState {
             label_room: pass.label_room,
             lanes,
             gap_edges,
             label_gaps: &self.label_gaps,
-            heading_saving: if pass.label_room <= LabelRoom::Tight { self.heading_saving } else { 0.0 },
+            heading_saving: if pass.label_room <= LabelRoom::Tight {
+                self.heading_saving
+            } else {
+                0.0
+            },
             heading_edge: 0.0,
             px: Vec::with_capacity(self.items.len()),
         };
         let (mut end, mut pushed) = (MARGIN_PX, 0.0);
-        for instant in self.items.chunk_by(|a, b| a.at_us == b.at_us && !b.is_sequential) {
+        for instant in self
+            .items
+            .chunk_by(|a, b| a.at_us == b.at_us && !b.is_sequential)
+        {
             let first = state.px.len();
             let due = end
-                + first.checked_sub(1).map_or(0.0, |before| self.interval_px(&self.items[before], &instant[0], pass));
+                + first.checked_sub(1).map_or(0.0, |before| {
+                    self.interval_px(&self.items[before], &instant[0], pass)
+                });
             // Simultaneous events line up, unless they are on the same lane.
             let is_leading = |i: usize| {
-                !instant[..i].iter().rev().take(16).any(|other| other.lane == instant[i].lane && other.half_width > 0.0)
+                !instant[..i]
+                    .iter()
+                    .rev()
+                    .take(16)
+                    .any(|other| other.lane == instant[i].lane && other.half_width > 0.0)
             };
-            let leading = (0..instant.len()).filter(|&i| i < 64 && (is_leading(i) || instant[i].band.is_some()));
-            let start = leading.map(|i| state.least_position(&instant[i])).fold(due, f32::max);
-            let start = block_widths.get(first).map_or(start, |&width| self.block_start(start, width));
-            let start = instant.iter().fold(start, |start, item| within_row(item, start));
+            let leading = (0..instant.len())
+                .filter(|&i| i < 64 && (is_leading(i) || instant[i].band.is_some()));
+            let start = leading
+                .map(|i| state.least_position(&instant[i]))
+                .fold(due, f32::max);
+            let start = block_widths
+                .get(first)
+                .map_or(start, |&width| self.block_start(start, width));
+            let start = instant
+                .iter()
+                .fold(start, |start, item| within_row(item, start));
             let mut last = start;
             for (i, item) in instant.iter().enumerate() {
                 // What has no mark of its own stays with the mark before it.
                 let with_mark = || {
                     let is_host = |other: &Item| item.lane.is_none() || other.lane == item.lane;
-                    instant[..i].iter().rposition(is_host).map_or(start, |host| state.px[first + host])
+                    instant[..i]
+                        .iter()
+                        .rposition(is_host)
+                        .map_or(start, |host| state.px[first + host])
                 };
                 let px = match item.half_width > 0.0 && !item.is_attached {
                     true => within_row(item, start.max(state.least_position(item))),
@@ -310,17 +427,32 @@ impl Spacing {
             } else {
                 0.0
             };
-            [lane.edge + 4.0, lane.clock_edges[0], lane.clock_edges[1] + slack, lane.band_end_min(pass.label_room)]
+            [
+                lane.edge + 4.0,
+                lane.clock_edges[0],
+                lane.clock_edges[1] + slack,
+                lane.band_end_min(pass.label_room),
+            ]
         });
         let labels = state.gap_edges.iter().copied();
-        let length = needs.chain(labels).fold((end + MARGIN_PX).max(state.heading_edge), f32::max);
-        Placement { px: state.px, length, pushed }
+        let length = needs
+            .chain(labels)
+            .fold((end + MARGIN_PX).max(state.heading_edge), f32::max);
+        Placement {
+            px: state.px,
+            length,
+            pushed,
+        }
     }
 
     /// Moves a block to the next row if it would straddle two, unless it would there as well.
     fn block_start(&self, px: f32, width: f32) -> f32 {
         let row_start = ((px + width) / self.row_px).floor() * self.row_px;
-        if width > 0.0 && width + MARGIN_PX < self.row_px { px.max(row_start + MARGIN_PX) } else { px }
+        if width > 0.0 && width + MARGIN_PX < self.row_px {
+            px.max(row_start + MARGIN_PX)
+        } else {
+            px
+        }
     }
 
     /// Moves an item to the next row if it would straddle two.
@@ -337,37 +469,77 @@ impl Spacing {
 
     /// The pass with the largest scale that fits in `length`, or scale 0.
     fn largest_scale(&self, length: f32, to_scale_us: f64, label_room: LabelRoom) -> Pass {
-        let intervals = self.items.windows(2).filter(|pair| pair[1].interval == Interval::Timed);
-        let timed_us: f64 = intervals.map(|pair| ((pair[1].at_us - pair[0].at_us) as f64).min(to_scale_us)).sum();
+        let intervals = self
+            .items
+            .windows(2)
+            .filter(|pair| pair[1].interval == Interval::Timed);
+        let timed_us: f64 = intervals
+            .map(|pair| ((pair[1].at_us - pair[0].at_us) as f64).min(to_scale_us))
+            .sum();
         // A lone instant needs some scale for the times in its margins.
-        let (mut low, mut high) =
-            (0.0, f64::from(length) / if timed_us > 0.0 { timed_us } else { 4.0 * self.delay_us });
+        let (mut low, mut high) = (
+            0.0,
+            f64::from(length)
+                / if timed_us > 0.0 {
+                    timed_us
+                } else {
+                    4.0 * self.delay_us
+                },
+        );
         for _ in 0..16 {
             let px_per_us = f64::midpoint(low, high);
-            *(if self.place(Pass { px_per_us, to_scale_us, label_room }).length <= length {
+            *(if self
+                .place(Pass {
+                    px_per_us,
+                    to_scale_us,
+                    label_room,
+                })
+                .length
+                <= length
+            {
                 &mut low
             } else {
                 &mut high
             }) = px_per_us;
         }
-        Pass { px_per_us: low, to_scale_us, label_room }
+        Pass {
+            px_per_us: low,
+            to_scale_us,
+            label_room,
+        }
     }
 
-    /// The scale with the most label room for a length. The scale is longer if marks and clocks need more.
+    /// The scale with the most label room for a length. The scale is longer if marks and clocks
+    /// need more.
     pub(crate) fn fit(&self, length: f32) -> AxisScale {
         let levels = [LabelRoom::Readable, LabelRoom::Tight];
-        let label_room =
-            levels.into_iter().find(|&label_room| self.length_min(label_room) <= length).unwrap_or(LabelRoom::Bare);
+        let label_room = levels
+            .into_iter()
+            .find(|&label_room| self.length_min(label_room) <= length)
+            .unwrap_or(LabelRoom::Bare);
         let mut pass = self.largest_scale(length, f64::MAX, label_room);
         if self.has_columns || self.place(pass).pushed > DISTORTION_MAX * length {
-            let delays = if self.has_columns { 1.0 } else { TO_SCALE_DELAYS };
+            let delays = if self.has_columns {
+                1.0
+            } else {
+                TO_SCALE_DELAYS
+            };
             pass = self.largest_scale(length, delays * self.delay_us, label_room);
         }
-        // The longest wordings get room only if that costs time little of its scale. Columns have no scale to lose.
+        // The longest wordings get room only if that costs time little of its scale. Columns have
+        // no scale to lose.
         let ample = self.largest_scale(length, pass.to_scale_us, LabelRoom::Ample);
-        if ample.px_per_us > if self.has_columns { 0.0 } else { AMPLE_SCALE_MIN * pass.px_per_us }
+        if ample.px_per_us
+            > if self.has_columns {
+                0.0
+            } else {
+                AMPLE_SCALE_MIN * pass.px_per_us
+            }
             && self.place(pass).pushed >= 1.0
-            && self.overview.as_ref().is_none_or(|plan| plan.compression < Compression::Numbers)
+            && self
+                .overview
+                .as_ref()
+                .is_none_or(|plan| plan.compression < Compression::Numbers)
         {
             pass = ample;
         }
@@ -384,9 +556,15 @@ impl Spacing {
     }
 
     fn positions(&self, px: &[f32]) -> Vec<(RecordId, f32)> {
-        let has_record = |item: &Item| item.id != RecordId::MAX && (item.id > 0 || item.lane.is_some());
-        let mut all: Vec<_> =
-            self.items.iter().zip(px).filter(|(item, _)| has_record(item)).map(|(item, px)| (item.id, *px)).collect();
+        let has_record =
+            |item: &Item| item.id != RecordId::MAX && (item.id > 0 || item.lane.is_some());
+        let mut all: Vec<_> = self
+            .items
+            .iter()
+            .zip(px)
+            .filter(|(item, _)| has_record(item))
+            .map(|(item, px)| (item.id, *px))
+            .collect();
         all.dedup_by_key(|(id, _)| *id);
         all
     }
@@ -397,7 +575,12 @@ impl Spacing {
             reached = reached.max(px[i]);
             if pair[1].interval == Interval::Silence && !self.has_columns {
                 let (from_px, to_px) = (reached + pair[1].overhang + 9.0, px[i + 1] - 9.0);
-                all.push(Silence { from_us: pair[0].at_us, to_us: pair[1].at_us, from_px, to_px });
+                all.push(Silence {
+                    from_us: pair[0].at_us,
+                    to_us: pair[1].at_us,
+                    from_px,
+                    to_px,
+                });
             }
         }
         all
@@ -409,14 +592,20 @@ impl Spacing {
             let us = item.at_us as f64;
             if knots.last().is_none_or(|last| px > last.px || us > last.us) {
                 // Every knot needs units of its own, or the map could not be inverted.
-                let units = knots.last().map_or(item.units, |last| item.units.max(last.units + 0.01));
-                knots.push(Knot { units, us, px: knots.last().map_or(px, |last| px.max(last.px + 0.001)) });
+                let units = knots
+                    .last()
+                    .map_or(item.units, |last| item.units.max(last.units + 0.01));
+                knots.push(Knot {
+                    units,
+                    us,
+                    px: knots.last().map_or(px, |last| px.max(last.px + 0.001)),
+                });
             }
         }
         let margin = |end: Knot, px: f32, bounds: std::ops::RangeInclusive<f64>| {
             let us = f64::from(px - end.px) / pass.px_per_us.max(1e-12);
-            let is_free =
-                bounds.contains(&(end.us + us)) && us.abs() <= pass.to_scale_us.min(SILENCE_DELAYS_MIN * self.delay_us);
+            let is_free = bounds.contains(&(end.us + us))
+                && us.abs() <= pass.to_scale_us.min(SILENCE_DELAYS_MIN * self.delay_us);
             Knot {
                 units: end.units + us.clamp(-self.delay_us, self.delay_us),
                 us: end.us + if is_free { us } else { 0.0 },
@@ -424,7 +613,10 @@ impl Spacing {
             }
         };
         let bounds = self.bounds_us.0 as f64..=self.bounds_us.1 as f64;
-        let (start, end) = (margin(knots[0], 0.0, bounds.clone()), margin(knots[knots.len() - 1], length, bounds));
+        let (start, end) = (
+            margin(knots[0], 0.0, bounds.clone()),
+            margin(knots[knots.len() - 1], length, bounds),
+        );
         knots.insert(0, start);
         knots.push(end);
         knots
@@ -457,11 +649,16 @@ impl PassState<'_> {
     }
 
     fn least_position(&self, item: &Item) -> f32 {
-        let mut least = if item.heading_px > 0.0 { self.heading_edge.max(MARGIN_PX) } else { 0.0 };
+        let mut least = if item.heading_px > 0.0 {
+            self.heading_edge.max(MARGIN_PX)
+        } else {
+            0.0
+        };
         if let Some((sender, gaps)) = item.arrow {
             least = least.max(self.px.get(sender).map_or(0.0, |sent| sent + SLANT_PX));
             if item.label_px > 0.0 {
-                least = least.max(self.gap_edges[self.least_crowded_gap(gaps)] + self.label_px(item));
+                least =
+                    least.max(self.gap_edges[self.least_crowded_gap(gaps)] + self.label_px(item));
             }
         }
         if let Some([top, bottom]) = item.bar {
@@ -470,16 +667,26 @@ impl PassState<'_> {
                 .map(|lane| lane.edge.max(lane.clock_edges[1]) + item.half_width)
                 .fold(least, f32::max);
         }
-        let Some(lane) = item.lane.map(|lane| &self.lanes[lane]) else { return least };
+        let Some(lane) = item.lane.map(|lane| &self.lanes[lane]) else {
+            return least;
+        };
         if item.band.is_some() {
-            least = least
-                .max(lane.band_end_min(self.label_room) + if lane.band.is_solid { 0.0 } else { MARK_SPACING / 2.0 });
+            least = least.max(
+                lane.band_end_min(self.label_room)
+                    + if lane.band.is_solid {
+                        0.0
+                    } else {
+                        MARK_SPACING / 2.0
+                    },
+            );
         }
         if item.band.is_some_and(|band| band.is_solid) {
             least = least.max(lane.edge + WORD_PADDING);
         }
         if item.half_width > 0.0 && !item.is_attached {
-            least = least.max(lane.edge + item.half_width).max(lane.clock_edges[0] + item.clock_px / 2.0);
+            least = least
+                .max(lane.edge + item.half_width)
+                .max(lane.clock_edges[0] + item.clock_px / 2.0);
         }
         least
     }
@@ -490,23 +697,36 @@ impl PassState<'_> {
             self.heading_edge = px + item.heading_px - self.heading_saving;
         }
         if let Some((sender, gaps)) = item.arrow {
-            let (least_crowded, middle) = (self.least_crowded_gap(gaps), f32::midpoint(self.px[sender], px));
+            let (least_crowded, middle) = (
+                self.least_crowded_gap(gaps),
+                f32::midpoint(self.px[sender], px),
+            );
             let labelled = self.gap_edges[least_crowded] + self.label_px(item);
-            self.gap_edges[gaps[0]..gaps[1]].iter_mut().for_each(|edge| *edge = edge.max(middle));
+            self.gap_edges[gaps[0]..gaps[1]]
+                .iter_mut()
+                .for_each(|edge| *edge = edge.max(middle));
             self.gap_edges[least_crowded] = self.gap_edges[least_crowded].max(labelled);
         }
         if let Some([top, bottom]) = item.bar {
-            self.gap_edges[top..bottom].iter_mut().for_each(|edge| *edge = edge.max(px + item.half_width));
+            self.gap_edges[top..bottom]
+                .iter_mut()
+                .for_each(|edge| *edge = edge.max(px + item.half_width));
             for lane in &mut self.lanes[top..=bottom] {
                 lane.add_mark(px, item.half_width);
                 lane.clock_edges = [lane.edge; 2];
             }
         }
-        let Some(lane) = item.lane.map(|lane| &mut self.lanes[lane]) else { return };
+        let Some(lane) = item.lane.map(|lane| &mut self.lanes[lane]) else {
+            return;
+        };
         if let Some(band) = item.band {
             (lane.band, lane.band_start, lane.widest_gap) = (band, px, 0.0);
         } else {
-            let centre = if item.is_attached { lane.edge + item.half_width } else { px };
+            let centre = if item.is_attached {
+                lane.edge + item.half_width
+            } else {
+                px
+            };
             lane.add_mark(centre, item.half_width);
             if item.clock_px > 0.0 {
                 let centre = centre.max(lane.clock_edges[0] + item.clock_px / 2.0);

@@ -1,4 +1,5 @@
-//! How a run is shown when it is opened: its axis, its visible range and, on a first visit, the cursor's time.
+//! How a run is shown when it is opened: its axis, its visible range and, on a first visit, the
+//! cursor's time.
 
 use super::super::{Axis, DiagramIndex};
 use lightcone_engine::Run;
@@ -36,7 +37,11 @@ pub fn default_view(scenario: &Scenario) -> DefaultView {
     let mut run = Run::new(scenario.clone());
     let is_complete = run.seek_time(until_us, RECORDS_MAX);
     let index = DiagramIndex::of(&run);
-    let idle_us: u64 = index.folds(0.0, f64::MAX).iter().map(|gap| gap.to_us - gap.from_us).sum();
+    let idle_us: u64 = index
+        .folds(0.0, f64::MAX)
+        .iter()
+        .map(|gap| gap.to_us - gap.from_us)
+        .sum();
     let known_us = if is_complete { until_us } else { run.now_us() };
     let visible_us = scenario.lab.spec().diagram.span_us.min(known_us).max(1);
     let visible_messages = u64::from(run.trace().message_count()) * visible_us / known_us.max(1);
@@ -47,7 +52,11 @@ pub fn default_view(scenario: &Scenario) -> DefaultView {
         || idle_us * IDLE_TIME_DIVISOR >= known_us.max(1)
         || visible_messages > CROWDED_MESSAGES;
     let axis = if uneven { Axis::Story } else { Axis::Time };
-    DefaultView { axis, unit: index.story_unit(), length: is_complete.then(|| index.end(axis, until_us as f64)) }
+    DefaultView {
+        axis,
+        unit: index.story_unit(),
+        length: is_complete.then(|| index.end(axis, until_us as f64)),
+    }
 }
 
 /// The axis range that shows a whole run of the given length.
@@ -55,16 +64,22 @@ pub fn range_with_margins(length: f64) -> (f64, f64) {
     (VISIBLE_FROM * length, VISIBLE_TO * length)
 }
 
-/// The time in µs halfway between the first send and the instant before it, rounded down to a millisecond. 0 if nothing
-/// is sent.
+/// The time in µs halfway between the first send and the instant before it, rounded down to a
+/// millisecond. 0 if nothing is sent.
 ///
 /// `index.html` shows the first scenario at this time until the app has loaded and takes over.
 pub fn landing_time_us(scenario: &Scenario) -> u64 {
     let mut run = Run::new(scenario.clone());
     run.seek_time(scenario.until_us, LANDING_RECORDS_MAX);
     let trace = run.trace();
-    let Some(sent) = (0..trace.len()).find(|id| trace.record(*id).kind == RecordKind::Send) else { return 0 };
+    let Some(sent) = (0..trace.len()).find(|id| trace.record(*id).kind == RecordKind::Send) else {
+        return 0;
+    };
     let sent_us = trace.record(sent).at_us;
-    let before_us = (0..sent).map(|id| trace.record(id).at_us).filter(|us| *us < sent_us).max().unwrap_or(0);
+    let before_us = (0..sent)
+        .map(|id| trace.record(id).at_us)
+        .filter(|us| *us < sent_us)
+        .max()
+        .unwrap_or(0);
     before_us.midpoint(sent_us) / 1_000 * 1_000
 }

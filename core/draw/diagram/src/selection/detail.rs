@@ -1,4 +1,5 @@
-//! The choice between a summary and an overview, and what both the screen and figures do to make an overview.
+//! The choice between a summary and an overview, and what both the screen and figures do to make an
+//! overview.
 
 use super::KeyEvent;
 use crate::content::Content;
@@ -12,7 +13,8 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 use std::sync::Arc;
 
-/// The most crossings of arrows in a clear picture: where some of them are only repetition, and otherwise.
+/// The most crossings of arrows in a clear picture: where some of them are only repetition, and
+/// otherwise.
 const CROSSINGS_MAX: [usize; 2] = [30, 70];
 /// The most arrows that can be followed among the outlines and losses of a partition.
 const PARTITIONED_ARROWS_MAX: usize = 50;
@@ -56,37 +58,59 @@ impl DetailChooser<'_> {
         let hints = &self.index.hints;
         match self.request.level {
             _ if !view.folded || self.story.steps.is_empty() => DetailLevel::Summary,
-            DetailLevel::Automatic if view.axis != crate::Axis::Story || self.index.filter().is_some() => {
+            DetailLevel::Automatic
+                if view.axis != crate::Axis::Story || self.index.filter().is_some() =>
+            {
                 DetailLevel::Summary
             }
             // The user has chosen each message, and wants to see it.
-            DetailLevel::Automatic if self.run.scenario().setup.is_always_holding() => DetailLevel::Summary,
+            DetailLevel::Automatic if self.run.scenario().setup.is_always_holding() => {
+                DetailLevel::Summary
+            }
             // Each event matters there, so only repetition could be left out.
-            DetailLevel::Automatic if hints.run.features_clocks && !self.has_repetition() => DetailLevel::Summary,
-            DetailLevel::Automatic if hints.groups_need_overview && self.groups_to_expand(view).is_empty() => {
+            DetailLevel::Automatic if hints.run.features_clocks && !self.has_repetition() => {
+                DetailLevel::Summary
+            }
+            DetailLevel::Automatic
+                if hints.groups_need_overview && self.groups_to_expand(view).is_empty() =>
+            {
                 DetailLevel::Overview
             }
-            DetailLevel::Automatic if !view.excerpt.is_authored(self.run) && self.has_misleading_columns() => {
+            DetailLevel::Automatic
+                if !view.excerpt.is_authored(self.run) && self.has_misleading_columns() =>
+            {
                 DetailLevel::Overview
             }
             level => level,
         }
     }
 
-    /// Whether a summary's columns would not match the steps: a request is served only later, or a fault has no column.
+    /// Whether a summary's columns would not match the steps: a request is served only later, or a
+    /// fault has no column.
     fn has_misleading_columns(&self) -> bool {
-        let has_column = |request| self.index.hints.record(request).is_some_and(|hints| hints.column.is_some());
+        let has_column = |request| {
+            self.index
+                .hints
+                .record(request)
+                .is_some_and(|hints| hints.column.is_some())
+        };
         let has_faults = !self.index.changes().is_empty();
         let mut episodes = self.story.log.episodes().iter();
         episodes.any(|episode| {
-            episode.request.is_some_and(|request| (has_faults || request < episode.first) && has_column(request))
+            episode.request.is_some_and(|request| {
+                (has_faults || request < episode.first) && has_column(request)
+            })
         })
     }
 
-    /// Whether arrows are hard to follow even if they have room. An author may want a round in which all talk to all.
+    /// Whether arrows are hard to follow even if they have room. An author may want a round in
+    /// which all talk to all.
     pub(super) fn is_tangled(&self, view: &DiagramView, content: &Content) -> bool {
-        let is_partition = |&id: &RecordId| self.run.trace().record(id).kind == RecordKind::Partition;
-        if content.arrows.len() > PARTITIONED_ARROWS_MAX && self.index.changes().iter().any(is_partition) {
+        let is_partition =
+            |&id: &RecordId| self.run.trace().record(id).kind == RecordKind::Partition;
+        if content.arrows.len() > PARTITIONED_ARROWS_MAX
+            && self.index.changes().iter().any(is_partition)
+        {
             return true;
         }
         let limit = CROSSINGS_MAX[usize::from(!self.has_repetition())];
@@ -109,13 +133,27 @@ impl DetailChooser<'_> {
         let mut open: Vec<usize> = self.request.open.iter().filter_map(step).collect();
         let trace = self.run.trace();
         for period in self.run.scenario().setup.hold_periods() {
-            let held = trace.first_at(period.from_us)..period.until_us.map_or(trace.len(), |us| trace.count_until(us));
-            open.extend(held.filter_map(|id| self.story.step_of(id)).collect::<BTreeSet<usize>>());
+            let held = trace.first_at(period.from_us)
+                ..period
+                    .until_us
+                    .map_or(trace.len(), |us| trace.count_until(us));
+            open.extend(
+                held.filter_map(|id| self.story.step_of(id))
+                    .collect::<BTreeSet<usize>>(),
+            );
         }
         let plan = OverviewPlan::new(self.run, self.index, self.story, compression, &open);
         let scale = AxisScale::unfitted(plan, self.index.hints.tracks.rows());
-        let mut view = DiagramView { scale: Some(Rc::new(scale)), ..view.clone() };
-        let is_grouped = || Lanes::of(self.run, self.index, &view).all.iter().any(|lane| lane.is_group);
+        let mut view = DiagramView {
+            scale: Some(Rc::new(scale)),
+            ..view.clone()
+        };
+        let is_grouped = || {
+            Lanes::of(self.run, self.index, &view)
+                .all
+                .iter()
+                .any(|lane| lane.is_group)
+        };
         if self.index.hints.groups_need_overview && view.order.is_empty() && is_grouped() {
             // With the group between its clients, fewer arrows cross a lane.
             let clients = self.clients_of(&self.index.hints.run.groups[0].members);
@@ -126,31 +164,56 @@ impl DetailChooser<'_> {
 
     /// The processes outside a group that get requests.
     fn clients_of(&self, members: &[NodeId]) -> BTreeSet<NodeId> {
-        let records = self.index.landmarks().iter().map(|&id| self.run.trace().record(id));
+        let records = self
+            .index
+            .landmarks()
+            .iter()
+            .map(|&id| self.run.trace().record(id));
         let requests = records.filter(|record| record.kind == RecordKind::Request);
-        requests.map(|record| record.node).filter(|node| !members.contains(node)).collect()
+        requests
+            .map(|record| record.node)
+            .filter(|node| !members.contains(node))
+            .collect()
     }
 
     /// The groups whose members have a story of their own, each by its first member.
     pub(super) fn groups_to_expand(&self, view: &DiagramView) -> Vec<NodeId> {
-        let groups = self.index.hints.run.groups.iter().filter(|group| self.is_about(&group.members, view));
-        groups.filter_map(|group| group.members.first().copied()).collect()
+        let groups = self
+            .index
+            .hints
+            .run
+            .groups
+            .iter()
+            .filter(|group| self.is_about(&group.members, view));
+        groups
+            .filter_map(|group| group.members.first().copied())
+            .collect()
     }
 
-    /// Whether messages are held, one of them fails, a partition divides them, an author names one, or the lab has something to tell of them.
+    /// Whether messages are held, one of them fails, a partition divides them, an author names one,
+    /// or the lab has something to tell of them.
     fn is_about(&self, members: &[NodeId], view: &DiagramView) -> bool {
         let affects = |&id: &RecordId| match self.run.action_of(id) {
             Some(Action::Partition(sides)) => sides.iter().any(|side| {
-                let inside = members.iter().filter(|member| side.contains(member)).count();
+                let inside = members
+                    .iter()
+                    .filter(|member| side.contains(member))
+                    .count();
                 inside > 0 && inside < members.len()
             }),
             _ => members.contains(&self.run.trace().record(id).node),
         };
-        let is_named =
-            |event: &KeyEvent| !event.is_automatic() && members.iter().any(|&member| event.names(self.run, member));
+        let is_named = |event: &KeyEvent| {
+            !event.is_automatic() && members.iter().any(|&member| event.names(self.run, member))
+        };
         let mut told = self.story.steps.iter().flat_map(|step| &step.episodes);
-        // Where the members are the lab's subject, only clients that compete take the story away from them.
-        let clients_min = if self.index.hints.groups_need_overview { 2 } else { 1 };
+        // Where the members are the lab's subject, only clients that compete take the story away
+        // from them.
+        let clients_min = if self.index.hints.groups_need_overview {
+            2
+        } else {
+            1
+        };
         !self.run.scenario().setup.hold_periods().is_empty()
             || self.index.changes().iter().any(affects)
             || view.excerpt.events.iter().any(is_named)

@@ -1,4 +1,5 @@
-//! Fits a run into a figure. What has no room as a summary becomes an overview, which wraps onto further rows.
+//! Fits a run into a figure. What has no room as a summary becomes an overview, which wraps onto
+//! further rows.
 
 use super::detail::{DetailChooser, DetailLevel, DetailRequest};
 use super::framing::idle_lanes;
@@ -29,15 +30,24 @@ const FILL_PREFERRED: f32 = 0.78;
 /// Estimates of the height of the footer, and of a caption's title and each of its lines of steps.
 const FOOTER_PX: f32 = 26.0;
 const CAPTION_PX: [f32; 2] = [26.0, 21.0];
-/// A summary becomes an overview if its rows would be wider than this together: with an author's steps, and without.
+/// A summary becomes an overview if its rows would be wider than this together: with an author's
+/// steps, and without.
 const SUMMARY_PX_MAX: [f32; 2] = [1_300.0, 750.0];
 /// A figure whose range the user has chosen wraps onto at most this many rows.
 const ROWS_MAX: u8 = 40;
 /// The widest figure that widening makes, so that it still fits in a PNG.
 const WIDTH_MAX: f32 = 8_000.0;
 /// The factors along and across a linear axis by which a figure grows until its clocks fit.
-const GROWTH: [(f32, f32); 8] =
-    [(1.0, 1.0), (1.5, 1.2), (2.2, 1.4), (3.3, 1.6), (5.0, 1.8), (6.6, 2.0), (6.6, 3.0), (6.6, 4.5)];
+const GROWTH: [(f32, f32); 8] = [
+    (1.0, 1.0),
+    (1.5, 1.2),
+    (2.2, 1.4),
+    (3.3, 1.6),
+    (5.0, 1.8),
+    (6.6, 2.0),
+    (6.6, 3.0),
+    (6.6, 4.5),
+];
 
 /// A standard figure size.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, VariantArray, strum::IntoStaticStr)]
@@ -52,7 +62,8 @@ pub enum FigurePreset {
 }
 
 impl FigurePreset {
-    pub const ALL: [FigurePreset; FigurePreset::VARIANTS.len()] = *FigurePreset::VARIANTS.first_chunk().unwrap();
+    pub const ALL: [FigurePreset; FigurePreset::VARIANTS.len()] =
+        *FigurePreset::VARIANTS.first_chunk().unwrap();
 
     pub const fn name(self) -> &'static str {
         self.into_str()
@@ -108,12 +119,18 @@ impl DiagramView {
     /// A summary of a run with the clocks that its lab starts with, as the base for [`fit_figure`].
     pub fn summary(run: &Run, index: &DiagramIndex, axis: Axis) -> DiagramView {
         let whole = DiagramView::whole(1_200.0, run.names().len(), 0.0, 1.0);
-        DiagramView { axis, folded: true, labels: index.summary_clocks(run), ..whole }
+        DiagramView {
+            axis,
+            folded: true,
+            labels: index.summary_clocks(run),
+            ..whole
+        }
     }
 }
 
 impl DiagramIndex {
-    /// Says whose clocks these are. Where clocks are the lab's subject, its own and the simulator's are the same.
+    /// Says whose clocks these are. Where clocks are the lab's subject, its own and the simulator's
+    /// are the same.
     pub fn clock_title(&self, labels: ClockLabels) -> Option<&'static str> {
         Some(match (labels, self.hints.run.features_clocks) {
             (ClockLabels::None, _) => return None,
@@ -127,10 +144,15 @@ impl DiagramIndex {
         })
     }
 
-    /// The clocks that a summary starts with. A lab with hints says more with its labels, unless clocks are its subject.
+    /// The clocks that a summary starts with. A lab with hints says more with its labels, unless
+    /// clocks are its subject.
     pub fn summary_clocks(&self, run: &Run) -> ClockLabels {
         let is_plain = self.hints.is_from_lab() && !self.hints.run.features_clocks;
-        if is_plain { ClockLabels::None } else { run.scenario().lab.spec().clocks }
+        if is_plain {
+            ClockLabels::None
+        } else {
+            run.scenario().lab.spec().clocks
+        }
     }
 }
 
@@ -152,17 +174,40 @@ pub fn figure_view(
 impl FigureRequest {
     /// The steps, with as much around them as fits.
     pub const fn story(size: FigureSize, range: Option<(f64, f64)>) -> FigureRequest {
-        FigureRequest { size, range, may_skip: true, shows_steps: true, has_caption: false }
+        FigureRequest {
+            size,
+            range,
+            may_skip: true,
+            shows_steps: true,
+            has_caption: false,
+        }
     }
 }
 
-/// Chooses the range, the lanes, the size and the spacing of a figure. `base` gives its axis, detail and clocks.
-pub fn fit_figure(run: &Run, index: &DiagramIndex, base: DiagramView, request: FigureRequest) -> DiagramView {
-    let level = if request.may_skip { DetailLevel::Automatic } else { DetailLevel::Summary };
-    fit_story_figure(run, index, base, request, &DetailRequest::new(level, Vec::new()))
+/// Chooses the range, the lanes, the size and the spacing of a figure. `base` gives its axis,
+/// detail and clocks.
+pub fn fit_figure(
+    run: &Run,
+    index: &DiagramIndex,
+    base: DiagramView,
+    request: FigureRequest,
+) -> DiagramView {
+    let level = if request.may_skip {
+        DetailLevel::Automatic
+    } else {
+        DetailLevel::Summary
+    };
+    fit_story_figure(
+        run,
+        index,
+        base,
+        request,
+        &DetailRequest::new(level, Vec::new()),
+    )
 }
 
-/// Like [`fit_figure`], with a choice between the summary and the overview, and of the steps that are open.
+/// Like [`fit_figure`], with a choice between the summary and the overview, and of the steps that
+/// are open.
 pub fn fit_story_figure(
     run: &Run,
     index: &DiagramIndex,
@@ -170,11 +215,29 @@ pub fn fit_story_figure(
     request: FigureRequest,
     detail: &DetailRequest,
 ) -> DiagramView {
-    let story = &Arc::new(if base.folded || request.shows_steps { Story::of(run) } else { Story::default() });
-    let (trace, chooser) = (run.trace(), DetailChooser { run, index, story, request: detail });
+    let story = &Arc::new(if base.folded || request.shows_steps {
+        Story::of(run)
+    } else {
+        Story::default()
+    });
+    let (trace, chooser) = (
+        run.trace(),
+        DetailChooser {
+            run,
+            index,
+            story,
+            request: detail,
+        },
+    );
     let bound = |units: f64| index.first_record_after(base.axis, trace, units);
-    let filtered = index.filter().and_then(RecordFilter::ends).map(|(first, last)| first..last + 1);
-    let requested = request.range.map(|(from, to)| bound(from - 0.5)..bound(to).max(bound(from - 0.5))).or(filtered);
+    let filtered = index
+        .filter()
+        .and_then(RecordFilter::ends)
+        .map(|(first, last)| first..last + 1);
+    let requested = request
+        .range
+        .map(|(from, to)| bound(from - 0.5)..bound(to).max(bound(from - 0.5)))
+        .or(filtered);
     let records = requested.clone().unwrap_or(0..trace.len());
     let view = DiagramView {
         excerpt: if request.shows_steps {
@@ -182,23 +245,36 @@ pub fn fit_story_figure(
         } else {
             Highlights::default()
         },
-        left_out: index.filter().map(RecordFilter::excluded_lanes).unwrap_or_default(),
+        left_out: index
+            .filter()
+            .map(RecordFilter::excluded_lanes)
+            .unwrap_or_default(),
         lit: run.cited_records(),
         footer: true,
         scale: None,
         ..base
     };
-    let mut planner = Planner { run, index, request, view, records: records.clone(), level: DetailLevel::Summary };
+    let mut planner = Planner {
+        run,
+        index,
+        request,
+        view,
+        records: records.clone(),
+        level: DetailLevel::Summary,
+    };
     if let FigureSize::Preset(preset) = request.size {
         let view = &mut planner.view;
         (view.width, view.millimetres, view.orientation) =
             (preset.width(), Some(preset.width_mm()), Orientation::Right);
     }
-    planner.view.expanded = planner.view.expanded_after_toggling(&chooser.groups_to_expand(&planner.view));
+    planner.view.expanded = planner
+        .view
+        .expanded_after_toggling(&chooser.groups_to_expand(&planner.view));
     planner.level = chooser.level(&planner.view);
     let whole = planner.view.clone();
     if requested.is_none() && request.may_skip && planner.view.excerpt.is_authored(run) {
-        planner.records = RangeFinder::new(run, index, &planner.content()).story(&planner.view.excerpt.events);
+        planner.records =
+            RangeFinder::new(run, index, &planner.content()).story(&planner.view.excerpt.events);
     }
     planner.hide_idle_lanes();
     if planner.level == DetailLevel::Overview
@@ -209,7 +285,9 @@ pub fn fit_story_figure(
         planner.hide_idle_lanes();
         planner.choose_overview(&chooser);
     }
-    if planner.view.axis == Axis::Story && (request.may_skip || planner.content().marks.len() <= EXPORT_MARKS_MAX) {
+    if planner.view.axis == Axis::Story
+        && (request.may_skip || planner.content().marks.len() <= EXPORT_MARKS_MAX)
+    {
         planner.fit_story_axis()
     } else {
         planner.fit_linear_axis()
@@ -237,7 +315,13 @@ struct Planner<'a> {
 
 impl Planner<'_> {
     fn content(&self) -> Content {
-        Content::select(self.run, self.index, &self.view, self.records.clone(), usize::MAX)
+        Content::select(
+            self.run,
+            self.index,
+            &self.view,
+            self.records.clone(),
+            usize::MAX,
+        )
     }
 
     fn lanes(&self) -> Lanes {
@@ -258,21 +342,38 @@ impl Planner<'_> {
     fn lane_spacings(&self) -> [f32; 2] {
         // A wider figure is taller too, or its arrows would be flat.
         let total = (self.view.width * 0.27).clamp(210.0, 290.0);
-        let preferred = (total / self.lanes().count().saturating_sub(1).max(1) as f32).min(total * 0.45);
-        if self.has_clocks() { [preferred.max(76.0), 62.0] } else { [preferred.max(58.0), 44.0] }
+        let preferred =
+            (total / self.lanes().count().saturating_sub(1).max(1) as f32).min(total * 0.45);
+        if self.has_clocks() {
+            [preferred.max(76.0), 62.0]
+        } else {
+            [preferred.max(58.0), 44.0]
+        }
     }
 
     /// The height of a slide that is left for the lanes.
     fn slide_room(&self, width: f32) -> f32 {
-        let caption = CAPTION_PX[0] + CAPTION_PX[1] * self.view.excerpt.events.len().div_ceil(2) as f32;
-        width * 9.0 / 16.0 - FOOTER_PX - if self.request.has_caption { caption } else { 0.0 }
+        let caption =
+            CAPTION_PX[0] + CAPTION_PX[1] * self.view.excerpt.events.len().div_ceil(2) as f32;
+        width * 9.0 / 16.0
+            - FOOTER_PX
+            - if self.request.has_caption {
+                caption
+            } else {
+                0.0
+            }
     }
 
     /// The canvases to try, best first. The last one is the largest.
     fn canvases(&self) -> Vec<Canvas> {
         let (width, [_, spacing_min]) = (self.view.width, self.lane_spacings());
         let row_min = row_height(&self.lanes(), &self.view, spacing_min);
-        let canvas = |width: f32, rows: u8, label_room: LabelRoom| Canvas { width, rows, label_room, fill: FILL_MAX };
+        let canvas = |width: f32, rows: u8, label_room: LabelRoom| Canvas {
+            width,
+            rows,
+            label_room,
+            fill: FILL_MAX,
+        };
         let own_rows = match self.level {
             _ if self.view.orientation == Orientation::Down => 1,
             DetailLevel::Overview => ROWS_MAX,
@@ -283,10 +384,14 @@ impl Planner<'_> {
             FigureSize::Preset(FigurePreset::Slide) => {
                 let widths = SLIDE_ZOOMS.map(|zoom| width * zoom);
                 let preferred = widths.into_iter().filter(|&width| {
-                    self.slide_room(width) >= row_height(&self.lanes(), &self.view, spacing_min + 8.0)
+                    self.slide_room(width)
+                        >= row_height(&self.lanes(), &self.view, spacing_min + 8.0)
                 });
                 let mut all: Vec<Canvas> = preferred
-                    .map(|width| Canvas { fill: FILL_PREFERRED, ..canvas(width, 1, LabelRoom::Readable) })
+                    .map(|width| Canvas {
+                        fill: FILL_PREFERRED,
+                        ..canvas(width, 1, LabelRoom::Readable)
+                    })
                     .collect();
                 for (rows, label_room) in [
                     (1, LabelRoom::Readable),
@@ -295,16 +400,26 @@ impl Planner<'_> {
                     (2, LabelRoom::Tight),
                     (3, LabelRoom::Tight),
                 ] {
-                    let tall = widths.into_iter().filter(|&width| self.slide_room(width) >= f32::from(rows) * row_min);
+                    let tall = widths
+                        .into_iter()
+                        .filter(|&width| self.slide_room(width) >= f32::from(rows) * row_min);
                     all.extend(tall.map(|width| canvas(width, rows, label_room)));
                 }
-                if all.is_empty() { vec![canvas(widths[widths.len() - 1], 1, LabelRoom::Tight)] } else { all }
+                if all.is_empty() {
+                    vec![canvas(widths[widths.len() - 1], 1, LabelRoom::Tight)]
+                } else {
+                    all
+                }
             }
             FigureSize::Preset(preset) => {
-                let on_page = ((HEIGHT_MAX_MM * width / preset.width_mm() - FOOTER_PX) / row_min).max(1.0) as u8;
-                let summary_px = SUMMARY_PX_MAX[usize::from(!self.view.excerpt.is_authored(self.run))];
+                let on_page = ((HEIGHT_MAX_MM * width / preset.width_mm() - FOOTER_PX) / row_min)
+                    .max(1.0) as u8;
+                let summary_px =
+                    SUMMARY_PX_MAX[usize::from(!self.view.excerpt.is_authored(self.run))];
                 let rows_max = match self.level {
-                    DetailLevel::Automatic if !self.has_clocks() => on_page.min((summary_px / width) as u8),
+                    DetailLevel::Automatic if !self.has_clocks() => {
+                        on_page.min((summary_px / width) as u8)
+                    }
                     DetailLevel::Summary if self.has_clocks() => ROWS_MAX,
                     _ => on_page,
                 };
@@ -332,7 +447,13 @@ impl Planner<'_> {
 
     /// The length of one row of a canvas.
     fn row_length(&self, lanes: &Lanes, canvas: Canvas) -> f32 {
-        axis_length(lanes, &DiagramView { width: canvas.width, ..self.view.clone() })
+        axis_length(
+            lanes,
+            &DiagramView {
+                width: canvas.width,
+                ..self.view.clone()
+            },
+        )
     }
 
     /// The first of some canvases on which everything fits.
@@ -355,14 +476,20 @@ impl Planner<'_> {
         let base = self.view.clone();
         if chooser.may_only_fold(&base) {
             self.view = chooser.overview(&base, Compression::Folds);
-            if self.first_fitting(&self.canvases()).is_some_and(|canvas| canvas.rows == 1)
+            if self
+                .first_fitting(&self.canvases())
+                .is_some_and(|canvas| canvas.rows == 1)
                 && !chooser.is_tangled(&self.view, &self.content())
             {
                 return;
             }
         }
-        for compression in [Compression::Outlines, Compression::ShortHeadings, Compression::Numbers, Compression::Bars]
-        {
+        for compression in [
+            Compression::Outlines,
+            Compression::ShortHeadings,
+            Compression::Numbers,
+            Compression::Bars,
+        ] {
             self.view = chooser.overview(&base, compression);
             if self.request.size == FigureSize::Growing || self.fits() {
                 return;
@@ -375,7 +502,10 @@ impl Planner<'_> {
         let mut canvases = self.canvases();
         let largest = canvases[canvases.len() - 1];
         if self.request.may_skip
-            && matches!(self.request.size, FigureSize::Preset(FigurePreset::Column | FigurePreset::Page))
+            && matches!(
+                self.request.size,
+                FigureSize::Preset(FigurePreset::Column | FigurePreset::Page)
+            )
         {
             canvases.extend((largest.rows + 1..=ROWS_MAX).map(|rows| Canvas { rows, ..largest }));
         }
@@ -387,32 +517,47 @@ impl Planner<'_> {
         (self.view.width, self.view.rows) = (canvas.width, canvas.rows);
         let content = self.content();
         let mut spacing = Spacing::new(self.run, self.index, &self.view, &content, None);
-        if self.request.size == FigureSize::Growing && (self.has_clocks() || self.view.is_overview()) {
-            let missing = spacing.length_min(LabelRoom::Tight) * 1.05 - axis_length(&content.lanes, &self.view);
+        if self.request.size == FigureSize::Growing
+            && (self.has_clocks() || self.view.is_overview())
+        {
+            let missing = spacing.length_min(LabelRoom::Tight) * 1.05
+                - axis_length(&content.lanes, &self.view);
             self.grow_axis(missing.max(0.0));
         }
         self.set_height();
         let row = axis_length(&content.lanes, &self.view);
         spacing.set_rows(row, canvas.rows > 1);
-        self.view.set_scale(spacing.fit(row * f32::from(canvas.rows)));
+        self.view
+            .set_scale(spacing.fit(row * f32::from(canvas.rows)));
         self.view
     }
 
     fn grow_axis(&mut self, px: f32) {
-        let length =
-            if self.view.orientation == Orientation::Down { &mut self.view.height } else { &mut self.view.width };
+        let length = if self.view.orientation == Orientation::Down {
+            &mut self.view.height
+        } else {
+            &mut self.view.width
+        };
         *length = (*length + px).min(WIDTH_MAX.max(*length));
     }
 
     fn set_height(&mut self) {
-        let ([spacing, spacing_min], lanes, rows) = (self.lane_spacings(), self.lanes(), f32::from(self.view.rows));
+        let ([spacing, spacing_min], lanes, rows) = (
+            self.lane_spacings(),
+            self.lanes(),
+            f32::from(self.view.rows),
+        );
         let view = &self.view;
         let height = |spacing: f32| rows * row_height(&lanes, view, spacing) + FOOTER_PX;
         self.view.height = match self.request.size {
             FigureSize::Preset(FigurePreset::Slide) => view.width * 9.0 / 16.0,
             FigureSize::Preset(preset) => {
                 let page = HEIGHT_MAX_MM * view.width / preset.width_mm();
-                height(spacing).min(if view.rows > 1 { page.max(height(spacing_min)) } else { page })
+                height(spacing).min(if view.rows > 1 {
+                    page.max(height(spacing_min))
+                } else {
+                    page
+                })
             }
             _ if view.orientation == Orientation::Down => view.height,
             FigureSize::FixedWidth if view.rows == 1 && !view.folded => view.height,
@@ -420,21 +565,33 @@ impl Planner<'_> {
         };
     }
 
-    /// On the time axis and the logical axis, nothing moves. Clocks get room only if the figure is no preset.
+    /// On the time axis and the logical axis, nothing moves. Clocks get room only if the figure is
+    /// no preset.
     fn fit_linear_axis(mut self) -> DiagramView {
         let (content, trace) = (self.content(), self.run.trace());
         let units = |id: RecordId| self.index.units(self.view.axis, trace, id);
-        let marked =
-            content.marks.first().zip(content.marks.last()).map(|(first, last)| (units(first.id), units(last.id)));
-        let (from, to) = self
-            .request
-            .range
-            .or(marked)
-            .unwrap_or((0.0, self.index.end(self.view.axis, self.run.scenario().until_us as f64)));
+        let marked = content
+            .marks
+            .first()
+            .zip(content.marks.last())
+            .map(|(first, last)| (units(first.id), units(last.id)));
+        let (from, to) = self.request.range.or(marked).unwrap_or((
+            0.0,
+            self.index
+                .end(self.view.axis, self.run.scenario().until_us as f64),
+        ));
         let steps = self.view.excerpt.events.iter().map(|event| units(event.id));
         let (from, to) = steps.fold((from, to), |(from, to), at| (from.min(at), to.max(at)));
-        let margin =
-            if to > from { (to - from) * if self.request.range.is_some() { 0.02 } else { 0.06 } } else { 500.0 };
+        let margin = if to > from {
+            (to - from)
+                * if self.request.range.is_some() {
+                    0.02
+                } else {
+                    0.06
+                }
+        } else {
+            500.0
+        };
         (self.view.from, self.view.to) = (from - margin, to + margin);
         self.set_height();
         let is_preset = matches!(self.request.size, FigureSize::Preset(_));
@@ -450,12 +607,35 @@ impl Planner<'_> {
         let is_down = original.orientation == Orientation::Down;
         let mut best = (u32::MAX, original.clone());
         for (longer, broader) in GROWTH {
-            let longer = if self.request.size == FigureSize::Growing { longer } else { 1.0 };
+            let longer = if self.request.size == FigureSize::Growing {
+                longer
+            } else {
+                1.0
+            };
             self.view = original.clone();
-            self.grow_axis((longer - 1.0) * if is_down { original.height } else { original.width });
-            *(if is_down { &mut self.view.width } else { &mut self.view.height }) *= broader;
-            let missing =
-                lay_out(self.run, self.index, &DiagramView { footer: false, ..self.view.clone() }, &frame).clockless;
+            self.grow_axis(
+                (longer - 1.0)
+                    * if is_down {
+                        original.height
+                    } else {
+                        original.width
+                    },
+            );
+            *(if is_down {
+                &mut self.view.width
+            } else {
+                &mut self.view.height
+            }) *= broader;
+            let missing = lay_out(
+                self.run,
+                self.index,
+                &DiagramView {
+                    footer: false,
+                    ..self.view.clone()
+                },
+                &frame,
+            )
+            .clockless;
             if missing < best.0 {
                 best = (missing, self.view.clone());
             }

@@ -1,4 +1,5 @@
-//! Filters a run down to the causal past of some events, the effects of one request, or the events of one key.
+//! Filters a run down to the causal past of some events, the effects of one request, or the events
+//! of one key.
 
 use lightcone_engine::Run;
 use lightcone_trace::causality::happened_before;
@@ -29,7 +30,9 @@ impl RecordFilter {
     pub fn past_of(run: &Run, events: &[RecordId]) -> RecordFilter {
         let trace = run.trace();
         RecordFilter::from_predicate(run, |id| {
-            let mut known = events.iter().filter(|&&event| event < trace.len() && trace.record(event).node != NO_NODE);
+            let mut known = events
+                .iter()
+                .filter(|&&event| event < trace.len() && trace.record(event).node != NO_NODE);
             trace.record(id).kind != RecordKind::Boot
                 && known.any(|&event| id == event || happened_before(trace, id, event))
         })
@@ -42,7 +45,10 @@ impl RecordFilter {
     pub fn request(run: &Run, id: RecordId) -> Result<RecordFilter, String> {
         let trace = run.trace();
         if id >= trace.len() {
-            return Err(format!("there is no event {id}; the run has {} events", trace.len()));
+            return Err(format!(
+                "there is no event {id}; the run has {} events",
+                trace.len()
+            ));
         }
         let mut first = id;
         while trace.record(first).kind != RecordKind::Request && trace.record(first).cause != NONE {
@@ -57,7 +63,10 @@ impl RecordFilter {
         for next in first + 1..trace.len() {
             let record = trace.record(next);
             is_caused[next as usize] = record.cause != NONE && is_caused[record.cause as usize];
-            if is_caused[next as usize] && record.kind == RecordKind::Reply && record.node == trace.record(first).node {
+            if is_caused[next as usize]
+                && record.kind == RecordKind::Reply
+                && record.node == trace.record(first).node
+            {
                 reply = Some(next);
                 break;
             }
@@ -66,7 +75,9 @@ impl RecordFilter {
             keep_causes_of_reply(run, reply, &mut is_caused);
         }
         let last = reply.unwrap_or(trace.len());
-        Ok(RecordFilter::from_predicate(run, |id| id <= last && is_caused[id as usize]))
+        Ok(RecordFilter::from_predicate(run, |id| {
+            id <= last && is_caused[id as usize]
+        }))
     }
 
     /// The events that concern a key, lock, queue or cache line.
@@ -78,7 +89,9 @@ impl RecordFilter {
         let all = 0..trace.len();
         let mut is_relevant: Vec<bool> = all
             .clone()
-            .map(|id| trace.record(id).kind != RecordKind::Boot && run.json_line(id).contains(&quoted))
+            .map(|id| {
+                trace.record(id).kind != RecordKind::Boot && run.json_line(id).contains(&quoted)
+            })
             .collect();
         if !is_relevant.contains(&true) {
             return Err(format!("no event in this run mentions {quoted}"));
@@ -86,18 +99,29 @@ impl RecordFilter {
         // Add direct effects and their receipts, since a reply need not mention the key.
         let effect = |id: &RecordId| {
             let record = trace.record(*id);
-            record.cause != NONE && record.kind != RecordKind::Receive && is_relevant[record.cause as usize]
+            record.cause != NONE
+                && record.kind != RecordKind::Receive
+                && is_relevant[record.cause as usize]
         };
         let effects: Vec<RecordId> = all.clone().filter(effect).collect();
-        effects.into_iter().for_each(|id| is_relevant[id as usize] = true);
+        effects
+            .into_iter()
+            .for_each(|id| is_relevant[id as usize] = true);
         let arrival = |id: &RecordId| {
             let record = trace.record(*id);
-            record.kind == RecordKind::Receive && record.cause != NONE && is_relevant[record.cause as usize]
+            record.kind == RecordKind::Receive
+                && record.cause != NONE
+                && is_relevant[record.cause as usize]
         };
         let arrivals: Vec<RecordId> = all.clone().filter(arrival).collect();
-        arrivals.into_iter().for_each(|id| is_relevant[id as usize] = true);
+        arrivals
+            .into_iter()
+            .for_each(|id| is_relevant[id as usize] = true);
         // Add the send of each receipt.
-        for id in all.clone().filter(|id| trace.record(*id).kind == RecordKind::Receive) {
+        for id in all
+            .clone()
+            .filter(|id| trace.record(*id).kind == RecordKind::Receive)
+        {
             let sent = trace.record(id).cause;
             if is_relevant[id as usize] && sent != NONE {
                 is_relevant[sent as usize] = true;
@@ -107,11 +131,16 @@ impl RecordFilter {
         let lanes = RecordFilter::from_predicate(run, |id| is_relevant[id as usize]).lanes;
         let changes = |id: &RecordId| {
             let record = trace.record(*id);
-            matches!(record.kind, RecordKind::Crash | RecordKind::Restart | RecordKind::Pause | RecordKind::Resume)
-                && lanes[usize::from(record.node)]
+            matches!(
+                record.kind,
+                RecordKind::Crash | RecordKind::Restart | RecordKind::Pause | RecordKind::Resume
+            ) && lanes[usize::from(record.node)]
         };
-        all.filter(changes).for_each(|id| is_relevant[id as usize] = true);
-        Ok(RecordFilter::from_predicate(run, |id| is_relevant[id as usize]))
+        all.filter(changes)
+            .for_each(|id| is_relevant[id as usize] = true);
+        Ok(RecordFilter::from_predicate(run, |id| {
+            is_relevant[id as usize]
+        }))
     }
 
     pub fn excludes(&self, id: RecordId) -> bool {
@@ -120,7 +149,10 @@ impl RecordFilter {
 
     /// The lanes on which nothing is kept.
     pub fn excluded_lanes(&self) -> Vec<NodeId> {
-        (0..self.lanes.len()).filter(|&i| !self.lanes[i]).map(|i| i as NodeId).collect()
+        (0..self.lanes.len())
+            .filter(|&i| !self.lanes[i])
+            .map(|i| i as NodeId)
+            .collect()
     }
 
     /// The first record that is kept, and the last one.
@@ -131,13 +163,18 @@ impl RecordFilter {
     }
 }
 
-/// Keeps the chain of causes of a reply, back to a record that is already kept or has no cause, such as a timeout.
+/// Keeps the chain of causes of a reply, back to a record that is already kept or has no cause,
+/// such as a timeout.
 fn keep_causes_of_reply(run: &Run, reply: RecordId, kept: &mut [bool]) {
     let trace = run.trace();
     let node = trace.record(reply).node;
     let is_input = |id: &RecordId| {
         let record = trace.record(*id);
-        record.node == node && matches!(record.kind, RecordKind::Receive | RecordKind::Timeout | RecordKind::Request)
+        record.node == node
+            && matches!(
+                record.kind,
+                RecordKind::Receive | RecordKind::Timeout | RecordKind::Request
+            )
     };
     let mut next = (0..reply).rev().find(is_input);
     while let Some(id) = next.filter(|id| !kept[*id as usize]) {

@@ -1,4 +1,5 @@
-//! What a view needs to know about a whole run before it plays: its lanes and the spacing of its axis.
+//! What a view needs to know about a whole run before it plays: its lanes and the spacing of its
+//! axis.
 
 use super::detail::{DetailChooser, DetailLevel, DetailRequest};
 use crate::content::Content;
@@ -13,15 +14,18 @@ use lightcone_trace::{NodeId, RecordId};
 use std::rc::Rc;
 use std::sync::Arc;
 
-/// On screen, users act on idle lanes too. So they are hidden only if there are more lanes than this.
+/// On screen, users act on idle lanes too. So they are hidden only if there are more lanes than
+/// this.
 const UNCROWDED_LANES_MAX: usize = 5;
-/// A run that has to scroll gets this much more than the length that its words need, which leaves room for time.
+/// A run that has to scroll gets this much more than the length that its words need, which leaves
+/// room for time.
 const SCROLLING_SLACK: f32 = 1.2;
 /// A run that is at most this much too long for readable words is shown whole anyway.
 const CROWDING_MAX: f32 = 1.7;
 /// A summary that is more crowded than this gives way to the overview.
 const SUMMARY_CROWDING_MAX: f32 = 1.15;
-/// A summary that fits on an axis of this length scrolls on a shorter one, so that a phone shows what a laptop does.
+/// A summary that fits on an axis of this length scrolls on a shorter one, so that a phone shows
+/// what a laptop does.
 const LAPTOP_AXIS_PX: f32 = 850.0;
 /// No screen has room for more marks.
 const SUMMARY_MARKS_MAX: usize = 1_000;
@@ -40,7 +44,8 @@ pub struct Framing {
 }
 
 impl Framing {
-    /// Frames a run that has been simulated to its end, for a view with the size, detail and steps of `view`.
+    /// Frames a run that has been simulated to its end, for a view with the size, detail and steps
+    /// of `view`.
     pub fn of(run: &Run, index: &DiagramIndex, view: DiagramView) -> Framing {
         Framing::with_detail(
             run,
@@ -59,7 +64,12 @@ impl Framing {
         story: &Arc<Story>,
         request: &DetailRequest,
     ) -> Framing {
-        let chooser = DetailChooser { run, index, story, request };
+        let chooser = DetailChooser {
+            run,
+            index,
+            story,
+            request,
+        };
         (view.lit, view.scale) = (run.cited_records(), None);
         let expanded = chooser.groups_to_expand(&view);
         view.expanded = view.expanded_after_toggling(&expanded);
@@ -79,8 +89,21 @@ impl Framing {
         };
         let chosen = summary.unwrap_or_else(|| choose_overview(&chooser, &view));
         let scale = (view.axis == Axis::Story).then(|| Rc::new(chosen.scale()));
-        let order = index.lane_order(run.names().len(), if has_own_order { &[] } else { &chosen.view.order });
-        Framing { scale, axis_px: chosen.axis_px.into(), order, idle_lanes: view.left_out, expanded }
+        let order = index.lane_order(
+            run.names().len(),
+            if has_own_order {
+                &[]
+            } else {
+                &chosen.view.order
+            },
+        );
+        Framing {
+            scale,
+            axis_px: chosen.axis_px.into(),
+            order,
+            idle_lanes: view.left_out,
+            expanded,
+        }
     }
 }
 
@@ -99,7 +122,12 @@ impl Candidate {
         let axis_px = axis_length(&content.lanes, &view);
         let mut spacing = Spacing::new(run, index, &view, &content, Some(run.scenario().until_us));
         spacing.set_rows(axis_px, false);
-        Candidate { is_tangled: chooser.is_tangled(&view, &content), view, spacing, axis_px }
+        Candidate {
+            is_tangled: chooser.is_tangled(&view, &content),
+            view,
+            spacing,
+            axis_px,
+        }
     }
 
     fn fits(&self, label_room: LabelRoom) -> bool {
@@ -115,10 +143,20 @@ impl Candidate {
 
     fn scale(&self) -> AxisScale {
         let readable = self.spacing.length_min(LabelRoom::Readable);
-        let is_legible = self.view.is_overview() || readable <= CROWDING_MAX * self.axis_px.max(600.0);
-        let slack = if self.view.is_overview() { 1.0 } else { SCROLLING_SLACK };
-        let mut scale =
-            self.spacing.fit(if self.fits(LabelRoom::Bare) && is_legible { self.axis_px } else { readable * slack });
+        let is_legible =
+            self.view.is_overview() || readable <= CROWDING_MAX * self.axis_px.max(600.0);
+        let slack = if self.view.is_overview() {
+            1.0
+        } else {
+            SCROLLING_SLACK
+        };
+        let mut scale = self
+            .spacing
+            .fit(if self.fits(LabelRoom::Bare) && is_legible {
+                self.axis_px
+            } else {
+                readable * slack
+            });
         // The run may grow while this framing is in use.
         scale.records.end = RecordId::MAX;
         scale
@@ -135,19 +173,24 @@ fn choose_overview(chooser: &DetailChooser<'_>, view: &DiagramView) -> Candidate
         (Compression::Numbers, LabelRoom::Tight),
         (Compression::Bars, LabelRoom::Bare),
     ];
-    let mut attempts = attempts.into_iter().skip(usize::from(!chooser.may_only_fold(view)));
+    let mut attempts = attempts
+        .into_iter()
+        .skip(usize::from(!chooser.may_only_fold(view)));
     let fitting = attempts.find_map(|(compression, room)| {
-        Some(candidate(compression))
-            .filter(|tried| tried.fits(room) && !(compression == Compression::Folds && tried.is_tangled))
+        Some(candidate(compression)).filter(|tried| {
+            tried.fits(room) && !(compression == Compression::Folds && tried.is_tangled)
+        })
     });
     fitting.unwrap_or_else(|| candidate(Compression::Outlines))
 }
 
 impl DiagramView {
-    /// The groups that are expanded, if `automatic` ones are by default and the user has toggled those in `expanded`.
+    /// The groups that are expanded, if `automatic` ones are by default and the user has toggled
+    /// those in `expanded`.
     pub fn expanded_after_toggling(&self, automatic: &[NodeId]) -> Vec<NodeId> {
         let all = automatic.iter().chain(&self.expanded).copied();
-        all.filter(|node| automatic.contains(node) != self.expanded.contains(node)).collect()
+        all.filter(|node| automatic.contains(node) != self.expanded.contains(node))
+            .collect()
     }
 }
 
@@ -160,26 +203,50 @@ impl DiagramView {
 }
 
 /// The processes that have no part in some content. Empty if that applies to all.
-pub(super) fn idle_lanes(run: &Run, index: &DiagramIndex, view: &DiagramView, content: &Content) -> Vec<NodeId> {
+pub(super) fn idle_lanes(
+    run: &Run,
+    index: &DiagramIndex,
+    view: &DiagramView,
+    content: &Content,
+) -> Vec<NodeId> {
     let mut is_active = vec![false; content.lanes.all.len()];
     let ends = content.arrows.iter().flat_map(|drawn| drawn.lanes);
     let in_flight = run.frame().in_flight.into_iter().filter(|flight| {
         content.mark_of(flight.origin).is_some()
-            && flight.message.is_some_and(|message| content.hides(run, index, view, message).is_none())
+            && flight
+                .message
+                .is_some_and(|message| content.hides(run, index, view, message).is_none())
     });
     let targets = in_flight.filter_map(|flight| content.lanes.of_node(flight.to));
-    content.marks.iter().map(|mark| mark.lane).chain(ends).chain(targets).for_each(|lane| is_active[lane] = true);
+    content
+        .marks
+        .iter()
+        .map(|mark| mark.lane)
+        .chain(ends)
+        .chain(targets)
+        .for_each(|lane| is_active[lane] = true);
     if !is_active.contains(&true) {
         return Vec::new();
     }
     for (lane, is_active) in content.lanes.all.iter().zip(&mut is_active) {
         // A process that holds a lock or is down matters even if it does nothing.
-        let bands = index.hints.lane_bands(lane, &content.records).iter().filter_map(|start| start.band.as_ref());
+        let bands = index
+            .hints
+            .lane_bands(lane, &content.records)
+            .iter()
+            .filter_map(|start| start.band.as_ref());
         *is_active |= lane.is_thin || bands.into_iter().any(|band| band.hue != Hue::Grey);
     }
     let is_idle = |&node: &NodeId| {
-        content.lanes.of_node(node).is_none_or(|lane| !is_active[content.lanes.tracks_from(lane)].contains(&true))
-            && !view.excerpt.events.iter().any(|event| event.concerns(run, node))
+        content
+            .lanes
+            .of_node(node)
+            .is_none_or(|lane| !is_active[content.lanes.tracks_from(lane)].contains(&true))
+            && !view
+                .excerpt
+                .events
+                .iter()
+                .any(|event| event.concerns(run, node))
     };
     (0..run.names().len() as NodeId).filter(is_idle).collect()
 }

@@ -36,10 +36,22 @@ pub struct Highlights {
 
 impl Highlights {
     /// The key events among some records.
-    pub(super) fn among(run: &Run, index: &DiagramIndex, story: &Story, records: &Range<RecordId>) -> Highlights {
+    pub(super) fn among(
+        run: &Run,
+        index: &DiagramIndex,
+        story: &Story,
+        records: &Range<RecordId>,
+    ) -> Highlights {
         let mut events = ResolvedSteps::with_story(run, story).events;
-        events.retain(|KeyEvent { id, step }| step.figure && !index.excludes(*id) && records.contains(id));
-        Highlights { events, numbered: true, eventual_violation: eventual_violation(run), ..Highlights::default() }
+        events.retain(|KeyEvent { id, step }| {
+            step.figure && !index.excludes(*id) && records.contains(id)
+        });
+        Highlights {
+            events,
+            numbered: true,
+            eventual_violation: eventual_violation(run),
+            ..Highlights::default()
+        }
     }
 
     /// Whether a record is a key event.
@@ -50,18 +62,24 @@ impl Highlights {
     /// The skip that contains a position.
     pub fn skip_at(&self, units: f64) -> Option<(f64, f64)> {
         let next = self.skips.partition_point(|&(_, to)| to <= units);
-        self.skips.get(next).copied().filter(|&(from, _)| from < units)
+        self.skips
+            .get(next)
+            .copied()
+            .filter(|&(from, _)| from < units)
     }
 
     /// Whether an author has chosen the steps.
     pub(super) fn is_authored(&self, run: &Run) -> bool {
         !self.events.iter().any(KeyEvent::is_automatic)
-            && self.events.iter().any(|event| run.trace().record(event.id).kind != RecordKind::Violation)
+            && self
+                .events
+                .iter()
+                .any(|event| run.trace().record(event.id).kind != RecordKind::Violation)
     }
 }
 
-/// The rule that a built-in scenario demonstrates, if the run ends before liveness is checked. The labs' tests settle
-/// these runs; doing that here could take seconds.
+/// The rule that a built-in scenario demonstrates, if the run ends before liveness is checked. The
+/// labs' tests settle these runs; doing that here could take seconds.
 fn eventual_violation(run: &Run) -> Option<&'static str> {
     let scenario = run.scenario();
     if run.is_violated() || scenario.setup.broken.is_empty() {
@@ -69,7 +87,9 @@ fn eventual_violation(run: &Run) -> Option<&'static str> {
     }
     let id = scenario.builtin()?.id;
     let mut switches = scenario.lab.spec().switches.iter();
-    switches.find(|switch| switch.scenario == id && switch.sort == RuleKind::Liveness).map(|switch| switch.rule)
+    switches
+        .find(|switch| switch.scenario == id && switch.sort == RuleKind::Liveness)
+        .map(|switch| switch.rule)
 }
 
 /// Finds quiet places before an author's first step and after the last.
@@ -77,38 +97,66 @@ pub(super) struct RangeFinder<'a> {
     run: &'a Run,
     index: &'a DiagramIndex,
     content: &'a Content,
-    /// For each mark, the cost of a cut just before it, which grows with the arrows that it would sever.
+    /// For each mark, the cost of a cut just before it, which grows with the arrows that it would
+    /// sever.
     severed: Vec<u32>,
 }
 
 impl<'a> RangeFinder<'a> {
-    pub(super) fn new(run: &'a Run, index: &'a DiagramIndex, content: &'a Content) -> RangeFinder<'a> {
+    pub(super) fn new(
+        run: &'a Run,
+        index: &'a DiagramIndex,
+        content: &'a Content,
+    ) -> RangeFinder<'a> {
         let mut changes = vec![0_i32; content.marks.len() + 2];
         for drawn in &content.arrows {
             let after = |id: RecordId| content.marks.partition_point(|mark| mark.step.start <= id);
             changes[after(drawn.arrow.origin)] += 1;
             changes[after(drawn.arrow.end)] -= 1;
         }
-        let time = |mark: usize| content.marks.get(mark).map(|mark| run.trace().record(mark.id).at_us);
+        let time = |mark: usize| {
+            content
+                .marks
+                .get(mark)
+                .map(|mark| run.trace().record(mark.id).at_us)
+        };
         let mut open = 0;
         let count = |mark: usize| {
             open += changes[mark];
-            let pause_us =
-                mark.checked_sub(1).and_then(time).zip(time(mark)).map_or(u64::MAX, |(before, after)| after - before);
+            let pause_us = mark
+                .checked_sub(1)
+                .and_then(time)
+                .zip(time(mark))
+                .map_or(u64::MAX, |(before, after)| after - before);
             let is_busy = (pause_us as f64) < BUSY_DELAYS * index.story_unit();
-            2 * open.max(0) as u32 + if pause_us == 0 { 1_000 } else { u32::from(is_busy) }
+            2 * open.max(0) as u32
+                + if pause_us == 0 {
+                    1_000
+                } else {
+                    u32::from(is_busy)
+                }
         };
-        RangeFinder { run, index, content, severed: (0..=content.marks.len()).map(count).collect() }
+        RangeFinder {
+            run,
+            index,
+            content,
+            severed: (0..=content.marks.len()).map(count).collect(),
+        }
     }
 
     /// The first mark that belongs to a record's step or to a later one.
     fn mark_at(&self, id: RecordId) -> usize {
-        self.content.marks.partition_point(|mark| mark.step.end <= id).min(self.content.marks.len().saturating_sub(1))
+        self.content
+            .marks
+            .partition_point(|mark| mark.step.end <= id)
+            .min(self.content.marks.len().saturating_sub(1))
     }
 
     /// The cut among `candidates` that severs least. Of equal ones, the first.
     fn best_cut(&self, candidates: impl Iterator<Item = usize>) -> Option<usize> {
-        candidates.filter(|&cut| cut < self.severed.len()).min_by_key(|&cut| self.severed[cut])
+        candidates
+            .filter(|&cut| cut < self.severed.len())
+            .min_by_key(|&cut| self.severed[cut])
     }
 
     /// The records from the cause of the first step to the last effect of the last one.
@@ -127,13 +175,20 @@ impl<'a> RangeFinder<'a> {
             Some(if input == id { record.cause } else { input })
                 .filter(|&cause| cause != NONE && !self.index.is_routine(cause))
         };
-        let origin = std::iter::successors(Some(first.id), cause).take(2 * CAUSES_MAX).last().unwrap_or(first.id);
+        let origin = std::iter::successors(Some(first.id), cause)
+            .take(2 * CAUSES_MAX)
+            .last()
+            .unwrap_or(first.id);
         let (start, end) = (self.mark_at(origin), self.mark_at(last.id) + 1);
         // A fault is only understood together with what it interrupts.
         let is_fault = self.index.changes().contains(&first.id);
         let before = start.saturating_sub(usize::from(is_fault));
-        let start = self.best_cut((before.saturating_sub(QUIET_SEARCH_MARKS)..=before).rev()).unwrap_or(0);
-        let end = self.best_cut(end..=end + QUIET_SEARCH_MARKS).unwrap_or(marks.len());
+        let start = self
+            .best_cut((before.saturating_sub(QUIET_SEARCH_MARKS)..=before).rev())
+            .unwrap_or(0);
+        let end = self
+            .best_cut(end..=end + QUIET_SEARCH_MARKS)
+            .unwrap_or(marks.len());
         let time = |mark: usize| trace.record(marks[mark].id).at_us;
         let is_prelude = start > 0
             && (time(start) - time(start - 1)) as f64 > PRELUDE_DELAYS * self.index.story_unit()

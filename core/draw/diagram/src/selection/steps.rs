@@ -18,7 +18,15 @@ pub struct KeyEvent {
 impl KeyEvent {
     /// It has no reference to its event, because making one reads the whole trace.
     pub(crate) fn automatic(id: RecordId, text: &str) -> KeyEvent {
-        KeyEvent { id, step: Step { event: String::new(), says: text.into(), notes: String::new(), figure: true } }
+        KeyEvent {
+            id,
+            step: Step {
+                event: String::new(),
+                says: text.into(),
+                notes: String::new(),
+                figure: true,
+            },
+        }
     }
 
     /// Whether the step comes from the run's episodes, and not from an author.
@@ -29,7 +37,8 @@ impl KeyEvent {
     /// The user's name for the step's event, or for the one that its request causes.
     pub(crate) fn user_name<'a>(&self, run: &'a Run) -> Option<&'a str> {
         let trace = run.trace();
-        let mut records = (self.id..trace.len()).take_while(|id| *id == self.id || trace.record(*id).cause == self.id);
+        let mut records = (self.id..trace.len())
+            .take_while(|id| *id == self.id || trace.record(*id).cause == self.id);
         run.event_name(records.find(|id| trace.record(*id).kind.ticks())?)
     }
 
@@ -39,22 +48,30 @@ impl KeyEvent {
             return self.step.clone();
         }
         let says = shorten(&self.step.says, Step::TEXT_CHARS_MAX - 1);
-        Step { event: EventRef::to_record(run, self.id).to_string(), says, ..self.step.clone() }
+        Step {
+            event: EventRef::to_record(run, self.id).to_string(),
+            says,
+            ..self.step.clone()
+        }
     }
 
-    /// Whether the event happens at a process, is a loss on the way to it, or has a sentence that names it.
+    /// Whether the event happens at a process, is a loss on the way to it, or has a sentence that
+    /// names it.
     pub fn concerns(&self, run: &Run, node: NodeId) -> bool {
         let record = run.trace().record(self.id);
         let is_loss = record.kind == RecordKind::Drop && record.message != NONE;
-        record.node == node || (is_loss && run.trace().message(record.message).to == node) || self.names(run, node)
+        record.node == node
+            || (is_loss && run.trace().message(record.message).to == node)
+            || self.names(run, node)
     }
 
     /// Whether the step's sentence names a process.
     pub(crate) fn names(&self, run: &Run, node: NodeId) -> bool {
         let (text, name) = (&self.step.says, &run.display_names()[usize::from(node)]);
         let is_in_word = |c: char| c.is_alphanumeric() || c == '_';
-        text.match_indices(name)
-            .any(|(at, _)| !text[..at].ends_with(is_in_word) && !text[at + name.len()..].starts_with(is_in_word))
+        text.match_indices(name).any(|(at, _)| {
+            !text[..at].ends_with(is_in_word) && !text[at + name.len()..].starts_with(is_in_word)
+        })
     }
 }
 
@@ -68,7 +85,8 @@ pub struct ResolvedSteps {
 }
 
 impl ResolvedSteps {
-    /// Looks up the steps among the known records. A step may be missing because the user has changed the run.
+    /// Looks up the steps among the known records. A step may be missing because the user has
+    /// changed the run.
     pub fn of(run: &Run) -> ResolvedSteps {
         let mut resolved = ResolvedSteps::default();
         for (i, step) in run.scenario().effective_steps().into_iter().enumerate() {
@@ -82,7 +100,9 @@ impl ResolvedSteps {
                 }
                 Err(problem) => problem,
             };
-            resolved.problems.push(format!("Step {} is skipped: {problem}.", i + 1));
+            resolved
+                .problems
+                .push(format!("Step {} is skipped: {problem}.", i + 1));
         }
         resolved.events.sort_by_key(|event| event.id);
         resolved
@@ -91,10 +111,17 @@ impl ResolvedSteps {
     /// The steps that every part of Lightcone shows: an author's, or else those of the story.
     pub fn with_story(run: &Run, story: &Story) -> ResolvedSteps {
         let mut resolved = ResolvedSteps::of(run);
-        let from_us = if resolved.events.is_empty() { Some(0) } else { run.scenario().automatic_steps_from_us() };
+        let from_us = if resolved.events.is_empty() {
+            Some(0)
+        } else {
+            run.scenario().automatic_steps_from_us()
+        };
         let from = from_us.map_or(RecordId::MAX, |us| run.trace().first_at(us));
         for step in story.steps.iter().filter(|step| step.first >= from) {
-            if let Err(position) = resolved.events.binary_search_by_key(&step.first, |event| event.id) {
+            if let Err(position) = resolved
+                .events
+                .binary_search_by_key(&step.first, |event| event.id)
+            {
                 let mut event = KeyEvent::automatic(step.first, &step.text);
                 if let Some(name) = event.user_name(run).filter(|_| !step.is_folded) {
                     event.step.says = format!("Event {name}: {}", step.text);
@@ -103,35 +130,50 @@ impl ResolvedSteps {
             }
         }
         resolved.add_chosen_arrivals(run, from..story.log.record_count());
-        run.scenario().sentences().iter().for_each(|(at_us, text)| resolved.replace_sentence(run, *at_us, text));
+        run.scenario()
+            .sentences()
+            .iter()
+            .for_each(|(at_us, text)| resolved.replace_sentence(run, *at_us, text));
         resolved.with_violation(run)
     }
 
-    /// Delivering a held message is an action, so it has a step. In labs with rows, each message has one already.
+    /// Delivering a held message is an action, so it has a step. In labs with rows, each message
+    /// has one already.
     fn add_chosen_arrivals(&mut self, run: &Run, records: std::ops::Range<RecordId>) {
-        if run.scenario().setup.hold_periods().is_empty() || run.scenario().lab.script_profile().rows.is_some() {
+        if run.scenario().setup.hold_periods().is_empty()
+            || run.scenario().lab.script_profile().rows.is_some()
+        {
             return;
         }
         for id in records.filter(|id| {
-            run.trace().record(*id).kind == RecordKind::Receive && run.is_chosen_by_hand(run.trace().record(*id))
+            run.trace().record(*id).kind == RecordKind::Receive
+                && run.is_chosen_by_hand(run.trace().record(*id))
         }) {
             let position = self.count_before(id);
-            let is_told =
-                self.events.get(position).is_some_and(|next| next.id == id || run.trace().record(next.id).cause == id);
+            let is_told = self
+                .events
+                .get(position)
+                .is_some_and(|next| next.id == id || run.trace().record(next.id).cause == id);
             if !is_told {
-                self.events.insert(position, KeyEvent::automatic(id, &describe_arrival(run, id)));
+                self.events.insert(
+                    position,
+                    KeyEvent::automatic(id, &describe_arrival(run, id)),
+                );
             }
         }
     }
 
-    /// Gives a script's sentence to the step of the action at a time, or else to what happens before the next action.
+    /// Gives a script's sentence to the step of the action at a time, or else to what happens
+    /// before the next action.
     fn replace_sentence(&mut self, run: &Run, at_us: u64, text: &str) {
         let trace = run.trace();
         let instant = trace.first_at(at_us)..trace.count_until(at_us);
         let is_action = |id: &RecordId| {
             let record = trace.record(*id);
-            let is_fault =
-                matches!(record.kind, RecordKind::Crash | RecordKind::Restart | RecordKind::Pause | RecordKind::Resume);
+            let is_fault = matches!(
+                record.kind,
+                RecordKind::Crash | RecordKind::Restart | RecordKind::Pause | RecordKind::Resume
+            );
             let is_forced = record.kind == RecordKind::Timeout && record.code == 1;
             is_fault || is_forced || run.action_of(*id).is_some() || run.is_chosen_by_hand(record)
         };
@@ -139,45 +181,68 @@ impl ResolvedSteps {
         let end = if action.is_some() {
             instant.end
         } else {
-            (instant.end..trace.len()).find(is_action).unwrap_or(trace.len())
+            (instant.end..trace.len())
+                .find(is_action)
+                .unwrap_or(trace.len())
         };
         let steps = self.count_before(instant.start)..self.count_before(end);
-        let is_setting =
-            |i: &usize| matches!(trace.record(self.events[*i].id).kind, RecordKind::Act | RecordKind::Network);
-        let event = action.or_else(|| (instant.start..end).find(|id| trace.record(*id).kind.ticks()));
+        let is_setting = |i: &usize| {
+            matches!(
+                trace.record(self.events[*i].id).kind,
+                RecordKind::Act | RecordKind::Network
+            )
+        };
+        let event =
+            action.or_else(|| (instant.start..end).find(|id| trace.record(*id).kind.ticks()));
         match (steps.clone().min_by_key(is_setting), event) {
             (Some(i), _) if self.events[i].is_automatic() => self.events[i].step.says = text.into(),
-            (None, Some(id)) => self.events.insert(steps.start, KeyEvent::automatic(id, text)),
+            (None, Some(id)) => self
+                .events
+                .insert(steps.start, KeyEvent::automatic(id, text)),
             // A long run may not have got there yet.
             _ if trace.last_us() < at_us && run.has_pending_events() => {}
-            _ => self
-                .problems
-                .push(format!("The sentence “{}” is skipped: its line has no automatic step.", shorten(text, 40))),
+            _ => self.problems.push(format!(
+                "The sentence “{}” is skipped: its line has no automatic step.",
+                shorten(text, 40)
+            )),
         }
     }
 
     /// Adds the run's first violation, unless a step already describes one.
     pub fn with_violation(mut self, run: &Run) -> ResolvedSteps {
         let violations = run.violations();
-        let is_described = violations.iter().any(|violation| self.events.iter().any(|event| event.id == violation.id));
+        let is_described = violations
+            .iter()
+            .any(|violation| self.events.iter().any(|event| event.id == violation.id));
         if let Some(first) = violations.first().filter(|_| !is_described) {
             let sentence = format!(
                 "The rule “{}” is violated. {}",
                 run.scenario().lab.spec().plain_name(first.rule),
                 first.explain
             );
-            let step = Step { event: "violation".into(), says: sentence, notes: String::new(), figure: true };
-            self.events.insert(self.count_before(first.id), KeyEvent { id: first.id, step });
+            let step = Step {
+                event: "violation".into(),
+                says: sentence,
+                notes: String::new(),
+                figure: true,
+            };
+            self.events
+                .insert(self.count_before(first.id), KeyEvent { id: first.id, step });
         }
         self
     }
 
-    /// The record at which to stop for each step: an author's event, or as much of an automatic step as precedes the next.
+    /// The record at which to stop for each step: an author's event, or as much of an automatic
+    /// step as precedes the next.
     pub fn stops(&self, story: &Story) -> Vec<RecordId> {
         let stop = |(i, event): (usize, &KeyEvent)| {
-            let end =
-                story.step_at(event.id).filter(|_| event.is_automatic()).map_or(event.id, |step| story.steps[step].end);
-            self.events.get(i + 1).map_or(end, |next| end.min(next.id - 1))
+            let end = story
+                .step_at(event.id)
+                .filter(|_| event.is_automatic())
+                .map_or(event.id, |step| story.steps[step].end);
+            self.events
+                .get(i + 1)
+                .map_or(end, |next| end.min(next.id - 1))
         };
         self.events.iter().enumerate().map(stop).collect()
     }

@@ -4,7 +4,13 @@ use super::super::{Axis, DiagramIndex, LOGICAL_STEP};
 use lightcone_engine::Run;
 
 /// A time range in axis units. It includes the events at both ends.
-pub fn axis_range(run: &Run, index: &DiagramIndex, axis: Axis, from_us: u64, to_us: u64) -> (f64, f64) {
+pub fn axis_range(
+    run: &Run,
+    index: &DiagramIndex,
+    axis: Axis,
+    from_us: u64,
+    to_us: u64,
+) -> (f64, f64) {
     let until_us = run.scenario().until_us;
     let position_of = |us: u64| index.units_at(axis, run.trace(), us as f64);
     match axis {
@@ -13,7 +19,10 @@ pub fn axis_range(run: &Run, index: &DiagramIndex, axis: Axis, from_us: u64, to_
         Axis::Story => {
             // The events of one instant are spread out.
             let last = run.trace().count_until(to_us).saturating_sub(1);
-            (position_of(from_us), position_of(to_us).max(index.units(axis, run.trace(), last)))
+            (
+                position_of(from_us),
+                position_of(to_us).max(index.units(axis, run.trace(), last)),
+            )
         }
         Axis::Logical => {
             let step = |us: u64| match run.trace().count_until(us) {
@@ -34,21 +43,31 @@ mod tests {
     #[test]
     fn axis_range_contains_its_events_on_every_axis() {
         for lab in LABS {
-            let scenario = lightcone_labs::parse(&lab.spec().scenarios[0].json()).expect("a scenario");
+            let scenario =
+                lightcone_labs::parse(&lab.spec().scenarios[0].json()).expect("a scenario");
             let run = lightcone_engine::run(scenario);
             let index = DiagramIndex::of(&run);
             let trace = run.trace();
             let inner = trace.len() / 3..=2 * trace.len() / 3;
-            let (from_us, to_us) = (trace.record(*inner.start()).at_us, trace.record(*inner.end()).at_us);
+            let (from_us, to_us) = (
+                trace.record(*inner.start()).at_us,
+                trace.record(*inner.end()).at_us,
+            );
             for axis in [Axis::Time, Axis::Logical, Axis::Story] {
                 let (from, to) = axis_range(&run, &index, axis, from_us, to_us);
                 assert!(from < to, "{} {axis:?}: {from} {to}", lab.spec().id);
-                let ids: Vec<RecordId> = (trace.first_at(from_us)..trace.count_until(to_us)).collect();
+                let ids: Vec<RecordId> =
+                    (trace.first_at(from_us)..trace.count_until(to_us)).collect();
                 let inside = |id: &&RecordId| {
                     let at = index.units(axis, trace, **id);
                     (from..=to).contains(&at)
                 };
-                assert_eq!(ids.iter().filter(inside).count(), ids.len(), "{} {axis:?}", lab.spec().id);
+                assert_eq!(
+                    ids.iter().filter(inside).count(),
+                    ids.len(),
+                    "{} {axis:?}",
+                    lab.spec().id
+                );
             }
         }
     }

@@ -1,10 +1,13 @@
-//! Animated diagrams: a cursor sweeps along the axis and reveals shapes, while messages travel along their arrows.
+//! Animated diagrams: a cursor sweeps along the axis and reveals shapes, while messages travel
+//! along their arrows.
 //!
-//! Timing depends only on positions, so it works on every axis. A `part` is the cursor's progress from 0 to 1. Viewers
-//! without animation show the complete picture.
+//! Timing depends only on positions, so it works on every axis. A `part` is the cursor's progress
+//! from 0 to 1. Viewers without animation show the complete picture.
 
 use super::super::font::text_width;
-use super::super::scene::{ArrowHitbox, Point, Rect, Scene, SceneItem, Shape, ShapeOwner, TextAnchor};
+use super::super::scene::{
+    ArrowHitbox, Point, Rect, Scene, SceneItem, Shape, ShapeOwner, TextAnchor,
+};
 use super::super::theme::{ColourRole, Theme};
 use super::{format_number, format_points};
 use std::fmt::Write;
@@ -29,7 +32,11 @@ enum RevealTiming {
 fn progress_at(scene: &Scene, p: Point) -> f32 {
     let (start, length) = scene.plot_span();
     let along = (scene.along(p).0 - start) / length.max(1.0);
-    if scene.rows.is_empty() { along } else { (row_of(scene, p) + along.clamp(0.0, 1.0)) / row_count(scene) }
+    if scene.rows.is_empty() {
+        along
+    } else {
+        (row_of(scene, p) + along.clamp(0.0, 1.0)) / row_count(scene)
+    }
 }
 
 fn row_count(scene: &Scene) -> f32 {
@@ -39,13 +46,17 @@ fn row_count(scene: &Scene) -> f32 {
 /// The row of a wrapped axis that a point is in, counted from 0.
 fn row_of(scene: &Scene, p: Point) -> f32 {
     let height = scene.clip.map_or(scene.height, |clip| clip.h);
-    (p.1 / height * row_count(scene)).floor().clamp(0.0, row_count(scene) - 1.0)
+    (p.1 / height * row_count(scene))
+        .floor()
+        .clamp(0.0, row_count(scene) - 1.0)
 }
 
 /// The minimum and maximum progress of some points.
 fn progress_range(scene: &Scene, points: &[Point]) -> (f32, f32) {
     let parts = points.iter().map(|p| progress_at(scene, *p));
-    parts.fold((f32::MAX, f32::MIN), |(first, last), progress| (first.min(progress), last.max(progress)))
+    parts.fold((f32::MAX, f32::MIN), |(first, last), progress| {
+        (first.min(progress), last.max(progress))
+    })
 }
 
 fn corners(r: &Rect) -> [Point; 2] {
@@ -53,23 +64,42 @@ fn corners(r: &Rect) -> [Point; 2] {
 }
 
 fn reveal_timing(scene: &Scene, item: &SceneItem) -> RevealTiming {
-    if !item.clipped || matches!(item.ink, ColourRole::Grid | ColourRole::Lane | ColourRole::Paper) {
+    if !item.clipped
+        || matches!(
+            item.ink,
+            ColourRole::Grid | ColourRole::Lane | ColourRole::Paper
+        )
+    {
         return RevealTiming::Always;
     }
     if let Some(ShapeOwner::Event(id)) = item.part {
         let place = scene.events.iter().find(|event| event.id == id);
-        return place.map_or(RevealTiming::Always, |event| RevealTiming::At(progress_at(scene, event.at)));
+        return place.map_or(RevealTiming::Always, |event| {
+            RevealTiming::At(progress_at(scene, event.at))
+        });
     }
     let (first, last) = match &item.shape {
         Shape::Line { from, to, .. } => progress_range(scene, &[*from, *to]),
         Shape::Fill(r) | Shape::Hatched(r) => progress_range(scene, &corners(r)),
-        Shape::Polygon(points) if matches!(item.ink, ColourRole::Band(_)) => progress_range(scene, points),
+        Shape::Polygon(points) if matches!(item.ink, ColourRole::Band(_)) => {
+            progress_range(scene, points)
+        }
         Shape::Polygon(points) | Shape::Outline { points, .. } | Shape::Path { points, .. } => {
             return RevealTiming::At(progress_range(scene, points).1);
         }
-        Shape::Disc { at, .. } | Shape::Ring { at, .. } => return RevealTiming::At(progress_at(scene, *at)),
+        Shape::Disc { at, .. } | Shape::Ring { at, .. } => {
+            return RevealTiming::At(progress_at(scene, *at));
+        }
         // A label appears when the cursor reaches its centre.
-        Shape::Text { at, size, bold, anchor, text, along, .. } => {
+        Shape::Text {
+            at,
+            size,
+            bold,
+            anchor,
+            text,
+            along,
+            ..
+        } => {
             let half = text_width(text, *size, *bold) / 2.0;
             let to_middle = match anchor {
                 TextAnchor::Start => half,
@@ -77,17 +107,31 @@ fn reveal_timing(scene: &Scene, item: &SceneItem) -> RevealTiming {
                 TextAnchor::End => -half,
             };
             let (dx, dy) = along.unwrap_or((1.0, 0.0));
-            return RevealTiming::At(progress_at(scene, (at.0 + dx * to_middle, at.1 + dy * to_middle)));
+            return RevealTiming::At(progress_at(
+                scene,
+                (at.0 + dx * to_middle, at.1 + dy * to_middle),
+            ));
         }
     };
-    if last - first < 0.002 { RevealTiming::At(last) } else { RevealTiming::Grows(first.max(0.0), last.min(1.0)) }
+    if last - first < 0.002 {
+        RevealTiming::At(last)
+    } else {
+        RevealTiming::Grows(first.max(0.0), last.min(1.0))
+    }
 }
 
 /// Where the cursor crosses a line, clamped to its ends.
 fn point_at_progress(scene: &Scene, from: Point, to: Point, progress: f32) -> Point {
     let (a, b) = (progress_at(scene, from), progress_at(scene, to));
-    let fraction = if b == a { 1.0 } else { ((progress - a) / (b - a)).clamp(0.0, 1.0) };
-    (from.0 + (to.0 - from.0) * fraction, from.1 + (to.1 - from.1) * fraction)
+    let fraction = if b == a {
+        1.0
+    } else {
+        ((progress - a) / (b - a)).clamp(0.0, 1.0)
+    };
+    (
+        from.0 + (to.0 - from.0) * fraction,
+        from.1 + (to.1 - from.1) * fraction,
+    )
 }
 
 /// The arrows that get a moving dot, with their colours.
@@ -121,23 +165,50 @@ pub fn animation_frame(scene: &Scene, progress: f32) -> Scene {
         match reveal_timing(scene, item) {
             RevealTiming::At(reveal_at) if reveal_at > progress => {}
             RevealTiming::Grows(first, _) if first > progress => {}
-            RevealTiming::Grows(_, last) if last > progress => items.push(truncate_at_cursor(scene, item, progress)),
+            RevealTiming::Grows(_, last) if last > progress => {
+                items.push(truncate_at_cursor(scene, item, progress))
+            }
             _ => items.push(item.clone()),
         }
     }
-    let mut put = |shape, ink| items.push(SceneItem { shape, ink, alpha: 1.0, clipped: true, part: None });
+    let mut put = |shape, ink| {
+        items.push(SceneItem {
+            shape,
+            ink,
+            alpha: 1.0,
+            clipped: true,
+            part: None,
+        })
+    };
     // A cursor could not follow a wrapped axis without jumping.
     if progress < 1.0 && scene.rows.is_empty() {
         let (from, to) = cursor_line(scene, progress);
-        put(Shape::Line { from, to, width: 1.5, dash: None }, ColourRole::Accent);
+        put(
+            Shape::Line {
+                from,
+                to,
+                width: 1.5,
+                dash: None,
+            },
+            ColourRole::Accent,
+        );
     }
     for (arrow, ink) in animated_arrows(scene) {
         let (sent, ended) = (progress_at(scene, arrow.from), progress_at(scene, arrow.to));
         if (sent..ended).contains(&progress) {
-            put(Shape::Disc { at: point_at_progress(scene, arrow.from, arrow.to, progress), r: DOT_RADIUS }, ink);
+            put(
+                Shape::Disc {
+                    at: point_at_progress(scene, arrow.from, arrow.to, progress),
+                    r: DOT_RADIUS,
+                },
+                ink,
+            );
         }
     }
-    Scene { items, ..scene.clone() }
+    Scene {
+        items,
+        ..scene.clone()
+    }
 }
 
 /// Truncates a line, a rectangle or a band at the cursor.
@@ -154,12 +225,17 @@ fn truncate_at_cursor(scene: &Scene, item: &SceneItem, progress: f32) -> SceneIt
             let [a, b] = corners(r);
             let (end, _) = scene.along(point_at_progress(scene, a, b, progress));
             let (begin, _) = scene.along(a);
-            let side = if scene.along((1.0, 0.0)).0 > 0.0 { &mut r.w } else { &mut r.h };
+            let side = if scene.along((1.0, 0.0)).0 > 0.0 {
+                &mut r.w
+            } else {
+                &mut r.h
+            };
             *side = end - begin;
         }
         Shape::Polygon(points) => {
             let (start, length) = scene.plot_span();
-            let limit = |p: Point| start + length * (progress * row_count(scene) - row_of(scene, p));
+            let limit =
+                |p: Point| start + length * (progress * row_count(scene) - row_of(scene, p));
             for point in points {
                 let (along, across) = scene.along(*point);
                 *point = scene.along((along.min(limit(*point)), across));
@@ -185,36 +261,57 @@ impl<'a> Animation<'a> {
     /// An `<animate>` element for (progress, value) steps. `is_discrete` turns interpolation off.
     fn animate(&self, attribute: &str, steps: &[(f32, String)], is_discrete: bool) -> String {
         let cycle_seconds = self.seconds + END_PAUSE_SECONDS;
-        let time =
-            |progress: f32| (progress.clamp(0.0, 1.0) * self.seconds / cycle_seconds * 10_000.0).round() / 10_000.0;
-        let times: Vec<String> = steps.iter().map(|(progress, _)| time(*progress).to_string()).collect();
+        let time = |progress: f32| {
+            (progress.clamp(0.0, 1.0) * self.seconds / cycle_seconds * 10_000.0).round() / 10_000.0
+        };
+        let times: Vec<String> = steps
+            .iter()
+            .map(|(progress, _)| time(*progress).to_string())
+            .collect();
         let values: Vec<&str> = steps.iter().map(|(_, value)| value.as_str()).collect();
         let (times, values) = (times.join(";"), values.join(";"));
-        let mode = if is_discrete { " calcMode=\"discrete\"" } else { "" };
+        let mode = if is_discrete {
+            " calcMode=\"discrete\""
+        } else {
+            ""
+        };
         // With interpolation, the last key time must be 1.
         let (times, values) = match steps.last() {
             Some((_, last)) if !is_discrete => (format!("{times};1"), format!("{values};{last}")),
             _ => (times, values),
         };
         format!(
-            "<animate attributeName=\"{attribute}\" values=\"{values}\" keyTimes=\"{times}\"{mode} dur=\"{}s\" \
-             repeatCount=\"indefinite\"/>",
+            "<animate attributeName=\"{attribute}\" values=\"{values}\" \
+             keyTimes=\"{times}\"{mode} dur=\"{}s\" repeatCount=\"indefinite\"/>",
             format_number(cycle_seconds)
         )
     }
 
-    /// Adds an entrance animation to the element that starts at `out[begin]`, where it is moved by `shift`.
-    pub(super) fn add_reveal(&self, out: &mut String, begin: usize, item: &SceneItem, shift: Point) {
+    /// Adds an entrance animation to the element that starts at `out[begin]`, where it is moved by
+    /// `shift`.
+    pub(super) fn add_reveal(
+        &self,
+        out: &mut String,
+        begin: usize,
+        item: &SceneItem,
+        shift: Point,
+    ) {
         let animation = match reveal_timing(self.scene, item) {
             RevealTiming::Always => return,
             RevealTiming::At(progress) if progress <= 0.0 => return,
-            RevealTiming::At(progress) => {
-                self.animate("opacity", &[(0.0, "0".into()), (progress, format_number(item.alpha))], true)
-            }
+            RevealTiming::At(progress) => self.animate(
+                "opacity",
+                &[(0.0, "0".into()), (progress, format_number(item.alpha))],
+                true,
+            ),
             RevealTiming::Grows(first, last) => self.animate_growth(item, first, last, shift),
         };
         let element = out.split_off(begin);
-        let name: String = element.chars().skip(1).take_while(char::is_ascii_alphanumeric).collect();
+        let name: String = element
+            .chars()
+            .skip(1)
+            .take_while(char::is_ascii_alphanumeric)
+            .collect();
         let (open, close) = match element.strip_suffix("/>\n") {
             Some(open) => (format!("{open}>"), format!("</{name}>\n")),
             None => {
@@ -232,15 +329,25 @@ impl<'a> Animation<'a> {
             shape
         };
         let steps = |value: fn(&Shape) -> f32| -> Vec<(f32, String)> {
-            [0.0, first, last].map(|progress| (progress, format_number(value(&at(progress.max(first)))))).to_vec()
+            [0.0, first, last]
+                .map(|progress| (progress, format_number(value(&at(progress.max(first))))))
+                .to_vec()
         };
         match &item.shape {
             Shape::Line { from, to, .. } => {
                 // The later end is the one that moves.
                 let later = progress_at(self.scene, *from) <= progress_at(self.scene, *to);
-                let end = |shape: &Shape| if let Shape::Line { to, .. } = shape { *to } else { (0.0, 0.0) };
-                let x = [0.0, first, last].map(|progress| (progress, format_number(end(&at(progress.max(first))).0)));
-                let y = [0.0, first, last].map(|progress| (progress, format_number(end(&at(progress.max(first))).1)));
+                let end = |shape: &Shape| {
+                    if let Shape::Line { to, .. } = shape {
+                        *to
+                    } else {
+                        (0.0, 0.0)
+                    }
+                };
+                let x = [0.0, first, last]
+                    .map(|progress| (progress, format_number(end(&at(progress.max(first))).0)));
+                let y = [0.0, first, last]
+                    .map(|progress| (progress, format_number(end(&at(progress.max(first))).1)));
                 let (name_x, name_y) = if later { ("x2", "y2") } else { ("x1", "y1") };
                 self.animate(name_x, &x, false) + &self.animate(name_y, &y, false)
             }
@@ -252,9 +359,15 @@ impl<'a> Animation<'a> {
                         String::new()
                     }
                 };
-                self.animate("points", &[0.0, first, last].map(|progress| (progress, points(progress))), false)
+                self.animate(
+                    "points",
+                    &[0.0, first, last].map(|progress| (progress, points(progress))),
+                    false,
+                )
             }
-            _ if self.scene.along((1.0, 0.0)).0 > 0.0 => self.animate("width", &steps(rect_width), false),
+            _ if self.scene.along((1.0, 0.0)).0 > 0.0 => {
+                self.animate("width", &steps(rect_width), false)
+            }
             _ => self.animate("height", &steps(rect_height), false),
         }
     }
@@ -263,16 +376,28 @@ impl<'a> Animation<'a> {
     pub(super) fn overlay(&self, theme: Theme) -> String {
         let mut out = String::new();
         for (arrow, ink) in animated_arrows(self.scene) {
-            let (sent, ended) = (progress_at(self.scene, arrow.from), progress_at(self.scene, arrow.to));
+            let (sent, ended) = (
+                progress_at(self.scene, arrow.from),
+                progress_at(self.scene, arrow.to),
+            );
             if ended <= sent || ended <= 0.0 || sent >= 1.0 {
                 continue;
             }
-            let place = |progress: f32| point_at_progress(self.scene, arrow.from, arrow.to, progress);
+            let place =
+                |progress: f32| point_at_progress(self.scene, arrow.from, arrow.to, progress);
             let ends = [0.0, sent.max(0.0), ended.min(1.0)];
             let x = ends.map(|progress| (progress, format_number(place(progress).0)));
             let y = ends.map(|progress| (progress, format_number(place(progress).1)));
-            let opacity_steps = [(0.0, "0".to_string()), (ends[1], "1".into()), (ends[2], "0".into())];
-            let opacity_steps = if ends[1] > 0.0 { &opacity_steps[..] } else { &opacity_steps[1..] };
+            let opacity_steps = [
+                (0.0, "0".to_string()),
+                (ends[1], "1".into()),
+                (ends[2], "0".into()),
+            ];
+            let opacity_steps = if ends[1] > 0.0 {
+                &opacity_steps[..]
+            } else {
+                &opacity_steps[1..]
+            };
             let _ = writeln!(
                 out,
                 "<circle r=\"{}\" fill=\"{}\" opacity=\"0\">{}{}{}</circle>",
@@ -287,13 +412,17 @@ impl<'a> Animation<'a> {
             return out;
         }
         let ((from, to), (end, _)) = (cursor_line(self.scene, 0.0), cursor_line(self.scene, 1.0));
-        let (dx, dy, cycle_seconds) =
-            (format_number(end.0 - from.0), format_number(end.1 - from.1), self.seconds + END_PAUSE_SECONDS);
+        let (dx, dy, cycle_seconds) = (
+            format_number(end.0 - from.0),
+            format_number(end.1 - from.1),
+            self.seconds + END_PAUSE_SECONDS,
+        );
         let _ = writeln!(
             out,
-            "<line x1=\"{}\" y1=\"{}\" x2=\"{}\" y2=\"{}\" stroke=\"{}\" stroke-width=\"1.5\" opacity=\"0\">\
-             <animateTransform attributeName=\"transform\" type=\"translate\" values=\"0 0;{dx} {dy};{dx} {dy}\" \
-             keyTimes=\"0;{:.4};1\" dur=\"{}s\" repeatCount=\"indefinite\"/>{}</line>",
+            "<line x1=\"{}\" y1=\"{}\" x2=\"{}\" y2=\"{}\" stroke=\"{}\" stroke-width=\"1.5\" \
+             opacity=\"0\"><animateTransform attributeName=\"transform\" type=\"translate\" \
+             values=\"0 0;{dx} {dy};{dx} {dy}\" keyTimes=\"0;{:.4};1\" dur=\"{}s\" \
+             repeatCount=\"indefinite\"/>{}</line>",
             format_number(from.0),
             format_number(from.1),
             format_number(to.0),
@@ -308,9 +437,17 @@ impl<'a> Animation<'a> {
 }
 
 fn rect_width(shape: &Shape) -> f32 {
-    if let Shape::Fill(r) | Shape::Hatched(r) = shape { r.w } else { 0.0 }
+    if let Shape::Fill(r) | Shape::Hatched(r) = shape {
+        r.w
+    } else {
+        0.0
+    }
 }
 
 fn rect_height(shape: &Shape) -> f32 {
-    if let Shape::Fill(r) | Shape::Hatched(r) = shape { r.h } else { 0.0 }
+    if let Shape::Fill(r) | Shape::Hatched(r) = shape {
+        r.h
+    } else {
+        0.0
+    }
 }

@@ -1,4 +1,5 @@
-//! Tells how a user's program came to violate a rule, by the messages that it handled and the variables that they changed.
+//! Tells how a user's program came to violate a rule, by the messages that it handled and the
+//! variables that they changed.
 
 use super::{CauseSearch, join_explanations, merge_into_one_sentence};
 use lightcone_engine::{Run, ViolationReport};
@@ -14,39 +15,76 @@ const FACTS_MAX: usize = 4;
 /// Longer fields bury the changes, and the diagram shows them anyway.
 const FIELDS_CHARS_MAX: usize = 32;
 
-pub(super) fn summary_steps(search: CauseSearch<'_>, violation: &ViolationReport) -> [Explanation; 3] {
+pub(super) fn summary_steps(
+    search: CauseSearch<'_>,
+    violation: &ViolationReport,
+) -> [Explanation; 3] {
     let (run, last) = (search.run, search.offending);
     let offending = run.handler(last);
     let cited = violation.events.iter().copied().rfind(|&id| id < last);
-    let elsewhere = offending.as_ref().and_then(|handler| last_change_for_rule(search, violation.rule, handler));
+    let elsewhere = offending
+        .as_ref()
+        .and_then(|handler| last_change_for_rule(search, violation.rule, handler));
     let cited_handler = cited.and_then(|id| run.handler(id));
-    let handlers = [&offending, &elsewhere, &cited_handler].into_iter().flatten();
-    let arrows: Vec<_> = handlers.map(|handler| related_message(run.trace(), handler.input)).collect();
+    let handlers = [&offending, &elsewhere, &cited_handler]
+        .into_iter()
+        .flatten();
+    let arrows: Vec<_> = handlers
+        .map(|handler| related_message(run.trace(), handler.input))
+        .collect();
     let causes = [
-        offending.as_ref().map(|handler| explain_handler(run, handler)),
-        search.find_switch(violation).map(|switch| Explanation { event: 0, ..switch }),
-        offending.as_ref().and_then(|handler| last_change_before_exception(search, handler)),
+        offending
+            .as_ref()
+            .map(|handler| explain_handler(run, handler)),
+        search
+            .find_switch(violation)
+            .map(|switch| Explanation { event: 0, ..switch }),
+        offending
+            .as_ref()
+            .and_then(|handler| last_change_before_exception(search, handler)),
         elsewhere.map(|handler| explain_handler(run, &handler)),
         cited_handler.map(|handler| explain_handler(run, &handler)),
-        search.find_fault().or_else(|| search.find_late_message(cited)),
-        offending.as_ref().and_then(|handler| sender_of(run, handler)).map(|handler| explain_handler(run, &handler)),
+        search
+            .find_fault()
+            .or_else(|| search.find_late_message(cited)),
+        offending
+            .as_ref()
+            .and_then(|handler| sender_of(run, handler))
+            .map(|handler| explain_handler(run, &handler)),
     ];
     let mut facts: Vec<Explanation> = Vec::new();
     let mut add = |fact: Explanation, wanted: usize| {
         if facts.len() < wanted && facts.iter().all(|other| other.sentence != fact.sentence) {
-            facts.insert(facts.partition_point(|other| other.event <= fact.event), fact);
+            facts.insert(
+                facts.partition_point(|other| other.event <= fact.event),
+                fact,
+            );
         }
         facts.len() < wanted
     };
-    causes.into_iter().flatten().for_each(|fact| _ = add(fact, FACTS_MAX));
-    // A liveness rule has no offending handler. What the processes did last shows where they are stuck.
+    causes
+        .into_iter()
+        .flatten()
+        .for_each(|fact| _ = add(fact, FACTS_MAX));
+    // A liveness rule has no offending handler. What the processes did last shows where they are
+    // stuck.
     let wanted = if offending.is_some() { 2 } else { 3 };
-    let mut changing = earlier_handlers(search, last).filter(|handler| handler.changes().next().is_some());
+    let mut changing =
+        earlier_handlers(search, last).filter(|handler| handler.changes().next().is_some());
     changing.all(|handler| add(explain_handler(run, &handler), wanted));
 
-    let verdict = Explanation::new(last, merge_into_one_sentence(run, &violation.explain), &arrows);
+    let verdict = Explanation::new(
+        last,
+        merge_into_one_sentence(run, &violation.explain),
+        &arrows,
+    );
     let (early, late) = facts.split_at(facts.len().div_ceil(2));
-    let join = |facts: &[Explanation]| facts.iter().cloned().reduce(|a, b| join_explanations(run, &a, &b));
+    let join = |facts: &[Explanation]| {
+        facts
+            .iter()
+            .cloned()
+            .reduce(|a, b| join_explanations(run, &a, &b))
+    };
     let nothing = |sentence: &str| Explanation::new(last, sentence.into(), &[]);
     [
         join(early).unwrap_or_else(|| nothing("The processes start.")),
@@ -58,55 +96,106 @@ pub(super) fn summary_steps(search: CauseSearch<'_>, violation: &ViolationReport
 /// The handlers before a record, newest first.
 fn earlier_handlers(search: CauseSearch<'_>, before: RecordId) -> impl Iterator<Item = Handler> {
     let run = search.run;
-    let inputs = search.records().filter(move |&id| id < before && step_input(run.trace(), id) == Some(id));
+    let inputs = search
+        .records()
+        .filter(move |&id| id < before && step_input(run.trace(), id) == Some(id));
     inputs.take(HANDLERS_MAX).filter_map(|id| run.handler(id))
 }
 
 fn sender_of(run: &Run, handler: &Handler) -> Option<Handler> {
     let record = run.trace().record(handler.input);
-    (record.kind == RecordKind::Receive).then(|| run.handler(run.trace().message(record.message).send))?
+    (record.kind == RecordKind::Receive)
+        .then(|| run.handler(run.trace().message(record.message).send))?
 }
 
 fn mentions(code: &str, name: &str) -> bool {
-    code.split(|c: char| !c.is_alphanumeric() && c != '_').any(|word| word == name)
+    code.split(|c: char| !c.is_alphanumeric() && c != '_')
+        .any(|word| word == name)
 }
 
 /// The handler of another process that last changed a variable which the rule reads.
-fn last_change_for_rule(search: CauseSearch<'_>, rule: &str, offending: &Handler) -> Option<Handler> {
+fn last_change_for_rule(
+    search: CauseSearch<'_>,
+    rule: &str,
+    offending: &Handler,
+) -> Option<Handler> {
     let program = search.run.scenario().lab.spec().program?;
-    let (_, code) =
-        program.tests.unwrap_or(program.source).split_once(&format!("always_{}(", rule.replace('-', "_")))?;
+    let (_, code) = program
+        .tests
+        .unwrap_or(program.source)
+        .split_once(&format!("always_{}(", rule.replace('-', "_")))?;
     let code = code.split("\ndef ").next()?;
-    let is_read = |handler: &Handler| handler.changes().any(|(old, new)| old.is_some() && mentions(code, &new.name));
-    earlier_handlers(search, offending.input).find(|handler| handler.node != offending.node && is_read(handler))
+    let is_read = |handler: &Handler| {
+        handler
+            .changes()
+            .any(|(old, new)| old.is_some() && mentions(code, &new.name))
+    };
+    earlier_handlers(search, offending.input)
+        .find(|handler| handler.node != offending.node && is_read(handler))
 }
 
 /// The handler that last changed a variable of the line that raised an exception.
 fn last_change_before_exception(search: CauseSearch<'_>, failed: &Handler) -> Option<Explanation> {
     let run = search.run;
     let line = failed.trace.failure.as_ref()?.traceback.last()?.line;
-    let code = run.scenario().lab.spec().program?.source.lines().nth((line as usize).checked_sub(1)?)?;
-    let histories = failed.before.iter().filter(|variable| mentions(code, &variable.name));
-    let changes =
-        histories.filter_map(|variable| run.variable_history(failed.node, &variable.name, failed.input).pop());
-    Some(explain_handler(run, &run.handler(changes.map(|change| change.event).max()?)?))
+    let code = run
+        .scenario()
+        .lab
+        .spec()
+        .program?
+        .source
+        .lines()
+        .nth((line as usize).checked_sub(1)?)?;
+    let histories = failed
+        .before
+        .iter()
+        .filter(|variable| mentions(code, &variable.name));
+    let changes = histories.filter_map(|variable| {
+        run.variable_history(failed.node, &variable.name, failed.input)
+            .pop()
+    });
+    Some(explain_handler(
+        run,
+        &run.handler(changes.map(|change| change.event).max()?)?,
+    ))
 }
 
 /// Such as "P3 receives request(term=2) from P2 (term 1 → 2)."
 fn explain_handler(run: &Run, handler: &Handler) -> Explanation {
-    let (input, name) = (handler.input, &run.display_names()[usize::from(handler.node)]);
+    let (input, name) = (
+        handler.input,
+        &run.display_names()[usize::from(handler.node)],
+    );
     let (event, changes) = match run.trace().record(input).kind {
-        RecordKind::Timeout => (format!("{name} handles its {}", run.display_label(input)), handler.describe_changes()),
-        RecordKind::Request => (format!("{name} is asked to {}", run.display_label(input)), handler.describe_changes()),
-        _ => (without_long_fields(crate::tooltips::describe_event(run, input)), handler.describe_changes()),
+        RecordKind::Timeout => (
+            format!("{name} handles its {}", run.display_label(input)),
+            handler.describe_changes(),
+        ),
+        RecordKind::Request => (
+            format!("{name} is asked to {}", run.display_label(input)),
+            handler.describe_changes(),
+        ),
+        _ => (
+            without_long_fields(crate::tooltips::describe_event(run, input)),
+            handler.describe_changes(),
+        ),
     };
-    let sentence = if changes.is_empty() { format!("{event}.") } else { format!("{event} ({changes}).") };
+    let sentence = if changes.is_empty() {
+        format!("{event}.")
+    } else {
+        format!("{event} ({changes}).")
+    };
     Explanation::new(input, sentence, &[related_message(run.trace(), input)])
 }
 
 fn without_long_fields(event: String) -> String {
-    match event.split_once('(').and_then(|(start, rest)| Some((start, rest.rsplit_once(')')?))) {
-        Some((start, (fields, end))) if fields.chars().count() > FIELDS_CHARS_MAX => format!("{start}(…){end}"),
+    match event
+        .split_once('(')
+        .and_then(|(start, rest)| Some((start, rest.rsplit_once(')')?)))
+    {
+        Some((start, (fields, end))) if fields.chars().count() > FIELDS_CHARS_MAX => {
+            format!("{start}(…){end}")
+        }
         _ => event,
     }
 }

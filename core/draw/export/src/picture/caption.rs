@@ -22,7 +22,8 @@ const STEP_GAP: f32 = 3.0;
 /// The share of a slide that the diagram keeps, however long the caption is.
 const SLIDE_DIAGRAM_FRACTION: f32 = 0.5;
 
-/// Lays out a view above its legend, its `caption`, the numbered sentences of its steps, and the run's outcome.
+/// Lays out a view above its legend, its `caption`, the numbered sentences of its steps, and the
+/// run's outcome.
 pub fn lay_out_with_caption(
     run: &Run,
     index: &DiagramIndex,
@@ -33,20 +34,34 @@ pub fn lay_out_with_caption(
     view.excerpt.numbered = true;
     // A slide has a fixed height, so its steps stand in two columns.
     let is_slide = view.millimetres == Some(FigurePreset::Slide.width_mm());
-    let steps: Vec<String> = view.excerpt.events.iter().map(|event| event.step.says.clone()).collect();
+    let steps: Vec<String> = view
+        .excerpt
+        .events
+        .iter()
+        .map(|event| event.step.says.clone())
+        .collect();
     let outcome = closing_sentence(run, index, &view);
     let add_text = |scene: &mut Scene| {
         add_caption(scene, caption);
-        add_steps(scene, &steps, if is_slide && steps.len() > 2 { 2 } else { 1 });
+        add_steps(
+            scene,
+            &steps,
+            if is_slide && steps.len() > 2 { 2 } else { 1 },
+        );
         if let Some(outcome) = &outcome {
             scene.height -= PADDING_BOTTOM - STEP_GAP;
             add_caption(scene, outcome);
         }
     };
     if is_slide {
-        let mut text = Scene { width: view.width, ..Scene::default() };
+        let mut text = Scene {
+            width: view.width,
+            ..Scene::default()
+        };
         add_text(&mut text);
-        view.height -= text.height.min(view.height * (1.0 - SLIDE_DIAGRAM_FRACTION));
+        view.height -= text
+            .height
+            .min(view.height * (1.0 - SLIDE_DIAGRAM_FRACTION));
     }
     let mut scene = lay_out(run, index, &view, frame);
     add_footer(&mut scene);
@@ -62,7 +77,8 @@ fn closing_sentence(run: &Run, index: &DiagramIndex, view: &DiagramView) -> Opti
         && scenario.automatic_steps_from_us().is_none()
         && !scenario.effective_steps().is_empty();
     let (_, end) = visible_records(run.trace(), index, view);
-    let reaches_end = story.steps.last().is_none_or(|last| last.first < end) || scenario.subtitle().is_some();
+    let reaches_end =
+        story.steps.last().is_none_or(|last| last.first < end) || scenario.subtitle().is_some();
     (reaches_end && !is_prepared && index.filter().is_none()).then_some(story.outcome)
 }
 
@@ -71,8 +87,16 @@ pub fn caption_words(run: &Run, link: Option<&str>) -> String {
     let scenario = run.scenario();
     let lab = scenario.lab.spec().title;
     let title = Story::of(run).title;
-    let stop = if title.ends_with(['.', '?', '!']) { "" } else { "." };
-    let title = if title == lab { String::new() } else { format!(" {title}{stop}") };
+    let stop = if title.ends_with(['.', '?', '!']) {
+        ""
+    } else {
+        "."
+    };
+    let title = if title == lab {
+        String::new()
+    } else {
+        format!(" {title}{stop}")
+    };
     let link = link.map(|link| format!(" {link}")).unwrap_or_default();
     format!("{lab}.{title} Seed {}.{link}", scenario.seed)
 }
@@ -84,22 +108,30 @@ fn caption_height(width: f32, text: &str) -> f32 {
 
 /// Adds a caption below a picture, increasing its height.
 pub fn add_caption(scene: &mut Scene, text: &str) {
-    add_lines(scene, (MARGIN, scene.height + PADDING_TOP), caption_lines(scene.width, text));
+    add_lines(
+        scene,
+        (MARGIN, scene.height + PADDING_TOP),
+        caption_lines(scene.width, text),
+    );
     scene.height += caption_height(scene.width, text);
 }
 
 /// Continues a caption with numbered sentences, which run down each of its `columns`.
 fn add_steps(scene: &mut Scene, steps: &[String], columns: usize) {
-    let (top, width) = (scene.height - PADDING_BOTTOM + STEP_GAP, scene.width / columns as f32);
+    let (top, width) = (
+        scene.height - PADDING_BOTTOM + STEP_GAP,
+        scene.width / columns as f32,
+    );
     let per_column = steps.len().div_ceil(columns).max(1);
     for (column, texts) in steps.chunks(per_column).enumerate() {
         let (left, mut y) = (MARGIN + width * column as f32, top);
         for (i, text) in texts.iter().enumerate() {
             let lines = caption_lines(width - INDENT, text);
             let height = LINE_HEIGHT * lines.len() as f32 + STEP_GAP;
-            scene
-                .items
-                .extend(number_badge((left + LINE_HEIGHT / 2.0, y + LINE_HEIGHT / 2.0), column * per_column + i + 1));
+            scene.items.extend(number_badge(
+                (left + LINE_HEIGHT / 2.0, y + LINE_HEIGHT / 2.0),
+                column * per_column + i + 1,
+            ));
             add_lines(scene, (left + INDENT, y), lines);
             y += height;
         }
@@ -120,7 +152,13 @@ fn number_badge(at: Point, number: usize) -> [SceneItem; 2] {
         along: None,
     };
     [
-        unclipped_item(Shape::Disc { at, r: LINE_HEIGHT / 2.0 + 0.5 }, ColourRole::Text),
+        unclipped_item(
+            Shape::Disc {
+                at,
+                r: LINE_HEIGHT / 2.0 + 0.5,
+            },
+            ColourRole::Text,
+        ),
         unclipped_item(digits, ColourRole::Paper),
     ]
 }
@@ -129,14 +167,27 @@ fn add_lines(scene: &mut Scene, top_left: Point, lines: Vec<String>) {
     let (left, top) = top_left;
     for (i, text) in lines.into_iter().enumerate() {
         let at = (left, top + LINE_HEIGHT * i as f32 + FONT_SIZE);
-        let shape =
-            Shape::Text { at, size: FONT_SIZE, bold: false, anchor: TextAnchor::Start, text, halo: false, along: None };
+        let shape = Shape::Text {
+            at,
+            size: FONT_SIZE,
+            bold: false,
+            anchor: TextAnchor::Start,
+            text,
+            halo: false,
+            along: None,
+        };
         scene.items.push(unclipped_item(shape, ColourRole::Text));
     }
 }
 
 fn unclipped_item(shape: Shape, ink: ColourRole) -> SceneItem {
-    SceneItem { shape, ink, alpha: 1.0, clipped: false, part: None }
+    SceneItem {
+        shape,
+        ink,
+        alpha: 1.0,
+        clipped: false,
+        part: None,
+    }
 }
 
 fn caption_lines(width: f32, text: &str) -> Vec<String> {
@@ -150,16 +201,23 @@ mod tests {
 
     #[test]
     fn a_caption_breaks_into_lines_that_fit_and_loses_nothing() {
-        let text = "A lab whose title is long: and a scenario, too, with averyveryverylongwordinit, seed 42";
+        let text = "A lab whose title is long: and a scenario, too, with \
+                    averyveryverylongwordinit, seed 42";
         for width in [90.0, 200.0, 4_000.0] {
             let lines = caption_lines(width, text);
             assert!(
-                lines.iter().all(|line| font::text_width(line, FONT_SIZE, false) <= width - 2.0 * MARGIN),
+                lines
+                    .iter()
+                    .all(|line| font::text_width(line, FONT_SIZE, false) <= width - 2.0 * MARGIN),
                 "{lines:?}"
             );
             assert_eq!(lines.concat().replace(' ', ""), text.replace(' ', ""));
         }
-        let mut scene = Scene { width: 200.0, height: 100.0, ..Scene::default() };
+        let mut scene = Scene {
+            width: 200.0,
+            height: 100.0,
+            ..Scene::default()
+        };
         add_caption(&mut scene, text);
         assert_eq!(scene.height, 100.0 + caption_height(200.0, text));
     }

@@ -9,8 +9,13 @@ use std::collections::BTreeSet;
 /// A warning lists this many characters, so that it stays one line.
 const LISTED_MAX: usize = 8;
 
-/// Warns about the characters that `format` cannot show. `has_glyph` says whether an installed font has one.
-pub fn text_warning(scenes: &[&Scene], format: ExportFormat, has_glyph: &dyn Fn(char) -> bool) -> Option<String> {
+/// Warns about the characters that `format` cannot show. `has_glyph` says whether an installed font
+/// has one.
+pub fn text_warning(
+    scenes: &[&Scene],
+    format: ExportFormat,
+    has_glyph: &dyn Fn(char) -> bool,
+) -> Option<String> {
     let mut characters = BTreeSet::new();
     for item in scenes.iter().flat_map(|scene| &scene.items) {
         if let Shape::Text { text, .. } = &item.shape {
@@ -19,10 +24,15 @@ pub fn text_warning(scenes: &[&Scene], format: ExportFormat, has_glyph: &dyn Fn(
     }
     let is_missing = |c: &char| match format {
         ExportFormat::Tex => tex_escape(&c.to_string()).contains(r"\lcunknown"),
-        ExportFormat::Png | ExportFormat::Pdf | ExportFormat::Typst => font::advance(*c, false) > 0 && !has_glyph(*c),
+        ExportFormat::Png | ExportFormat::Pdf | ExportFormat::Typst => {
+            font::advance(*c, false) > 0 && !has_glyph(*c)
+        }
         _ => false,
     };
-    missing_characters_warning(&Vec::from_iter(characters.into_iter().filter(is_missing)), format)
+    missing_characters_warning(
+        &Vec::from_iter(characters.into_iter().filter(is_missing)),
+        format,
+    )
 }
 
 /// A sentence without its capital letter and full stop; `None` if nothing is missing.
@@ -32,10 +42,12 @@ pub fn missing_characters_warning(missing: &[char], format: ExportFormat) -> Opt
     listed.extend((missing.len() > LISTED_MAX).then_some('…'));
     Some(match format {
         ExportFormat::Tex => format!(
-            "the standard LaTeX fonts lack \"{listed}\", so the figure shows codes such as {code}; use PDF or Typst instead"
+            "the standard LaTeX fonts lack \"{listed}\", so the figure shows codes such as \
+             {code}; use PDF or Typst instead"
         ),
         _ => format!(
-            "the installed fonts cannot draw \"{listed}\", so the file shows boxes; install a font that has {code}"
+            "the installed fonts cannot draw \"{listed}\", so the file shows boxes; install a \
+             font that has {code}"
         ),
     })
 }

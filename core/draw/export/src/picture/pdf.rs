@@ -13,8 +13,8 @@ use lightcone_diagram::font;
 use lightcone_diagram::scene::{Point, Rect, Scene, SceneItem, Shape, TextAnchor};
 use lightcone_diagram::theme::{ColourRole, Theme};
 use pdf_writer::types::{
-    ActionType, AnnotationType, CidFontType, FontFlags, LineCapStyle, LineJoinStyle, SystemInfo, TextRenderingMode,
-    UnicodeCmap,
+    ActionType, AnnotationType, CidFontType, FontFlags, LineCapStyle, LineJoinStyle, SystemInfo,
+    TextRenderingMode, UnicodeCmap,
 };
 use pdf_writer::{Content, Filter, Finish, Name, Pdf, Ref, Str, TextStr};
 use raster_text::{RasterText, resource_name};
@@ -51,12 +51,19 @@ impl EmbeddedFont<'_> {
     }
 
     fn base_name(&self) -> Name<'static> {
-        if self.bold { Name(b"LightconeSans-SemiBold") } else { Name(b"LightconeSans") }
+        if self.bold {
+            Name(b"LightconeSans-SemiBold")
+        } else {
+            Name(b"LightconeSans")
+        }
     }
 
     /// Encodes a text as two-byte codes.
     fn encode(&self, text: &str) -> Vec<u8> {
-        text.chars().filter_map(|c| self.codes.get(&c)).flat_map(|code| code.to_be_bytes()).collect()
+        text.chars()
+            .filter_map(|c| self.codes.get(&c))
+            .flat_map(|code| code.to_be_bytes())
+            .collect()
     }
 }
 
@@ -68,23 +75,37 @@ pub fn write(scene: &Scene, theme: Theme, title: &str, faces: FontFiles) -> Vec<
 /// Writes a document.
 pub fn write_pages(pages: &[Page], theme: Theme, title: &str, files: FontFiles) -> Vec<u8> {
     let (catalog, info, first) = (Ref::new(1), Ref::new(3), 4);
-    let faces: Vec<(EmbeddedFont, i32)> =
-        used_fonts(pages, files).into_iter().zip((first..).step_by(OBJECTS_PER_FONT as usize)).collect();
+    let faces: Vec<(EmbeddedFont, i32)> = used_fonts(pages, files)
+        .into_iter()
+        .zip((first..).step_by(OBJECTS_PER_FONT as usize))
+        .collect();
     let mut next = Ref::new(first + OBJECTS_PER_FONT * faces.len() as i32);
     let mut pdf = Pdf::new();
     pdf.catalog(catalog).pages(PAGE_TREE);
-    pdf.document_info(info).title(TextStr(title)).creator(TextStr("Lightcone"));
+    pdf.document_info(info)
+        .title(TextStr(title))
+        .creator(TextStr("Lightcone"));
     let regular = ttf_parser::Face::parse(files.regular, 0).ok();
     let (mut raster_texts, mut ids) = (Vec::new(), Vec::new());
     for page in pages {
         for SceneItem { shape, .. } in &page.scene.items {
-            let has_missing_glyph = regular.as_ref().is_some_and(|face| missing_char_in_shape(shape, face).is_some());
+            let has_missing_glyph = regular
+                .as_ref()
+                .is_some_and(|face| missing_char_in_shape(shape, face).is_some());
             if has_missing_glyph && find_raster_text(&raster_texts, shape).is_none() {
-                raster_texts.extend(text_key(shape).zip(RasterText::write(&mut pdf, &mut next, shape, files, theme)));
+                raster_texts.extend(
+                    text_key(shape)
+                        .zip(RasterText::write(&mut pdf, &mut next, shape, files, theme)),
+                );
             }
         }
-        let painter =
-            PdfPainter { content: Content::new(), theme, fonts: &faces, raster_texts: &raster_texts, alpha: 100 };
+        let painter = PdfPainter {
+            content: Content::new(),
+            theme,
+            fonts: &faces,
+            raster_texts: &raster_texts,
+            alpha: 100,
+        };
         ids.push(write_page(&mut pdf, &mut next, page, painter));
     }
     pdf.pages(PAGE_TREE).kids(ids).count(pages.len() as i32);
@@ -104,43 +125,84 @@ struct TextKey<'a> {
 }
 
 fn text_key(shape: &Shape) -> Option<TextKey<'_>> {
-    let Shape::Text { text, size, bold, anchor, .. } = shape else { return None };
-    Some(TextKey { text, size_bits: size.to_bits(), bold: *bold, anchor: *anchor })
+    let Shape::Text {
+        text,
+        size,
+        bold,
+        anchor,
+        ..
+    } = shape
+    else {
+        return None;
+    };
+    Some(TextKey {
+        text,
+        size_bits: size.to_bits(),
+        bold: *bold,
+        anchor: *anchor,
+    })
 }
 
-fn find_raster_text<'a>(raster_texts: &'a [(TextKey, RasterText)], shape: &Shape) -> Option<&'a RasterText> {
+fn find_raster_text<'a>(
+    raster_texts: &'a [(TextKey, RasterText)],
+    shape: &Shape,
+) -> Option<&'a RasterText> {
     let wanted = text_key(shape).filter(|key| !key.text.is_ascii())?;
-    raster_texts.iter().find(|(known, _)| *known == wanted).map(|(_, raster_text)| raster_text)
+    raster_texts
+        .iter()
+        .find(|(known, _)| *known == wanted)
+        .map(|(_, raster_text)| raster_text)
 }
 
 fn deflate(bytes: &[u8]) -> Vec<u8> {
     let mut encoder = ZlibEncoder::new(Vec::new(), Compression::fast());
-    encoder.write_all(bytes).and_then(|()| encoder.finish()).expect("writing to memory cannot fail")
+    encoder
+        .write_all(bytes)
+        .and_then(|()| encoder.finish())
+        .expect("writing to memory cannot fail")
 }
 
 fn write_link(pdf: &mut Pdf, id: Ref, scene: &Scene, area: &Rect, address: &str) -> Ref {
     let (unit_pt, top) = (points_per_unit(scene), scene.height - area.y);
     let mut link = pdf.annotation(id);
-    link.subtype(AnnotationType::Link).border(0.0, 0.0, 0.0, None);
+    link.subtype(AnnotationType::Link)
+        .border(0.0, 0.0, 0.0, None);
     link.rect(pdf_writer::Rect::new(
         area.x * unit_pt,
         (top - area.h) * unit_pt,
         (area.x + area.w) * unit_pt,
         top * unit_pt,
     ));
-    link.action().action_type(ActionType::Uri).uri(Str(address.as_bytes()));
+    link.action()
+        .action_type(ActionType::Uri)
+        .uri(Str(address.as_bytes()));
     id
 }
 
-fn write_page(pdf: &mut Pdf, next: &mut Ref, Page { scene, links }: &Page, painter: PdfPainter) -> Ref {
+fn write_page(
+    pdf: &mut Pdf,
+    next: &mut Ref,
+    Page { scene, links }: &Page,
+    painter: PdfPainter,
+) -> Ref {
     let (unit_pt, id, content_id) = (points_per_unit(scene), next.bump(), next.bump());
-    let links: Vec<Ref> =
-        links.iter().map(|(area, address)| write_link(pdf, next.bump(), scene, area, address)).collect();
+    let links: Vec<Ref> = links
+        .iter()
+        .map(|(area, address)| write_link(pdf, next.bump(), scene, area, address))
+        .collect();
     let mut page = pdf.page(id);
-    // Round to hundredths of a point, as the other formats do, so that a slide is exactly 960 × 540.
+    // Round to hundredths of a point, as the other formats do, so that a slide is exactly 960 ×
+    // 540.
     let points = |units: f32| (units * unit_pt * 100.0).round() / 100.0;
-    page.media_box(pdf_writer::Rect::new(0.0, 0.0, points(scene.width), points(scene.height)));
-    page.parent(PAGE_TREE).contents(content_id).annotations(links);
+    page.media_box(pdf_writer::Rect::new(
+        0.0,
+        0.0,
+        points(scene.width),
+        points(scene.height),
+    ));
+    page.parent(PAGE_TREE)
+        .contents(content_id)
+        .annotations(links);
     let mut resources = page.resources();
     let mut fonts = resources.fonts();
     for (face, first) in painter.fonts {
@@ -148,7 +210,10 @@ fn write_page(pdf: &mut Pdf, next: &mut Ref, Page { scene, links }: &Page, paint
     }
     fonts.finish();
     let (mut images, mut listed) = (resources.x_objects(), Vec::new());
-    let raster_texts = scene.items.iter().filter_map(|item| find_raster_text(painter.raster_texts, &item.shape));
+    let raster_texts = scene
+        .items
+        .iter()
+        .filter_map(|item| find_raster_text(painter.raster_texts, &item.shape));
     for &image in raster_texts.flat_map(|raster_text| &raster_text.images) {
         if !listed.contains(&image) {
             listed.push(image);
@@ -157,16 +222,24 @@ fn write_page(pdf: &mut Pdf, next: &mut Ref, Page { scene, links }: &Page, paint
     }
     images.finish();
     let mut states = resources.ext_g_states();
-    let alphas: BTreeSet<u8> = scene.items.iter().map(|item| hundredths(item.alpha)).collect();
+    let alphas: BTreeSet<u8> = scene
+        .items
+        .iter()
+        .map(|item| hundredths(item.alpha))
+        .collect();
     for alpha in alphas {
-        let mut state =
-            states.insert(Name(graphics_state_name(alpha).as_bytes())).start::<pdf_writer::writers::ExtGraphicsState>();
-        state.non_stroking_alpha(f32::from(alpha) / 100.0).stroking_alpha(f32::from(alpha) / 100.0);
+        let mut state = states
+            .insert(Name(graphics_state_name(alpha).as_bytes()))
+            .start::<pdf_writer::writers::ExtGraphicsState>();
+        state
+            .non_stroking_alpha(f32::from(alpha) / 100.0)
+            .stroking_alpha(f32::from(alpha) / 100.0);
     }
     states.finish();
     resources.finish();
     page.finish();
-    pdf.stream(content_id, &deflate(&page_content(scene, unit_pt, painter))).filter(Filter::FlateDecode);
+    pdf.stream(content_id, &deflate(&page_content(scene, unit_pt, painter)))
+        .filter(Filter::FlateDecode);
     id
 }
 
@@ -174,13 +247,23 @@ fn write_page(pdf: &mut Pdf, next: &mut Ref, Page { scene, links }: &Page, paint
 fn used_fonts<'a>(pages: &[Page], faces: FontFiles<'a>) -> Vec<EmbeddedFont<'a>> {
     let mut found = Vec::new();
     for (bold, file) in [(false, faces.regular), (true, faces.semibold)] {
-        let texts = pages.iter().flat_map(|page| &page.scene.items).filter_map(|item| match &item.shape {
-            Shape::Text { text, bold: b, .. } if *b == bold => Some(text),
-            _ => None,
-        });
-        let chars: BTreeSet<char> = texts.flat_map(|text| text.chars()).filter(|c| !c.is_control()).collect();
+        let texts = pages
+            .iter()
+            .flat_map(|page| &page.scene.items)
+            .filter_map(|item| match &item.shape {
+                Shape::Text { text, bold: b, .. } if *b == bold => Some(text),
+                _ => None,
+            });
+        let chars: BTreeSet<char> = texts
+            .flat_map(|text| text.chars())
+            .filter(|c| !c.is_control())
+            .collect();
         if !chars.is_empty() {
-            found.push(EmbeddedFont { bold, file, codes: chars.into_iter().zip(1..).collect() });
+            found.push(EmbeddedFont {
+                bold,
+                file,
+                codes: chars.into_iter().zip(1..).collect(),
+            });
         }
     }
     found
@@ -189,45 +272,86 @@ fn used_fonts<'a>(pages: &[Page], faces: FontFiles<'a>) -> Vec<EmbeddedFont<'a>>
 /// The first character in a scene that the face lacks.
 pub fn first_missing_char(scene: &Scene, face: &[u8]) -> Option<char> {
     let face = ttf_parser::Face::parse(face, 0).ok()?;
-    scene.items.iter().find_map(|item| missing_char_in_shape(&item.shape, &face))
+    scene
+        .items
+        .iter()
+        .find_map(|item| missing_char_in_shape(&item.shape, &face))
 }
 
 fn missing_char_in_shape(shape: &Shape, face: &ttf_parser::Face) -> Option<char> {
-    text_key(shape)?.text.chars().find(|&c| !c.is_ascii() && !c.is_control() && face.glyph_index(c).is_none())
+    text_key(shape)?
+        .text
+        .chars()
+        .find(|&c| !c.is_ascii() && !c.is_control() && face.glyph_index(c).is_none())
 }
 
 /// Embeds a face. Missing characters remain searchable.
 fn embed_font(pdf: &mut Pdf, face: &EmbeddedFont, first: i32) {
-    let [font_id, cid_id, descriptor_id, file_id, cmap_id, map_id] = [0, 1, 2, 3, 4, 5].map(|i| Ref::new(first + i));
-    let system = SystemInfo { registry: Str(b"Adobe"), ordering: Str(b"Identity"), supplement: 0 };
+    let [font_id, cid_id, descriptor_id, file_id, cmap_id, map_id] =
+        [0, 1, 2, 3, 4, 5].map(|i| Ref::new(first + i));
+    let system = SystemInfo {
+        registry: Str(b"Adobe"),
+        ordering: Str(b"Identity"),
+        supplement: 0,
+    };
     pdf.type0_font(font_id)
         .base_font(face.base_name())
         .encoding_predefined(Name(b"Identity-H"))
         .descendant_font(cid_id)
         .to_unicode(cmap_id);
     let mut cid = pdf.cid_font(cid_id);
-    cid.subtype(CidFontType::Type2).base_font(face.base_name()).system_info(system);
-    cid.font_descriptor(descriptor_id).default_width(1000.0).cid_to_gid_map_stream(map_id);
-    cid.widths().consecutive(1, face.codes.keys().map(|&c| font::advance(c, face.bold) as f32));
+    cid.subtype(CidFontType::Type2)
+        .base_font(face.base_name())
+        .system_info(system);
+    cid.font_descriptor(descriptor_id)
+        .default_width(1000.0)
+        .cid_to_gid_map_stream(map_id);
+    cid.widths().consecutive(
+        1,
+        face.codes
+            .keys()
+            .map(|&c| font::advance(c, face.bold) as f32),
+    );
     cid.finish();
     let parsed = ttf_parser::Face::parse(face.file, 0).ok();
     let bounds = parsed.as_ref().map(ttf_parser::Face::global_bounding_box);
     let mut descriptor = pdf.font_descriptor(descriptor_id);
-    descriptor.name(face.base_name()).flags(FontFlags::NON_SYMBOLIC).italic_angle(0.0);
-    descriptor.ascent(font::ASCENT as f32).descent(-(font::DESCENT as f32)).cap_height(font::CAP_HEIGHT as f32);
-    descriptor.stem_v(if face.bold { 120.0 } else { 80.0 }).font_file2(file_id);
+    descriptor
+        .name(face.base_name())
+        .flags(FontFlags::NON_SYMBOLIC)
+        .italic_angle(0.0);
+    descriptor
+        .ascent(font::ASCENT as f32)
+        .descent(-(font::DESCENT as f32))
+        .cap_height(font::CAP_HEIGHT as f32);
+    descriptor
+        .stem_v(if face.bold { 120.0 } else { 80.0 })
+        .font_file2(file_id);
     if let Some(b) = bounds {
-        descriptor.bbox(pdf_writer::Rect::new(b.x_min.into(), b.y_min.into(), b.x_max.into(), b.y_max.into()));
+        descriptor.bbox(pdf_writer::Rect::new(
+            b.x_min.into(),
+            b.y_min.into(),
+            b.x_max.into(),
+            b.y_max.into(),
+        ));
     }
     descriptor.finish();
-    pdf.stream(file_id, face.file).pair(Name(b"Length1"), face.file.len() as i32);
+    pdf.stream(file_id, face.file)
+        .pair(Name(b"Length1"), face.file.len() as i32);
     let mut cmap = UnicodeCmap::<u16>::new(Name(b"Lightcone"), system);
     face.codes.iter().for_each(|(c, code)| cmap.pair(*code, *c));
     pdf.cmap(cmap_id, &cmap.finish());
     // Code 0 is unused.
-    let glyph = |c: char| parsed.as_ref().and_then(|parsed| parsed.glyph_index(c)).map_or(0, |glyph| glyph.0);
-    let map: Vec<u8> =
-        std::iter::once(0).chain(face.codes.keys().map(|&c| glyph(c))).flat_map(u16::to_be_bytes).collect();
+    let glyph = |c: char| {
+        parsed
+            .as_ref()
+            .and_then(|parsed| parsed.glyph_index(c))
+            .map_or(0, |glyph| glyph.0)
+    };
+    let map: Vec<u8> = std::iter::once(0)
+        .chain(face.codes.keys().map(|&c| glyph(c)))
+        .flat_map(u16::to_be_bytes)
+        .collect();
     pdf.stream(map_id, &map);
 }
 
@@ -241,11 +365,16 @@ fn graphics_state_name(alpha: u8) -> String {
 
 /// The page's content: in units of the scene, from its top left.
 fn page_content(scene: &Scene, unit_pt: f32, mut painter: PdfPainter) -> Vec<u8> {
-    painter.content.transform([unit_pt, 0.0, 0.0, -unit_pt, 0.0, scene.height * unit_pt]);
+    painter
+        .content
+        .transform([unit_pt, 0.0, 0.0, -unit_pt, 0.0, scene.height * unit_pt]);
     painter.content.set_line_join(LineJoinStyle::RoundJoin);
     let mut clipped = false;
     painter.set_fill(ColourRole::Paper);
-    painter.content.rect(0.0, 0.0, scene.width, scene.height).fill_nonzero();
+    painter
+        .content
+        .rect(0.0, 0.0, scene.width, scene.height)
+        .fill_nonzero();
     for item in &scene.items {
         if item.clipped != clipped {
             clipped = item.clipped;
@@ -275,8 +404,12 @@ struct PdfPainter<'a> {
 impl PdfPainter<'_> {
     fn rgb(&self, ink: ColourRole) -> [f32; 3] {
         let hex = self.theme.hex(ink);
-        [1, 3, 5]
-            .map(|i| hex.get(i..i + 2).and_then(|two| u8::from_str_radix(two, 16).ok()).map_or(0.0, f32::from) / 255.0)
+        [1, 3, 5].map(|i| {
+            hex.get(i..i + 2)
+                .and_then(|two| u8::from_str_radix(two, 16).ok())
+                .map_or(0.0, f32::from)
+                / 255.0
+        })
     }
 
     fn set_fill(&mut self, ink: ColourRole) {
@@ -291,7 +424,10 @@ impl PdfPainter<'_> {
 
     fn begin_clip(&mut self, r: &Rect) {
         self.content.save_state();
-        self.content.rect(r.x, r.y, r.w, r.h).clip_nonzero().end_path();
+        self.content
+            .rect(r.x, r.y, r.w, r.h)
+            .clip_nonzero()
+            .end_path();
     }
 
     fn end_clip(&mut self) {
@@ -324,11 +460,17 @@ impl PdfPainter<'_> {
     fn draw_item(&mut self, item: &SceneItem) {
         let alpha = hundredths(item.alpha);
         if alpha != self.alpha {
-            self.content.set_parameters(Name(graphics_state_name(alpha).as_bytes()));
+            self.content
+                .set_parameters(Name(graphics_state_name(alpha).as_bytes()));
             self.alpha = alpha;
         }
         match &item.shape {
-            Shape::Line { from, to, width, dash } => {
+            Shape::Line {
+                from,
+                to,
+                width,
+                dash,
+            } => {
                 self.set_stroke(item.ink, *width);
                 if let Some((on, off)) = dash {
                     self.content.set_dash_pattern([*on, *off], 0.0);
@@ -346,7 +488,9 @@ impl PdfPainter<'_> {
             Shape::Hatched(r) => {
                 self.begin_clip(r);
                 self.set_stroke(ColourRole::Hatch, HATCH_WIDTH);
-                hatch_lines(r).into_iter().for_each(|(a, b)| self.add_path(&[a, b]));
+                hatch_lines(r)
+                    .into_iter()
+                    .for_each(|(a, b)| self.add_path(&[a, b]));
                 self.content.stroke().restore_state();
             }
             Shape::Polygon(p) => {
@@ -365,7 +509,12 @@ impl PdfPainter<'_> {
                 self.add_circle(*at, *r);
                 self.content.fill_nonzero();
             }
-            Shape::Ring { at, r, width, filled } => {
+            Shape::Ring {
+                at,
+                r,
+                width,
+                filled,
+            } => {
                 self.set_fill(ColourRole::Paper);
                 self.set_stroke(item.ink, *width);
                 self.add_circle(*at, *r);
@@ -385,22 +534,49 @@ impl PdfPainter<'_> {
     }
 
     fn draw_text(&mut self, item: &SceneItem) {
-        let Shape::Text { at, size, bold, anchor, text, halo, along } = &item.shape else {
+        let Shape::Text {
+            at,
+            size,
+            bold,
+            anchor,
+            text,
+            halo,
+            along,
+        } = &item.shape
+        else {
             unreachable!("the caller passes only text shapes")
         };
         let faces = self.fonts;
-        let Some((face, _)) = faces.iter().find(|(face, _)| face.bold == *bold) else { return };
+        let Some((face, _)) = faces.iter().find(|(face, _)| face.bold == *bold) else {
+            return;
+        };
         let codes = face.encode(text);
         let (dx, dy) = along.unwrap_or((1.0, 0.0));
         let anchor_offset = font::text_width(text, *size, *bold) * anchor_fraction(*anchor);
         // The page's y axis points down here, but the glyphs' points up.
-        let matrix = [dx, dy, dy, -dx, at.0 - anchor_offset * dx, at.1 - anchor_offset * dy];
+        let matrix = [
+            dx,
+            dy,
+            dy,
+            -dx,
+            at.0 - anchor_offset * dx,
+            at.1 - anchor_offset * dy,
+        ];
         if let Some(raster_text) = find_raster_text(self.raster_texts, &item.shape) {
             let Rect { x, y, w, h } = raster_text.area;
             self.set_fill(item.ink);
-            self.content.save_state().begin_text().set_font(face.name(), *size).set_text_matrix(matrix);
-            self.content.set_text_rendering_mode(TextRenderingMode::Invisible).show(Str(&codes)).end_text();
-            self.content.transform([dx, dy, -dy, dx, at.0, at.1]).transform([w, 0.0, 0.0, -h, x, y + h]);
+            self.content
+                .save_state()
+                .begin_text()
+                .set_font(face.name(), *size)
+                .set_text_matrix(matrix);
+            self.content
+                .set_text_rendering_mode(TextRenderingMode::Invisible)
+                .show(Str(&codes))
+                .end_text();
+            self.content
+                .transform([dx, dy, -dy, dx, at.0, at.1])
+                .transform([w, 0.0, 0.0, -h, x, y + h]);
             for &image in &raster_text.images {
                 self.content.x_object(Name(resource_name(image).as_bytes()));
             }
@@ -409,18 +585,30 @@ impl PdfPainter<'_> {
         }
         if *halo {
             // Exclude the halo from search and copy.
-            let mut mark = self.content.begin_marked_content_with_properties(Name(b"Span"));
+            let mut mark = self
+                .content
+                .begin_marked_content_with_properties(Name(b"Span"));
             mark.properties().actual_text(TextStr(""));
             drop(mark);
             self.set_stroke(ColourRole::Paper, HALO_WIDTH);
             self.content.set_line_cap(LineCapStyle::RoundCap);
             self.content.begin_text().set_font(face.name(), *size);
-            self.content.set_text_rendering_mode(TextRenderingMode::Stroke);
+            self.content
+                .set_text_rendering_mode(TextRenderingMode::Stroke);
             self.content.set_text_matrix(matrix).show(Str(&codes));
-            self.content.set_text_rendering_mode(TextRenderingMode::Fill).end_text();
-            self.content.set_line_cap(LineCapStyle::ButtCap).end_marked_content();
+            self.content
+                .set_text_rendering_mode(TextRenderingMode::Fill)
+                .end_text();
+            self.content
+                .set_line_cap(LineCapStyle::ButtCap)
+                .end_marked_content();
         }
         self.set_fill(item.ink);
-        self.content.begin_text().set_font(face.name(), *size).set_text_matrix(matrix).show(Str(&codes)).end_text();
+        self.content
+            .begin_text()
+            .set_font(face.name(), *size)
+            .set_text_matrix(matrix)
+            .show(Str(&codes))
+            .end_text();
     }
 }

@@ -1,9 +1,13 @@
 //! A LaTeX document that draws a picture, using only the `article` class and `tikz`.
 //!
-//! TeX's fonts differ from the one the layout measured, so texts that would be too wide are condensed to fit.
+//! TeX's fonts differ from the one the layout measured, so texts that would be too wide are
+//! condensed to fit.
 
 use super::tex_escape::escape_letter;
-use super::{HALO_WIDTH, HATCH_WIDTH, alphabet_macros, angle_degrees, hatch_lines, points_per_unit, tex_escape};
+use super::{
+    HALO_WIDTH, HATCH_WIDTH, alphabet_macros, angle_degrees, hatch_lines, points_per_unit,
+    tex_escape,
+};
 use crate::to_single_line;
 use lightcone_diagram::font;
 use lightcone_diagram::scene::{Point, Rect, Scene, SceneItem, Shape, TextAnchor};
@@ -40,12 +44,18 @@ const MACROS: &str = r"
 /// Writes a document with one page the size of the picture.
 pub fn write(scene: &Scene, theme: Theme, title: &str) -> String {
     let unit_pt = points_per_unit(scene);
-    let (w, h) = (format_number(scene.width * unit_pt), format_number(scene.height * unit_pt));
+    let (w, h) = (
+        format_number(scene.width * unit_pt),
+        format_number(scene.height * unit_pt),
+    );
     let mut out = format!("% {}\n", to_single_line(title));
     out += "% Drawn by Lightcone. pdflatex produces one page the size of the figure. To use it in a document, copy\n\
             % everything between the dashed lines into the preamble, and the tikzpicture into the body.\n\
             \\documentclass{article}\n\\usepackage{tikz}\n\\pagestyle{empty}\n";
-    let _ = writeln!(out, "\\setlength\\paperwidth{{{w}bp}}\\setlength\\paperheight{{{h}bp}}");
+    let _ = writeln!(
+        out,
+        "\\setlength\\paperwidth{{{w}bp}}\\setlength\\paperheight{{{h}bp}}"
+    );
     out += "\\ifdefined\\pdfpagewidth\\pdfpagewidth=\\paperwidth\\pdfpageheight=\\paperheight\\fi\n\
             \\ifdefined\\pagewidth\\pagewidth=\\paperwidth\\pageheight=\\paperheight\\fi\n\
             \\hoffset=-1in \\voffset=-1in \\oddsidemargin=0pt \\topmargin=0pt \\headheight=0pt \\headsep=0pt \\footskip=0pt\n\
@@ -53,10 +63,25 @@ pub fn write(scene: &Scene, theme: Theme, title: &str) -> String {
             % ---------------------------------------------------------------------------------------";
     out += MACROS;
     let macros_end = out.len();
-    let _ = writeln!(out, "\\newcommand\\lchalowidth{{{}}}", format_number(HALO_WIDTH * unit_pt));
-    let _ = writeln!(out, "\\definecolor{{lcpaper}}{{HTML}}{{{}}}", html_colour(theme, ColourRole::Paper));
-    let inks: BTreeSet<String> = scene.items.iter().map(|item| html_colour(theme, item.ink)).collect();
-    for ink in inks.into_iter().chain([html_colour(theme, ColourRole::Hatch)]) {
+    let _ = writeln!(
+        out,
+        "\\newcommand\\lchalowidth{{{}}}",
+        format_number(HALO_WIDTH * unit_pt)
+    );
+    let _ = writeln!(
+        out,
+        "\\definecolor{{lcpaper}}{{HTML}}{{{}}}",
+        html_colour(theme, ColourRole::Paper)
+    );
+    let inks: BTreeSet<String> = scene
+        .items
+        .iter()
+        .map(|item| html_colour(theme, item.ink))
+        .collect();
+    for ink in inks
+        .into_iter()
+        .chain([html_colour(theme, ColourRole::Hatch)])
+    {
         let _ = writeln!(out, "\\definecolor{{lc{ink}}}{{HTML}}{{{ink}}}");
     }
     out += "% ---------------------------------------------------------------------------------------\n\\begin{document}%\n";
@@ -77,7 +102,9 @@ pub fn write(scene: &Scene, theme: Theme, title: &str) -> String {
         }
         // Nobody could find such a label by its commands.
         if let Shape::Text { text, .. } = &item.shape
-            && text.chars().any(|c| !c.is_ascii() && escape_letter(c).is_some())
+            && text
+                .chars()
+                .any(|c| !c.is_ascii() && escape_letter(c).is_some())
         {
             let _ = writeln!(out, "% {}", to_single_line(text));
         }
@@ -111,25 +138,56 @@ impl TikzWriter {
     }
 
     fn format_rect(&self, r: &Rect) -> String {
-        format!("{} rectangle {}", self.format_point((r.x, r.y)), self.format_point((r.x + r.w, r.y + r.h)))
+        format!(
+            "{} rectangle {}",
+            self.format_point((r.x, r.y)),
+            self.format_point((r.x + r.w, r.y + r.h))
+        )
     }
 
     fn format_path(&self, points: &[Point]) -> String {
-        points.iter().map(|p| self.format_point(*p)).collect::<Vec<_>>().join("--")
+        points
+            .iter()
+            .map(|p| self.format_point(*p))
+            .collect::<Vec<_>>()
+            .join("--")
     }
 
     fn format_item(&self, item: &SceneItem) -> String {
         let ink = format!("lc{}", html_colour(self.theme, item.ink));
-        let alpha = if item.alpha < 0.995 { format!(",opacity={}", format_number(item.alpha)) } else { String::new() };
-        let stroke = |width: f32| format!("{ink},line width={}bp{alpha}", self.format_length(width));
+        let alpha = if item.alpha < 0.995 {
+            format!(",opacity={}", format_number(item.alpha))
+        } else {
+            String::new()
+        };
+        let stroke =
+            |width: f32| format!("{ink},line width={}bp{alpha}", self.format_length(width));
         match &item.shape {
             // TeX cannot resize a box of zero height.
-            Shape::Text { text, .. } if text.chars().all(|c| c.is_whitespace() || c.is_control()) => String::new(),
-            Shape::Line { from, to, width, dash } => {
+            Shape::Text { text, .. }
+                if text.chars().all(|c| c.is_whitespace() || c.is_control()) =>
+            {
+                String::new()
+            }
+            Shape::Line {
+                from,
+                to,
+                width,
+                dash,
+            } => {
                 let dash = dash.map_or(String::new(), |(on, off)| {
-                    format!(",dash pattern=on {}bp off {}bp", self.format_length(on), self.format_length(off))
+                    format!(
+                        ",dash pattern=on {}bp off {}bp",
+                        self.format_length(on),
+                        self.format_length(off)
+                    )
                 });
-                format!("\\draw[{}{dash}] {}--{};\n", stroke(*width), self.format_point(*from), self.format_point(*to))
+                format!(
+                    "\\draw[{}{dash}] {}--{};\n",
+                    stroke(*width),
+                    self.format_point(*from),
+                    self.format_point(*to)
+                )
             }
             Shape::Fill(r) => format!("\\fill[{ink}{alpha}] {};\n", self.format_rect(r)),
             Shape::Hatched(r) => {
@@ -139,7 +197,8 @@ impl TikzWriter {
                     .map(|(a, b)| format!(" {}--{}", self.format_point(*a), self.format_point(*b)))
                     .collect();
                 format!(
-                    "\\begin{{scope}}\\clip {};\\draw[lc{hatch_ink},line width={}bp{alpha}]{};\\end{{scope}}\n",
+                    "\\begin{{scope}}\\clip {};\\draw[lc{hatch_ink},line \
+                     width={}bp{alpha}]{};\\end{{scope}}\n",
                     self.format_rect(r),
                     self.format_length(HATCH_WIDTH),
                     lines.concat()
@@ -147,7 +206,11 @@ impl TikzWriter {
             }
             Shape::Polygon(p) => format!("\\fill[{ink}{alpha}] {}--cycle;\n", self.format_path(p)),
             Shape::Outline { points, width } => {
-                format!("\\filldraw[fill=lcpaper,draw={}] {}--cycle;\n", stroke(*width), self.format_path(points))
+                format!(
+                    "\\filldraw[fill=lcpaper,draw={}] {}--cycle;\n",
+                    stroke(*width),
+                    self.format_path(points)
+                )
             }
             Shape::Disc { at, r } => {
                 format!(
@@ -156,13 +219,31 @@ impl TikzWriter {
                     self.format_length(*r)
                 )
             }
-            Shape::Ring { at, r, width, filled } => {
+            Shape::Ring {
+                at,
+                r,
+                width,
+                filled,
+            } => {
                 let fill = if *filled { "fill=lcpaper," } else { "" };
                 let (at, r) = (self.format_point(*at), self.format_length(*r));
-                format!("\\draw[{fill}draw={}] {at} circle[radius={r}bp];\n", stroke(*width))
+                format!(
+                    "\\draw[{fill}draw={}] {at} circle[radius={r}bp];\n",
+                    stroke(*width)
+                )
             }
-            Shape::Path { points, width } => format!("\\draw[{}] {};\n", stroke(*width), self.format_path(points)),
-            Shape::Text { at, size, bold, anchor, text, halo, along } => {
+            Shape::Path { points, width } => {
+                format!("\\draw[{}] {};\n", stroke(*width), self.format_path(points))
+            }
+            Shape::Text {
+                at,
+                size,
+                bold,
+                anchor,
+                text,
+                halo,
+                along,
+            } => {
                 let mut options = format!("text={ink}");
                 options += match anchor {
                     TextAnchor::Start => "",
@@ -177,7 +258,10 @@ impl TikzWriter {
                     let _ = write!(options, ",text {}", alpha.trim_start_matches(','));
                 }
                 let max_width = self.format_length(font::text_width(text, *size, *bold).max(1.0));
-                let (command, weight) = (if *halo { "lchalo" } else { "lctext" }, if *bold { 'b' } else { 'm' });
+                let (command, weight) = (
+                    if *halo { "lchalo" } else { "lctext" },
+                    if *bold { 'b' } else { 'm' },
+                );
                 let place = format!("{},{}", self.format_length(at.0), self.format_length(at.1));
                 let escaped = tex_escape(text);
                 format!(

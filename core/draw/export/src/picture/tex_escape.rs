@@ -17,23 +17,71 @@ struct Accent {
 }
 
 const ACCENTS: [Accent; 13] = [
-    Accent { command: "`", letters: "ÀÈÌÒÙàèìòù", bases: "AEIOUaeiou" },
     Accent {
-        command: "'", letters: "ÁÉÍÓÚÝáéíóúýĆćĹĺŃńŔŕŚśŹź", bases: "AEIOUYaeiouyCcLlNnRrSsZz"
+        command: "`",
+        letters: "ÀÈÌÒÙàèìòù",
+        bases: "AEIOUaeiou",
     },
     Accent {
-        command: "^", letters: "ÂÊÎÔÛâêîôûĈĉĜĝĤĥĴĵŜŝŴŵŶŷ", bases: "AEIOUaeiouCcGgHhJjSsWwYy"
+        command: "'",
+        letters: "ÁÉÍÓÚÝáéíóúýĆćĹĺŃńŔŕŚśŹź",
+        bases: "AEIOUYaeiouyCcLlNnRrSsZz",
     },
-    Accent { command: "\"", letters: "ÄËÏÖÜäëïöüÿŸ", bases: "AEIOUaeiouyY" },
-    Accent { command: "~", letters: "ÃÑÕãñõĨĩŨũ", bases: "ANOanoIiUu" },
-    Accent { command: "=", letters: "ĀāĒēĪīŌōŪū", bases: "AaEeIiOoUu" },
-    Accent { command: "u", letters: "ĂăĔĕĞğĬĭŎŏŬŭ", bases: "AaEeGgIiOoUu" },
-    Accent { command: ".", letters: "ĊċĖėĠġİŻż", bases: "CcEeGgIZz" },
-    Accent { command: "v", letters: "ČčĎďĚěŇňŘřŠšŤťŽžĽľ", bases: "CcDdEeNnRrSsTtZzLl" },
-    Accent { command: "c", letters: "ÇçĢĶķĻļŅņŖŗŞşŢţ", bases: "CcGKkLlNnRrSsTt" },
-    Accent { command: "H", letters: "ŐőŰű", bases: "OoUu" },
-    Accent { command: "r", letters: "ÅåŮů", bases: "AaUu" },
-    Accent { command: "d", letters: "ȘșȚț", bases: "SsTt" },
+    Accent {
+        command: "^",
+        letters: "ÂÊÎÔÛâêîôûĈĉĜĝĤĥĴĵŜŝŴŵŶŷ",
+        bases: "AEIOUaeiouCcGgHhJjSsWwYy",
+    },
+    Accent {
+        command: "\"",
+        letters: "ÄËÏÖÜäëïöüÿŸ",
+        bases: "AEIOUaeiouyY",
+    },
+    Accent {
+        command: "~",
+        letters: "ÃÑÕãñõĨĩŨũ",
+        bases: "ANOanoIiUu",
+    },
+    Accent {
+        command: "=",
+        letters: "ĀāĒēĪīŌōŪū",
+        bases: "AaEeIiOoUu",
+    },
+    Accent {
+        command: "u",
+        letters: "ĂăĔĕĞğĬĭŎŏŬŭ",
+        bases: "AaEeGgIiOoUu",
+    },
+    Accent {
+        command: ".",
+        letters: "ĊċĖėĠġİŻż",
+        bases: "CcEeGgIZz",
+    },
+    Accent {
+        command: "v",
+        letters: "ČčĎďĚěŇňŘřŠšŤťŽžĽľ",
+        bases: "CcDdEeNnRrSsTtZzLl",
+    },
+    Accent {
+        command: "c",
+        letters: "ÇçĢĶķĻļŅņŖŗŞşŢţ",
+        bases: "CcGKkLlNnRrSsTt",
+    },
+    Accent {
+        command: "H",
+        letters: "ŐőŰű",
+        bases: "OoUu",
+    },
+    Accent {
+        command: "r",
+        letters: "ÅåŮů",
+        bases: "AaUu",
+    },
+    Accent {
+        command: "d",
+        letters: "ȘșȚț",
+        bases: "SsTt",
+    },
 ];
 
 /// LaTeX for special characters, punctuation and unaccented non-ASCII letters.
@@ -86,7 +134,9 @@ const fn escape_special(c: char) -> Option<&'static str> {
         '\u{a0}' | '\u{202f}' => "~",
         '\u{2007}' => r"\phantom{0}",
         '\u{2009}' | '\u{200a}' => r"\,",
-        '\u{ad}' | '\u{200b}'..='\u{200f}' | '\u{2060}' | '\u{fe00}'..='\u{fe0f}' | '\u{feff}' => "",
+        '\u{ad}' | '\u{200b}'..='\u{200f}' | '\u{2060}' | '\u{fe00}'..='\u{fe0f}' | '\u{feff}' => {
+            ""
+        }
         _ => return None,
     })
 }
@@ -159,16 +209,22 @@ pub fn tex_escape(text: &str) -> String {
 
 /// A letter with its accent: `\'{e}`.
 fn escape_accented(c: char) -> Option<String> {
-    ACCENTS.iter().find_map(|Accent { command, letters, bases }| {
-        let position = letters.chars().position(|letter| letter == c)?;
-        let base = match (bases.chars().nth(position)?, *command) {
-            ('i', "c" | "d") => "i".into(),
-            ('i', _) => r"\i".into(),
-            ('j', _) => r"\j".into(),
-            (letter, _) => letter.to_string(),
-        };
-        Some(format!("\\{command}{{{base}}}"))
-    })
+    ACCENTS.iter().find_map(
+        |Accent {
+             command,
+             letters,
+             bases,
+         }| {
+            let position = letters.chars().position(|letter| letter == c)?;
+            let base = match (bases.chars().nth(position)?, *command) {
+                ('i', "c" | "d") => "i".into(),
+                ('i', _) => r"\i".into(),
+                ('j', _) => r"\j".into(),
+                (letter, _) => letter.to_string(),
+            };
+            Some(format!("\\{command}{{{base}}}"))
+        },
+    )
 }
 
 #[cfg(test)]
@@ -182,24 +238,43 @@ mod tests {
             tex_escape("a_1 50% {x} \\n"),
             r"a\_1 50\% \ensuremath{\lbrace}x\ensuremath{\rbrace} \ensuremath{\backslash}n"
         );
-        assert_eq!(tex_escape("é ∥ → ſ"), r"\'{e} \ensuremath{\parallel} \ensuremath{\rightarrow} \lcunknown{017F}");
+        assert_eq!(
+            tex_escape("é ∥ → ſ"),
+            r"\'{e} \ensuremath{\parallel} \ensuremath{\rightarrow} \lcunknown{017F}"
+        );
         assert_eq!(tex_escape("ï--î"), r#"\"{\i}{-}{-}\^{\i}"#);
         assert_eq!(tex_escape("  a  b"), "~~a ~b");
-        for Accent { command, letters, bases } in ACCENTS {
+        for Accent {
+            command,
+            letters,
+            bases,
+        } in ACCENTS
+        {
             assert_eq!(letters.chars().count(), bases.chars().count(), "{command}");
         }
     }
 
     #[test]
     fn greek_and_cyrillic_letters_are_kept() {
-        assert_eq!(tex_escape("Пї"), r"\lccyrillic{\char80}\lccyrillic{\accent32\char61}");
-        assert_eq!(tex_escape("ώΩ"), r"\ensuremath{\acute{\omega}}\ensuremath{\mathsf{\Omega}}");
-        let letters: String = ('А'..='я').chain('ά'..='ώ').chain('Α'..='Ρ').chain('Σ'..='Ϋ').collect();
+        assert_eq!(
+            tex_escape("Пї"),
+            r"\lccyrillic{\char80}\lccyrillic{\accent32\char61}"
+        );
+        assert_eq!(
+            tex_escape("ώΩ"),
+            r"\ensuremath{\acute{\omega}}\ensuremath{\mathsf{\Omega}}"
+        );
+        let letters: String = ('А'..='я')
+            .chain('ά'..='ώ')
+            .chain('Α'..='Ρ')
+            .chain('Σ'..='Ϋ')
+            .collect();
         assert!(!tex_escape(&letters).contains("lcunknown"));
     }
 
     proptest! {
-        /// The output is one line of ASCII with balanced braces and no unescaped special characters.
+        /// The output is one line of ASCII with balanced braces and no unescaped special
+        /// characters.
         #[test]
         fn escaped_text_has_no_active_characters(text in any::<String>()) {
             let tex = tex_escape(&text);

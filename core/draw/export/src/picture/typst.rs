@@ -1,8 +1,11 @@
 //! A Typst document (0.13 or newer) that draws a picture without any packages.
 //!
-//! A fallback font may differ from the one the layout measured, so texts that would be too wide are condensed to fit.
+//! A fallback font may differ from the one the layout measured, so texts that would be too wide are
+//! condensed to fit.
 
-use super::{HALO_WIDTH, HATCH_WIDTH, anchor_fraction, angle_degrees, hatch_lines, points_per_unit};
+use super::{
+    HALO_WIDTH, HATCH_WIDTH, anchor_fraction, angle_degrees, hatch_lines, points_per_unit,
+};
 use crate::{is_control_or_line_break, to_single_line};
 use lightcone_diagram::font;
 use lightcone_diagram::scene::{Point, Rect, Scene, SceneItem, Shape};
@@ -44,18 +47,40 @@ const TEXT_FUNCTION: &str = r#"
 /// Writes a document with one page the size of the picture.
 pub fn write(scene: &Scene, theme: Theme, title: &str) -> String {
     let unit_pt = points_per_unit(scene);
-    let (w, h) = (format_number(scene.width * unit_pt), format_number(scene.height * unit_pt));
-    let writer = TypstWriter { unit_pt, theme, origin: (0.0, 0.0) };
+    let (w, h) = (
+        format_number(scene.width * unit_pt),
+        format_number(scene.height * unit_pt),
+    );
+    let writer = TypstWriter {
+        unit_pt,
+        theme,
+        origin: (0.0, 0.0),
+    };
     let paper = writer.format_colour(ColourRole::Paper, 1.0);
     let mut out = format!("// {}\n", to_single_line(title));
-    out += "// Drawn by Lightcone. To use it in a document, copy everything except the lines that set up the page.\n";
+    out += "// Drawn by Lightcone. To use it in a document, copy everything except the lines that \
+            set up the page.\n";
     let _ = writeln!(out, "#set document(title: {})", quote(title));
-    let _ = writeln!(out, "#set page(width: {w}pt, height: {h}pt, margin: 0pt, fill: {paper})");
+    let _ = writeln!(
+        out,
+        "#set page(width: {w}pt, height: {h}pt, margin: 0pt, fill: {paper})"
+    );
     // Missing fonts are not an error: Typst uses the next one in the list.
     out += TEXT_FUNCTION;
-    let _ = writeln!(out, "\n#block(width: {w}pt, height: {h}pt, clip: true, fill: {paper}, {{");
-    let clip = scene.clip.unwrap_or(Rect { x: 0.0, y: 0.0, w: scene.width, h: scene.height });
-    let inside = TypstWriter { origin: (clip.x, clip.y), ..writer };
+    let _ = writeln!(
+        out,
+        "\n#block(width: {w}pt, height: {h}pt, clip: true, fill: {paper}, {{"
+    );
+    let clip = scene.clip.unwrap_or(Rect {
+        x: 0.0,
+        y: 0.0,
+        w: scene.width,
+        h: scene.height,
+    });
+    let inside = TypstWriter {
+        origin: (clip.x, clip.y),
+        ..writer
+    };
     let mut clipped = false;
     for item in &scene.items {
         if item.clipped != clipped {
@@ -67,7 +92,10 @@ pub fn write(scene: &Scene, theme: Theme, title: &str) -> String {
                     writer.format_length(clip.w),
                     writer.format_length(clip.h),
                 );
-                let _ = writeln!(out, "  place(dx: {x}, dy: {y}, block(width: {w}, height: {h}, clip: true, {{");
+                let _ = writeln!(
+                    out,
+                    "  place(dx: {x}, dy: {y}, block(width: {w}, height: {h}, clip: true, {{"
+                );
             } else {
                 out += "  }))\n";
             }
@@ -110,14 +138,21 @@ impl TypstWriter {
     fn format_colour(&self, ink: ColourRole, alpha: f32) -> String {
         let hex = self.theme.hex(ink);
         if alpha < 0.995 {
-            format!("rgb(\"{hex}{:02x}\")", (alpha.max(0.0) * 255.0).round() as u8)
+            format!(
+                "rgb(\"{hex}{:02x}\")",
+                (alpha.max(0.0) * 255.0).round() as u8
+            )
         } else {
             format!("rgb(\"{hex}\")")
         }
     }
 
     fn format_point(&self, p: Point) -> String {
-        format!("({}, {})", self.format_length(p.0 - self.origin.0), self.format_length(p.1 - self.origin.1))
+        format!(
+            "({}, {})",
+            self.format_length(p.0 - self.origin.0),
+            self.format_length(p.1 - self.origin.1)
+        )
     }
 
     fn format_placed(&self, p: Point, content: &str) -> String {
@@ -129,12 +164,23 @@ impl TypstWriter {
     }
 
     fn format_points(&self, points: &[Point]) -> String {
-        points.iter().map(|p| self.format_point(*p)).collect::<Vec<_>>().join(", ")
+        points
+            .iter()
+            .map(|p| self.format_point(*p))
+            .collect::<Vec<_>>()
+            .join(", ")
     }
 
     fn format_hatching(&self, r: &Rect, alpha: f32) -> String {
-        let hatch_writer = TypstWriter { origin: (r.x, r.y), ..*self };
-        let stroke = format!("{} + {}", self.format_length(HATCH_WIDTH), self.format_colour(ColourRole::Hatch, alpha));
+        let hatch_writer = TypstWriter {
+            origin: (r.x, r.y),
+            ..*self
+        };
+        let stroke = format!(
+            "{} + {}",
+            self.format_length(HATCH_WIDTH),
+            self.format_colour(ColourRole::Hatch, alpha)
+        );
         let lines = hatch_lines(r).into_iter().map(|(a, b)| {
             format!(
                 "place(line(start: {}, end: {}, stroke: {stroke}))",
@@ -144,47 +190,104 @@ impl TypstWriter {
         });
         let lines = lines.collect::<Vec<_>>().join("; ");
         let (w, h) = (self.format_length(r.w), self.format_length(r.h));
-        self.format_placed((r.x, r.y), &format!("block(width: {w}, height: {h}, clip: true, {{ {lines} }})"))
+        self.format_placed(
+            (r.x, r.y),
+            &format!("block(width: {w}, height: {h}, clip: true, {{ {lines} }})"),
+        )
     }
 
     fn format_item(&self, item: &SceneItem) -> String {
         let ink = self.format_colour(item.ink, item.alpha);
         let paper = self.format_colour(ColourRole::Paper, item.alpha);
-        let stroke = |width: f32| format!("(paint: {ink}, thickness: {}, join: \"round\")", self.format_length(width));
+        let stroke = |width: f32| {
+            format!(
+                "(paint: {ink}, thickness: {}, join: \"round\")",
+                self.format_length(width)
+            )
+        };
         match &item.shape {
-            Shape::Line { from, to, width, dash } => {
+            Shape::Line {
+                from,
+                to,
+                width,
+                dash,
+            } => {
                 let dash = dash.map_or(String::new(), |(on, off)| {
-                    format!(", dash: ({}, {})", self.format_length(on), self.format_length(off))
+                    format!(
+                        ", dash: ({}, {})",
+                        self.format_length(on),
+                        self.format_length(off)
+                    )
                 });
-                let (from, to, width) = (self.format_point(*from), self.format_point(*to), self.format_length(*width));
-                format!("  place(line(start: {from}, end: {to}, stroke: (paint: {ink}, thickness: {width}{dash})))\n")
+                let (from, to, width) = (
+                    self.format_point(*from),
+                    self.format_point(*to),
+                    self.format_length(*width),
+                );
+                format!(
+                    "  place(line(start: {from}, end: {to}, stroke: (paint: {ink}, thickness: \
+                     {width}{dash})))\n"
+                )
             }
             Shape::Fill(r) => {
                 let (w, h) = (self.format_length(r.w), self.format_length(r.h));
-                self.format_placed((r.x, r.y), &format!("rect(width: {w}, height: {h}, fill: {ink})"))
+                self.format_placed(
+                    (r.x, r.y),
+                    &format!("rect(width: {w}, height: {h}, fill: {ink})"),
+                )
             }
             Shape::Hatched(r) => self.format_hatching(r, item.alpha),
-            Shape::Polygon(p) => format!("  place(polygon(fill: {ink}, {}))\n", self.format_points(p)),
+            Shape::Polygon(p) => {
+                format!("  place(polygon(fill: {ink}, {}))\n", self.format_points(p))
+            }
             Shape::Outline { points, width } => {
-                format!("  place(polygon(fill: {paper}, stroke: {}, {}))\n", stroke(*width), self.format_points(points))
+                format!(
+                    "  place(polygon(fill: {paper}, stroke: {}, {}))\n",
+                    stroke(*width),
+                    self.format_points(points)
+                )
             }
             Shape::Disc { at, r } => self.format_placed(
                 (at.0 - r, at.1 - r),
                 &format!("circle(radius: {}, fill: {ink})", self.format_length(*r)),
             ),
-            Shape::Ring { at, r, width, filled } => {
+            Shape::Ring {
+                at,
+                r,
+                width,
+                filled,
+            } => {
                 let fill = if *filled { paper } else { "none".into() };
-                let ring =
-                    format!("circle(radius: {}, fill: {fill}, stroke: {})", self.format_length(*r), stroke(*width));
+                let ring = format!(
+                    "circle(radius: {}, fill: {fill}, stroke: {})",
+                    self.format_length(*r),
+                    stroke(*width)
+                );
                 self.format_placed((at.0 - r, at.1 - r), &ring)
             }
             Shape::Path { points, width } => {
-                let Some((first, rest)) = points.split_first() else { return String::new() };
-                let rest: Vec<String> = rest.iter().map(|p| format!("curve.line({})", self.format_point(*p))).collect();
+                let Some((first, rest)) = points.split_first() else {
+                    return String::new();
+                };
+                let rest: Vec<String> = rest
+                    .iter()
+                    .map(|p| format!("curve.line({})", self.format_point(*p)))
+                    .collect();
                 let (stroke, first) = (stroke(*width), self.format_point(*first));
-                format!("  place(curve(stroke: {stroke}, curve.move({first}), {}))\n", rest.join(", "))
+                format!(
+                    "  place(curve(stroke: {stroke}, curve.move({first}), {}))\n",
+                    rest.join(", ")
+                )
             }
-            Shape::Text { at, size, bold, anchor, text, halo, along } => {
+            Shape::Text {
+                at,
+                size,
+                bold,
+                anchor,
+                text,
+                halo,
+                along,
+            } => {
                 let mut options = String::new();
                 let before = anchor_fraction(*anchor);
                 if before > 0.0 {
@@ -205,7 +308,10 @@ impl TypstWriter {
                     let _ = write!(options, ", turn: {}deg", format_number(angle));
                 }
                 let max_width = self.format_length(font::text_width(text, *size, *bold).max(1.0));
-                let (x, y) = (self.format_length(at.0 - self.origin.0), self.format_length(at.1 - self.origin.1));
+                let (x, y) = (
+                    self.format_length(at.0 - self.origin.0),
+                    self.format_length(at.1 - self.origin.1),
+                );
                 format!(
                     "  words({x}, {y}, {}, {max_width}, {ink}, {}{options})\n",
                     self.format_length(*size),

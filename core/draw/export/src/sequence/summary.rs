@@ -16,16 +16,40 @@ enum Item {
 }
 
 impl SequenceDiagram {
-    pub(crate) fn from_view(run: &Run, index: &DiagramIndex, view: &DiagramView) -> SequenceDiagram {
-        let Transcript { lanes, arrows, notes, .. } = Transcript::of(run, index, view);
-        let mut sequence = SequenceDiagram { lanes, is_summary: true, ..SequenceDiagram::default() };
+    pub(crate) fn from_view(
+        run: &Run,
+        index: &DiagramIndex,
+        view: &DiagramView,
+    ) -> SequenceDiagram {
+        let Transcript {
+            lanes,
+            arrows,
+            notes,
+            ..
+        } = Transcript::of(run, index, view);
+        let mut sequence = SequenceDiagram {
+            lanes,
+            is_summary: true,
+            ..SequenceDiagram::default()
+        };
         let (first, end) = lightcone_diagram::visible_records(run.trace(), index, view);
         let steps = &view.excerpt.events;
-        let visible_steps = steps.iter().enumerate().filter(|(_, step)| (first..end).contains(&step.id));
-        let mut items: BTreeSet<(RecordId, Item)> = visible_steps.map(|(i, step)| (step.id, Item::Step(i))).collect();
-        items.extend(notes.iter().enumerate().map(|(i, note)| (note.id, Item::Note(i))));
+        let visible_steps = steps
+            .iter()
+            .enumerate()
+            .filter(|(_, step)| (first..end).contains(&step.id));
+        let mut items: BTreeSet<(RecordId, Item)> = visible_steps
+            .map(|(i, step)| (step.id, Item::Step(i)))
+            .collect();
+        items.extend(
+            notes
+                .iter()
+                .enumerate()
+                .map(|(i, note)| (note.id, Item::Note(i))),
+        );
         for arrow in arrows {
-            let flight = sequence.add_flight(run, arrow.message, arrow.copy, arrow.lanes, arrow.label);
+            let flight =
+                sequence.add_flight(run, arrow.message, arrow.copy, arrow.lanes, arrow.label);
             items.extend(arrow.send.map(|id| (id, Item::Send(flight))));
             items.extend(arrow.end.map(|id| (id, Item::End(flight))));
         }
@@ -35,7 +59,9 @@ impl SequenceDiagram {
                 Item::End(flight) => sequence.end_flight(flight, run.trace().record(id)),
                 Item::Send(flight) => sequence.send_flight(flight),
                 Item::Note(i) => match &notes[i].lanes[..] {
-                    &[left, .., right] => sequence.rows.push(SequenceRow::Bar([left, right], notes[i].text.clone())),
+                    &[left, .., right] => sequence
+                        .rows
+                        .push(SequenceRow::Bar([left, right], notes[i].text.clone())),
                     lane => sequence.add_line(lane.first().copied(), notes[i].text.clone()),
                 },
             }

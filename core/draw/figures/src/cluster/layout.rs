@@ -37,9 +37,19 @@ pub(super) struct NodeSizes {
 impl NodeSizes {
     pub(super) fn for_process_count(count: usize) -> NodeSizes {
         if count > FULL_SIZE_PROCESSES_MAX {
-            NodeSizes { radius: 10.5, name_font_px: 12.0, label_font_px: 12.0, padding: 5.0 }
+            NodeSizes {
+                radius: 10.5,
+                name_font_px: 12.0,
+                label_font_px: 12.0,
+                padding: 5.0,
+            }
         } else {
-            NodeSizes { radius: 17.0, name_font_px: 14.0, label_font_px: 13.0, padding: 7.0 }
+            NodeSizes {
+                radius: 17.0,
+                name_font_px: 14.0,
+                label_font_px: 13.0,
+                padding: 7.0,
+            }
         }
     }
 
@@ -66,11 +76,15 @@ pub(super) fn preferred_height(width: f32, roles: &[String]) -> f32 {
 pub fn height_in_pane(width: f32, roles: &[String], pane_height: f32) -> f32 {
     let peers = roles.iter().filter(|role| **role == roles[0]).count();
     let fits_pane = peers <= RING_IN_PANE_MAX && roles.len() - peers <= COLUMN_MAX;
-    pane_height.max(if fits_pane { HEIGHT_MIN_PX } else { preferred_height(width, roles) })
+    pane_height.max(if fits_pane {
+        HEIGHT_MIN_PX
+    } else {
+        preferred_height(width, roles)
+    })
 }
 
-/// Places the first role on a ring, and the others in a column beside it or, if there are many, in rows below it.
-/// `user_positions` has the user's positions, as fractions of `size`.
+/// Places the first role on a ring, and the others in a column beside it or, if there are many, in
+/// rows below it. `user_positions` has the user's positions, as fractions of `size`.
 pub fn lay_out_nodes(
     names: &[String],
     roles: &[String],
@@ -79,42 +93,85 @@ pub fn lay_out_nodes(
 ) -> Vec<NodeBox> {
     let sizes = NodeSizes::for_process_count(names.len());
     let half = |name: &String| {
-        ((text_width(name, sizes.name_font_px, true) / 2.0 + sizes.padding).max(sizes.radius), sizes.radius)
+        (
+            (text_width(name, sizes.name_font_px, true) / 2.0 + sizes.padding).max(sizes.radius),
+            sizes.radius,
+        )
     };
     let half_sizes: Vec<(f32, f32)> = names.iter().map(half).collect();
-    let (ring, others): (Vec<usize>, Vec<usize>) = (0..names.len()).partition(|&i| roles[i] == roles[0]);
+    let (ring, others): (Vec<usize>, Vec<usize>) =
+        (0..names.len()).partition(|&i| roles[i] == roles[0]);
     let widest = |nodes: &[usize]| nodes.iter().map(|&i| half_sizes[i].0).fold(0.0, f32::max);
     let is_small = ring.len() <= RING_IN_PANE_MAX && others.len() <= COLUMN_MAX;
-    let (column, below) = if is_small { (&others[..], &[][..]) } else { (&[][..], &others[..]) };
+    let (column, below) = if is_small {
+        (&others[..], &[][..])
+    } else {
+        (&[][..], &others[..])
+    };
     let rows = split_into_rows(below, &half_sizes, size.0);
-    let (left, rows_top) = (2.0 * widest(column), size.1 - rows.len() as f32 * sizes.row_height());
+    let (left, rows_top) = (
+        2.0 * widest(column),
+        size.1 - rows.len() as f32 * sizes.row_height(),
+    );
     // A small ring has its labels beside it, so it can use the whole height.
-    let margin = sizes.radius + TIMER_RIM_PX + if is_small { 2.0 } else { sizes.label_font_px + 7.0 };
+    let margin = sizes.radius
+        + TIMER_RIM_PX
+        + if is_small {
+            2.0
+        } else {
+            sizes.label_font_px + 7.0
+        };
     let centre = ((left + size.0) / 2.0, rows_top / 2.0);
-    let (room, radius_y) = ((size.0 - left) / 2.0 - widest(&ring) - 8.0, (centre.1 - margin).max(1.0));
-    let radius_x = if is_small { (room - SIDE_LABEL_PX).min(1.4 * radius_y).max(room.min(76.0)) } else { room };
+    let (room, radius_y) = (
+        (size.0 - left) / 2.0 - widest(&ring) - 8.0,
+        (centre.1 - margin).max(1.0),
+    );
+    let radius_x = if is_small {
+        (room - SIDE_LABEL_PX)
+            .min(1.4 * radius_y)
+            .max(room.min(76.0))
+    } else {
+        room
+    };
     let mut at = vec![(0.0, 0.0); names.len()];
-    for (&i, place) in ring.iter().zip(points_on_ellipse(ring.len(), centre, (radius_x.clamp(1.0, 230.0), radius_y))) {
+    for (&i, place) in ring.iter().zip(points_on_ellipse(
+        ring.len(),
+        centre,
+        (radius_x.clamp(1.0, 230.0), radius_y),
+    )) {
         at[i] = place;
     }
     for (k, &i) in column.iter().enumerate() {
-        at[i] = (left / 2.0 + TIMER_RIM_PX + 2.0, size.1 * (k as f32 + 0.5) / column.len() as f32);
+        at[i] = (
+            left / 2.0 + TIMER_RIM_PX + 2.0,
+            size.1 * (k as f32 + 0.5) / column.len() as f32,
+        );
     }
     for (k, row) in rows.iter().enumerate() {
         let used: f32 = row.iter().map(|&i| 2.0 * half_sizes[i].0).sum();
         let gap = ((size.0 - used) / (row.len() as f32 + 1.0)).min(70.0);
         let mut x = (size.0 - used - gap * (row.len() as f32 - 1.0)) / 2.0;
         for &i in row {
-            at[i] = (x + half_sizes[i].0, rows_top + k as f32 * sizes.row_height() + sizes.radius + 2.0);
+            at[i] = (
+                x + half_sizes[i].0,
+                rows_top + k as f32 * sizes.row_height() + sizes.radius + 2.0,
+            );
             x += 2.0 * half_sizes[i].0 + gap;
         }
     }
     let node_box = |i: usize| {
-        let (x, y) = user_positions.get(i).copied().flatten().map_or(at[i], |(x, y)| (x * size.0, y * size.1));
+        let (x, y) = user_positions
+            .get(i)
+            .copied()
+            .flatten()
+            .map_or(at[i], |(x, y)| (x * size.0, y * size.1));
         let (hw, hh) = half_sizes[i];
         let x = x.clamp(hw + 2.0, (size.0 - hw - 2.0).max(hw + 2.0));
         let y = y.clamp(hh + 2.0, (size.1 - hh - 2.0).max(hh + 2.0));
-        NodeBox { centre: (x, y), half_size: half_sizes[i] }
+        NodeBox {
+            centre: (x, y),
+            half_size: half_sizes[i],
+        }
     };
     (0..names.len()).map(node_box).collect()
 }
@@ -122,7 +179,13 @@ pub fn lay_out_nodes(
 /// The nearest position without overlap, or the current one if there is none.
 pub fn nearest_free_position(boxes: &[NodeBox], node: usize, size: Point) -> Point {
     let (here, (hw, hh)) = (boxes[node].centre, boxes[node].half_size);
-    let others = || boxes.iter().enumerate().filter(|(i, _)| *i != node).map(|(_, node_box)| node_box);
+    let others = || {
+        boxes
+            .iter()
+            .enumerate()
+            .filter(|(i, _)| *i != node)
+            .map(|(_, node_box)| node_box)
+    };
     let overlaps = |(x, y): Point| {
         let near = |s: &NodeBox| {
             (s.centre.0 - x).abs() < s.half_size.0 + hw + NODE_GAP_PX
@@ -130,15 +193,24 @@ pub fn nearest_free_position(boxes: &[NodeBox], node: usize, size: Point) -> Poi
         };
         others().any(near)
     };
-    let inside =
-        |(x, y): Point| (hw + 2.0..=size.0 - hw - 2.0).contains(&x) && (hh + 2.0..=size.1 - hh - 2.0).contains(&y);
+    let inside = |(x, y): Point| {
+        (hw + 2.0..=size.0 - hw - 2.0).contains(&x) && (hh + 2.0..=size.1 - hh - 2.0).contains(&y)
+    };
     if !overlaps(here) {
         return here;
     }
     let steps = (size.0.max(size.1) / SEARCH_STEP_PX) as usize;
-    let rings =
-        (1..steps).flat_map(|i| points_on_ellipse(16, here, (i as f32 * SEARCH_STEP_PX, i as f32 * SEARCH_STEP_PX)));
-    rings.into_iter().find(|at| inside(*at) && !overlaps(*at)).unwrap_or(here)
+    let rings = (1..steps).flat_map(|i| {
+        points_on_ellipse(
+            16,
+            here,
+            (i as f32 * SEARCH_STEP_PX, i as f32 * SEARCH_STEP_PX),
+        )
+    });
+    rings
+        .into_iter()
+        .find(|at| inside(*at) && !overlaps(*at))
+        .unwrap_or(here)
 }
 
 /// Distributes processes evenly over as few rows as possible.
@@ -148,17 +220,26 @@ fn split_into_rows(others: &[usize], half_sizes: &[(f32, f32)], width: f32) -> V
     }
     let needed: f32 = others.iter().map(|&i| 2.0 * half_sizes[i].0 + 14.0).sum();
     let count = (needed / width.max(1.0)).ceil().max(1.0) as usize;
-    others.chunks(others.len().div_ceil(count)).map(<[usize]>::to_vec).collect()
+    others
+        .chunks(others.len().div_ceil(count))
+        .map(<[usize]>::to_vec)
+        .collect()
 }
 
 /// Each process's Voronoi cell, and the borders between groups.
-pub fn voronoi_cells(boxes: &[NodeBox], groups: &[u16], size: Point) -> (Vec<Vec<Point>>, Vec<(Point, Point)>) {
+pub fn voronoi_cells(
+    boxes: &[NodeBox],
+    groups: &[u16],
+    size: Point,
+) -> (Vec<Vec<Point>>, Vec<(Point, Point)>) {
     let mut borders = Vec::new();
     let mut cells = Vec::new();
     for (i, here) in boxes.iter().enumerate() {
         // Each vertex has the neighbour across the edge that starts there.
         let mut cell: Vec<(Point, Option<usize>)> =
-            [(0.0, 0.0), (size.0, 0.0), size, (0.0, size.1)].map(|p| (p, None)).to_vec();
+            [(0.0, 0.0), (size.0, 0.0), size, (0.0, size.1)]
+                .map(|p| (p, None))
+                .to_vec();
         for (j, other) in boxes.iter().enumerate().filter(|(j, _)| *j != i) {
             cell = clip_to_bisector(&cell, here.centre, other.centre, j);
         }
@@ -198,7 +279,11 @@ fn clip_to_bisector(
 }
 
 /// Candidates for a process's label. Outside the ring comes first, since no messages pass there.
-pub(super) fn label_candidates(node: &NodeBox, (width, height): Point, middle: Point) -> [Point; 4] {
+pub(super) fn label_candidates(
+    node: &NodeBox,
+    (width, height): Point,
+    middle: Point,
+) -> [Point; 4] {
     let (x, y) = node.centre;
     let dx = (node.half_size.0 + width / 2.0 + TIMER_RIM_PX + 4.0).copysign(x + 1.0 - middle.0);
     let dy = (node.half_size.1 + height / 2.0 + TIMER_RIM_PX + 2.0).copysign(y - middle.1);
@@ -211,7 +296,19 @@ pub(super) fn badge_candidates(node_box: &NodeBox, width: f32, middle: Point) ->
     let aside = node_box.half_size.0 + width / 2.0 + 9.0;
     let out = if x < middle.0 { -aside } else { aside };
     let far = node_box.half_size.1 + 26.0;
-    let corners = [(out, far), (out, -far), (-out, far), (-out, -far)].map(|(dx, dy)| (x + dx * 0.7, y + dy));
+    let corners =
+        [(out, far), (out, -far), (-out, far), (-out, -far)].map(|(dx, dy)| (x + dx * 0.7, y + dy));
     let [a, b, c, d] = corners;
-    [(x + out, y), (x - out, y), (x, y + far), (x, y - far), a, b, c, d, (x, y + 1.5 * far), (x, y - 1.5 * far)]
+    [
+        (x + out, y),
+        (x - out, y),
+        (x, y + far),
+        (x, y - far),
+        a,
+        b,
+        c,
+        d,
+        (x, y + 1.5 * far),
+        (x, y - 1.5 * far),
+    ]
 }

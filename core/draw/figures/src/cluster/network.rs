@@ -26,17 +26,30 @@ impl Cluster {
             return Vec::new();
         }
         let has_first_role = |i: usize| processes[i].frame.role == processes[0].frame.role;
-        let pairs = (0..processes.len()).flat_map(|i| (i + 1..processes.len()).map(move |j| (i, j)));
-        let active = pairs.filter(|&(i, j)| !processes[i].is_idle_client && !processes[j].is_idle_client);
-        active.filter(|&(i, j)| has_first_role(i) || has_first_role(j)).collect()
+        let pairs =
+            (0..processes.len()).flat_map(|i| (i + 1..processes.len()).map(move |j| (i, j)));
+        let active =
+            pairs.filter(|&(i, j)| !processes[i].is_idle_client && !processes[j].is_idle_client);
+        active
+            .filter(|&(i, j)| has_first_role(i) || has_first_role(j))
+            .collect()
     }
 
     /// Links with their own settings are thicker, and labelled if there is room.
-    pub(super) fn draw_network(&self, boxes: &[NodeBox], size: Point, placer: &mut LabelPlacer) -> Drawing {
+    pub(super) fn draw_network(
+        &self,
+        boxes: &[NodeBox],
+        size: Point,
+        placer: &mut LabelPlacer,
+    ) -> Drawing {
         let mut drawing = Drawing::new(size.0, size.1);
         if let Some(groups) = &self.network.groups {
             let (cells, borders) = voronoi_cells(boxes, groups, size);
-            for (group, cell) in groups.iter().zip(cells).filter(|(_, cell)| !cell.is_empty()) {
+            for (group, cell) in groups
+                .iter()
+                .zip(cells)
+                .filter(|(_, cell)| !cell.is_empty())
+            {
                 drawing.add_translucent(
                     Shape::Polygon(cell),
                     ColourRole::tint(SIDE_HUES[usize::from(*group) % SIDE_HUES.len()]),
@@ -44,20 +57,46 @@ impl Cluster {
                 );
             }
             for (from, to) in borders {
-                drawing.add(Shape::Line { from, to, width: 1.6, dash: Some((5.0, 4.0)) }, ColourRole::Muted);
+                drawing.add(
+                    Shape::Line {
+                        from,
+                        to,
+                        width: 1.6,
+                        dash: Some((5.0, 4.0)),
+                    },
+                    ColourRole::Muted,
+                );
             }
         }
         for (i, j) in self.connected_pairs() {
-            drawing.line(boxes[i].centre, boxes[j].centre, 1.0, ColourRole::tint(Hue::Black));
+            drawing.line(
+                boxes[i].centre,
+                boxes[j].centre,
+                1.0,
+                ColourRole::tint(Hue::Black),
+            );
         }
         let draw_link = |drawing: &mut Drawing, (from, to): (u16, u16), dash, ink| {
             let (from, to) = message_path(&boxes[usize::from(from)], &boxes[usize::from(to)]);
-            drawing.add(Shape::Line { from, to, width: 2.2, dash: Some(dash) }, ink);
+            drawing.add(
+                Shape::Line {
+                    from,
+                    to,
+                    width: 2.2,
+                    dash: Some(dash),
+                },
+                ink,
+            );
             drawing.add(arrowhead(from, to, 9.5), ink);
             (from, to)
         };
         for link in &self.network.links {
-            let (from, to) = draw_link(&mut drawing, (link.from, link.to), (7.0, 4.0), ColourRole::Muted);
+            let (from, to) = draw_link(
+                &mut drawing,
+                (link.from, link.to),
+                (7.0, 4.0),
+                ColourRole::Muted,
+            );
             let (label, font) = (describe_link(link), Font::PLAIN.centred().with_halo());
             let size = (font.width(&label), font.size);
             let fractions = [0.5, 0.36, 0.64, 0.24, 0.76];
@@ -84,7 +123,9 @@ pub fn parse_delay(json: &str) -> Option<Delay> {
 pub fn format_delay(delay: Delay) -> String {
     match delay {
         Delay::Constant(us) => format!("{} ms", millis_text(us)),
-        Delay::Uniform { min_us, max_us } => format!("{}–{} ms", millis_text(min_us), millis_text(max_us)),
+        Delay::Uniform { min_us, max_us } => {
+            format!("{}–{} ms", millis_text(min_us), millis_text(max_us))
+        }
         Delay::Exponential { mean_us, .. } => format!("~{} ms", millis_text(mean_us)),
     }
 }
@@ -98,16 +139,33 @@ pub fn describe_network(network: &NetworkFrame, names: &[String]) -> String {
         numbers.sort();
         numbers.dedup();
         let members = |g: &u16| -> Vec<&str> {
-            names.iter().zip(groups).filter(|(_, of)| *of == g).map(|(name, _)| name.as_str()).collect()
+            names
+                .iter()
+                .zip(groups)
+                .filter(|(_, of)| *of == g)
+                .map(|(name, _)| name.as_str())
+                .collect()
         };
         let sides: Vec<String> = numbers.iter().map(|g| members(g).join(" ")).collect();
-        sentences.push(format!("The network is partitioned: {}.", sides.join(" | ")));
+        sentences.push(format!(
+            "The network is partitioned: {}.",
+            sides.join(" | ")
+        ));
     }
-    sentences
-        .extend(network.blocked.iter().map(|&(a, b)| format!("The link from {} to {} is blocked.", name(a), name(b))));
     sentences.extend(
-        network.links.iter().map(|l| format!("From {} to {}: {}.", name(l.from), name(l.to), describe_link(l))),
+        network
+            .blocked
+            .iter()
+            .map(|&(a, b)| format!("The link from {} to {} is blocked.", name(a), name(b))),
     );
+    sentences.extend(network.links.iter().map(|l| {
+        format!(
+            "From {} to {}: {}.",
+            name(l.from),
+            name(l.to),
+            describe_link(l)
+        )
+    }));
     sentences.join(" ")
 }
 
@@ -117,7 +175,13 @@ fn describe_link(link: &LinkFrame) -> String {
     let delay = link.delay.as_deref().and_then(parse_delay);
     let mut parts: Vec<String> = delay.map(format_delay).into_iter().collect();
     parts.extend(link.loss_ppm.map(|ppm| format!("{} loss", percent(ppm))));
-    parts.extend(link.duplicate_ppm.map(|ppm| format!("{} duplicated", percent(ppm))));
-    parts.extend(link.fifo.map(|fifo| if fifo { "FIFO" } else { "unordered" }.to_string()));
+    parts.extend(
+        link.duplicate_ppm
+            .map(|ppm| format!("{} duplicated", percent(ppm))),
+    );
+    parts.extend(
+        link.fifo
+            .map(|fifo| if fifo { "FIFO" } else { "unordered" }.to_string()),
+    );
     parts.join(", ")
 }

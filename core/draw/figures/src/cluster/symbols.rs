@@ -18,7 +18,16 @@ const MESSAGE_POLYGONS: [&[Point]; 6] = [
     &[(-4.4, -4.4), (4.4, -4.4), (4.4, 4.4), (-4.4, 4.4)],
     &[(0.0, -6.0), (6.0, 0.0), (0.0, 6.0), (-6.0, 0.0)],
     &[(0.0, -6.0), (6.0, 4.6), (-6.0, 4.6)],
-    &[(0.0, -7.0), (2.0, -2.0), (7.0, 0.0), (2.0, 2.0), (0.0, 7.0), (-2.0, 2.0), (-7.0, 0.0), (-2.0, -2.0)],
+    &[
+        (0.0, -7.0),
+        (2.0, -2.0),
+        (7.0, 0.0),
+        (2.0, 2.0),
+        (0.0, 7.0),
+        (-2.0, 2.0),
+        (-7.0, 0.0),
+        (-2.0, -2.0),
+    ],
     &[(-5.0, -5.4), (5.0, -5.4), (-5.0, 5.4), (5.0, 5.4)],
     &[(0.0, 6.0), (6.0, -4.6), (-6.0, -4.6)],
 ];
@@ -35,33 +44,62 @@ pub struct MessageMarker {
 impl MessageMarker {
     pub fn new(run: &Run, index: &DiagramIndex, flight: &InFlightFrame) -> MessageMarker {
         let kind = kind_of_message(run, flight.message, flight.link);
-        let hue = flight.message.map_or(Hue::Grey, |message| index.message_hue(message));
-        MessageMarker { flight: flight.clone(), hue, kind, style: message_style_index(run, index, kind) }
+        let hue = flight
+            .message
+            .map_or(Hue::Grey, |message| index.message_hue(message));
+        MessageMarker {
+            flight: flight.clone(),
+            hue,
+            kind,
+            style: message_style_index(run, index, kind),
+        }
     }
 
     /// The fraction of its path travelled.
     pub fn progress(&self, now_us: f64) -> f32 {
-        let duration_us = self.flight.arrive_us.saturating_sub(self.flight.sent_us).max(1);
+        let duration_us = self
+            .flight
+            .arrive_us
+            .saturating_sub(self.flight.sent_us)
+            .max(1);
         ((now_us - self.flight.sent_us as f64) / duration_us as f64).clamp(0.0, 1.0) as f32
     }
 
     pub fn path(&self, boxes: &[NodeBox]) -> (Point, Point) {
-        message_path(&boxes[usize::from(self.flight.from)], &boxes[usize::from(self.flight.to)])
+        message_path(
+            &boxes[usize::from(self.flight.from)],
+            &boxes[usize::from(self.flight.to)],
+        )
     }
 
     pub fn symbol(&self) -> Drawing {
-        message_symbol((!self.flight.link).then_some(self.style), self.hue, self.flight.copy > 1)
+        message_symbol(
+            (!self.flight.link).then_some(self.style),
+            self.hue,
+            self.flight.copy > 1,
+        )
     }
 }
 
 /// A link-layer frame has no style. A duplicate is hollow.
 pub fn message_symbol(style: Option<usize>, hue: Hue, is_duplicate: bool) -> Drawing {
-    let shape = match (style.map(|style| style % (MESSAGE_POLYGONS.len() + 1)), is_duplicate) {
+    let shape = match (
+        style.map(|style| style % (MESSAGE_POLYGONS.len() + 1)),
+        is_duplicate,
+    ) {
         (None, _) => Shape::Disc { at: ORIGIN, r: 2.2 },
         (Some(0), false) => Shape::Disc { at: ORIGIN, r: 4.8 },
-        (Some(0), true) => Shape::Ring { at: ORIGIN, r: 4.8, width: 2.0, filled: true },
+        (Some(0), true) => Shape::Ring {
+            at: ORIGIN,
+            r: 4.8,
+            width: 2.0,
+            filled: true,
+        },
         (Some(style), false) => Shape::Polygon(MESSAGE_POLYGONS[style - 1].into()),
-        (Some(style), true) => Shape::Outline { points: MESSAGE_POLYGONS[style - 1].into(), width: 2.0 },
+        (Some(style), true) => Shape::Outline {
+            points: MESSAGE_POLYGONS[style - 1].into(),
+            width: 2.0,
+        },
     };
     let mut symbol = Drawing::default();
     symbol.add(shape, ColourRole::ink(hue));
@@ -77,25 +115,44 @@ fn half_circle((x, y): Point, radius: f32, start: f32) -> impl Iterator<Item = P
 
 pub(super) fn draw_cross(drawing: &mut Drawing, (x, y): Point, reach: f32) {
     for rise in [reach, -reach] {
-        drawing.line((x - reach, y - rise), (x + reach, y + rise), 2.4, ColourRole::Bad);
+        drawing.line(
+            (x - reach, y - rise),
+            (x + reach, y + rise),
+            2.4,
+            ColourRole::Bad,
+        );
     }
 }
 
 /// A tick, a half disc, an empty disc or a cross.
 pub fn badge_symbol(status: BadgeStatus) -> Drawing {
     let mut symbol = Drawing::default();
-    let circle = Shape::Ring { at: ORIGIN, r: 5.0, width: 1.2, filled: true };
+    let circle = Shape::Ring {
+        at: ORIGIN,
+        r: 5.0,
+        width: 1.2,
+        filled: true,
+    };
     match status {
         BadgeStatus::Have => {
-            symbol.add(Shape::Disc { at: ORIGIN, r: 5.6 }, ColourRole::ink(Hue::Green));
             symbol.add(
-                Shape::Path { points: vec![(-3.0, 0.0), (-0.8, 2.4), (3.0, -2.4)], width: 1.6 },
+                Shape::Disc { at: ORIGIN, r: 5.6 },
+                ColourRole::ink(Hue::Green),
+            );
+            symbol.add(
+                Shape::Path {
+                    points: vec![(-3.0, 0.0), (-0.8, 2.4), (3.0, -2.4)],
+                    width: 1.6,
+                },
                 ColourRole::Paper,
             );
         }
         BadgeStatus::Coming => {
             symbol.add(circle, ColourRole::Text);
-            symbol.add(Shape::Polygon(half_circle(ORIGIN, 5.0, 0.0).collect()), ColourRole::Text);
+            symbol.add(
+                Shape::Polygon(half_circle(ORIGIN, 5.0, 0.0).collect()),
+                ColourRole::Text,
+            );
         }
         BadgeStatus::Open => symbol.add(circle, ColourRole::Muted),
         BadgeStatus::Refused => draw_cross(&mut symbol, ORIGIN, 3.6),
@@ -104,7 +161,11 @@ pub fn badge_symbol(status: BadgeStatus) -> Drawing {
 }
 
 pub(super) fn next_timer(process: &ProcessFrame) -> Option<&TimerFrame> {
-    process.timers.iter().min_by_key(|timer| timer.due_us).filter(|_| process.status != Status::Crashed)
+    process
+        .timers
+        .iter()
+        .min_by_key(|timer| timer.due_us)
+        .filter(|_| process.status != Status::Crashed)
 }
 
 /// A process's next timer, drawn as a rim that shortens.
@@ -118,23 +179,31 @@ pub struct TimerArc {
 impl TimerArc {
     pub fn all<'a>(processes: impl IntoIterator<Item = &'a ProcessFrame>) -> Vec<TimerArc> {
         let arc = |(process, frame)| {
-            next_timer(frame).map(|timer| TimerArc { process, armed_us: timer.armed_us, due_us: timer.due_us })
+            next_timer(frame).map(|timer| TimerArc {
+                process,
+                armed_us: timer.armed_us,
+                due_us: timer.due_us,
+            })
         };
         processes.into_iter().enumerate().filter_map(arc).collect()
     }
 
     /// The length of the rim that is left, in pixels.
     pub fn remaining_px(&self, node: &NodeBox, now_us: f64) -> f32 {
-        let fraction = (self.due_us as f64 - now_us) / self.due_us.saturating_sub(self.armed_us).max(1) as f64;
+        let fraction =
+            (self.due_us as f64 - now_us) / self.due_us.saturating_sub(self.armed_us).max(1) as f64;
         let (half_width, radius) = node.half_size;
-        fraction.clamp(0.0, 1.0) as f32 * (2.0 * PI * (radius + TIMER_RIM_PX) + 4.0 * (half_width - radius))
+        fraction.clamp(0.0, 1.0) as f32
+            * (2.0 * PI * (radius + TIMER_RIM_PX) + 4.0 * (half_width - radius))
     }
 
     pub fn draw(&self, node: &NodeBox, now_us: f64) -> Drawing {
         let ((x, y), radius) = (node.centre, node.half_size.1 + TIMER_RIM_PX);
         let (top, reach) = ((x, y - radius), node.half_size.0 - node.half_size.1);
         let (mut points, mut left) = (vec![top], self.remaining_px(node, now_us));
-        for next in half_circle((x + reach, y), radius, 0.0).chain(half_circle((x - reach, y), radius, PI)).chain([top])
+        for next in half_circle((x + reach, y), radius, 0.0)
+            .chain(half_circle((x - reach, y), radius, PI))
+            .chain([top])
         {
             let last = points[points.len() - 1];
             let length = distance(last, next).max(0.001);
@@ -156,11 +225,26 @@ pub(super) fn legend(messages: &[MessageMarker], has_timers: bool, width: f32) -
         placed.place(symbol, (7.0, 0.0));
         (placed, capitalised(meaning))
     };
-    let kinds = std::collections::BTreeMap::from_iter(messages.iter().map(|message| (message.style, message.kind)));
-    let mut entries = Vec::from_iter(
-        kinds.into_iter().map(|(style, kind)| entry(message_symbol(Some(style), Hue::Grey, false), kind)),
+    let kinds = std::collections::BTreeMap::from_iter(
+        messages.iter().map(|message| (message.style, message.kind)),
     );
-    let rim = TimerArc { process: 0, armed_us: 0, due_us: 4 }.draw(&NodeBox { centre: ORIGIN, half_size: ORIGIN }, 1.0);
+    let mut entries = Vec::from_iter(
+        kinds
+            .into_iter()
+            .map(|(style, kind)| entry(message_symbol(Some(style), Hue::Grey, false), kind)),
+    );
+    let rim = TimerArc {
+        process: 0,
+        armed_us: 0,
+        due_us: 4,
+    }
+    .draw(
+        &NodeBox {
+            centre: ORIGIN,
+            half_size: ORIGIN,
+        },
+        1.0,
+    );
     entries.extend(has_timers.then(|| entry(rim, "Time left on the next timer")));
     Drawing::legend(entries, width)
 }

@@ -1,10 +1,13 @@
-//! The diagram as it stands after each step. As on the page, the whole run decides its lanes and its axis.
+//! The diagram as it stands after each step. As on the page, the whole run decides its lanes and
+//! its axis.
 
 use crate::steps::Step;
 use crate::view::ViewSource;
 use lightcone_diagram::legend::add_footer;
 use lightcone_diagram::scene::{Point, Scene};
-use lightcone_diagram::{Axis, DetailLevel, DetailRequest, DiagramIndex, DiagramView, Framing, lay_out};
+use lightcone_diagram::{
+    Axis, DetailLevel, DetailRequest, DiagramIndex, DiagramView, Framing, lay_out,
+};
 use lightcone_engine::Run;
 use lightcone_engine::story::Story;
 use std::sync::Arc;
@@ -35,18 +38,46 @@ impl<'a> DiagramSeries<'a> {
         (width, height): Point,
     ) -> DiagramSeries<'a> {
         let summary = DiagramView::summary(whole.run, whole.index, Axis::Story);
-        let mut base = DiagramView { width, height, folded: detail.is_some(), labels: whole.clocks, ..summary };
+        let mut base = DiagramView {
+            width,
+            height,
+            folded: detail.is_some(),
+            labels: whole.clocks,
+            ..summary
+        };
         base.excerpt.events = steps.iter().map(|step| step.event.clone()).collect();
         base.excerpt.numbered = true;
         let request = DetailRequest::new(detail.unwrap_or_default(), Vec::new());
         let framing = Framing::with_detail(whole.run, whole.index, base.clone(), story, &request);
-        let complete = lay_out(whole.run, whole.index, &framed(&base, &framing, 0.0), &whole.run.frame());
-        let mut footer = Scene { width, legend: complete.legend, note: complete.note, ..Scene::default() };
+        let complete = lay_out(
+            whole.run,
+            whole.index,
+            &framed(&base, &framing, 0.0),
+            &whole.run.frame(),
+        );
+        let mut footer = Scene {
+            width,
+            legend: complete.legend,
+            note: complete.note,
+            ..Scene::default()
+        };
         add_footer(&mut footer);
         base.height -= footer.height;
-        footer.items.iter_mut().for_each(|item| item.shape.shift(0.0, base.height));
+        footer
+            .items
+            .iter_mut()
+            .for_each(|item| item.shape.shift(0.0, base.height));
         let run = Run::new(whole.run.scenario().clone());
-        DiagramSeries { whole, story, steps, base, framing, footer, index: DiagramIndex::of(&run), run }
+        DiagramSeries {
+            whole,
+            story,
+            steps,
+            base,
+            framing,
+            footer,
+            index: DiagramIndex::of(&run),
+            run,
+        }
     }
 
     /// Steps must be taken in their order.
@@ -55,8 +86,9 @@ impl<'a> DiagramSeries<'a> {
         self.run.seek(self.steps[step].end);
         self.index.update(&self.run);
         let (frame, framing) = (self.run.frame(), self.framing_at(step));
-        let cursor_px =
-            framing.scale.as_ref().map_or(0.0, |scale| scale.px_of_cursor(self.run.trace(), frame.event, now_us));
+        let cursor_px = framing.scale.as_ref().map_or(0.0, |scale| {
+            scale.px_of_cursor(self.run.trace(), frame.event, now_us)
+        });
         let mut view = DiagramView {
             seen_us: Some(now_us),
             lit: self.run.cited_records(),
@@ -71,18 +103,42 @@ impl<'a> DiagramSeries<'a> {
     /// In an overview the step is open, unless it is a repetition.
     fn framing_at(&self, step: usize) -> Framing {
         let id = self.steps[step].event.id;
-        let is_folded = self.story.step_of(id).is_some_and(|step| self.story.steps[step].is_folded);
-        if is_folded || !self.framing.scale.as_ref().is_some_and(|scale| scale.is_overview()) {
+        let is_folded = self
+            .story
+            .step_of(id)
+            .is_some_and(|step| self.story.steps[step].is_folded);
+        if is_folded
+            || !self
+                .framing
+                .scale
+                .as_ref()
+                .is_some_and(|scale| scale.is_overview())
+        {
             return self.framing.clone();
         }
         let request = DetailRequest::new(DetailLevel::Overview, vec![id]);
-        let opened = Framing::with_detail(self.whole.run, self.whole.index, self.base.clone(), self.story, &request);
-        Framing { scale: opened.scale, ..self.framing.clone() }
+        let opened = Framing::with_detail(
+            self.whole.run,
+            self.whole.index,
+            self.base.clone(),
+            self.story,
+            &request,
+        );
+        Framing {
+            scale: opened.scale,
+            ..self.framing.clone()
+        }
     }
 }
 
 fn framed(base: &DiagramView, framing: &Framing, cursor_px: f64) -> DiagramView {
-    let Framing { scale, axis_px, order, idle_lanes, expanded } = framing.clone();
+    let Framing {
+        scale,
+        axis_px,
+        order,
+        idle_lanes,
+        expanded,
+    } = framing.clone();
     let (from, to) = scale.as_ref().map_or((base.from, base.to), |scale| {
         let start_px = (cursor_px - SCROLLED_POSITION * axis_px).min(scale.length() - axis_px);
         if start_px <= 1.0 {
@@ -91,5 +147,13 @@ fn framed(base: &DiagramView, framing: &Framing, cursor_px: f64) -> DiagramView 
             (scale.units(start_px), scale.units(start_px + axis_px))
         }
     });
-    DiagramView { from, to, scale, order, expanded, left_out: idle_lanes, ..base.clone() }
+    DiagramView {
+        from,
+        to,
+        scale,
+        order,
+        expanded,
+        left_out: idle_lanes,
+        ..base.clone()
+    }
 }

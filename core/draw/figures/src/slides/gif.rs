@@ -1,4 +1,5 @@
-//! Slides as an animated GIF. The caller paints them, because the page and the command line do that differently.
+//! Slides as an animated GIF. The caller paints them, because the page and the command line do that
+//! differently.
 
 use super::Slide;
 use gif::{Encoder, Frame, Repeat};
@@ -11,7 +12,8 @@ pub struct GifWriter(Encoder<Vec<u8>>);
 
 impl Default for GifWriter {
     fn default() -> GifWriter {
-        let mut encoder = Encoder::new(Vec::new(), GifWriter::WIDTH_PX, GifWriter::HEIGHT_PX, &[]).expect(IN_MEMORY);
+        let mut encoder = Encoder::new(Vec::new(), GifWriter::WIDTH_PX, GifWriter::HEIGHT_PX, &[])
+            .expect(IN_MEMORY);
         encoder.set_repeat(Repeat::Infinite).expect(IN_MEMORY);
         GifWriter(encoder)
     }
@@ -25,7 +27,12 @@ impl GifWriter {
 
     /// `rgba` is the slide, painted at [`GifWriter::SCALE`].
     pub fn add(&mut self, slide: &Slide, mut rgba: Vec<u8>) {
-        let mut frame = Frame::from_rgba_speed(GifWriter::WIDTH_PX, GifWriter::HEIGHT_PX, &mut rgba, SAMPLING);
+        let mut frame = Frame::from_rgba_speed(
+            GifWriter::WIDTH_PX,
+            GifWriter::HEIGHT_PX,
+            &mut rgba,
+            SAMPLING,
+        );
         frame.delay = (slide.seconds * 100.0) as u16;
         self.0.write_frame(&frame).expect(IN_MEMORY);
     }

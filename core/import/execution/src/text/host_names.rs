@@ -19,19 +19,39 @@ impl HostNames {
     pub fn new(names: &[String]) -> HostNames {
         let names = Vec::from_iter(names.iter().map(|name| tokenize(name, 0)));
         // Containers start with the name of their project.
-        let is_shared =
-            |at: &usize| names.iter().all(|name| *at + 2 < name.len() && name[*at].text == names[0][*at].text);
-        let shared = if names.len() > 1 { (0..).take_while(is_shared).count() } else { 0 };
+        let is_shared = |at: &usize| {
+            names
+                .iter()
+                .all(|name| *at + 2 < name.len() && name[*at].text == names[0][*at].text)
+        };
+        let shared = if names.len() > 1 {
+            (0..).take_while(is_shared).count()
+        } else {
+            0
+        };
         let (mut hosts, mut ambiguous) = (BTreeMap::new(), BTreeSet::new());
         for (host, tokens) in (0..).zip(&names) {
             let mut numbers = (shared..tokens.len()).filter(|at| tokens[*at].is_number);
-            let noun_of =
-                |at: usize| tokens[..at].last().and_then(|noun| noun.text.rsplit('_').next()).unwrap_or_default();
-            let number = numbers.clone().find(|at| is_process_noun(noun_of(*at))).or(numbers.next());
-            let Some(at) = number.or(tokens.len().checked_sub(1)) else { continue };
+            let noun_of = |at: usize| {
+                tokens[..at]
+                    .last()
+                    .and_then(|noun| noun.text.rsplit('_').next())
+                    .unwrap_or_default()
+            };
+            let number = numbers
+                .clone()
+                .find(|at| is_process_noun(noun_of(*at)))
+                .or(numbers.next());
+            let Some(at) = number.or(tokens.len().checked_sub(1)) else {
+                continue;
+            };
             let (noun, id) = (noun_of(at).to_lowercase(), tokens[at].text.to_lowercase());
             let is_peer = !OTHER_NOUNS.contains(&noun) && !FILE_NOUNS.contains(&noun);
-            for key in is_peer.then(|| (String::new(), id.clone())).into_iter().chain([(noun, id)]) {
+            for key in is_peer
+                .then(|| (String::new(), id.clone()))
+                .into_iter()
+                .chain([(noun, id)])
+            {
                 if *hosts.entry(key.clone()).or_insert(host) != host {
                     ambiguous.insert(key);
                 }
@@ -39,13 +59,22 @@ impl HostNames {
         }
         hosts.retain(|key, _| !ambiguous.contains(key));
         // The only "leader-1" is also "leader".
-        for (noun, host) in hosts.clone().into_iter().map(|((noun, _), host)| (noun, host)) {
-            let same = hosts.range((noun.clone(), String::new())..).take_while(|((other, _), _)| *other == noun);
+        for (noun, host) in hosts
+            .clone()
+            .into_iter()
+            .map(|((noun, _), host)| (noun, host))
+        {
+            let same = hosts
+                .range((noun.clone(), String::new())..)
+                .take_while(|((other, _), _)| *other == noun);
             if noun.len() > 2 && same.take(2).count() == 1 {
                 hosts.entry((String::new(), noun)).or_insert(host);
             }
         }
-        HostNames { hosts, accepts_bare_numbers: true }
+        HostNames {
+            hosts,
+            accepts_bare_numbers: true,
+        }
     }
 
     /// The host that a text starts with.
@@ -55,27 +84,43 @@ impl HostNames {
 
     /// The host that the first tokens name, and how many they are.
     pub fn at_start(&self, tokens: &[Token<'_>]) -> Option<(u32, usize)> {
-        let get = |noun: &str, id: &Token<'_>| self.hosts.get(&(noun.to_lowercase(), id.text.to_lowercase())).copied();
+        let get = |noun: &str, id: &Token<'_>| {
+            self.hosts
+                .get(&(noun.to_lowercase(), id.text.to_lowercase()))
+                .copied()
+        };
         let first = tokens.first()?;
-        if let Some(next) = tokens.get(1).filter(|next| next.is_attached() && !first.is_number) {
+        if let Some(next) = tokens
+            .get(1)
+            .filter(|next| next.is_attached() && !first.is_number)
+        {
             let is_peer_noun = is_process_noun(first.text) && !OTHER_NOUNS.contains(first.text);
-            if let Some(host) = get(first.text, next).or_else(|| get("", next).filter(|_| is_peer_noun)) {
+            if let Some(host) =
+                get(first.text, next).or_else(|| get("", next).filter(|_| is_peer_noun))
+            {
                 return Some((host, 2));
             }
         }
         // "a" is an article unless the name is written like it, and "2 peers" is a count.
-        let is_count = first.is_number && tokens.get(1).is_some_and(|next| BROADCAST_TARGETS.contains(next.text));
-        let is_other_number =
-            is_process_noun(first.text) && tokens.get(1).is_some_and(|next| next.is_number && next.is_attached());
-        if let Some(host) =
-            get("", first).filter(|_| !is_count && !is_other_number && (first.text != "a" || tokens.len() == 1))
+        let is_count = first.is_number
+            && tokens
+                .get(1)
+                .is_some_and(|next| BROADCAST_TARGETS.contains(next.text));
+        let is_other_number = is_process_noun(first.text)
+            && tokens
+                .get(1)
+                .is_some_and(|next| next.is_number && next.is_attached());
+        if let Some(host) = get("", first)
+            .filter(|_| !is_count && !is_other_number && (first.text != "a" || tokens.len() == 1))
         {
             return Some((host, 1));
         }
         // As in "the leader S1" and "raft.ProcessID@2".
         let is_qualifier = first.is("the") || is_process_noun(first.text);
-        let later =
-            tokens.get(1..tokens.len().min(4)).filter(|rest| is_qualifier && !rest.is_empty() && !rest[0].is_number);
-        self.at_start(later?).map(|(host, length)| (host, length + 1))
+        let later = tokens
+            .get(1..tokens.len().min(4))
+            .filter(|rest| is_qualifier && !rest.is_empty() && !rest[0].is_number);
+        self.at_start(later?)
+            .map(|(host, length)| (host, length + 1))
     }
 }

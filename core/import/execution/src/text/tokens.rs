@@ -20,7 +20,8 @@ impl Token<'_> {
         self.text.eq_ignore_ascii_case(word)
     }
 
-    /// Whether it is the value of the word before it, as in `S1`, `node 1`, `Raft[1]` and `"id": 1`.
+    /// Whether it is the value of the word before it, as in `S1`, `node 1`, `Raft[1]` and
+    /// `"id": 1`.
     pub fn is_attached(&self) -> bool {
         let is_negative = self.gap.len() > 1 && self.gap.contains('-');
         !is_negative
@@ -37,7 +38,12 @@ pub fn tokenize(line: &str, from: usize) -> Vec<Token<'_>> {
         let (start, rest) = (end + offset, &line[end + offset..]);
         let number = number_length(rest, offset > 0 || tokens.is_empty());
         let length = number.unwrap_or_else(|| word_length(rest));
-        tokens.push(Token { text: &rest[..length], gap: &line[end..start], start, is_number: number.is_some() });
+        tokens.push(Token {
+            text: &rest[..length],
+            gap: &line[end..start],
+            start,
+            is_number: number.is_some(),
+        });
         end = start + length;
     }
     tokens
@@ -56,15 +62,25 @@ fn number_length(text: &str, starts_word: bool) -> Option<usize> {
         return Some(run.len());
     }
     let digits = prefix_length(text, |c| c.is_ascii_digit());
-    let address =
-        text[..prefix_length(text, |c| c.is_ascii_digit() || c == '.' || c == ':')].trim_end_matches(['.', ':']);
-    (digits > 0).then(|| if address.matches('.').count() == 3 { address.len() } else { digits })
+    let address = text[..prefix_length(text, |c| c.is_ascii_digit() || c == '.' || c == ':')]
+        .trim_end_matches(['.', ':']);
+    (digits > 0).then(|| {
+        if address.matches('.').count() == 3 {
+            address.len()
+        } else {
+            digits
+        }
+    })
 }
 
 fn word_length(text: &str) -> usize {
     // Scripts without spaces would otherwise swallow an English word next to them.
     let is_latin = |c: char| c < '\u{2E80}';
     let first_is_latin = text.starts_with(is_latin);
-    let is_letter = |c: char| c == '_' || c.is_alphanumeric() && !c.is_ascii_digit() && is_latin(c) == first_is_latin;
-    text[..prefix_length(text, is_letter)].trim_end_matches('_').len()
+    let is_letter = |c: char| {
+        c == '_' || c.is_alphanumeric() && !c.is_ascii_digit() && is_latin(c) == first_is_latin
+    };
+    text[..prefix_length(text, is_letter)]
+        .trim_end_matches('_')
+        .len()
 }

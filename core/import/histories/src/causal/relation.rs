@@ -10,7 +10,9 @@ pub(super) struct TransitiveRelation {
 impl TransitiveRelation {
     pub(super) fn new(n: usize) -> TransitiveRelation {
         let width = n.div_ceil(64);
-        TransitiveRelation { predecessor_bits: vec![vec![0; width]; n] }
+        TransitiveRelation {
+            predecessor_bits: vec![vec![0; width]; n],
+        }
     }
 
     /// Whether `a` must come before `b`.
@@ -27,7 +29,10 @@ impl TransitiveRelation {
         added[a / 64] |= 1 << (a % 64);
         for n in 0..self.predecessor_bits.len() {
             if n == b || self.precedes(b, n) {
-                self.predecessor_bits[n].iter_mut().zip(&added).for_each(|(own, more)| *own |= more);
+                self.predecessor_bits[n]
+                    .iter_mut()
+                    .zip(&added)
+                    .for_each(|(own, more)| *own |= more);
             }
         }
     }
@@ -36,8 +41,14 @@ impl TransitiveRelation {
     pub(super) fn predecessors(&self, n: usize) -> Vec<usize> {
         let bits = |(word, bits): (usize, &u64)| {
             let bits = *bits;
-            (0..64).filter(move |bit| bits & (1 << bit) != 0).map(move |bit| word * 64 + bit)
+            (0..64)
+                .filter(move |bit| bits & (1 << bit) != 0)
+                .map(move |bit| word * 64 + bit)
         };
-        self.predecessor_bits[n].iter().enumerate().flat_map(bits).collect()
+        self.predecessor_bits[n]
+            .iter()
+            .enumerate()
+            .flat_map(bits)
+            .collect()
     }
 }

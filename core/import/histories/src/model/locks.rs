@@ -1,4 +1,5 @@
-//! Reentrant exclusive and shared locks with increasing fencing tokens, and counters guarded by them.
+//! Reentrant exclusive and shared locks with increasing fencing tokens, and counters guarded by
+//! them.
 
 use crate::operation::{Call, HeldLock, HiddenLock, LockMode, Operation};
 use std::collections::{BTreeMap, BTreeSet};
@@ -22,32 +23,48 @@ struct Lock {
 }
 
 impl Lock {
-    /// The index of a process's grant with this token. Without an exact match, `None` matches any token.
+    /// The index of a process's grant with this token. Without an exact match, `None` matches any
+    /// token.
     fn holder_index(&self, process: &str, token: Option<u64>) -> Option<usize> {
         let is_own = |h: &&Holder| *h.process == *process;
         let exact = |h: &Holder| *h.process == *process && h.token == token;
         let loose = |h: &Holder| is_own(&h) && (h.token.is_none() || token.is_none());
-        self.holders.iter().position(exact).or_else(|| self.holders.iter().position(loose))
+        self.holders
+            .iter()
+            .position(exact)
+            .or_else(|| self.holders.iter().position(loose))
     }
 
     fn acquire(&mut self, process: &Rc<str>, mode: LockMode, token: Option<u64>) -> Option<()> {
         let existing = self.holder_index(process, token).filter(|&index| {
             let held = &self.holders[index];
-            (held.mode == LockMode::Exclusive || mode == LockMode::Shared) && (held.token == token || token.is_none())
+            (held.mode == LockMode::Exclusive || mode == LockMode::Shared)
+                && (held.token == token || token.is_none())
         });
         if existing.is_some() {
             return Some(());
         }
         // An upgrade replaces the process's shared grant.
-        let upgrades = |h: &Holder| h.process == *process && h.mode == LockMode::Shared && mode == LockMode::Exclusive;
-        let is_compatible = |h: &Holder| {
-            h.mode == LockMode::Shared && mode == LockMode::Shared || upgrades(h) || has_unknown_token(h, process)
+        let upgrades = |h: &Holder| {
+            h.process == *process && h.mode == LockMode::Shared && mode == LockMode::Exclusive
         };
-        if !self.holders.iter().all(is_compatible) || token.is_some_and(|token| token <= self.highest_token) {
+        let is_compatible = |h: &Holder| {
+            h.mode == LockMode::Shared && mode == LockMode::Shared
+                || upgrades(h)
+                || has_unknown_token(h, process)
+        };
+        if !self.holders.iter().all(is_compatible)
+            || token.is_some_and(|token| token <= self.highest_token)
+        {
             return None;
         }
-        self.holders.retain(|h| !upgrades(h) && !has_unknown_token(h, process));
-        self.holders.push(Holder { process: Rc::clone(process), mode, token });
+        self.holders
+            .retain(|h| !upgrades(h) && !has_unknown_token(h, process));
+        self.holders.push(Holder {
+            process: Rc::clone(process),
+            mode,
+            token,
+        });
         self.holders.sort();
         self.highest_token = token.unwrap_or(self.highest_token);
         Some(())
@@ -56,7 +73,9 @@ impl Lock {
     /// Removes a grant. Returns false if there is none.
     fn release(&mut self, process: &str, token: Option<u64>) -> bool {
         let index_found = self.holder_index(process, token);
-        index_found.map(|index| self.holders.remove(index)).is_some()
+        index_found
+            .map(|index| self.holders.remove(index))
+            .is_some()
     }
 }
 
@@ -81,7 +100,9 @@ impl LockTable {
         match &operation.call {
             Call::Acquire(mode, token) => lock.acquire(process, *mode, *token)?,
             // A nested release: the process still holds the lock.
-            Call::Release(token, hold_count) if *hold_count > 0 => lock.holder_index(process, *token).map(|_| ())?,
+            Call::Release(token, hold_count) if *hold_count > 0 => {
+                lock.holder_index(process, *token).map(|_| ())?
+            }
             Call::Release(token, _) => {
                 let expired = token.is_some_and(|token| lock.expired_tokens.contains(&token));
                 (lock.release(process, *token) || expired).then_some(())?;
@@ -99,7 +120,10 @@ impl LockTable {
                 incremented.map(|incremented| next.counters.insert(key.clone(), incremented));
             }
             Call::Counter(value) => {
-                next.counters.insert(key.clone(), *value).is_none_or(|current| current == *value).then_some(())?;
+                next.counters
+                    .insert(key.clone(), *value)
+                    .is_none_or(|current| current == *value)
+                    .then_some(())?;
             }
             Call::Lost => drop(next.counters.remove(key)),
             _ => return None,
@@ -112,10 +136,19 @@ impl LockTable {
 
     /// Whether `held` matches the lock table, ignoring `hidden` locks.
     fn matches_snapshot(&self, held: &[HeldLock], hidden: &[HiddenLock]) -> bool {
-        let is_visible = |process: &str, resource: Option<&str>| !hidden.iter().any(|h| h.covers(process, resource));
-        let mut unmatched: Vec<&HeldLock> = held.iter().filter(|h| is_visible(&h.process, Some(&h.resource))).collect();
+        let is_visible = |process: &str, resource: Option<&str>| {
+            !hidden.iter().any(|h| h.covers(process, resource))
+        };
+        let mut unmatched: Vec<&HeldLock> = held
+            .iter()
+            .filter(|h| is_visible(&h.process, Some(&h.resource)))
+            .collect();
         for (resource, lock) in &self.locks {
-            for holder in lock.holders.iter().filter(|h| is_visible(&h.process, resource.as_deref())) {
+            for holder in lock
+                .holders
+                .iter()
+                .filter(|h| is_visible(&h.process, resource.as_deref()))
+            {
                 let same = |h: &HeldLock| {
                     Some(&h.resource) == resource.as_ref()
                         && h.process == holder.process
@@ -133,13 +166,21 @@ impl LockTable {
 
     pub(super) fn describe(&self, operation: &Operation) -> String {
         match operation.call {
-            Call::Increment(_) | Call::Counter(_) | Call::Lost => {
-                self.counters.get(&operation.key).map_or_else(|| "unknown".into(), u64::to_string)
-            }
+            Call::Increment(_) | Call::Counter(_) | Call::Lost => self
+                .counters
+                .get(&operation.key)
+                .map_or_else(|| "unknown".into(), u64::to_string),
             Call::Table(..) => {
-                let held: Vec<String> =
-                    self.locks.iter().filter_map(|(key, lock)| describe_holders(key.as_deref(), lock)).collect();
-                if held.is_empty() { "no lock is held".into() } else { held.join("; ") }
+                let held: Vec<String> = self
+                    .locks
+                    .iter()
+                    .filter_map(|(key, lock)| describe_holders(key.as_deref(), lock))
+                    .collect();
+                if held.is_empty() {
+                    "no lock is held".into()
+                } else {
+                    held.join("; ")
+                }
             }
             _ => {
                 let lock = self.locks.get(&operation.key).cloned().unwrap_or_default();
@@ -156,8 +197,15 @@ fn describe_holders(name: Option<&str>, lock: &Lock) -> Option<String> {
         .holders
         .iter()
         .map(|h| {
-            let mode_text = if h.mode == LockMode::Shared { " in shared mode" } else { "" };
-            let token = h.token.map(|t| format!(" with token {t}")).unwrap_or_default();
+            let mode_text = if h.mode == LockMode::Shared {
+                " in shared mode"
+            } else {
+                ""
+            };
+            let token = h
+                .token
+                .map(|t| format!(" with token {t}"))
+                .unwrap_or_default();
             format!("{}{mode_text}{token}", h.process)
         })
         .collect();

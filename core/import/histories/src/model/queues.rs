@@ -19,7 +19,9 @@ impl Queues {
     }
 
     fn head_index(&self, operation: &Operation) -> Option<usize> {
-        self.0.iter().position(|queued| queued.queue == operation.key)
+        self.0
+            .iter()
+            .position(|queued| queued.queue == operation.key)
     }
 
     pub(super) fn apply(&self, operation: &Operation) -> Option<Queues> {
@@ -27,11 +29,22 @@ impl Queues {
         match &operation.call {
             Call::Enqueue(value) => {
                 let tail = next.partition_point(|queued| queued.queue <= operation.key);
-                next.insert(tail, QueuedValue { queue: operation.key.clone(), value: value.clone() });
+                next.insert(
+                    tail,
+                    QueuedValue {
+                        queue: operation.key.clone(),
+                        value: value.clone(),
+                    },
+                );
             }
             Call::Dequeue(result) => {
-                let head = self.head_index(operation).map_or(Value::Nil, |index| next.remove(index).value);
-                result.as_ref().is_none_or(|result| *result == head).then_some(())?;
+                let head = self
+                    .head_index(operation)
+                    .map_or(Value::Nil, |index| next.remove(index).value);
+                result
+                    .as_ref()
+                    .is_none_or(|result| *result == head)
+                    .then_some(())?;
             }
             _ => return None,
         }
@@ -39,6 +52,9 @@ impl Queues {
     }
 
     pub(super) fn describe(&self, operation: &Operation) -> String {
-        self.head_index(operation).map_or("an empty queue".into(), |index| self.0[index].value.to_string())
+        self.head_index(operation)
+            .map_or("an empty queue".into(), |index| {
+                self.0[index].value.to_string()
+            })
     }
 }

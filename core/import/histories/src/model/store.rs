@@ -13,7 +13,8 @@ impl Store {
     }
 
     fn get(&self, key: &Option<Rc<str>>) -> &Value {
-        self.find_index(key).map_or(&Value::Nil, |index| &self.0[index].1)
+        self.find_index(key)
+            .map_or(&Value::Nil, |index| &self.0[index].1)
     }
 
     fn with_value(&self, key: &Option<Rc<str>>, value: Value) -> Store {
@@ -29,7 +30,9 @@ impl Store {
 
     pub(super) fn allows_read(&self, read: &Operation) -> bool {
         match &read.call {
-            Call::Txn(steps) => steps.iter().all(|step| self.allows_read(&read.transaction_step(step))),
+            Call::Txn(steps) => steps
+                .iter()
+                .all(|step| self.allows_read(&read.transaction_step(step))),
             call => matches!(call, Call::Read(value) if read_matches(self.get(&read.key), value)),
         }
     }
@@ -43,10 +46,12 @@ impl Store {
         match &operation.call {
             Call::Read(_) => self.allows_read(operation).then(|| self.clone()),
             Call::Write(value) => Some(self.with_value(key, value.clone())),
-            Call::Cas(from, to) => (self.get(key) == from).then(|| self.with_value(key, to.clone())),
-            Call::Txn(steps) => {
-                steps.iter().try_fold(self.clone(), |store, step| store.apply(&operation.transaction_step(step)))
+            Call::Cas(from, to) => {
+                (self.get(key) == from).then(|| self.with_value(key, to.clone()))
             }
+            Call::Txn(steps) => steps.iter().try_fold(self.clone(), |store, step| {
+                store.apply(&operation.transaction_step(step))
+            }),
             Call::Append(text) => {
                 let appended: Rc<str> = match self.get(key) {
                     Value::Nil => Rc::clone(text),
@@ -64,16 +69,25 @@ impl Store {
     }
 
     pub(super) fn describe(&self, operation: &Operation) -> String {
-        let Call::Txn(steps) = &operation.call else { return self.get(&operation.key).to_string() };
-        let values =
-            steps.iter().map(|step| format!("{} = {}", step.0, self.get(&operation.transaction_step(step).key)));
+        let Call::Txn(steps) = &operation.call else {
+            return self.get(&operation.key).to_string();
+        };
+        let values = steps.iter().map(|step| {
+            format!(
+                "{} = {}",
+                step.0,
+                self.get(&operation.transaction_step(step).key)
+            )
+        });
         values.collect::<Vec<_>>().join(" and ")
     }
 }
 
-/// Whether reading `stored` can return `observed`. Some services return an empty string for a missing key.
+/// Whether reading `stored` can return `observed`. Some services return an empty string for a
+/// missing key.
 fn read_matches(stored: &Value, observed: &Value) -> bool {
-    stored == observed || *stored == Value::Nil && matches!(observed, Value::Text(text) if text.is_empty())
+    stored == observed
+        || *stored == Value::Nil && matches!(observed, Value::Text(text) if text.is_empty())
 }
 
 /// Whether zero or more appends can turn `stored` into `observed`.

@@ -14,7 +14,11 @@ use clojure_reader::error::Code;
 /// Reads a history in EDN.
 pub(super) fn parse(text: &str, model: Model) -> Result<History, LineError> {
     let text = &preprocess(text)?;
-    let mut reader = EdnReader { text, offset: 0, line: 1 };
+    let mut reader = EdnReader {
+        text,
+        offset: 0,
+        line: 1,
+    };
     reader.skip_whitespace();
     let closing = match reader.rest().chars().next() {
         Some('[') => Some(']'),
@@ -24,13 +28,21 @@ pub(super) fn parse(text: &str, model: Model) -> Result<History, LineError> {
     if closing.is_some() {
         reader.advance(1);
     }
-    build_history(std::iter::from_fn(|| reader.next_event(closing).transpose()), model)
+    build_history(
+        std::iter::from_fn(|| reader.next_event(closing).transpose()),
+        model,
+    )
 }
 
 /// The first value in a line of another format.
 pub(super) fn parse_first_value(text: &str, line: usize) -> Result<RawValue, LineError> {
     let text = &preprocess(text).map_err(|e| LineError::new(line, e.what))?;
-    EdnReader { text, offset: 0, line }.next_value()
+    EdnReader {
+        text,
+        offset: 0,
+        line,
+    }
+    .next_value()
 }
 
 struct EdnReader<'a> {
@@ -53,7 +65,10 @@ impl<'a> EdnReader<'a> {
     fn skip_whitespace(&mut self) {
         loop {
             let rest = self.rest();
-            let blank = rest.len() - rest.trim_start_matches(|c: char| c.is_whitespace() || c == ',').len();
+            let blank = rest.len()
+                - rest
+                    .trim_start_matches(|c: char| c.is_whitespace() || c == ',')
+                    .len();
             self.advance(blank);
             if !self.rest().starts_with(';') {
                 return;
@@ -69,21 +84,28 @@ impl<'a> EdnReader<'a> {
         let line = self.line;
         match (self.rest().chars().next(), closing) {
             (None, None) => Ok(None),
-            (None, Some(end)) => Err(LineError::new(line, format!("the vector is missing its closing {end}"))),
+            (None, Some(end)) => Err(LineError::new(
+                line,
+                format!("the vector is missing its closing {end}"),
+            )),
             (next, _) if next == closing => {
                 self.advance(1);
                 self.skip_whitespace();
                 if self.rest().is_empty() {
                     Ok(None)
                 } else {
-                    Err(LineError::new(self.line, "unexpected text after the end of the vector"))
+                    Err(LineError::new(
+                        self.line,
+                        "unexpected text after the end of the vector",
+                    ))
                 }
             }
             _ => match self.next_value()? {
                 map @ RawValue::Map(_) => JepsenEvent::from_map(&map, line).map(Some),
-                other => {
-                    Err(LineError::new(line, format!("expected a map, found {}", excerpt(&other.canonical_text()))))
-                }
+                other => Err(LineError::new(
+                    line,
+                    format!("expected a map, found {}", excerpt(&other.canonical_text())),
+                )),
             },
         }
     }
@@ -97,7 +119,10 @@ impl<'a> EdnReader<'a> {
             }
             Err(e) => {
                 let line = self.line + e.line.unwrap_or(1).max(1) - 1;
-                Err(LineError::new(line, format!("this is not valid EDN: {}", describe_error(&e.code))))
+                Err(LineError::new(
+                    line,
+                    format!("this is not valid EDN: {}", describe_error(&e.code)),
+                ))
             }
         }
     }
@@ -125,11 +150,18 @@ fn convert_value(value: &Edn<'_>) -> RawValue {
         Edn::Symbol(word) if matches!(&**word, "None" | "null" | "NULL") => RawValue::Nil,
         Edn::Key(word) | Edn::Symbol(word) => RawValue::Keyword(word.to_string()),
         Edn::Str(text) => RawValue::Text(text.to_string()),
-        Edn::Vector(items) | Edn::List(items) => RawValue::List(items.iter().map(convert_value).collect()),
+        Edn::Vector(items) | Edn::List(items) => {
+            RawValue::List(items.iter().map(convert_value).collect())
+        }
         Edn::Set(items) => RawValue::List(items.iter().map(convert_value).collect()),
         Edn::Map(pairs) => {
             let name = |key: &Edn<'_>| convert_value(key).to_name().unwrap_or_else(|| "nil".into());
-            RawValue::Map(pairs.iter().map(|(key, value)| (name(key), convert_value(value))).collect())
+            RawValue::Map(
+                pairs
+                    .iter()
+                    .map(|(key, value)| (name(key), convert_value(value)))
+                    .collect(),
+            )
         }
         Edn::Tagged(tag, inner) if *tag == NUMBER_TAG => {
             RawValue::Literal(convert_value(inner).to_name().unwrap_or_default())

@@ -49,7 +49,9 @@ impl JepsenEvent {
     /// Parses an event from its map.
     pub(super) fn from_map(map: &RawValue, line: usize) -> Result<JepsenEvent, LineError> {
         let error = |message: String| Err(LineError::new(line, message));
-        let Some(process) = map.get("process") else { return error("the key :process is missing".into()) };
+        let Some(process) = map.get("process") else {
+            return error("the key :process is missing".into());
+        };
         let Some(kind) = map.get("type").and_then(RawValue::as_str) else {
             return error("the key :type is missing or is not a keyword".into());
         };
@@ -59,35 +61,55 @@ impl JepsenEvent {
             "fail" => EventType::Fail,
             "info" => EventType::Info,
             other => {
-                return error(format!(":type: expected :invoke, :ok, :fail or :info, found :{}", excerpt(other)));
+                return error(format!(
+                    ":type: expected :invoke, :ok, :fail or :info, found :{}",
+                    excerpt(other)
+                ));
             }
         };
         // A client may be named by a keyword too, but unlike a nemesis it invokes its operations.
         let nemesis = matches!(process, RawValue::Keyword(_)) && phase == EventType::Info
             || matches!(process.as_str(), Some("nemesis" | ":nemesis"));
-        let Some(process) = process.to_name() else { return error(":process: expected a number or a name".into()) };
+        let Some(process) = process.to_name() else {
+            return error(":process: expected a number or a name".into());
+        };
         let f = match map.get("f").and_then(RawValue::as_str) {
             Some(f) => f.trim_start_matches(':'),
             None if nemesis => "",
             None => return error("the key :f is missing or is not a keyword".into()),
         };
         if let Some(typo) = map.misspelling_of("value").filter(|_| !nemesis) {
-            return error(format!("the key :value is missing; :{} looks like a misspelling of it", excerpt(typo)));
+            return error(format!(
+                "the key :value is missing; :{} looks like a misspelling of it",
+                excerpt(typo)
+            ));
         }
-        let key = ["key", "resource", "lock"].iter().find_map(|key| map.get(key)).and_then(RawValue::to_name);
+        let key = ["key", "resource", "lock"]
+            .iter()
+            .find_map(|key| map.get(key))
+            .and_then(RawValue::to_name);
         Ok(JepsenEvent {
             line,
             // Jepsen's times are in nanoseconds.
-            at_us: map.get("time").and_then(RawValue::as_u64).map(|ns| ns / 1_000),
+            at_us: map
+                .get("time")
+                .and_then(RawValue::as_u64)
+                .map(|ns| ns / 1_000),
             process: process.into(),
             phase,
             function: f.into(),
             key: key.map(Into::into),
             value: map.get("value").cloned().unwrap_or(RawValue::Nil),
-            mode: ["mode", "lock_type"].iter().find_map(|key| map.get(key)).and_then(RawValue::as_str).map(Into::into),
+            mode: ["mode", "lock_type"]
+                .iter()
+                .find_map(|key| map.get(key))
+                .and_then(RawValue::as_str)
+                .map(Into::into),
             token: map.get("token").and_then(RawValue::as_u64),
             is_nemesis: nemesis,
-            is_final: map.get("final?").is_some_and(|mark| mark.canonical_text() == "true"),
+            is_final: map
+                .get("final?")
+                .is_some_and(|mark| mark.canonical_text() == "true"),
         })
     }
 
@@ -108,7 +130,13 @@ impl JepsenEvent {
 
     /// Parses the operation, including its result if this is a return.
     fn parse_call(&self, model: Model) -> Result<Call, LineError> {
-        let unsupported = || format!("the {} model has no operation :{}", model.name(), self.function);
+        let unsupported = || {
+            format!(
+                "the {} model has no operation :{}",
+                model.name(),
+                self.function
+            )
+        };
         if let Some(call) = self.workload_call(model)? {
             return Ok(call);
         }
@@ -120,32 +148,45 @@ impl JepsenEvent {
                 Some([from, to]) => Call::Cas(from.to_value(), to.to_value()),
                 _ => {
                     let found = excerpt(&self.value.canonical_text());
-                    return self.error(format!(":value of :cas: expected [expected new], found {found}"));
+                    return self.error(format!(
+                        ":value of :cas: expected [expected new], found {found}"
+                    ));
                 }
             },
             "append" => match &self.value {
                 RawValue::Text(text) => Call::Append(text.as_str().into()),
                 other => {
                     let found = excerpt(&other.canonical_text());
-                    return self.error(format!(":value of :append: expected a string, found {found}"));
+                    return self.error(format!(
+                        ":value of :append: expected a string, found {found}"
+                    ));
                 }
             },
             "txn" => self.parse_transaction()?,
             "enqueue" | "enq" if self.value == RawValue::Nil => {
-                return self.error("nil cannot be enqueued because it denotes an empty queue".into());
+                return self
+                    .error("nil cannot be enqueued because it denotes an empty queue".into());
             }
             "enqueue" | "enq" => Call::Enqueue(self.value.to_value()),
-            "dequeue" | "deq" | "drain" => Call::Dequeue((self.phase == EventType::Ok).then(|| self.value.to_value())),
+            "dequeue" | "deq" | "drain" => {
+                Call::Dequeue((self.phase == EventType::Ok).then(|| self.value.to_value()))
+            }
             "acquire" | "lock" => Call::Acquire(self.lock_mode()?, self.fencing_token()),
             "release" | "unlock" => Call::Release(self.fencing_token(), 0),
             "expire" => Call::Expire(self.fencing_token()),
             other if OPERATION_NAMES.contains(&other) => return self.error(unsupported()),
             other if let Some(workload) = unchecked_workload(other) => {
                 return self.error(format!(
-                    "no model supports the operation :{other}, so Maelstrom's {workload} workload is not checked"
+                    "no model supports the operation :{other}, so Maelstrom's {workload} workload \
+                     is not checked"
                 ));
             }
-            other => return self.error(format!("no model supports the operation :{}", excerpt(other))),
+            other => {
+                return self.error(format!(
+                    "no model supports the operation :{}",
+                    excerpt(other)
+                ));
+            }
         };
         if !supports_call(model, &call) {
             return self.error(unsupported());
@@ -153,10 +194,13 @@ impl JepsenEvent {
         Ok(call)
     }
 
-    /// Reads `[[:r key value] [:w key value] …]`. What the reads found is known only when they return.
+    /// Reads `[[:r key value] [:w key value] …]`. What the reads found is known only when they
+    /// return.
     fn parse_transaction(&self) -> Result<Call, LineError> {
         let step = |step: &RawValue| {
-            let [f, key, value] = step.as_list()? else { return None };
+            let [f, key, value] = step.as_list()? else {
+                return None;
+            };
             let call = match f.as_str()? {
                 "r" | "read" => Call::Read(value.to_value()),
                 "w" | "write" => Call::Write(value.to_value()),
@@ -164,11 +208,15 @@ impl JepsenEvent {
             };
             Some((Rc::from(key.to_name()?), call))
         };
-        let Some(mut steps) = self.value.as_list().and_then(|steps| steps.iter().map(step).collect::<Option<Vec<_>>>())
+        let Some(mut steps) = self
+            .value
+            .as_list()
+            .and_then(|steps| steps.iter().map(step).collect::<Option<Vec<_>>>())
         else {
             let found = excerpt(&self.value.canonical_text());
             return self.error(format!(
-                ":txn is supported only with the steps [:r key value] and [:w key value], found {found}"
+                ":txn is supported only with the steps [:r key value] and [:w key value], found \
+                 {found}"
             ));
         };
         steps.retain(|(_, call)| self.phase == EventType::Ok || !call.only_reads());
@@ -179,9 +227,12 @@ impl JepsenEvent {
         self.phase == EventType::Invoke && !self.is_nemesis
     }
 
-    /// Whether the value is a pair of a key and a value, as Jepsen writes them for independent keys.
+    /// Whether the value is a pair of a key and a value, as Jepsen writes them for independent
+    /// keys.
     fn is_keyed(&self) -> bool {
-        let (None, Some([key, value])) = (&self.key, self.value.as_list()) else { return false };
+        let (None, Some([key, value])) = (&self.key, self.value.as_list()) else {
+            return false;
+        };
         match self.function.as_str() {
             "cas" | "compare-and-set" => value.as_list().is_some_and(|pair| pair.len() == 2),
             "txn" => key.as_list().is_none(),
@@ -193,7 +244,10 @@ impl JepsenEvent {
         match self.mode.as_deref() {
             None | Some("exclusive") => Ok(LockMode::Exclusive),
             Some("shared") => Ok(LockMode::Shared),
-            Some(other) => self.error(format!(":mode: expected exclusive or shared, found {}", excerpt(other))),
+            Some(other) => self.error(format!(
+                ":mode: expected exclusive or shared, found {}",
+                excerpt(other)
+            )),
         }
     }
 
@@ -221,7 +275,11 @@ pub(super) fn build_history(
         if is_keyed {
             event.split_key_and_value();
         }
-        let position = HistoryPosition { place: index, line: event.line, at_us: event.at_us };
+        let position = HistoryPosition {
+            place: index,
+            line: event.line,
+            at_us: event.at_us,
+        };
         if event.is_nemesis && !builder.open_calls.contains_key(&event.process) {
             nemesis_events.push((index, event));
             continue;
@@ -236,12 +294,24 @@ pub(super) fn build_history(
         }
     }
     if let Some(line) = builder.open_drains.values().next() {
-        return Err(LineError::new(*line, "this :drain never returned, so the queue's contents are unknown"));
+        return Err(LineError::new(
+            *line,
+            "this :drain never returned, so the queue's contents are unknown",
+        ));
     }
-    let keep_if_relevant = |slot: Option<Operation>| slot.filter(|o| o.returned.is_some() || !o.call.only_reads());
-    let mut operations: Vec<Operation> = builder.slots.into_iter().filter_map(keep_if_relevant).collect();
+    let keep_if_relevant =
+        |slot: Option<Operation>| slot.filter(|o| o.returned.is_some() || !o.call.only_reads());
+    let mut operations: Vec<Operation> = builder
+        .slots
+        .into_iter()
+        .filter_map(keep_if_relevant)
+        .collect();
     operations.sort_by_key(|operation| operation.invoked.place);
-    let mut history = History { operations, faults: pair_faults(&nemesis_events), ..History::default() };
+    let mut history = History {
+        operations,
+        faults: pair_faults(&nemesis_events),
+        ..History::default()
+    };
     builder.tally.finish(&mut history);
     Ok(history)
 }
@@ -265,9 +335,16 @@ struct HistoryBuilder {
 }
 
 impl HistoryBuilder {
-    fn add_call(&mut self, event: JepsenEvent, invoked: HistoryPosition, model: Model) -> Result<(), LineError> {
+    fn add_call(
+        &mut self,
+        event: JepsenEvent,
+        invoked: HistoryPosition,
+        model: Model,
+    ) -> Result<(), LineError> {
         if let Some(pending) = self.open_calls.get(&event.process) {
-            let line = self.slots[pending.slot].as_ref().map_or(0, |o| o.invoked.line);
+            let line = self.slots[pending.slot]
+                .as_ref()
+                .map_or(0, |o| o.invoked.line);
             return event.error(format!(
                 "process {} makes a new call before its call on line {line} has returned",
                 event.process
@@ -277,8 +354,13 @@ impl HistoryBuilder {
         if event.function == "drain" {
             self.open_drains.insert(self.slots.len(), event.line);
         }
-        self.open_calls
-            .insert(Rc::clone(&event.process), PendingCall { slot: self.slots.len(), function: event.function });
+        self.open_calls.insert(
+            Rc::clone(&event.process),
+            PendingCall {
+                slot: self.slots.len(),
+                function: event.function,
+            },
+        );
         self.slots.push(Some(Operation {
             process: event.process,
             key: event.key,
@@ -290,17 +372,26 @@ impl HistoryBuilder {
         Ok(())
     }
 
-    fn add_return(&mut self, event: &JepsenEvent, position: HistoryPosition, model: Model) -> Result<(), LineError> {
+    fn add_return(
+        &mut self,
+        event: &JepsenEvent,
+        position: HistoryPosition,
+        model: Model,
+    ) -> Result<(), LineError> {
         let process = &event.process;
         let PendingCall { slot, function } = match self.open_calls.remove(process) {
             Some(open) => open,
             // Jepsen's own remarks come as :info without a call.
             None if event.phase == EventType::Info => return Ok(()),
-            None => return event.error(format!("process {process} returns without a matching call")),
+            None => {
+                return event.error(format!("process {process} returns without a matching call"));
+            }
         };
         if function != event.function {
-            return event
-                .error(format!("process {process} called :{function} but returns from :{}", excerpt(&event.function)));
+            return event.error(format!(
+                "process {process} called :{function} but returns from :{}",
+                excerpt(&event.function)
+            ));
         }
         match event.phase {
             EventType::Invoke | EventType::Info => return Ok(()),
@@ -317,15 +408,27 @@ impl HistoryBuilder {
         if self.open_drains.remove(&slot).is_some()
             && let Some(drain) = self.slots[slot].take()
         {
-            let dequeue =
-                |value: &RawValue| Some(Operation { call: Call::Dequeue(Some(value.to_value())), ..drain.clone() });
-            self.slots.extend(event.value.as_list().unwrap_or_default().iter().map(dequeue));
+            let dequeue = |value: &RawValue| {
+                Some(Operation {
+                    call: Call::Dequeue(Some(value.to_value())),
+                    ..drain.clone()
+                })
+            };
+            self.slots.extend(
+                event
+                    .value
+                    .as_list()
+                    .unwrap_or_default()
+                    .iter()
+                    .map(dequeue),
+            );
         }
         Ok(())
     }
 }
 
-/// Pairs the nemesis's start and stop events into faults. Jepsen logs each step twice, before and after it.
+/// Pairs the nemesis's start and stop events into faults. Jepsen logs each step twice, before and
+/// after it.
 fn pair_faults(steps: &[(usize, JepsenEvent)]) -> Vec<Fault> {
     // If the nemesis kills processes, `start` restarts them. Otherwise it starts a fault.
     let kills = steps.iter().any(|(_, event)| event.function == "kill");
@@ -344,10 +447,16 @@ fn pair_faults(steps: &[(usize, JepsenEvent)]) -> Vec<Fault> {
                 _ => continue,
             },
         };
-        let open = faults.iter_mut().find(|fault| fault.to.is_none() && fault.words == fault_name);
+        let open = faults
+            .iter_mut()
+            .find(|fault| fault.to.is_none() && fault.words == fault_name);
         match open {
             Some(fault) if !begins => fault.to = Some(index),
-            None if begins => faults.push(Fault { words: fault_name.into(), from: index, to: None }),
+            None if begins => faults.push(Fault {
+                words: fault_name.into(),
+                from: index,
+                to: None,
+            }),
             _ => {}
         }
     }
@@ -376,7 +485,9 @@ fn complete_operation(
                 (_, result) => result,
             };
         }
-        Call::ReadSet { .. } | Call::ReadSum { .. } | Call::Generate(_) => operation.call = event.parse_call(model)?,
+        Call::ReadSet { .. } | Call::ReadSum { .. } | Call::Generate(_) => {
+            operation.call = event.parse_call(model)?
+        }
         _ => {}
     }
     Ok(())

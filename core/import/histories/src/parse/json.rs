@@ -16,10 +16,18 @@ pub(super) fn parse(text: &str, model: Model) -> Result<History, LineError> {
         })
     };
     // Only our own records number their operations.
-    if text.contains("\"operation\"") && objects().flatten().any(|(_, value)| value.get("operation").is_some()) {
+    if text.contains("\"operation\"")
+        && objects()
+            .flatten()
+            .any(|(_, value)| value.get("operation").is_some())
+    {
         return lightcone::parse(&objects().collect::<Result<Vec<_>, _>>()?, model);
     }
-    build_history(objects().map(|object| object.and_then(|(line, value)| JepsenEvent::from_map(&value, line))), model)
+    build_history(
+        objects()
+            .map(|object| object.and_then(|(line, value)| JepsenEvent::from_map(&value, line))),
+        model,
+    )
 }
 
 fn parse_object(record: &str) -> Result<RawValue, String> {

@@ -4,7 +4,12 @@ use crate::operation::{Call, LockMode, Value};
 fn parse_calls(text: &str, model: Model) -> Vec<(String, Option<String>, Call, bool)> {
     let history = parse_history(text, model).unwrap_or_else(|e| panic!("{e}\n{text}"));
     let row = |o: &crate::Operation| {
-        (o.process.to_string(), o.key.as_deref().map(String::from), o.call.clone(), o.returned.is_some())
+        (
+            o.process.to_string(),
+            o.key.as_deref().map(String::from),
+            o.call.clone(),
+            o.returned.is_some(),
+        )
     };
     history.operations.iter().map(row).collect()
 }
@@ -22,15 +27,25 @@ fn all_formats_give_the_same_history() {
                {:process 2, :type :invoke, :f :read, :value nil}\n{:process 2, :type :fail, :f :read, :error :timeout}\n";
     let expected = vec![
         ("0".to_string(), None, Call::Write(plain("3")), true),
-        ("1".to_string(), None, Call::Cas(plain("3"), plain("4")), false),
+        (
+            "1".to_string(),
+            None,
+            Call::Cas(plain("3"), plain("4")),
+            false,
+        ),
         ("2".to_string(), None, Call::Read(plain("4")), true),
     ];
     assert_eq!(parse_calls(edn, Model::CasRegister), expected);
     let vector = format!("[{}]", edn.replace('\n', ",\n"));
     assert_eq!(parse_calls(&vector, Model::CasRegister), expected);
-    let nemesis = format!("{{:process :nemesis, :type :info, :f :start}}\n{edn}{{:process 7, :type :info, :f :read}}");
+    let nemesis = format!(
+        "{{:process :nemesis, :type :info, :f :start}}\n{edn}{{:process 7, :type :info, :f :read}}"
+    );
     assert_eq!(parse_calls(&nemesis, Model::CasRegister), expected);
-    let tagged: String = edn.lines().map(|line| format!("#jepsen.history.Op{line}\n")).collect();
+    let tagged: String = edn
+        .lines()
+        .map(|line| format!("#jepsen.history.Op{line}\n"))
+        .collect();
     assert_eq!(parse_calls(&tagged, Model::CasRegister), expected);
     let log = edn
         .replace("{:process ", "INFO  jepsen.util - ")
@@ -55,12 +70,23 @@ fn independent_keys_are_taken_out_of_the_values() {
     let key = |key: &str| Some(key.to_string());
     let expected = vec![
         ("0".to_string(), key("x"), Call::Write(plain("1")), true),
-        ("1".to_string(), key("y"), Call::Cas(plain("1"), plain("2")), true),
+        (
+            "1".to_string(),
+            key("y"),
+            Call::Cas(plain("1"), plain("2")),
+            true,
+        ),
         ("1".to_string(), key("x"), Call::Read(plain("1")), true),
     ];
     assert_eq!(parse_calls(text, Model::CasRegister), expected);
     let history = parse_history(text, Model::CasRegister).expect("a history");
-    assert_eq!((history.operations[0].invoked.at_us, history.operations[0].invoked.line), (Some(2), 1));
+    assert_eq!(
+        (
+            history.operations[0].invoked.at_us,
+            history.operations[0].invoked.line
+        ),
+        (Some(2), 1)
+    );
 }
 
 #[test]
@@ -69,7 +95,12 @@ fn locks_keep_their_mode_and_their_token() {
                 {:process 0, :type :invoke, :f :release, :lock \"a\"}\n{:process 0, :type :ok, :f :release}\n";
     let key = Some("a".to_string());
     let expected = vec![
-        ("0".to_string(), key.clone(), Call::Acquire(LockMode::Shared, Some(7)), true),
+        (
+            "0".to_string(),
+            key.clone(),
+            Call::Acquire(LockMode::Shared, Some(7)),
+            true,
+        ),
         ("0".to_string(), key, Call::Release(None, 0), true),
     ];
     assert_eq!(parse_calls(text, Model::Lock), expected);
@@ -79,13 +110,23 @@ fn is_linearizable(text: &str) -> bool {
     use crate::{Consistency, SearchLimits, Verdict, check_history};
     assert!(is_history(text), "{text}");
     let (model, history) = parse_with_best_model(text).expect(text);
-    check_history(&history, model, Consistency::Linearizable, SearchLimits::default()).expect("a verdict").verdict
+    check_history(
+        &history,
+        model,
+        Consistency::Linearizable,
+        SearchLimits::default(),
+    )
+    .expect("a verdict")
+    .verdict
         == Verdict::Yes
 }
 
 /// Operations such as `0 :write 1`, one after the other.
 fn sequential_history(operations: &[&str]) -> String {
-    operations.iter().flat_map(|o| [" :invoke ", " :ok "].map(|kind| o.replacen(' ', kind, 1) + "\n")).collect()
+    operations
+        .iter()
+        .flat_map(|o| [" :invoke ", " :ok "].map(|kind| o.replacen(' ', kind, 1) + "\n"))
+        .collect()
 }
 
 #[test]
@@ -103,14 +144,28 @@ fn the_files_of_jepsen_and_jq_are_read() {
         "[pod/control] ",
     ];
     let analysis = " {:op {:process 0 :type :ok :f :read}\n  :type :ok,\n  :process 0 :type :ok}";
-    let logs = prefixes.map(|prefix| lines.map(|line| format!("{prefix}{line}\r\n")).concat() + analysis);
-    let json = ["invoke", "ok"]
-        .map(|kind| format!("{{\n \"process\": 0,\n \"type\": \"{kind}\", \"f\": \"write\", \"value\": 3\n}}"));
-    for text in logs.into_iter().chain([json.join("\n"), format!("[\n{}\n]", json.join(",\n"))]) {
+    let logs =
+        prefixes.map(|prefix| lines.map(|line| format!("{prefix}{line}\r\n")).concat() + analysis);
+    let json = ["invoke", "ok"].map(|kind| {
+        format!("{{\n \"process\": 0,\n \"type\": \"{kind}\", \"f\": \"write\", \"value\": 3\n}}")
+    });
+    for text in logs
+        .into_iter()
+        .chain([json.join("\n"), format!("[\n{}\n]", json.join(",\n"))])
+    {
         assert!(is_history(&text), "{text}");
-        assert_eq!(parse_calls(&text, Model::Register), [("0".into(), None, Call::Write(plain("3")), true)], "{text}");
+        assert_eq!(
+            parse_calls(&text, Model::Register),
+            [("0".into(), None, Call::Write(plain("3")), true)],
+            "{text}"
+        );
     }
-    assert_eq!(parse_history(&format!("[\n{},\n{{}}]", json[0]), Model::Register).expect_err("no process").line, 6);
+    assert_eq!(
+        parse_history(&format!("[\n{},\n{{}}]", json[0]), Model::Register)
+            .expect_err("no process")
+            .line,
+        6
+    );
 }
 
 #[test]
@@ -123,7 +178,10 @@ fn numbers_of_arbitrary_precision_keep_all_their_digits() {
         ("123456789012345678901N", "123456789012345678902N", false),
     ] {
         assert_eq!(
-            is_linearizable(&sequential_history(&[&format!("0 :write {written}"), &format!("1 :read {seen}")])),
+            is_linearizable(&sequential_history(&[
+                &format!("0 :write {written}"),
+                &format!("1 :read {seen}")
+            ])),
             same,
             "{written}"
         );
@@ -132,10 +190,19 @@ fn numbers_of_arbitrary_precision_keep_all_their_digits() {
 
 #[test]
 fn tags_and_sets_do_not_add_up_to_deep_nesting() {
-    let pair = ["invoke", "ok"]
-        .map(|kind| format!("#jepsen.history.Op{{:process :a :type :{kind} :f :write :value #{{1}}}}\n"));
-    assert_eq!(parse_calls(&format!("[{}]", pair.concat().repeat(500)), Model::Register).len(), 500);
-    assert!(parse_history(&"#a #_ 1 ".repeat(9_000), Model::Register).expect_err("too deep").what.contains("nested"));
+    let pair = ["invoke", "ok"].map(|kind| {
+        format!("#jepsen.history.Op{{:process :a :type :{kind} :f :write :value #{{1}}}}\n")
+    });
+    assert_eq!(
+        parse_calls(&format!("[{}]", pair.concat().repeat(500)), Model::Register).len(),
+        500
+    );
+    assert!(
+        parse_history(&"#a #_ 1 ".repeat(9_000), Model::Register)
+            .expect_err("too deep")
+            .what
+            .contains("nested")
+    );
 }
 
 #[test]
@@ -151,21 +218,44 @@ fn a_transaction_is_atomic_across_registers() {
         [true, true, false]
     );
     assert!(
-        parse_with_best_model("0 :invoke :txn [[:append :x 1]]").expect_err("lists").what.contains("supported only")
+        parse_with_best_model("0 :invoke :txn [[:append :x 1]]")
+            .expect_err("lists")
+            .what
+            .contains("supported only")
     );
 }
 
 #[test]
 fn the_documented_differences_from_knossos_hold() {
-    assert!(!is_linearizable(&sequential_history(&["0 :write 1", "1 :read nil"])));
-    assert!(!is_linearizable(&sequential_history(&["0 :acquire", "1 :release"])));
-    assert!(is_linearizable(&sequential_history(&["0 :acquire", "0 :acquire", "0 :release"])));
+    assert!(!is_linearizable(&sequential_history(&[
+        "0 :write 1",
+        "1 :read nil"
+    ])));
+    assert!(!is_linearizable(&sequential_history(&[
+        "0 :acquire",
+        "1 :release"
+    ])));
+    assert!(is_linearizable(&sequential_history(&[
+        "0 :acquire",
+        "0 :acquire",
+        "0 :release"
+    ])));
 }
 
 #[test]
 fn a_mistyped_operation_is_read_or_refused() {
-    let history = |last: &str| format!("{}1 :invoke :read nil\n{last}\n", sequential_history(&["0 :write 1"]));
-    for line in ["1, :ok, :read, nil", "1,ok,read,nil", "INFO jepsen.util - 1,:ok,:read,nil", "1 ok read nil"] {
+    let history = |last: &str| {
+        format!(
+            "{}1 :invoke :read nil\n{last}\n",
+            sequential_history(&["0 :write 1"])
+        )
+    };
+    for line in [
+        "1, :ok, :read, nil",
+        "1,ok,read,nil",
+        "INFO jepsen.util - 1,:ok,:read,nil",
+        "1 ok read nil",
+    ] {
         assert!(!is_linearizable(&history(line)), "{line}");
     }
     for line in [
@@ -187,7 +277,13 @@ fn a_mistyped_operation_is_read_or_refused() {
         "{\"process\":1,\"type\":\"ok\",\"f\":\"read\",\"value\":null}",
         "2 :invoke :read nil 1 :ok :read nil",
     ] {
-        assert_eq!(parse_history(&history(line), Model::Register).err().map(|e| e.line), Some(4), "{line}");
+        assert_eq!(
+            parse_history(&history(line), Model::Register)
+                .err()
+                .map(|e| e.line),
+            Some(4),
+            "{line}"
+        );
     }
     for line in [
         "2023-01-01 10:00:00,123 INFO read the configuration",
@@ -210,7 +306,9 @@ fn a_misspelt_key_or_operation_in_a_map_is_refused() {
     assert_eq!(parse_calls(lightcone_history, Model::Kv).len(), 1);
     for (word, typo, line) in [("get", "gte", 2), ("key", "kee", 1), ("args", "arg", 1)] {
         assert_eq!(
-            parse_history(&lightcone_history.replacen(word, typo, 1), Model::Kv).expect_err(typo).line,
+            parse_history(&lightcone_history.replacen(word, typo, 1), Model::Kv)
+                .expect_err(typo)
+                .line,
             line,
             "{typo}"
         );
@@ -220,8 +318,17 @@ fn a_misspelt_key_or_operation_in_a_map_is_refused() {
 #[test]
 fn none_and_null_mean_nil() {
     for empty in ["None", "null"] {
-        assert!(is_linearizable(&sequential_history(&[&format!("0 :read {empty}")])), "{empty}");
-        assert!(is_linearizable(&sequential_history(&[&format!("0 :cas [{empty} 1]"), "0 :read 1"])), "{empty}");
+        assert!(
+            is_linearizable(&sequential_history(&[&format!("0 :read {empty}")])),
+            "{empty}"
+        );
+        assert!(
+            is_linearizable(&sequential_history(&[
+                &format!("0 :cas [{empty} 1]"),
+                "0 :read 1"
+            ])),
+            "{empty}"
+        );
     }
     assert!(!is_linearizable(&sequential_history(&["0 :read \"None\""])));
 }

@@ -39,7 +39,12 @@ impl RawValue {
             return Ok(RawValue::Map(pairs));
         }
         if payload.json().starts_with('[') {
-            return doc.list()?.iter().map(RawValue::from_json).collect::<Result<_, _>>().map(RawValue::List);
+            return doc
+                .list()?
+                .iter()
+                .map(RawValue::from_json)
+                .collect::<Result<_, _>>()
+                .map(RawValue::List);
         }
         Ok(RawValue::Literal(payload.json().into()))
     }
@@ -54,8 +59,13 @@ impl RawValue {
 
     /// If a map lacks `key`, a key that looks like a misspelling of it.
     pub(super) fn misspelling_of(&self, key: &str) -> Option<&str> {
-        let (RawValue::Map(pairs), None) = (self, self.get(key)) else { return None };
-        pairs.iter().map(|(other, _)| other.as_str()).find(|other| is_misspelling(other, key))
+        let (RawValue::Map(pairs), None) = (self, self.get(key)) else {
+            return None;
+        };
+        pairs
+            .iter()
+            .map(|(other, _)| other.as_str())
+            .find(|other| is_misspelling(other, key))
     }
 
     /// The text of a keyword or string.
@@ -83,7 +93,9 @@ impl RawValue {
     /// A name for a process, a key or a lock.
     pub(super) fn to_name(&self) -> Option<String> {
         match self {
-            RawValue::Keyword(text) | RawValue::Text(text) | RawValue::Literal(text) => Some(text.clone()),
+            RawValue::Keyword(text) | RawValue::Text(text) | RawValue::Literal(text) => {
+                Some(text.clone())
+            }
             RawValue::Nil => None,
             RawValue::List(_) | RawValue::Map(_) => Some(self.canonical_text()),
         }
@@ -110,7 +122,10 @@ impl RawValue {
                 format!("[{}]", items.join(" "))
             }
             RawValue::Map(pairs) => {
-                let mut pairs: Vec<String> = pairs.iter().map(|(k, v)| format!("{k} {}", v.canonical_text())).collect();
+                let mut pairs: Vec<String> = pairs
+                    .iter()
+                    .map(|(k, v)| format!("{k} {}", v.canonical_text()))
+                    .collect();
                 pairs.sort();
                 format!("{{{}}}", pairs.join(", "))
             }
@@ -123,10 +138,16 @@ pub(super) fn excerpt(text: &str) -> String {
     lightcone_base::format::shorten(text, 40)
 }
 
-/// Whether two different words differ only in case, in one character, or in the order of two adjacent ones.
+/// Whether two different words differ only in case, in one character, or in the order of two
+/// adjacent ones.
 pub(super) fn is_misspelling(a: &str, b: &str) -> bool {
     let same = |(x, y): &(&u8, &u8)| x.eq_ignore_ascii_case(y);
-    let start = a.as_bytes().iter().zip(b.as_bytes()).take_while(same).count();
+    let start = a
+        .as_bytes()
+        .iter()
+        .zip(b.as_bytes())
+        .take_while(same)
+        .count();
     let (x, y) = (&a.as_bytes()[start..], &b.as_bytes()[start..]);
     let end = x.iter().rev().zip(y.iter().rev()).take_while(same).count();
     match (&x[..x.len() - end], &y[..y.len() - end]) {

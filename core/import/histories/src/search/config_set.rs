@@ -18,7 +18,11 @@ struct Entry {
 
 impl ConfigSet {
     pub(super) fn new() -> ConfigSet {
-        ConfigSet { slots: vec![0; 1 << 10], entries: Vec::new(), sets: Vec::new() }
+        ConfigSet {
+            slots: vec![0; 1 << 10],
+            entries: Vec::new(),
+            sets: Vec::new(),
+        }
     }
 
     pub(super) fn len(&self) -> usize {
@@ -27,7 +31,9 @@ impl ConfigSet {
 
     /// Memory use.
     pub(super) fn memory_bytes(&self) -> usize {
-        4 * self.slots.len() + size_of::<Entry>() * self.entries.capacity() + 8 * self.sets.capacity()
+        4 * self.slots.len()
+            + size_of::<Entry>() * self.entries.capacity()
+            + 8 * self.sets.capacity()
     }
 
     /// Adds a configuration. Returns false if it was already present.
@@ -35,9 +41,15 @@ impl ConfigSet {
         if (self.entries.len() + 1) * 2 > self.slots.len() {
             self.grow();
         }
-        let Some(slot) = self.free_slot(hash, set, state) else { return false };
+        let Some(slot) = self.free_slot(hash, set, state) else {
+            return false;
+        };
         self.sets.extend_from_slice(set);
-        self.entries.push(Entry { hash, state, set_end: self.sets.len() as u32 });
+        self.entries.push(Entry {
+            hash,
+            state,
+            set_end: self.sets.len() as u32,
+        });
         self.slots[slot] = self.entries.len() as u32;
         true
     }
@@ -48,8 +60,14 @@ impl ConfigSet {
         let mut slot = hash as usize & mask;
         while let Some(n) = (self.slots[slot] as usize).checked_sub(1) {
             let entry = &self.entries[n];
-            let start = || n.checked_sub(1).map_or(0, |before| self.entries[before].set_end as usize);
-            if entry.hash == hash && entry.state == state && self.sets[start()..entry.set_end as usize] == *set {
+            let start = || {
+                n.checked_sub(1)
+                    .map_or(0, |before| self.entries[before].set_end as usize)
+            };
+            if entry.hash == hash
+                && entry.state == state
+                && self.sets[start()..entry.set_end as usize] == *set
+            {
                 return None;
             }
             slot = (slot + 1) & mask;
@@ -84,6 +102,9 @@ mod tests {
             }
         }
         assert_eq!(configs.len(), 5_000);
-        assert!(configs.insert(0, &[0], 9) && configs.insert(1, &[0], 9), "another state, another hash");
+        assert!(
+            configs.insert(0, &[0], 9) && configs.insert(1, &[0], 9),
+            "another state, another hash"
+        );
     }
 }

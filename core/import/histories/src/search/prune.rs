@@ -1,14 +1,17 @@
 //! Prunes the search using the next unplaced read, in order of return.
 //!
-//! A wrong order of appends normally fails only at the next read, after many permutations have been tried. But that
-//! read's result is known, so a state that cannot lead to it can be dropped at once.
+//! A wrong order of appends normally fails only at the next read, after many permutations have been
+//! tried. But that read's result is known, so a state that cannot lead to it can be dropped at
+//! once.
 //!
-//! Pruning can hide the longest valid prefix, which a failure report needs. That prefix may extend to the furthest read
-//! that caused pruning, so the search runs again and prunes only with earlier reads.
+//! Pruning can hide the longest valid prefix, which a failure report needs. That prefix may extend
+//! to the furthest read that caused pruning, so the search runs again and prunes only with earlier
+//! reads.
 
 use crate::operation::{Call, Operation};
 
-/// Maximum number of calls and returns to look ahead. If the read is further away, the state is kept.
+/// Maximum number of calls and returns to look ahead. If the read is further away, the state is
+/// kept.
 pub(super) const LOOKAHEAD_NODES_MAX: usize = 512;
 
 struct CompletedRead {
@@ -33,16 +36,26 @@ pub(super) struct Pruner {
 impl Pruner {
     pub(super) fn new(operations: &[Operation]) -> Pruner {
         let read = |(n, operation): (usize, &Operation)| match operation.call {
-            Call::Read(_) => Some(CompletedRead { operation: n, returned: operation.returned?.place }),
+            Call::Read(_) => Some(CompletedRead {
+                operation: n,
+                returned: operation.returned?.place,
+            }),
             _ => None,
         };
-        let mut reads: Vec<CompletedRead> = operations.iter().enumerate().filter_map(read).collect();
+        let mut reads: Vec<CompletedRead> =
+            operations.iter().enumerate().filter_map(read).collect();
         reads.sort_by_key(|read| read.returned);
         let mut read_indices = vec![None; operations.len()];
         for (index, read) in reads.iter().enumerate() {
             read_indices[read.operation] = Some(index as u32);
         }
-        Pruner { first_unplaced: 0, end: reads.len(), pruned_until: 0, reads, read_indices }
+        Pruner {
+            first_unplaced: 0,
+            end: reads.len(),
+            pruned_until: 0,
+            reads,
+            read_indices,
+        }
     }
 
     /// Keeps `first_unplaced` valid when an operation is placed or taken back.
@@ -53,17 +66,26 @@ impl Pruner {
     }
 
     /// The next unplaced read other than `candidate`.
-    pub(super) fn next_unplaced_read(&mut self, candidate: usize, is_placed: impl Fn(usize) -> bool) -> Option<usize> {
-        while self.first_unplaced < self.end && is_placed(self.reads[self.first_unplaced].operation) {
+    pub(super) fn next_unplaced_read(
+        &mut self,
+        candidate: usize,
+        is_placed: impl Fn(usize) -> bool,
+    ) -> Option<usize> {
+        while self.first_unplaced < self.end && is_placed(self.reads[self.first_unplaced].operation)
+        {
             self.first_unplaced += 1;
         }
-        let mut reads = self.reads[self.first_unplaced..self.end].iter().map(|read| read.operation);
+        let mut reads = self.reads[self.first_unplaced..self.end]
+            .iter()
+            .map(|read| read.operation);
         reads.find(|read| *read != candidate && !is_placed(*read))
     }
 
     /// Records that a state was pruned because of this read.
     pub(super) fn record_pruning(&mut self, read: usize) {
-        self.pruned_until = self.pruned_until.max(self.read_indices[read].map_or(0, |index| index as usize + 1));
+        self.pruned_until = self
+            .pruned_until
+            .max(self.read_indices[read].map_or(0, |index| index as usize + 1));
     }
 
     /// The return position of the read that no order can satisfy, once known.
@@ -71,10 +93,12 @@ impl Pruner {
         self.reads.get(self.end).map(|read| read.returned)
     }
 
-    /// Whether a failed search that got to position `reached` must rerun to find the longest prefix. Also limits
-    /// pruning for that rerun.
+    /// Whether a failed search that got to position `reached` must rerun to find the longest
+    /// prefix. Also limits pruning for that rerun.
     pub(super) fn prepare_rerun(&mut self, reached: usize) -> bool {
-        let Some(furthest) = self.pruned_until.checked_sub(1) else { return false };
+        let Some(furthest) = self.pruned_until.checked_sub(1) else {
+            return false;
+        };
         (self.end, self.pruned_until, self.first_unplaced) = (furthest, 0, 0);
         self.reads[furthest].returned >= reached
     }

@@ -1,5 +1,5 @@
-//! Maelstrom's `g-counter` and `pn-counter`: each final read is the sum of all acknowledged adds and of any of those
-//! whose outcome is unknown. Earlier reads may return anything.
+//! Maelstrom's `g-counter` and `pn-counter`: each final read is the sum of all acknowledged adds
+//! and of any of those whose outcome is unknown. Earlier reads may return anything.
 
 use super::{Finding, return_line};
 use crate::operation::{Call, Operation};
@@ -7,7 +7,8 @@ use crate::verdict::Verdict;
 use lightcone_base::format::pluralize;
 use std::collections::BTreeMap;
 
-/// Maximum number of ranges to merge. Maelstrom's small deltas need a few dozen, but large ones could need 2ⁿ.
+/// Maximum number of ranges to merge. Maelstrom's small deltas need a few dozen, but large ones
+/// could need 2ⁿ.
 const WORK_MAX: usize = 4_000_000;
 
 pub(super) fn check(operations: &[Operation]) -> Finding {
@@ -16,37 +17,69 @@ pub(super) fn check(operations: &[Operation]) -> Finding {
         match (&operation.call, operation.returned) {
             (Call::Add(delta), Some(_)) => certain += i128::from(*delta),
             (Call::Add(delta), None) => *uncertain.entry(i128::from(*delta)).or_default() += 1,
-            (Call::ReadSum { sum, is_final: true }, Some(_)) => reads.push((n, i128::from(*sum))),
+            (
+                Call::ReadSum {
+                    sum,
+                    is_final: true,
+                },
+                Some(_),
+            ) => reads.push((n, i128::from(*sum))),
             _ => {}
         }
     }
     if reads.is_empty() {
-        return Finding::new(Verdict::Unknown, "No final read returned, and earlier reads may have any value");
+        return Finding::new(
+            Verdict::Unknown,
+            "No final read returned, and earlier reads may have any value",
+        );
     }
     let Some(ranges) = possible_sums(certain, &uncertain) else {
-        return Finding::new(Verdict::Unknown, "The adds with unknown outcomes allow too many different sums");
+        return Finding::new(
+            Verdict::Unknown,
+            "The adds with unknown outcomes allow too many different sums",
+        );
     };
-    let is_possible = |sum: i128| ranges.get(ranges.partition_point(|range| range.1 < sum)).is_some_and(|r| r.0 <= sum);
-    let wrong: Vec<(usize, i128)> = reads.iter().copied().filter(|(_, sum)| !is_possible(*sum)).collect();
+    let is_possible = |sum: i128| {
+        ranges
+            .get(ranges.partition_point(|range| range.1 < sum))
+            .is_some_and(|r| r.0 <= sum)
+    };
+    let wrong: Vec<(usize, i128)> = reads
+        .iter()
+        .copied()
+        .filter(|(_, sum)| !is_possible(*sum))
+        .collect();
     let unknown_count = uncertain.values().sum::<i128>() as u64;
-    let unknown = pluralize(unknown_count, "add with an unknown outcome", "adds with unknown outcomes");
+    let unknown = pluralize(
+        unknown_count,
+        "add with an unknown outcome",
+        "adds with unknown outcomes",
+    );
     let Some(&(first, sum)) = wrong.first() else {
         let evidence = match unknown_count {
             0 => format!("Every final read returns {certain}, the sum of the acknowledged adds"),
-            _ => format!("Every final read is possible: the acknowledged adds sum to {certain}, without {unknown}"),
+            _ => format!(
+                "Every final read is possible: the acknowledged adds sum to {certain}, without \
+                 {unknown}"
+            ),
         };
         return Finding::new(Verdict::Yes, evidence);
     };
     let line = return_line(&operations[first]);
-    let mut evidence =
-        format!("The final read on line {line} returns {sum}, but the acknowledged adds sum to {certain}");
+    let mut evidence = format!(
+        "The final read on line {line} returns {sum}, but the acknowledged adds sum to {certain}"
+    );
     if unknown_count > 0 {
         evidence += &format!(", and {unknown} cannot explain the difference");
     }
-    Finding { breaks: wrong.into_iter().map(|(n, _)| n).collect(), ..Finding::new(Verdict::No, evidence) }
+    Finding {
+        breaks: wrong.into_iter().map(|(n, _)| n).collect(),
+        ..Finding::new(Verdict::No, evidence)
+    }
 }
 
-/// The sums of `certain` and any of the uncertain deltas, which come with their counts, as sorted inclusive ranges.
+/// The sums of `certain` and any of the uncertain deltas, which come with their counts, as sorted
+/// inclusive ranges.
 fn possible_sums(certain: i128, uncertain: &BTreeMap<i128, i128>) -> Option<Vec<(i128, i128)>> {
     let (mut ranges, mut work) = (vec![(certain, certain)], 0);
     for (delta, &count) in uncertain {
@@ -59,8 +92,10 @@ fn possible_sums(certain: i128, uncertain: &BTreeMap<i128, i128>) -> Option<Vec<
             if work > WORK_MAX {
                 return None;
             }
-            let shifted: Vec<_> =
-                ranges.iter().map(|(low, high)| (low + batch * delta, high + batch * delta)).collect();
+            let shifted: Vec<_> = ranges
+                .iter()
+                .map(|(low, high)| (low + batch * delta, high + batch * delta))
+                .collect();
             ranges.extend(shifted);
             ranges.sort();
             ranges.dedup_by(|next, kept| {

@@ -1,8 +1,8 @@
 //! Jepsen's `set-full`, which Maelstrom uses for broadcasts and grow-only sets.
 //!
-//! A value is *known* once it is acknowledged or read. It is *lost* if it was known before the last read began and that
-//! read lacks it, and *stable* if all reads from some point on return it. Stale reads, duplicates and values that nobody
-//! added are allowed.
+//! A value is *known* once it is acknowledged or read. It is *lost* if it was known before the last
+//! read began and that read lacks it, and *stable* if all reads from some point on return it. Stale
+//! reads, duplicates and values that nobody added are allowed.
 
 use super::{Finding, excerpt, return_line};
 use crate::operation::{Call, Operation, Value};
@@ -29,44 +29,85 @@ struct Element {
 
 impl Element {
     fn learn(&mut self, place: usize, operation: usize) {
-        self.known = Some(self.known.unwrap_or((place, operation)).min((place, operation)));
+        self.known = Some(
+            self.known
+                .unwrap_or((place, operation))
+                .min((place, operation)),
+        );
     }
 }
 
 pub(super) fn check(operations: &[Operation]) -> Finding {
     let read = |(n, operation): (usize, &'_ Operation)| {
-        let Call::ReadSet { values, is_final } = &operations[n].call else { return None };
+        let Call::ReadSet { values, is_final } = &operations[n].call else {
+            return None;
+        };
         let (invoked, returned) = (operation.invoked.place, operation.returned?.place);
-        Some(Read { operation: n, invoked, returned, values, is_final: *is_final })
+        Some(Read {
+            operation: n,
+            invoked,
+            returned,
+            values,
+            is_final: *is_final,
+        })
     };
     let reads: Vec<Read<'_>> = operations.iter().enumerate().filter_map(read).collect();
-    let Some(last) = reads.last() else { return Finding::new(Verdict::Unknown, "No read returned") };
+    let Some(last) = reads.last() else {
+        return Finding::new(Verdict::Unknown, "No read returned");
+    };
     let elements = track_elements(operations, &reads);
     let is_lost = |element: &Element| {
-        element.last_present != Some(reads.len() - 1) && element.known.is_some_and(|(place, _)| place < last.invoked)
+        element.last_present != Some(reads.len() - 1)
+            && element.known.is_some_and(|(place, _)| place < last.invoked)
     };
-    let mut lost: Vec<_> = elements.iter().filter(|(_, element)| is_lost(element)).collect();
+    let mut lost: Vec<_> = elements
+        .iter()
+        .filter(|(_, element)| is_lost(element))
+        .collect();
     lost.sort_by_key(|(_, element)| element.add);
-    if let Some((value, Element { known: Some((_, witness)), add, .. })) = lost.first() {
+    if let Some((
+        value,
+        Element {
+            known: Some((_, witness)),
+            add,
+            ..
+        },
+    )) = lost.first()
+    {
         let witness = &operations[*witness];
         let mut evidence = format!(
             "The value {} was {} on line {}, but the last read, on line {}, lacks it",
             excerpt(value),
-            if witness.call == operations[*add].call { "acknowledged" } else { "read" },
+            if witness.call == operations[*add].call {
+                "acknowledged"
+            } else {
+                "read"
+            },
             return_line(witness),
             return_line(&operations[last.operation]),
         );
         if lost.len() > 1 {
-            evidence += &format!(" and {}", pluralize(lost.len() as u64 - 1, "other value", "other values"));
+            evidence += &format!(
+                " and {}",
+                pluralize(lost.len() as u64 - 1, "other value", "other values")
+            );
         }
         let against = lost.iter().map(|(_, element)| element.add).collect();
-        return Finding { breaks: vec![last.operation], against, ..Finding::new(Verdict::No, evidence) };
+        return Finding {
+            breaks: vec![last.operation],
+            against,
+            ..Finding::new(Verdict::No, evidence)
+        };
     }
     // Reads that returned before a value's add began say nothing about it.
     let mut latest_returns = vec![0; reads.len() + 1];
-    (0..reads.len()).rev().for_each(|n| latest_returns[n] = latest_returns[n + 1].max(reads[n].returned));
+    (0..reads.len())
+        .rev()
+        .for_each(|n| latest_returns[n] = latest_returns[n + 1].max(reads[n].returned));
     let is_stable = |element: &&Element| {
-        element.last_present.is_some_and(|n| latest_returns[n + 1] <= operations[element.add].invoked.place)
+        element
+            .last_present
+            .is_some_and(|n| latest_returns[n + 1] <= operations[element.add].invoked.place)
     };
     match elements.values().filter(is_stable).count() as u64 {
         0 => Finding::new(
@@ -75,46 +116,84 @@ pub(super) fn check(operations: &[Operation]) -> Finding {
         ),
         stable => {
             let remark = stale_final_read(operations, &reads, &elements).unwrap_or_default();
-            Finding::new(Verdict::Yes, format!("Of {}, none is lost{remark}", pluralize(stable, "value", "values")))
+            Finding::new(
+                Verdict::Yes,
+                format!(
+                    "Of {}, none is lost{remark}",
+                    pluralize(stable, "value", "values")
+                ),
+            )
         }
     }
 }
 
-fn track_elements<'a>(operations: &'a [Operation], reads: &[Read<'_>]) -> BTreeMap<&'a Value, Element> {
+fn track_elements<'a>(
+    operations: &'a [Operation],
+    reads: &[Read<'_>],
+) -> BTreeMap<&'a Value, Element> {
     let adds = || {
-        operations.iter().enumerate().filter_map(|(n, operation)| match &operation.call {
-            Call::Broadcast(value) | Call::AddElement(value) => Some((n, value)),
-            _ => None,
-        })
+        operations
+            .iter()
+            .enumerate()
+            .filter_map(|(n, operation)| match &operation.call {
+                Call::Broadcast(value) | Call::AddElement(value) => Some((n, value)),
+                _ => None,
+            })
     };
     let mut elements = BTreeMap::new();
-    elements.extend(adds().map(|(add, value)| (value, Element { add, known: None, last_present: None })));
+    elements.extend(adds().map(|(add, value)| {
+        (
+            value,
+            Element {
+                add,
+                known: None,
+                last_present: None,
+            },
+        )
+    }));
     let mut observe = |value: &Value, returned: usize, operation: usize, read: Option<usize>| {
-        if let Some(element) = elements.get_mut(value).filter(|e| operations[e.add].invoked.place < returned) {
+        if let Some(element) = elements
+            .get_mut(value)
+            .filter(|e| operations[e.add].invoked.place < returned)
+        {
             element.learn(returned, operation);
             element.last_present = element.last_present.max(read);
         }
     };
     for (n, value) in adds() {
-        operations[n].returned.into_iter().for_each(|returned| observe(value, returned.place, n, None));
+        operations[n]
+            .returned
+            .into_iter()
+            .for_each(|returned| observe(value, returned.place, n, None));
     }
     for (n, read) in reads.iter().enumerate() {
-        read.values.iter().for_each(|value| observe(value, read.returned, read.operation, Some(n)));
+        read.values
+            .iter()
+            .for_each(|value| observe(value, read.returned, read.operation, Some(n)));
     }
     elements
 }
 
-/// Mentions a node that has not converged. Maelstrom accepts that, unless this node happens to be read last.
+/// Mentions a node that has not converged. Maelstrom accepts that, unless this node happens to be
+/// read last.
 fn stale_final_read(
     operations: &[Operation],
     reads: &[Read<'_>],
     elements: &BTreeMap<&Value, Element>,
 ) -> Option<String> {
-    let known: Vec<(&Value, usize)> = elements.iter().filter_map(|(value, e)| Some((*value, e.known?.0))).collect();
+    let known: Vec<(&Value, usize)> = elements
+        .iter()
+        .filter_map(|(value, e)| Some((*value, e.known?.0)))
+        .collect();
     reads.iter().filter(|read| read.is_final).find_map(|read| {
         let values: BTreeSet<&Value> = read.values.iter().collect();
-        let (missing, _) = known.iter().find(|(value, place)| *place < read.invoked && !values.contains(value))?;
+        let (missing, _) = known
+            .iter()
+            .find(|(value, place)| *place < read.invoked && !values.contains(value))?;
         let line = return_line(&operations[read.operation]);
-        Some(format!("; the final read on line {line} lacks {}, but only the very last read counts", excerpt(missing)))
+        Some(format!(
+            "; the final read on line {line} lacks {}, but only the very last read counts",
+            excerpt(missing)
+        ))
     })
 }

@@ -6,21 +6,34 @@ use std::ops::Range;
 
 const VERB_TAG_BYTES_MAX: usize = 20;
 
-/// Whether a word is a level, a thread of a pool, a source position such as `raft.go:12` or a logger such as `com.example.Node`.
+/// Whether a word is a level, a thread of a pool, a source position such as `raft.go:12` or a
+/// logger such as `com.example.Node`.
 pub(crate) fn is_logger_word(word: &str) -> bool {
     let name = word.split(':').next().unwrap_or(word);
-    let is_dotted = name.rsplit_once('.').is_some_and(|(_, last)| last.starts_with(char::is_alphabetic));
-    let is_pool_thread =
-        ["-dispatcher-", "-thread-", "-exec-", "Thread-", "MainThread"].iter().any(|part| word.contains(part));
+    let is_dotted = name
+        .rsplit_once('.')
+        .is_some_and(|(_, last)| last.starts_with(char::is_alphabetic));
+    let is_pool_thread = [
+        "-dispatcher-",
+        "-thread-",
+        "-exec-",
+        "Thread-",
+        "MainThread",
+    ]
+    .iter()
+    .any(|part| word.contains(part));
     is_dotted || is_pool_thread || LOGGER_WORDS.contains(word.trim_end_matches('-'))
 }
 
 /// The name in a prefix of Docker Compose, such as `node1-1  | `.
 pub(crate) fn container_name(line: &str) -> Option<&str> {
     let (name, rest) = line.trim_start().split_once(' ')?;
-    let is_name = name.chars().all(|c| c.is_ascii_alphanumeric() || "-_.".contains(c))
+    let is_name = name
+        .chars()
+        .all(|c| c.is_ascii_alphanumeric() || "-_.".contains(c))
         && name.contains(char::is_lowercase)
-        && (name.ends_with(|c: char| c.is_ascii_digit()) || !LOGGER_WORDS.contains(name) && Action::of(name).is_none());
+        && (name.ends_with(|c: char| c.is_ascii_digit())
+            || !LOGGER_WORDS.contains(name) && Action::of(name).is_none());
     (is_name && rest.trim_start().starts_with('|')).then_some(name)
 }
 
@@ -40,19 +53,39 @@ pub(crate) fn message_range(line: &str, from: usize, name: Range<usize>) -> Rang
     }
     let start = skip_logger_fields(line, start);
     let end = line.trim_end().len();
-    if is_prose || start >= end { whole.min(end)..end } else { start..end }
+    if is_prose || start >= end {
+        whole.min(end)..end
+    } else {
+        start..end
+    }
 }
 
 /// The value of the key `msg` in a structured line.
 fn quoted_message(line: &str) -> Option<Range<usize>> {
-    let keys = ["msg=\"", "\"msg\":\"", "\"msg\": \"", "\"message\":\"", "\"message\": \""];
-    let is_structured = line.starts_with('{') || line.split(' ').next().is_some_and(|first| first.contains('='));
-    let start = keys.iter().filter(|_| is_structured).find_map(|key| Some(line.find(key)? + key.len()))?;
-    let (end, _) = line[start..].match_indices('"').find(|(at, _)| !line[..start + at].ends_with('\\'))?;
+    let keys = [
+        "msg=\"",
+        "\"msg\":\"",
+        "\"msg\": \"",
+        "\"message\":\"",
+        "\"message\": \"",
+    ];
+    let is_structured = line.starts_with('{')
+        || line
+            .split(' ')
+            .next()
+            .is_some_and(|first| first.contains('='));
+    let start = keys
+        .iter()
+        .filter(|_| is_structured)
+        .find_map(|key| Some(line.find(key)? + key.len()))?;
+    let (end, _) = line[start..]
+        .match_indices('"')
+        .find(|(at, _)| !line[..start + at].ends_with('\\'))?;
     Some(start..start + end)
 }
 
-/// How many brackets are open after `text`, and whether it has words of a sentence outside brackets.
+/// How many brackets are open after `text`, and whether it has words of a sentence outside
+/// brackets.
 fn scan_header(text: &str) -> (usize, bool) {
     let (mut depth, mut outside) = (0_usize, String::new());
     for c in text.chars() {
@@ -63,8 +96,14 @@ fn scan_header(text: &str) -> (usize, bool) {
             _ => {}
         }
     }
-    let is_prose = |word: &str| word.chars().all(char::is_alphabetic) && word.ends_with(char::is_lowercase);
-    (depth, outside.split_whitespace().any(|word| is_prose(word) && !is_logger_word(word) && !is_process_noun(word)))
+    let is_prose =
+        |word: &str| word.chars().all(char::is_alphabetic) && word.ends_with(char::is_lowercase);
+    (
+        depth,
+        outside
+            .split_whitespace()
+            .any(|word| is_prose(word) && !is_logger_word(word) && !is_process_noun(word)),
+    )
 }
 
 fn closing_bracket_end(text: &str, mut depth: usize) -> Option<usize> {
@@ -84,7 +123,8 @@ fn skip_logger_fields(line: &str, from: usize) -> usize {
         // "error" and "time" may start a sentence, so a level needs capitals.
         let is_module = word.contains("::") && word.ends_with(':');
         let is_logger = is_module
-            || is_logger_word(word.trim_end_matches(':')) && (word.contains('.') || !word.contains(char::is_lowercase));
+            || is_logger_word(word.trim_end_matches(':'))
+                && (word.contains('.') || !word.contains(char::is_lowercase));
         let length = match rest.chars().next() {
             Some('[' | '(') => {
                 // A tag such as `[SEND]` is the line's verb.
@@ -92,7 +132,9 @@ fn skip_logger_fields(line: &str, from: usize) -> usize {
                     .map(|end| end + 1)
                     .filter(|end| *end > VERB_TAG_BYTES_MAX || Action::of(&rest[..*end]).is_none())
             }
-            _ if matches!(word, "-" | "--" | "'s") || is_logger && !word.contains('(') => Some(word.len()),
+            _ if matches!(word, "-" | "--" | "'s") || is_logger && !word.contains('(') => {
+                Some(word.len())
+            }
             _ => None,
         };
         match length.filter(|length| rest[*length..].contains(char::is_alphanumeric)) {

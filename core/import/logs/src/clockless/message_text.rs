@@ -1,11 +1,12 @@
 //! Reads what the text of an event says about a message.
 
 use super::vocabulary::{
-    ANSWER_STEMS, ASKING_VERBS, FAILURES, KIND_SUFFIXES, MESSAGE_ID_KEYS, MESSAGE_STEMS, RECEIVE_STEMS, REPLY_STEMS,
-    SEND_STEMS, SYNONYMS, is_receive_verb, is_send_verb,
+    ANSWER_STEMS, ASKING_VERBS, FAILURES, KIND_SUFFIXES, MESSAGE_ID_KEYS, MESSAGE_STEMS,
+    RECEIVE_STEMS, REPLY_STEMS, SEND_STEMS, SYNONYMS, is_receive_verb, is_send_verb,
 };
 use lightcone_execution::text::{
-    BROADCAST_TARGETS, FILLERS, HostNames, NEGATIONS, QUANTITIES, Token, Words, is_process_noun, tokenize,
+    BROADCAST_TARGETS, FILLERS, HostNames, NEGATIONS, QUANTITIES, Token, Words, is_process_noun,
+    tokenize,
 };
 
 /// A verb that comes later than this belongs to a remark, not to the event.
@@ -30,7 +31,10 @@ impl MessageEnd {
     /// The kind, spelled so that both ends of a message agree.
     pub(super) fn canonical_kind(&self) -> String {
         let kind = self.kind.to_lowercase().replace([' ', '_'], "");
-        let bare = kind.strip_suffix("request").filter(|bare| !["", "vote"].contains(bare)).unwrap_or(&kind);
+        let bare = kind
+            .strip_suffix("request")
+            .filter(|bare| !["", "vote"].contains(bare))
+            .unwrap_or(&kind);
         let singular = bare.trim_end_matches('s');
         SYNONYMS
             .iter()
@@ -49,7 +53,11 @@ struct Sentence<'a> {
 
 /// What an event at `host` says about a message, if anything.
 pub(crate) fn read_message_end(text: &str, host: u32, names: &HostNames) -> Option<MessageEnd> {
-    let sentence = Sentence { tokens: tokenize(text, 0), host, names };
+    let sentence = Sentence {
+        tokens: tokenize(text, 0),
+        host,
+        names,
+    };
     let (is_send, peer, verb) = sentence.by_arrow().or_else(|| sentence.by_words())?;
     if sentence.is_negated() || sentence.verb().is_some_and(|(_, sends)| sends != is_send) {
         return None;
@@ -58,15 +66,17 @@ pub(crate) fn read_message_end(text: &str, host: u32, names: &HostNames) -> Opti
     // "Requests a vote" sends no vote.
     if verb.is_none()
         && kind.to_lowercase().starts_with("vote")
-        && sentence.tokens.iter().any(|token| ASKING_VERBS.contains(token.text))
+        && sentence
+            .tokens
+            .iter()
+            .any(|token| ASKING_VERBS.contains(token.text))
     {
         kind = "vote request".into();
     }
     let is_explicit = verb.is_some() && peer.is_some();
-    let is_broadcast = sentence
-        .tokens
-        .iter()
-        .any(|token| BROADCAST_TARGETS.contains(token.text) || Words("broadcast multicast").starts(token.text));
+    let is_broadcast = sentence.tokens.iter().any(|token| {
+        BROADCAST_TARGETS.contains(token.text) || Words("broadcast multicast").starts(token.text)
+    });
     (peer.is_some() || id.is_some() || !kind.is_empty()).then_some(MessageEnd {
         is_send,
         peer,
@@ -83,16 +93,28 @@ type Direction = (bool, Option<u32>, Option<usize>);
 impl Sentence<'_> {
     /// As in `S1 -> S2 heartbeat`, of which the text has everything after "S1".
     fn by_arrow(&self) -> Option<Direction> {
-        let has_gap = |token: &Token<'_>, arrows: &[&str]| arrows.iter().any(|arrow| token.gap.contains(arrow));
-        let at =
-            self.tokens.iter().take(VERB_POSITION_MAX).position(|token| has_gap(token, &["->", "→", "<-", "←"]))?;
+        let has_gap = |token: &Token<'_>, arrows: &[&str]| {
+            arrows.iter().any(|arrow| token.gap.contains(arrow))
+        };
+        let at = self
+            .tokens
+            .iter()
+            .take(VERB_POSITION_MAX)
+            .position(|token| has_gap(token, &["->", "→", "<-", "←"]))?;
         let rightwards = has_gap(&self.tokens[at], &["->", "→"]);
-        let right = self.names.at_start(&self.tokens[at..]).map(|(host, _)| host);
+        let right = self
+            .names
+            .at_start(&self.tokens[at..])
+            .map(|(host, _)| host);
         let left = (1..=at.min(2)).rev().find_map(|length| {
-            self.names.at_start(&self.tokens[at - length..at]).filter(|found| found.1 == length).map(|(host, _)| host)
+            self.names
+                .at_start(&self.tokens[at - length..at])
+                .filter(|found| found.1 == length)
+                .map(|(host, _)| host)
         });
         // A change such as "index 0->1" has a word before it that is no host.
-        let is_value = at > 1 && self.tokens[at - 1].is_number && !is_process_noun(self.tokens[at - 2].text);
+        let is_value =
+            at > 1 && self.tokens[at - 1].is_number && !is_process_noun(self.tokens[at - 2].text);
         let verb = self.verb().map(|(verb, _)| verb);
         match (left.or((at == 0).then_some(self.host)), right) {
             _ if is_value && verb.is_none() => None,
@@ -102,26 +124,44 @@ impl Sentence<'_> {
             (Some(left), Some(right)) if left != self.host && right == self.host => {
                 Some((!rightwards, Some(left), verb))
             }
-            (_, None) if rightwards && BROADCAST_TARGETS.contains(self.tokens[at].text) => Some((true, None, verb)),
+            (_, None) if rightwards && BROADCAST_TARGETS.contains(self.tokens[at].text) => {
+                Some((true, None, verb))
+            }
             _ => None,
         }
     }
 
     /// Whether the message was only planned, or failed.
     fn is_negated(&self) -> bool {
-        let preposition = || self.tokens.iter().position(|token| token.is("to") || token.is("from"));
-        let end = self.verb().map(|(at, _)| at).or_else(preposition).unwrap_or(0);
-        let is_negation = |at: usize| NEGATIONS.contains(self.tokens[at].text) && !self.tokens[at + 1].is_number;
-        let has_no_object =
-            self.tokens.get(end + 1).is_some_and(|next| ["no", "nothing", "error"].contains(&next.text));
+        let preposition = || {
+            self.tokens
+                .iter()
+                .position(|token| token.is("to") || token.is("from"))
+        };
+        let end = self
+            .verb()
+            .map(|(at, _)| at)
+            .or_else(preposition)
+            .unwrap_or(0);
+        let is_negation =
+            |at: usize| NEGATIONS.contains(self.tokens[at].text) && !self.tokens[at + 1].is_number;
+        let has_no_object = self
+            .tokens
+            .get(end + 1)
+            .is_some_and(|next| ["no", "nothing", "error"].contains(&next.text));
         let has_failed = self.tokens.iter().any(|token| token.text == "failed")
-            || self.tokens.last().is_some_and(|last| FAILURES.contains(last.text));
+            || self
+                .tokens
+                .last()
+                .is_some_and(|last| FAILURES.contains(last.text));
         let is_receive = self.verb().is_some_and(|(_, is_send)| !is_send);
         (0..end).any(is_negation) || has_no_object || has_failed && !is_receive
     }
 
     fn by_words(&self) -> Option<Direction> {
-        let Some((at, is_send)) = self.verb() else { return self.without_verb() };
+        let Some((at, is_send)) = self.verb() else {
+            return self.without_verb();
+        };
         let is_other = |host: u32| host != self.host;
         // As in "S2 sent a heartbeat", written by S1.
         let subject = (0..at).find_map(|start| {
@@ -130,16 +170,28 @@ impl Sentence<'_> {
                 .filter(|_| start == 0 || is_process_noun(self.tokens[start].text))
                 .map(|(host, _)| (start, host))
         });
-        let subject = subject
-            .filter(|(start, _)| !self.tokens[..*start].last().is_some_and(|word| word.is("to") || word.is("from")));
-        if subject.map(|(_, host)| host).or_else(|| self.peer_after("by", false)).is_some_and(is_other) {
+        let subject = subject.filter(|(start, _)| {
+            !self.tokens[..*start]
+                .last()
+                .is_some_and(|word| word.is("to") || word.is("from"))
+        });
+        if subject
+            .map(|(_, host)| host)
+            .or_else(|| self.peer_after("by", false))
+            .is_some_and(is_other)
+        {
             return None;
         }
         let (to, from) = (self.peer_after("to", true), self.peer_after("from", true));
         let peer = if is_send {
             // As in "sends S2 a heartbeat".
-            let object = self.names.at_start(&self.tokens[at + 1..]).filter(|(_, length)| *length > 1);
-            let peer = to.or(object.map(|(host, _)| host)).or(from.filter(|_| self.is_replying(at)));
+            let object = self
+                .names
+                .at_start(&self.tokens[at + 1..])
+                .filter(|(_, length)| *length > 1);
+            let peer = to
+                .or(object.map(|(host, _)| host))
+                .or(from.filter(|_| self.is_replying(at)));
             if peer.is_none() && from.is_some_and(is_other) {
                 return None;
             }
@@ -147,15 +199,20 @@ impl Sentence<'_> {
         } else {
             from
         };
-        peer.is_none_or(is_other).then_some((is_send, peer, Some(at)))
+        peer.is_none_or(is_other)
+            .then_some((is_send, peer, Some(at)))
     }
 
     /// As in "requests votes from S2", "grants its vote to S2" and "heartbeat from S2".
     fn without_verb(&self) -> Option<Direction> {
-        let own_name = self.names.at_start(&self.tokens).filter(|(host, _)| *host == self.host);
+        let own_name = self
+            .names
+            .at_start(&self.tokens)
+            .filter(|(host, _)| *host == self.host);
         let words = &self.tokens[own_name.map_or(0, |(_, length)| length)..];
         let first = words.first()?.text;
-        let names_message = |pair: &[Token<'_>]| MESSAGE_STEMS.starts(pair[0].text) && pair[1].is("from");
+        let names_message =
+            |pair: &[Token<'_>]| MESSAGE_STEMS.starts(pair[0].text) && pair[1].is("from");
         let (is_send, peer) = if ASKING_VERBS.contains(first)
             || first == "request" && words.get(1).is_some_and(|next| !next.is("from"))
         {
@@ -163,27 +220,46 @@ impl Sentence<'_> {
         } else if words.windows(2).take(3).any(names_message) {
             (false, self.peer_after("from", false))
         } else {
-            (true, self.peer_after("to", true).filter(|_| ANSWER_STEMS.starts(first)))
+            (
+                true,
+                self.peer_after("to", true)
+                    .filter(|_| ANSWER_STEMS.starts(first)),
+            )
         };
-        peer.filter(|peer| *peer != self.host).map(|peer| (is_send, Some(peer), None))
+        peer.filter(|peer| *peer != self.host)
+            .map(|peer| (is_send, Some(peer), None))
     }
 
     /// The position of the first verb, and whether it sends.
     fn verb(&self) -> Option<(usize, bool)> {
-        self.tokens.iter().take(VERB_POSITION_MAX).enumerate().find_map(|(at, token)| {
-            let sends = is_send_verb(token.text);
-            (sends || is_receive_verb(token.text)).then_some((at, sends))
-        })
+        self.tokens
+            .iter()
+            .take(VERB_POSITION_MAX)
+            .enumerate()
+            .find_map(|(at, token)| {
+                let sends = is_send_verb(token.text);
+                (sends || is_receive_verb(token.text)).then_some((at, sends))
+            })
     }
 
-    /// The host after a preposition. Without a verb for sending or receiving, a bare number is too often an index.
+    /// The host after a preposition. Without a verb for sending or receiving, a bare number is too
+    /// often an index.
     fn peer_after(&self, preposition: &str, may_be_bare: bool) -> Option<u32> {
-        let places = self.tokens.iter().enumerate().filter(|(_, token)| token.is(preposition));
+        let places = self
+            .tokens
+            .iter()
+            .enumerate()
+            .filter(|(_, token)| token.is(preposition));
         let found = places.filter_map(|(at, _)| {
             let (host, length) = self.names.at_start(&self.tokens[at + 1..])?;
-            let is_bare = length == 1 && self.tokens[at + 1].is_number && !self.tokens[at + 1].text.contains('.');
+            let is_bare = length == 1
+                && self.tokens[at + 1].is_number
+                && !self.tokens[at + 1].text.contains('.');
             // As in "entries 1 to 3" and "sets its term to 2".
-            let earlier = self.tokens[..at].iter().rev().find(|token| !token.is_number);
+            let earlier = self.tokens[..at]
+                .iter()
+                .rev()
+                .find(|token| !token.is_number);
             let is_value = earlier.is_some_and(|word| {
                 if self.tokens[at - 1].is_number {
                     word.text == "entries"
@@ -191,21 +267,26 @@ impl Sentence<'_> {
                     Words("term index clock time").contains(word.text)
                 }
             });
-            (may_be_bare && self.names.accepts_bare_numbers && !is_value || !is_bare).then_some((is_bare, host))
+            (may_be_bare && self.names.accepts_bare_numbers && !is_value || !is_bare)
+                .then_some((is_bare, host))
         });
-        found.min_by_key(|(is_bare, _)| *is_bare).map(|(_, host)| host)
+        found
+            .min_by_key(|(is_bare, _)| *is_bare)
+            .map(|(_, host)| host)
     }
 
     fn is_replying(&self, verb: usize) -> bool {
         REPLY_STEMS.starts(self.tokens[verb].text)
     }
 
-    /// Whether a token could say what is sent. "vote" could, but "term 3" and "nextIdx: 2" are values.
+    /// Whether a token could say what is sent. "vote" could, but "term 3" and "nextIdx: 2" are
+    /// values.
     fn may_be_kind(&self, at: usize) -> bool {
         let token = &self.tokens[at];
         let is_position = |ending: &&str| token.text.to_lowercase().ends_with(*ending);
         let is_value = self.tokens.get(at + 1).is_some_and(|next| {
-            let is_named = QUANTITIES.contains(token.text) || ["idx", "index", "term"].iter().any(is_position);
+            let is_named =
+                QUANTITIES.contains(token.text) || ["idx", "index", "term"].iter().any(is_position);
             next.is_number && next.is_attached() && (is_named || next.gap.contains([':', '=']))
         });
         !token.is_number
@@ -223,18 +304,28 @@ impl Sentence<'_> {
                 return "reply".into();
             }
             let verb = self.tokens[at].text;
-            let stem = SEND_STEMS.stem_length(verb).or_else(|| RECEIVE_STEMS.stem_length(verb));
-            words
-                .extend(Some(verb[stem.unwrap_or(verb.len())..].trim_start_matches('_')).filter(|rest| rest.len() > 3));
+            let stem = SEND_STEMS
+                .stem_length(verb)
+                .or_else(|| RECEIVE_STEMS.stem_length(verb));
+            words.extend(
+                Some(verb[stem.unwrap_or(verb.len())..].trim_start_matches('_'))
+                    .filter(|rest| rest.len() > 3),
+            );
             // As in "heartbeat received from S1".
-            let has_object = self.tokens.get(at + 1).is_some_and(|next| !next.is("to") && !next.is("from"));
+            let has_object = self
+                .tokens
+                .get(at + 1)
+                .is_some_and(|next| !next.is("to") && !next.is("from"));
             if words.is_empty() && !has_object && at > 0 && self.may_be_kind(at - 1) {
                 return self.tokens[at - 1].text.into();
             }
         }
         let mut at = verb.map_or(0, |at| at + 1);
         while at < self.tokens.len() && words.len() < 2 {
-            let name = self.names.at_start(&self.tokens[at..]).map(|(_, length)| length);
+            let name = self
+                .names
+                .at_start(&self.tokens[at..])
+                .map(|(_, length)| length);
             if name.is_none() && self.may_be_kind(at) {
                 words.push(self.tokens[at].text);
             } else if !words.is_empty() {
@@ -243,17 +334,22 @@ impl Sentence<'_> {
             at += name.unwrap_or(1);
         }
         let is_verb = |word: &str| {
-            ANSWER_STEMS.starts(word) || ASKING_VERBS.contains(word) || word.eq_ignore_ascii_case("request")
+            ANSWER_STEMS.starts(word)
+                || ASKING_VERBS.contains(word)
+                || word.eq_ignore_ascii_case("request")
         };
         match words.as_slice() {
             [first, second]
                 if KIND_SUFFIXES.contains(second)
-                    || first.eq_ignore_ascii_case("request") && second.eq_ignore_ascii_case("vote") =>
+                    || first.eq_ignore_ascii_case("request")
+                        && second.eq_ignore_ascii_case("vote") =>
             {
                 format!("{first} {second}")
             }
             // As in "Granting vote to S1" and "Request: AppendEntries from S0".
-            [first, second] if verb.is_none() && is_verb(first) && !first.eq_ignore_ascii_case("vote") => {
+            [first, second]
+                if verb.is_none() && is_verb(first) && !first.eq_ignore_ascii_case("vote") =>
+            {
                 (*second).into()
             }
             [first, ..] => (*first).into(),
@@ -267,9 +363,14 @@ impl Sentence<'_> {
                 && (Words("to from sender receiver").contains(self.tokens[at - 1].text)
                     || is_process_noun(self.tokens[at - 1].text))
         };
-        let mut pairs = self.tokens.windows(2).enumerate().filter(|(at, _)| !is_peer(*at));
-        let (_, pair) = pairs
-            .find(|(_, pair)| MESSAGE_ID_KEYS.contains(pair[0].text) && pair[1].is_number && pair[1].is_attached())?;
+        let mut pairs = self
+            .tokens
+            .windows(2)
+            .enumerate()
+            .filter(|(at, _)| !is_peer(*at));
+        let (_, pair) = pairs.find(|(_, pair)| {
+            MESSAGE_ID_KEYS.contains(pair[0].text) && pair[1].is_number && pair[1].is_attached()
+        })?;
         Some(pair[1].text.into())
     }
 }

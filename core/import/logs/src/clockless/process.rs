@@ -14,7 +14,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::ops::Range;
 
-/// The sample consists of runs of lines from all over the log, which may be one process's file after another.
+/// The sample consists of runs of lines from all over the log, which may be one process's file
+/// after another.
 const SAMPLE_RUNS: usize = 24;
 const LINES_PER_RUN: usize = 20;
 /// A word with more values than this must be a peer too, or have a noun such as "node".
@@ -23,7 +24,8 @@ const PROCESSES_MAX: usize = 40;
 const USUAL_PROCESSES_MAX: usize = 10;
 /// How many words after the timestamp may be the process.
 const POSITIONS_MAX: usize = 3;
-/// Scores are percentages. Below the first, a rule is not offered; below the second, it is not used unasked.
+/// Scores are percentages. Below the first, a rule is not offered; below the second, it is not used
+/// unasked.
 const OFFERED_SCORE_MIN: usize = 5;
 const GUESSED_SCORE_MIN: usize = 20;
 /// Below this, the user is asked to check the lanes.
@@ -37,8 +39,8 @@ pub enum ProcessRule {
     Numbered,
     /// The value after a word, which is in lower case here.
     After(String),
-    /// The word at a position, counted from 1 without the timestamp, level and logger. Position 0 is the very first
-    /// word, such as the prefix of Docker Compose.
+    /// The word at a position, counted from 1 without the timestamp, level and logger. Position 0
+    /// is the very first word, such as the prefix of Docker Compose.
     Position(usize),
     /// The name of the line's file.
     File,
@@ -47,12 +49,15 @@ pub enum ProcessRule {
 impl ProcessRule {
     pub(crate) const PREFIX: ProcessRule = ProcessRule::Position(0);
 
-    /// Reads `numbered`, `file`, a position, or else the word before the name. The inverse of `to_string`.
+    /// Reads `numbered`, `file`, a position, or else the word before the name. The inverse of
+    /// `to_string`.
     pub fn parse(text: &str) -> ProcessRule {
         match text.trim().trim_end_matches([':', '=']).to_lowercase() {
             word if word == "numbered" => ProcessRule::Numbered,
             word if word == "file" => ProcessRule::File,
-            word => word.parse().map_or(ProcessRule::After(word), ProcessRule::Position),
+            word => word
+                .parse()
+                .map_or(ProcessRule::After(word), ProcessRule::Position),
         }
     }
 }
@@ -94,16 +99,22 @@ struct Mention<'a> {
 }
 
 impl Mention<'_> {
-    /// Whether its number is apart from those of the servers, as with "Client 1" and the container "leader-1".
+    /// Whether its number is apart from those of the servers, as with "Client 1" and the container
+    /// "leader-1".
     fn is_own_kind(&self, line: &str) -> bool {
-        let is_container = ROLES.contains(self.noun) && line[self.range.end..].trim_start().starts_with('|');
+        let is_container =
+            ROLES.contains(self.noun) && line[self.range.end..].trim_start().starts_with('|');
         self.id.is_empty() || OTHER_NOUNS.contains(self.noun) || is_container
     }
 
-    /// What the lane's name has before the id: "S" for `S1`, "Raft " for `Raft[1]`, and nothing for `node=anna`.
+    /// What the lane's name has before the id: "S" for `S1`, "Raft " for `Raft[1]`, and nothing for
+    /// `node=anna`.
     fn name_prefix(&self, line: &str) -> String {
         let source = &line[self.range.start..self.range.end - self.id.len()];
-        if source.chars().all(|c| c.is_alphanumeric() || "-_".contains(c)) {
+        if source
+            .chars()
+            .all(|c| c.is_alphanumeric() || "-_".contains(c))
+        {
             source.into()
         } else if self.id.len() > 1 && !self.id.bytes().all(|b| b.is_ascii_digit()) {
             String::new()
@@ -139,8 +150,11 @@ impl ProcessFinder {
 
     fn from_sample(sample: &[&str], rule: ProcessRule) -> ProcessFinder {
         let timestamps = TimestampFinder::new(sample);
-        let lists =
-            Vec::from_iter(sample.iter().filter_map(|line| Some(find_clocks(line).into_iter().next()?.1.counters)));
+        let lists = Vec::from_iter(
+            sample
+                .iter()
+                .filter_map(|line| Some(find_clocks(line).into_iter().next()?.1.counters)),
+        );
         let mut finder = ProcessFinder {
             rule,
             timestamps,
@@ -154,22 +168,34 @@ impl ProcessFinder {
         };
         match finder.rule {
             ProcessRule::Position(position) => {
-                let words = sample.iter().filter_map(|line| finder.word_at(line, position));
+                let words = sample
+                    .iter()
+                    .filter_map(|line| finder.word_at(line, position));
                 finder.shape = NameShape::of_most(&words.collect::<Vec<_>>());
             }
             ProcessRule::Numbered => {
-                let found = sample.iter().filter_map(|line| Some((*line, finder.find_mention(line)?)));
-                let peers: Vec<_> = found.filter(|(line, mention)| !mention.is_own_kind(line)).collect();
+                let found = sample
+                    .iter()
+                    .filter_map(|line| Some((*line, finder.find_mention(line)?)));
+                let peers: Vec<_> = found
+                    .filter(|(line, mention)| !mention.is_own_kind(line))
+                    .collect();
                 let mut counts: BTreeMap<String, usize> = BTreeMap::new();
-                for (line, mention) in peers.iter().filter(|(_, mention)| !ROLES.contains(mention.noun)) {
+                for (line, mention) in peers
+                    .iter()
+                    .filter(|(_, mention)| !ROLES.contains(mention.noun))
+                {
                     *counts.entry(mention.name_prefix(line)).or_default() += 1;
                 }
                 finder.has_single_peer = peers.is_empty();
                 let usual = counts.into_iter().max_by_key(|(_, count)| *count);
-                finder.usual_prefix = Some(usual.map_or_else(|| "Server ".into(), |(prefix, _)| prefix));
+                finder.usual_prefix =
+                    Some(usual.map_or_else(|| "Server ".into(), |(prefix, _)| prefix));
             }
             ProcessRule::After(_) => {
-                finder.accepts_words = sample.iter().all(|line| finder.find_mention(line).is_none())
+                finder.accepts_words = sample
+                    .iter()
+                    .all(|line| finder.find_mention(line).is_none())
             }
             ProcessRule::File => {}
         }
@@ -180,11 +206,18 @@ impl ProcessFinder {
     pub(crate) fn find(&mut self, line: &str) -> Option<(Range<usize>, &str)> {
         let mention = self.find_mention(truncate_to_bytes(line, EXAMINED_BYTES))?;
         let is_own_kind = mention.is_own_kind(line);
-        let kind = if is_own_kind { mention.noun.to_lowercase() } else { String::new() };
-        let name = self.names.entry((kind, mention.id.into())).or_insert_with(|| {
-            let usual = self.usual_prefix.clone().filter(|_| !is_own_kind);
-            usual.unwrap_or_else(|| mention.name_prefix(line)) + mention.id
-        });
+        let kind = if is_own_kind {
+            mention.noun.to_lowercase()
+        } else {
+            String::new()
+        };
+        let name = self
+            .names
+            .entry((kind, mention.id.into()))
+            .or_insert_with(|| {
+                let usual = self.usual_prefix.clone().filter(|_| !is_own_kind);
+                usual.unwrap_or_else(|| mention.name_prefix(line)) + mention.id
+            });
         Some((mention.range, name))
     }
 
@@ -194,35 +227,69 @@ impl ProcessFinder {
             _ if line.starts_with("Attaching to ") => None,
             ProcessRule::Numbered => {
                 let tokens = self.tokens(line);
-                let is_single =
-                    |word: &&str| OTHER_NOUNS.contains(word) || self.has_single_peer && is_process_noun(word);
-                let bare = self.word_at(line, 1).filter(|word| word.len() > 2).filter(is_single);
-                let bare = bare.map(|noun| Mention { range: range_in(line, noun), noun, id: "" });
-                let numbered = mentions(line, &tokens).find(|mention| is_process_noun(mention.noun));
-                numbered.into_iter().chain(bare).min_by_key(|mention| mention.range.start)
+                let is_single = |word: &&str| {
+                    OTHER_NOUNS.contains(word) || self.has_single_peer && is_process_noun(word)
+                };
+                let bare = self
+                    .word_at(line, 1)
+                    .filter(|word| word.len() > 2)
+                    .filter(is_single);
+                let bare = bare.map(|noun| Mention {
+                    range: range_in(line, noun),
+                    noun,
+                    id: "",
+                });
+                let numbered =
+                    mentions(line, &tokens).find(|mention| is_process_noun(mention.noun));
+                numbered
+                    .into_iter()
+                    .chain(bare)
+                    .min_by_key(|mention| mention.range.start)
             }
             ProcessRule::After(word) if self.accepts_words => {
                 let mut words = split_words(line).skip_while(|other| other.to_lowercase() != *word);
                 let first = words.nth(1)?;
-                let last =
-                    words.next().filter(|next| is_process_noun(first) && next.parse::<u64>().is_ok()).unwrap_or(first);
+                let last = words
+                    .next()
+                    .filter(|next| is_process_noun(first) && next.parse::<u64>().is_ok())
+                    .unwrap_or(first);
                 let range = range_in(line, first).start..range_in(line, last).end;
-                Some(Mention { id: &line[range.clone()], range, noun: "" })
+                Some(Mention {
+                    id: &line[range.clone()],
+                    range,
+                    noun: "",
+                })
             }
             &ProcessRule::PREFIX => {
-                let id = if self.has_containers { container_name(line) } else { split_words(line).next() }?;
-                Some(Mention { range: range_in(line, id), noun: "", id })
+                let id = if self.has_containers {
+                    container_name(line)
+                } else {
+                    split_words(line).next()
+                }?;
+                Some(Mention {
+                    range: range_in(line, id),
+                    noun: "",
+                    id,
+                })
             }
-            ProcessRule::After(word) => mentions(line, &self.tokens(line)).find(|m| m.noun.to_lowercase() == *word),
+            ProcessRule::After(word) => {
+                mentions(line, &self.tokens(line)).find(|m| m.noun.to_lowercase() == *word)
+            }
             ProcessRule::Position(position) => {
                 let id = self.word_at(line, *position)?;
                 let range = range_in(line, id);
                 // "Client" is only half of the name "Client 1".
                 let is_half = is_process_noun(id)
                     && id.len() > 2
-                    && line[range.end..].trim_start().starts_with(|c: char| c.is_ascii_digit());
+                    && line[range.end..]
+                        .trim_start()
+                        .starts_with(|c: char| c.is_ascii_digit());
                 let is_peer = ["to", "from"].contains(&word_before(line, range.start));
-                (self.shape.fits(id) && !is_half && !is_peer).then_some(Mention { range, noun: "", id })
+                (self.shape.fits(id) && !is_half && !is_peer).then_some(Mention {
+                    range,
+                    noun: "",
+                    id,
+                })
             }
             ProcessRule::File => None,
         }
@@ -240,26 +307,41 @@ impl ProcessFinder {
     /// The vector clocks in a line. Their digits and names say nothing about who wrote it.
     fn clock_ranges(&self, line: &str) -> Vec<Range<usize>> {
         let is_clock = |(range, clock): &(Range<usize>, ParsedClock<'_>)| {
-            let stems =
-                BTreeSet::from_iter(clock.names.iter().map(|name| name.trim_end_matches(|c: char| !c.is_lowercase())));
+            let stems = BTreeSet::from_iter(
+                clock
+                    .names
+                    .iter()
+                    .map(|name| name.trim_end_matches(|c: char| !c.is_lowercase())),
+            );
             let label = word_before(line, range.start);
             // `{id: 1, term: 2}` and `Raft[1 2]` are records.
             CLOCK_WORDS.contains(label)
                 || if clock.is_list() {
-                    self.has_leading_clocks || !label.is_empty() && !is_logger_word(label) && !is_process_noun(label)
+                    self.has_leading_clocks
+                        || !label.is_empty() && !is_logger_word(label) && !is_process_noun(label)
                 } else {
                     clock.names.len() > 1 && stems.len() == 1
                 }
         };
-        find_clocks(line).into_iter().filter(is_clock).map(|(range, _)| range).collect()
+        find_clocks(line)
+            .into_iter()
+            .filter(is_clock)
+            .map(|(range, _)| range)
+            .collect()
     }
 
     /// The words that positions count.
     fn words<'a>(&self, line: &'a str) -> impl Iterator<Item = &'a str> {
-        let (time, clocks) = (self.timestamps.find(line).unwrap_or_default(), self.clock_ranges(line));
+        let (time, clocks) = (
+            self.timestamps.find(line).unwrap_or_default(),
+            self.clock_ranges(line),
+        );
         let words = split_words(&line[..time.start]).chain(split_words(&line[time.end..]));
         words.filter(move |word| {
-            !is_logger_word(word) && !clocks.iter().any(|clock| clock.contains(&range_in(line, word).start))
+            !is_logger_word(word)
+                && !clocks
+                    .iter()
+                    .any(|clock| clock.contains(&range_in(line, word).start))
         })
     }
 
@@ -274,18 +356,27 @@ impl ProcessFinder {
         if is_first && self.has_containers {
             return Some(ProcessRule::PREFIX);
         }
-        if self.find_mention(line).is_some_and(|mention| overlaps(&mention.range)) {
+        if self
+            .find_mention(line)
+            .is_some_and(|mention| overlaps(&mention.range))
+        {
             return Some(self.rule.clone());
         }
         let tokens = self.tokens(line);
-        let mention = mentions(line, &tokens).find(|mention| overlaps(&mention.range) && !is_logger_word(mention.noun));
+        let mention = mentions(line, &tokens)
+            .find(|mention| overlaps(&mention.range) && !is_logger_word(mention.noun));
         let previous = word_before(line, word.start);
         let is_value = !previous.is_empty()
             && (is_process_noun(previous)
                 || line[..word.start].ends_with(['=', '"'])
                 || previous.eq_ignore_ascii_case("by"));
-        let noun = mention.map(|mention| mention.noun).or(is_value.then_some(previous));
-        let position = || self.words(line).position(|other| overlaps(&range_in(line, other)));
+        let noun = mention
+            .map(|mention| mention.noun)
+            .or(is_value.then_some(previous));
+        let position = || {
+            self.words(line)
+                .position(|other| overlaps(&range_in(line, other)))
+        };
         noun.map(|noun| ProcessRule::After(noun.to_lowercase()))
             .or_else(|| position().map(|index| ProcessRule::Position(index + 1)))
             .or(is_first.then_some(ProcessRule::PREFIX))
@@ -303,7 +394,8 @@ enum NameShape {
 impl NameShape {
     fn of_most(words: &[&str]) -> NameShape {
         let count = |shape: NameShape| words.iter().filter(|word| shape.fits(word)).count();
-        // Libraries write many lines without a number, and a "client" may stand among "server1" and "server2".
+        // Libraries write many lines without a number, and a "client" may stand among "server1" and
+        // "server2".
         if 4 * count(NameShape::Number) >= words.len() {
             NameShape::Number
         } else if 20 * count(NameShape::NumberedWord) >= 19 * words.len() {
@@ -320,7 +412,9 @@ impl NameShape {
             || CLOCK_WORDS.contains(word);
         match self {
             NameShape::Number => matches!(tokenize(word, 0).as_slice(), [token] if token.is_number),
-            NameShape::NumberedWord => NameShape::Word.fits(word) && word.contains(|c: char| c.is_ascii_digit()),
+            NameShape::NumberedWord => {
+                NameShape::Word.fits(word) && word.contains(|c: char| c.is_ascii_digit())
+            }
             NameShape::Word => word.starts_with(char::is_alphabetic) && !is_common,
         }
     }
@@ -334,14 +428,19 @@ fn mentions<'a>(line: &'a str, tokens: &[Token<'a>]) -> impl Iterator<Item = Men
         let is_subject = n > 1
             && (tokens[n - 1].is("from") && is_send_verb(tokens[n - 2].text)
                 || tokens[n - 1].is("for") && CLOCK_WORDS.contains(tokens[n - 2].text));
-        let is_peer = n > 0 && !is_subject && ["to", "from", "for"].iter().any(|word| tokens[n - 1].is(word));
+        let is_peer = n > 0
+            && !is_subject
+            && ["to", "from", "for"]
+                .iter()
+                .any(|word| tokens[n - 1].is(word));
         let is_file_extension = noun.gap == "." && value.gap == ":";
         let after = &line[value.start + value.text.len()..];
         let has_unit = value.is_number && after.starts_with(|c: char| c.is_ascii_lowercase());
         let is_key = after.starts_with("\":");
         // Akka writes an actor's path: `akka://system/user/anna`.
         let is_actor = noun.text == "user" && noun.gap == "/" && value.gap == "/";
-        let is_inside_word = noun.gap.is_empty() && n > 0 && noun.text.is_ascii() && tokens[n - 1].text.is_ascii();
+        let is_inside_word =
+            noun.gap.is_empty() && n > 0 && noun.text.is_ascii() && tokens[n - 1].text.is_ascii();
         if noun.is_number
             || is_inside_word
             || !(value.is_attached() || is_actor)
@@ -352,32 +451,54 @@ fn mentions<'a>(line: &'a str, tokens: &[Token<'a>]) -> impl Iterator<Item = Men
         {
             return None;
         }
-        let is_letter = value.text.len() == 1 && value.text.starts_with(char::is_uppercase) && value.text != "I";
+        let is_letter = value.text.len() == 1
+            && value.text.starts_with(char::is_uppercase)
+            && value.text != "I";
         let is_assigned = value.gap.contains(['=', '"']);
         let rest = &line[value.start..];
-        let name = rest.split(|c: char| !c.is_alphanumeric() && !"-_".contains(c)).next().unwrap_or(rest);
+        let name = rest
+            .split(|c: char| !c.is_alphanumeric() && !"-_".contains(c))
+            .next()
+            .unwrap_or(rest);
         // "node n1" and "Process A" have a name instead of a number.
-        let is_numbered_name = name.len() > value.text.len() && name.ends_with(|c: char| c.is_ascii_digit());
+        let is_numbered_name =
+            name.len() > value.text.len() && name.ends_with(|c: char| c.is_ascii_digit());
         let id = match value.is_number {
             true => value.text,
-            false if is_process_noun(noun.text) && (is_letter || is_assigned || is_numbered_name) => name,
+            false
+                if is_process_noun(noun.text) && (is_letter || is_assigned || is_numbered_name) =>
+            {
+                name
+            }
             false if value.gap == "=" || is_actor => name,
             false => return None,
         };
-        Some(Mention { range: noun.start..value.start + id.len(), noun: noun.text, id })
+        Some(Mention {
+            range: noun.start..value.start + id.len(),
+            noun: noun.text,
+            id,
+        })
     })
 }
 
 fn sample_lines(text: &str) -> Vec<&str> {
-    let lines: Vec<&str> = text.lines().filter(|line| line.contains(char::is_alphanumeric)).collect();
+    let lines: Vec<&str> = text
+        .lines()
+        .filter(|line| line.contains(char::is_alphanumeric))
+        .collect();
     let runs = lines.chunks(lines.len().div_ceil(SAMPLE_RUNS).max(1));
-    runs.flat_map(|run| run.iter().take(LINES_PER_RUN)).map(|line| truncate_to_bytes(line, EXAMINED_BYTES)).collect()
+    runs.flat_map(|run| run.iter().take(LINES_PER_RUN))
+        .map(|line| truncate_to_bytes(line, EXAMINED_BYTES))
+        .collect()
 }
 
 fn has_containers(sample: &[&str]) -> bool {
     let names = Vec::from_iter(sample.iter().filter_map(|line| container_name(line)));
-    // Compose also prints its build, but a word without a number may be the first column of a table.
-    let is_numbered = names.iter().any(|name| name.contains(|c: char| c.is_ascii_digit()));
+    // Compose also prints its build, but a word without a number may be the first column of a
+    // table.
+    let is_numbered = names
+        .iter()
+        .any(|name| name.contains(|c: char| c.is_ascii_digit()));
     names.len() * if is_numbered { 10 } else { 4 } > 3 * sample.len()
 }
 
@@ -388,7 +509,10 @@ pub(crate) fn list_examples(names: &[String]) -> String {
 
 /// The rules that fit a log, best first.
 pub(crate) fn guess_processes(text: &str) -> Vec<ProcessChoice> {
-    rank_processes(text).into_iter().map(|guess| guess.choice).collect()
+    rank_processes(text)
+        .into_iter()
+        .map(|guess| guess.choice)
+        .collect()
 }
 
 /// Like [`guess_processes`], with the evidence for each rule.
@@ -398,12 +522,23 @@ pub(crate) fn rank_processes(text: &str) -> Vec<Guess> {
     let mut nouns: BTreeMap<String, usize> = BTreeMap::new();
     let mut peers = BTreeSet::new();
     for line in &sample {
-        let found: BTreeSet<String> = mentions(line, &finder.tokens(line)).map(|m| m.noun.to_lowercase()).collect();
-        found.into_iter().for_each(|noun| *nouns.entry(noun).or_default() += 1);
+        let found: BTreeSet<String> = mentions(line, &finder.tokens(line))
+            .map(|m| m.noun.to_lowercase())
+            .collect();
+        found
+            .into_iter()
+            .for_each(|noun| *nouns.entry(noun).or_default() += 1);
         let words: Vec<&str> = split_words(line).take(40).collect();
-        peers.extend(words.windows(2).filter(|pair| matches!(pair[0], "to" | "from")).map(|pair| pair[1]));
+        peers.extend(
+            words
+                .windows(2)
+                .filter(|pair| matches!(pair[0], "to" | "from"))
+                .map(|pair| pair[1]),
+        );
     }
-    let nouns = nouns.into_iter().filter(|(noun, count)| 10 * count >= sample.len() && !QUANTITIES.contains(noun));
+    let nouns = nouns
+        .into_iter()
+        .filter(|(noun, count)| 10 * count >= sample.len() && !QUANTITIES.contains(noun));
     let rules = finder
         .has_containers
         .then_some(ProcessRule::PREFIX)
@@ -411,9 +546,12 @@ pub(crate) fn rank_processes(text: &str) -> Vec<Guess> {
         .chain([ProcessRule::Numbered])
         .chain(nouns.map(|(noun, _)| ProcessRule::After(noun)))
         .chain((1..=POSITIONS_MAX).map(ProcessRule::Position));
-    let mut guesses: Vec<Guess> = rules.map(|rule| Guess::new(&sample, rule, &peers)).collect();
+    let mut guesses: Vec<Guess> = rules
+        .map(|rule| Guess::new(&sample, rule, &peers))
+        .collect();
     guesses.sort_by_key(|guess| std::cmp::Reverse(guess.score));
-    // The user tells rules apart by their examples, and gains nothing from one that splits the lines in the same way.
+    // The user tells rules apart by their examples, and gains nothing from one that splits the
+    // lines in the same way.
     let (mut splits, mut examples) = (BTreeSet::new(), BTreeSet::new());
     guesses.retain(|guess| {
         guess.score >= OFFERED_SCORE_MIN
@@ -439,9 +577,16 @@ impl Guess {
 
     /// Whether another rule fits almost as well, and divides the lines differently.
     pub(crate) fn competes_with(&self, other: &Guess) -> bool {
-        let pairs = BTreeSet::from_iter(self.lanes.iter().zip(&other.lanes).filter_map(|(own, other)| own.zip(*other)));
+        let pairs = BTreeSet::from_iter(
+            self.lanes
+                .iter()
+                .zip(&other.lanes)
+                .filter_map(|(own, other)| own.zip(*other)),
+        );
         let (own, others): (BTreeSet<usize>, BTreeSet<usize>) = pairs.iter().copied().unzip();
-        other.choice.is_likely && 5 * other.score >= 4 * self.score && pairs.len() > own.len().min(others.len())
+        other.choice.is_likely
+            && 5 * other.score >= 4 * self.score
+            && pairs.len() > own.len().min(others.len())
     }
 
     /// `peers` has the words that follow "to" and "from".
@@ -455,22 +600,36 @@ impl Guess {
                 // A line names its own process early, and others later.
                 let earlier = split_words(line.get(time.end..range.start).unwrap_or_default());
                 points += 100 - 6 * earlier.filter(|word| !is_logger_word(word)).count().min(10);
-                delimited += usize::from(line[range.end..].trim_start().starts_with([':', ']', '|', ')', '>']));
-                names.iter().position(|other| other == name).unwrap_or_else(|| {
-                    names.push(name.into());
-                    names.len() - 1
-                })
+                delimited += usize::from(
+                    line[range.end..]
+                        .trim_start()
+                        .starts_with([':', ']', '|', ')', '>']),
+                );
+                names
+                    .iter()
+                    .position(|other| other == name)
+                    .unwrap_or_else(|| {
+                        names.push(name.into());
+                        names.len() - 1
+                    })
             }));
         }
         let found = lanes.iter().flatten().count();
-        let is_noun =
-            matches!(&rule, ProcessRule::After(word) if is_process_noun(word)) || rule == ProcessRule::Numbered;
-        let named_as_peer = names.iter().filter(|name| peers.contains(name.as_str())).count();
+        let is_noun = matches!(&rule, ProcessRule::After(word) if is_process_noun(word))
+            || rule == ProcessRule::Numbered;
+        let named_as_peer = names
+            .iter()
+            .filter(|name| peers.contains(name.as_str()))
+            .count();
         let repeats = 3 * names.len() <= 2 * found;
-        let is_capitalised = |name: &String| name.starts_with(char::is_uppercase) && name.chars().count() < 3;
-        // A leader and a follower are two processes only if they start the lines and mention each other.
-        let are_named = named_as_peer > 0 && matches!(rule, ProcessRule::Position(1) | ProcessRule::Numbered);
-        let are_states = names.len() > 1 && !are_named && names.iter().all(|name| ROLES.contains(name));
+        let is_capitalised =
+            |name: &String| name.starts_with(char::is_uppercase) && name.chars().count() < 3;
+        // A leader and a follower are two processes only if they start the lines and mention each
+        // other.
+        let are_named =
+            named_as_peer > 0 && matches!(rule, ProcessRule::Position(1) | ProcessRule::Numbered);
+        let are_states =
+            names.len() > 1 && !are_named && names.iter().all(|name| ROLES.contains(name));
         let has_name = |wanted: &str| names.iter().any(|name| name == wanted);
         let confidence = match rule {
             _ if names.len() > PROCESSES_MAX
@@ -483,17 +642,28 @@ impl Guess {
             // etcd and glog shorten their levels to I, W and E.
             _ if has_name("I") && !has_name("H") => 0,
             _ if is_noun && names.len() > 1 => 100,
-            _ if is_noun && names.len() == 1 && names[0].ends_with(|c: char| c.is_ascii_digit()) => 45,
+            _ if is_noun
+                && names.len() == 1
+                && names[0].ends_with(|c: char| c.is_ascii_digit()) =>
+            {
+                45
+            }
             _ if names.len() < 2 => 0,
             ProcessRule::Position(1) if 2 * named_as_peer >= names.len() => 99,
             ProcessRule::Position(_) if 2 * named_as_peer >= names.len() => 85,
             ProcessRule::Position(1) if names.iter().all(is_capitalised) => 70,
             _ if !repeats => 0,
             // Such a number may be a port, but also an operating system's id for a thread.
-            ProcessRule::Position(1) if finder.shape == NameShape::Number && names[0].len() > 3 => 65,
+            ProcessRule::Position(1) if finder.shape == NameShape::Number && names[0].len() > 3 => {
+                65
+            }
             ProcessRule::Position(1) if finder.shape != NameShape::Word => 95,
             ProcessRule::Position(_) if 10 * delimited >= 9 * found => 55,
-            ProcessRule::After(_) if 2 * found > sample.len() && names.len() <= USUAL_PROCESSES_MAX => 60,
+            ProcessRule::After(_)
+                if 2 * found > sample.len() && names.len() <= USUAL_PROCESSES_MAX =>
+            {
+                60
+            }
             _ if names.len() > USUAL_PROCESSES_MAX => 0,
 
             _ => 10,
@@ -506,6 +676,14 @@ impl Guess {
         };
         names.sort();
         let examples = list_examples(&names);
-        Guess { choice: ProcessChoice { rule, examples, is_likely: score >= GUESSED_SCORE_MIN }, score, lanes }
+        Guess {
+            choice: ProcessChoice {
+                rule,
+                examples,
+                is_likely: score >= GUESSED_SCORE_MIN,
+            },
+            score,
+            lanes,
+        }
     }
 }

@@ -1,38 +1,66 @@
-//! The styles are those of public logs from Raft course projects. The lines were written for these tests.
+//! The styles are those of public logs from Raft course projects. The lines were written for these
+//! tests.
 
 use crate::{
-    ClockKind, ClocklessOptions, EventOrder, Execution, LogFormat, LogParser, ParsedLog, ProcessRule, Relation,
-    read_log, read_without_clocks,
+    ClockKind, ClocklessOptions, EventOrder, Execution, LogFormat, LogParser, ParsedLog,
+    ProcessRule, Relation, read_log, read_without_clocks,
 };
 use proptest::prelude::*;
 use proptest::sample::select;
 use proptest::test_runner::RngSeed;
 
 fn import(text: &str) -> ParsedLog {
-    read_log(text, 1, &LogParser::detect(text).unwrap_or_else(|e| panic!("{e}\n{text}")), None)
+    read_log(
+        text,
+        1,
+        &LogParser::detect(text).unwrap_or_else(|e| panic!("{e}\n{text}")),
+        None,
+    )
 }
 
 fn execution(text: &str) -> Execution {
     let execution = import(text).executions.remove(0);
-    assert_eq!((execution.clocks, &execution.impossible), (ClockKind::Inferred, &Vec::new()), "{text}");
+    assert_eq!(
+        (execution.clocks, &execution.impossible),
+        (ClockKind::Inferred, &Vec::new()),
+        "{text}"
+    );
     execution
 }
 
 /// Each message as `kind sender:line>receiver:line`, with `?` for a line that is not in the log.
 fn messages(execution: &Execution) -> Vec<String> {
     let end = |host: u32, event: Option<u32>| {
-        let line = event.map_or("?".into(), |n| execution.events[n as usize].line.to_string());
+        let line = event.map_or("?".into(), |n| {
+            execution.events[n as usize].line.to_string()
+        });
         format!("{}:{line}", execution.hosts[host as usize])
     };
-    execution.inferred.iter().map(|m| format!("{} {}>{}", m.kind, end(m.from, m.send), end(m.to, m.receive))).collect()
+    execution
+        .inferred
+        .iter()
+        .map(|m| {
+            format!(
+                "{} {}>{}",
+                m.kind,
+                end(m.from, m.send),
+                end(m.to, m.receive)
+            )
+        })
+        .collect()
 }
 
 fn bands(execution: &Execution) -> Vec<String> {
     let host = |n: u32| &execution.hosts[execution.events[n as usize].host as usize];
-    execution.bands.iter().map(|band| format!("{}: {}", host(band.event), band.wordings[0])).collect()
+    execution
+        .bands
+        .iter()
+        .map(|band| format!("{}: {}", host(band.event), band.wordings[0]))
+        .collect()
 }
 
-/// `%t` is a number that grows, `%p` the process and `%e` the event. The second text is how `%e` names a peer.
+/// `%t` is a number that grows, `%p` the process and `%e` the event. The second text is how `%e`
+/// names a peer.
 const STYLES: &[(&str, &str)] = &[
     ("Server %p %e", "Server %p"),
     ("0001%t VOTE S%p %e", "S%p"),
@@ -43,22 +71,43 @@ const STYLES: &[(&str, &str)] = &[
     ("[%p]: %e", "{%p}"),
     ("%p %e", "peer %p"),
     ("10:00:%t.5        [TICKER] S%p %e", "S%p"),
-    ("10:00:%t.313 [akka://guardian/user/process-%p] INFO - %e", "raft.ProcessID@%p"),
+    (
+        "10:00:%t.313 [akka://guardian/user/process-%p] INFO - %e",
+        "raft.ProcessID@%p",
+    ),
     ("Server: %p (term: 1) %e", "Leader: %p"),
-    ("2025-03-01 10:00:%t.172 [(Raft [role=FOLLOWER, id=%p])] INFO com.example.Algo - %e", "node %p"),
+    (
+        "2025-03-01 10:00:%t.172 [(Raft [role=FOLLOWER, id=%p])] INFO com.example.Algo - %e",
+        "node %p",
+    ),
     ("[ Follower   %p  at  4 ]   %e", "%p"),
     ("{Node %p} %e", "{Node %p}"),
     ("Mar  1 10:00:%t pc raft[77]: rf[%p] %e", "[%p]"),
     ("node%p_1  | 2025-03-01T10:00:%tZ %e", "node%p"),
     ("[t=1%t.5] 127.0.0.1:500%p %e", "127.0.0.1:500%p"),
     ("[800%p] %e", "800%p"),
-    ("[2025-03-01 10:00:%t.001] [replica%p] [info] %e", "replica%p"),
+    (
+        "[2025-03-01 10:00:%t.001] [replica%p] [info] %e",
+        "replica%p",
+    ),
     ("[S%p] [Follower] %e", "S%p"),
-    ("I0301 10:00:%t.000100 1234%p raft.cc:88] Server %p %e", "server %p"),
-    ("2025-03-01T10:00:%tZ  INFO node{id=%p}: kv::server: %e", "%p"),
-    ("raft2025/03/01 10:00:%t INFO: 8e9e05c5216469%pd [term: 1] %e", "8e9e05c5216469%pd"),
+    (
+        "I0301 10:00:%t.000100 1234%p raft.cc:88] Server %p %e",
+        "server %p",
+    ),
+    (
+        "2025-03-01T10:00:%tZ  INFO node{id=%p}: kv::server: %e",
+        "%p",
+    ),
+    (
+        "raft2025/03/01 10:00:%t INFO: 8e9e05c5216469%pd [term: 1] %e",
+        "8e9e05c5216469%pd",
+    ),
     ("INFO:root:replica_%p: %e", "replica_%p"),
-    ("time=2025-03-01T10:00:%t+01:00 level=INFO msg=\"%e\" node=%p", "node %p"),
+    (
+        "time=2025-03-01T10:00:%t+01:00 level=INFO msg=\"%e\" node=%p",
+        "node %p",
+    ),
     ("{\"ts\":1%t,\"node\":%p,\"msg\":\"%e\"}", "node %p"),
     ("{\"level\":\"info\",\"id\":%p,\"msg\":\"%e\"}", "%p"),
 ];
@@ -76,7 +125,10 @@ const STORY: [(usize, &str, usize); 8] = [
 fn write_story((line, peer_name): (&str, &str)) -> String {
     let write = |(time, (process, event, peer)): (usize, (usize, &str, usize))| {
         let event = event.replace('%', &peer_name.replace("%p", &peer.to_string()));
-        line.replace("%t", &time.to_string()).replace("%p", &process.to_string()).replace("%e", &event) + "\n"
+        line.replace("%t", &time.to_string())
+            .replace("%p", &process.to_string())
+            .replace("%e", &event)
+            + "\n"
     };
     (10..).zip(STORY).map(write).collect()
 }
@@ -86,12 +138,23 @@ fn every_style_tells_the_same_story() {
     for style in STYLES {
         let text = write_story(*style);
         let execution = execution(&text);
-        let lanes: Vec<usize> = execution.events.iter().map(|event| event.host as usize).collect();
+        let lanes: Vec<usize> = execution
+            .events
+            .iter()
+            .map(|event| event.host as usize)
+            .collect();
         assert_eq!(lanes, STORY.map(|(process, ..)| process), "{text}");
         assert_eq!(&*execution.events[3].text, STORY[3].1, "{text}");
-        assert_eq!(execution.order == EventOrder::Times, style.0.contains("%t"), "{text}");
-        let found: Vec<_> =
-            execution.inferred.iter().map(|m| (m.kind.as_str(), m.from, m.to, m.send, m.receive)).collect();
+        assert_eq!(
+            execution.order == EventOrder::Times,
+            style.0.contains("%t"),
+            "{text}"
+        );
+        let found: Vec<_> = execution
+            .inferred
+            .iter()
+            .map(|m| (m.kind.as_str(), m.from, m.to, m.send, m.receive))
+            .collect();
         let expected = [
             ("RequestVote", 1, 2, Some(0), Some(2)),
             ("RequestVote", 1, 0, Some(1), None),
@@ -105,20 +168,40 @@ fn every_style_tells_the_same_story() {
 #[test]
 fn process_numbers_terms_and_times_are_not_lamport_clocks() {
     for (text, hosts) in [
-        ("Server 1 starts\nServer 2 starts\nServer 3 starts\n", "Server 1, Server 2, Server 3"),
-        ("Leader 1 beats\nFollower 2 hears\nLeader 1 beats\nLeader 2 beats\n", "Server 1, Server 2"),
-        (&"Philosopher 1 eats\nPhilosopher 2 eats\n".repeat(2), "Philosopher 1, Philosopher 2"),
-        ("Server 1 sends m1\nServer 2 receives m1\n", "Server 1, Server 2"),
+        (
+            "Server 1 starts\nServer 2 starts\nServer 3 starts\n",
+            "Server 1, Server 2, Server 3",
+        ),
+        (
+            "Leader 1 beats\nFollower 2 hears\nLeader 1 beats\nLeader 2 beats\n",
+            "Server 1, Server 2",
+        ),
+        (
+            &"Philosopher 1 eats\nPhilosopher 2 eats\n".repeat(2),
+            "Philosopher 1, Philosopher 2",
+        ),
+        (
+            "Server 1 sends m1\nServer 2 receives m1\n",
+            "Server 1, Server 2",
+        ),
         (&"S1 3 beats\nS2 3 hears\n".repeat(3), "S1, S2"),
         ("S1 1735000000 beats\nS2 1735000001 hears\n", "S1, S2"),
-        ("000120 1 beats\n000121 2 hears\n000125 1 beats\n000127 2 hears\n", "1, 2"),
+        (
+            "000120 1 beats\n000121 2 hears\n000125 1 beats\n000127 2 hears\n",
+            "1, 2",
+        ),
     ] {
         assert_eq!(execution(text).hosts.join(", "), hosts, "{text}");
     }
-    for text in
-        ["client 1 asks\nserver 2 answers\nclient 3 rests\n", "P1 2 starts\nP2 1 starts\nP1 1 forgets to count\n"]
-    {
-        assert_eq!(import(text).executions[0].clocks, ClockKind::Lamport, "{text}");
+    for text in [
+        "client 1 asks\nserver 2 answers\nclient 3 rests\n",
+        "P1 2 starts\nP2 1 starts\nP1 1 forgets to count\n",
+    ] {
+        assert_eq!(
+            import(text).executions[0].clocks,
+            ClockKind::Lamport,
+            "{text}"
+        );
     }
 }
 
@@ -133,7 +216,8 @@ fn structs_and_indices_are_not_vector_clocks() {
     ] {
         assert_eq!(execution(text).events.len(), text.lines().count(), "{text}");
     }
-    let warning = import("N1 saves {Term:1 Vote:1}\nN2 saves {Term:2 Vote:1}\n").ignored_clocks_warning();
+    let warning =
+        import("N1 saves {Term:1 Vote:1}\nN2 saves {Term:2 Vote:1}\n").ignored_clocks_warning();
     assert!(warning.is_some_and(|warning| warning.contains("{Term:1 Vote:1}")));
 }
 
@@ -159,9 +243,11 @@ fn names_need_evidence() {
     ] {
         assert_eq!(execution(text).hosts.join(", "), hosts, "{text}");
     }
-    for text in
-        ["hello world\nthis is a text\n", "Dear Sir,\nthe 3 parcels are late.\nYours,\nAnn\n", "1\n2\n3\n4\n5\n"]
-    {
+    for text in [
+        "hello world\nthis is a text\n",
+        "Dear Sir,\nthe 3 parcels are late.\nYours,\nAnn\n",
+        "1\n2\n3\n4\n5\n",
+    ] {
         assert_eq!(LogFormat::detect(text), None, "{text}");
     }
 }
@@ -170,11 +256,21 @@ fn names_need_evidence() {
 fn the_user_can_choose_another_process() {
     let text = "S1 shard=7 reads\nS2 shard=7 reads\nS1 shard=8 reads\nS2 shard=8 reads\n";
     let log = import(text);
-    let choices: Vec<&str> = log.process_choices.iter().map(|choice| choice.examples.as_str()).collect();
+    let choices: Vec<&str> = log
+        .process_choices
+        .iter()
+        .map(|choice| choice.examples.as_str())
+        .collect();
     assert_eq!(choices[..2], ["S1, S2", "shard 7, shard 8"]);
     for choice in &log.process_choices {
         let process = Some(ProcessRule::parse(&choice.rule.to_string()));
-        let log = read_without_clocks(text, &ClocklessOptions { process, files: &[] });
+        let log = read_without_clocks(
+            text,
+            &ClocklessOptions {
+                process,
+                files: &[],
+            },
+        );
         assert_eq!(log.executions[0].hosts.join(", "), choice.examples);
     }
 }
@@ -182,21 +278,42 @@ fn the_user_can_choose_another_process() {
 #[test]
 fn wordings_of_messages() {
     for (text, expected) in [
-        ("S1 -> S2 AE: term 1\nS2 <- S1 AE: term 1\n", &["AE S1:1>S2:2"][..]),
-        ("S1 -> All RV\nS2 <- S1 RV\nS3 <- S1 RV\n", &["RV S1:1>S2:2", "RV S1:1>S3:3"]),
-        ("S1 Sending Heartbeat\nS2 AppendEntries from S1\n", &["Heartbeat S1:1>S2:2"]),
-        ("S1 sendRequestVote to 2\nS2 RequestVote received from 1\n", &["RequestVote S1:1>S2:2"]),
-        ("S1 requests votes from S2\nS2 Granting vote to S1\n", &["vote request S1:1>S2:?", "vote S2:2>S1:?"]),
+        (
+            "S1 -> S2 AE: term 1\nS2 <- S1 AE: term 1\n",
+            &["AE S1:1>S2:2"][..],
+        ),
+        (
+            "S1 -> All RV\nS2 <- S1 RV\nS3 <- S1 RV\n",
+            &["RV S1:1>S2:2", "RV S1:1>S3:3"],
+        ),
+        (
+            "S1 Sending Heartbeat\nS2 AppendEntries from S1\n",
+            &["Heartbeat S1:1>S2:2"],
+        ),
+        (
+            "S1 sendRequestVote to 2\nS2 RequestVote received from 1\n",
+            &["RequestVote S1:1>S2:2"],
+        ),
+        (
+            "S1 requests votes from S2\nS2 Granting vote to S1\n",
+            &["vote request S1:1>S2:?", "vote S2:2>S1:?"],
+        ),
         (
             "Node 1 sends m7\nNode 1 sends m8\nNode 2 got m8\nNode 2 got m7\n",
             &[" Node 1:1>Node 2:4", " Node 1:2>Node 2:3"],
         ),
-        ("Client 1 sends Put to server 1\nServer 1 got Put from client 1\n", &["Put Client 1:1>Server 1:2"]),
+        (
+            "Client 1 sends Put to server 1\nServer 1 got Put from client 1\n",
+            &["Put Client 1:1>Server 1:2"],
+        ),
         (
             "Participant 1 sends NO to Coordinator\nCoordinator got NO from participant 1\n",
             &["NO Participant 1:1>Coordinator:2"],
         ),
-        ("S1 failed to send vote to S2\nS2 moves its index from 1 to 2\nS2 index 0->1\nS1 votes for S1\n", &[]),
+        (
+            "S1 failed to send vote to S2\nS2 moves its index from 1 to 2\nS2 index 0->1\nS1 votes for S1\n",
+            &[],
+        ),
     ] {
         assert_eq!(messages(&execution(text)), expected, "{text}");
     }
@@ -205,36 +322,89 @@ fn wordings_of_messages() {
 #[test]
 fn a_receive_takes_the_latest_send_but_messages_do_not_overtake() {
     let (send, receive) = ("S1 sends beat to S2\n", "S2 got beat from S1\n");
-    assert_eq!(messages(&execution(&[send, send, receive].concat())), ["beat S1:1>S2:?", "beat S1:2>S2:3"]);
-    assert_eq!(messages(&execution(&[send, send, receive, receive].concat())), ["beat S1:1>S2:3", "beat S1:2>S2:4"]);
+    assert_eq!(
+        messages(&execution(&[send, send, receive].concat())),
+        ["beat S1:1>S2:?", "beat S1:2>S2:3"]
+    );
+    assert_eq!(
+        messages(&execution(&[send, send, receive, receive].concat())),
+        ["beat S1:1>S2:3", "beat S1:2>S2:4"]
+    );
 }
 
 #[test]
 fn events_follow_their_times_unless_a_clock_starts_again() {
-    let lines = |text: &str| execution(text).events.iter().map(|event| event.line).collect::<Vec<_>>();
-    assert_eq!(lines("10:00:01 S1 a\n10:00:03 S1 b\n10:00:02 S2 c\n"), [1, 3, 2]);
-    assert_eq!(lines("2025-12-31 23:59:59 S1 a\n2026-01-01 00:00:01 S1 b\n2026-01-01 00:00:00 S2 c\n"), [1, 3, 2]);
-    assert_eq!(lines("2025-03-01T10:00:00Z S1 a\n2025-03-01T10:59:00+01:00 S2 b\n"), [2, 1]);
-    assert_eq!(lines("00:59.5 S1 a\n01:01.0 S1 b\n01:00.2 S2 c\n"), [1, 3, 2]);
-    assert_eq!(lines("[950ms] S1 a\n[1.2s] S1 b\n[990ms] S2 c\n"), [1, 3, 2]);
-    assert_eq!(lines("000100 S1 a\n000900 S2 b\n000005 S2 c\n000010 S1 d\n"), [1, 2, 3, 4]);
+    let lines = |text: &str| {
+        execution(text)
+            .events
+            .iter()
+            .map(|event| event.line)
+            .collect::<Vec<_>>()
+    };
+    assert_eq!(
+        lines("10:00:01 S1 a\n10:00:03 S1 b\n10:00:02 S2 c\n"),
+        [1, 3, 2]
+    );
+    assert_eq!(
+        lines("2025-12-31 23:59:59 S1 a\n2026-01-01 00:00:01 S1 b\n2026-01-01 00:00:00 S2 c\n"),
+        [1, 3, 2]
+    );
+    assert_eq!(
+        lines("2025-03-01T10:00:00Z S1 a\n2025-03-01T10:59:00+01:00 S2 b\n"),
+        [2, 1]
+    );
+    assert_eq!(
+        lines("00:59.5 S1 a\n01:01.0 S1 b\n01:00.2 S2 c\n"),
+        [1, 3, 2]
+    );
+    assert_eq!(
+        lines("[950ms] S1 a\n[1.2s] S1 b\n[990ms] S2 c\n"),
+        [1, 3, 2]
+    );
+    assert_eq!(
+        lines("000100 S1 a\n000900 S2 b\n000005 S2 c\n000010 S1 d\n"),
+        [1, 2, 3, 4]
+    );
 }
 
 #[test]
 fn files_without_names_or_times_are_interleaved_along_their_messages() {
     let text = "sent ping to b\ngot pong from b\ngot ping from a\nsent pong to a\n";
-    let files = [("logs/a/out.log".to_string(), 1), ("logs/b/out.log".to_string(), 3)];
-    assert_eq!(LogFormat::detect_in_files(text, 2), Some(LogFormat::WithoutClocks));
-    let log = read_without_clocks(text, &ClocklessOptions { process: None, files: &files });
-    assert_eq!(messages(&log.executions[0]), ["ping a:1>b:3", "pong b:4>a:2"]);
+    let files = [
+        ("logs/a/out.log".to_string(), 1),
+        ("logs/b/out.log".to_string(), 3),
+    ];
+    assert_eq!(
+        LogFormat::detect_in_files(text, 2),
+        Some(LogFormat::WithoutClocks)
+    );
+    let log = read_without_clocks(
+        text,
+        &ClocklessOptions {
+            process: None,
+            files: &files,
+        },
+    );
+    assert_eq!(
+        messages(&log.executions[0]),
+        ["ping a:1>b:3", "pong b:4>a:2"]
+    );
 }
 
 #[test]
 fn nothing_is_called_concurrent() {
-    let execution = execution("S1 sends vote to S2\nS3 rests\nS2 got vote from S1\nS2 rests\nS1 sends vote to S3\n");
-    assert_eq!([execution.relation(0, 3), execution.relation(1, 2)], [Relation::Before, Relation::Unknown]);
+    let execution = execution(
+        "S1 sends vote to S2\nS3 rests\nS2 got vote from S1\nS2 rests\nS1 sends vote to S3\n",
+    );
+    assert_eq!(
+        [execution.relation(0, 3), execution.relation(1, 2)],
+        [Relation::Before, Relation::Unknown]
+    );
     let pairs = execution.pairs();
-    assert_eq!((pairs.happens_before, pairs.concurrent, pairs.open), (4, 0, 6));
+    assert_eq!(
+        (pairs.happens_before, pairs.concurrent, pairs.open),
+        (4, 0, 6)
+    );
 }
 
 #[test]
@@ -244,10 +414,19 @@ fn bands_show_only_what_a_process_says_about_itself() {
          S1 Candidate->Leader\nS2 converts from candidate to follower\nS2 sends a reply to leader 1\n\
          S2 resets its election timer\nS1 rejects a request with term 1\nS1 sees term 3, state=busy\n",
     );
-    let expected = ["S1: Candidate, term 2", "S2: term 2", "S1: Leader, term 2", "S2: Follower, term 2", "S1: term 3"];
+    let expected = [
+        "S1: Candidate, term 2",
+        "S2: term 2",
+        "S1: Leader, term 2",
+        "S2: Follower, term 2",
+        "S1: term 3",
+    ];
     assert_eq!(bands(&execution), expected);
     execution.set_bands("Term");
-    assert_eq!(bands(&execution), ["S1: term 2", "S2: term 2", "S1: term 3"]);
+    assert_eq!(
+        bands(&execution),
+        ["S1: term 2", "S2: term 2", "S1: term 3"]
+    );
     execution.set_bands("state");
     assert_eq!(bands(&execution), ["S1: busy"]);
     execution.set_bands("");
@@ -257,18 +436,33 @@ fn bands_show_only_what_a_process_says_about_itself() {
 #[test]
 fn each_go_test_is_an_execution() {
     let test = |name| {
-        format!("=== RUN Test\nS0 starts\nTest (2A): {name} ...\nS1 starts\n=== S1 wins ===\n  ... Passed -- 3.0\n")
+        format!(
+            "=== RUN Test\nS0 starts\nTest (2A): {name} ...\nS1 starts\n=== S1 wins ===\n  ... Passed -- 3.0\n"
+        )
     };
     let log = import(&(test("one") + &test("two") + "S0 stops\nok raft 6s\n"));
-    let found: Vec<_> = log.executions.iter().map(|e| (e.label.as_str(), e.events.len())).collect();
-    assert_eq!((found, log.left_over), (vec![("Test (2A): one", 3), ("Test (2A): two", 4)], Some((14, 1))));
+    let found: Vec<_> = log
+        .executions
+        .iter()
+        .map(|e| (e.label.as_str(), e.events.len()))
+        .collect();
+    assert_eq!(
+        (found, log.left_over),
+        (
+            vec![("Test (2A): one", 3), ("Test (2A): two", 4)],
+            Some((14, 1))
+        )
+    );
 }
 
 #[test]
 fn a_json_array_needs_no_clocks() {
     let text = "[\n{\n\"host\": \"a\", \"event\": \"sent hi to b\", \"role\": \"leader\"},\n{\"host\": \"b\", \"event\": \"got hi\"}]";
     let execution = execution(text);
-    assert_eq!((messages(&execution), bands(&execution)), (vec!["hi a:2>b:4".into()], vec!["a: Leader".into()]));
+    assert_eq!(
+        (messages(&execution), bands(&execution)),
+        (vec!["hi a:2>b:4".into()], vec!["a: Leader".into()])
+    );
 }
 
 #[test]
@@ -281,14 +475,23 @@ fn named_fields_and_columns_describe_messages() {
         "time\tnode_id\tmessage\n1\tA\t\"sent PING to B, again\"\n2\tB\tgot PING\n",
     ] {
         let execution = execution(text);
-        assert_eq!((messages(&execution), execution.order), (vec!["PING A:2>B:3".into()], EventOrder::Times), "{text}");
+        assert_eq!(
+            (messages(&execution), execution.order),
+            (vec!["PING A:2>B:3".into()], EventOrder::Times),
+            "{text}"
+        );
     }
 }
 
 #[test]
 fn an_expression_needs_no_clock() {
     let parser = LogParser::new(r"^(?<event>.*) @(?<host>\w+) (?<time>\d+)$").expect("valid");
-    let log = read_log("got hi from ann @bob 9\nsent hi to bob @ann 5\n", 1, &parser, None);
+    let log = read_log(
+        "got hi from ann @bob 9\nsent hi to bob @ann 5\n",
+        1,
+        &parser,
+        None,
+    );
     assert_eq!(messages(&log.executions[0]), ["hi ann:2>bob:1"]);
 }
 

@@ -5,7 +5,8 @@ use lightcone_execution::text::{MONTHS, digits_at, find_clock, parse_time};
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-/// A log with more different leading numbers than this does not start its lines with process numbers.
+/// A log with more different leading numbers than this does not start its lines with process
+/// numbers.
 const PROCESS_NUMBERS_MAX: usize = 16;
 
 /// Finds the timestamps of one log.
@@ -17,22 +18,33 @@ pub(crate) struct TimestampFinder {
 
 impl TimestampFinder {
     pub(crate) fn new(sample: &[&str]) -> TimestampFinder {
-        let numbers: Vec<&str> = sample.iter().filter_map(|line| Some(&line[leading_number(line)?])).collect();
+        let numbers: Vec<&str> = sample
+            .iter()
+            .filter_map(|line| Some(&line[leading_number(line)?]))
+            .collect();
         let distinct = numbers.iter().collect::<BTreeSet<_>>().len();
-        let decreases = numbers.windows(2).filter(|pair| parse_time(pair[1]) < parse_time(pair[0])).count();
+        let decreases = numbers
+            .windows(2)
+            .filter(|pair| parse_time(pair[1]) < parse_time(pair[0]))
+            .count();
         let is_formatted = |number: &&str| {
             !number.bytes().all(|b| b.is_ascii_digit())
                 || number.len() > 5
                 || number.len() > 3 && number.starts_with('0')
         };
-        let counts_up = 5 * decreases < numbers.len() && 3 * distinct > 2 * numbers.len() && numbers.len() > 3;
-        let starts_with_time = numbers.iter().all(is_formatted) || counts_up || distinct > PROCESS_NUMBERS_MAX;
+        let counts_up =
+            5 * decreases < numbers.len() && 3 * distinct > 2 * numbers.len() && numbers.len() > 3;
+        let starts_with_time =
+            numbers.iter().all(is_formatted) || counts_up || distinct > PROCESS_NUMBERS_MAX;
         TimestampFinder { starts_with_time }
     }
 
     pub(crate) fn find(self, line: &str) -> Option<Range<usize>> {
-        let start = container_name(line).and_then(|_| line.find('|')).map_or(0, |bar| bar + 1);
-        let time = find_time_of_day(&line[start..]).map(|time| start + time.start..start + time.end);
+        let start = container_name(line)
+            .and_then(|_| line.find('|'))
+            .map_or(0, |bar| bar + 1);
+        let time =
+            find_time_of_day(&line[start..]).map(|time| start + time.start..start + time.end);
         time.or_else(|| leading_number(line).filter(|_| self.starts_with_time))
     }
 }
@@ -40,7 +52,10 @@ impl TimestampFinder {
 /// A number such as `000120`, `[12.5]`, `02:30`, `t=120` or `120ms` that starts a line.
 fn leading_number(line: &str) -> Option<Range<usize>> {
     let rest = line.trim_start_matches([' ', '\t', '[', '(', '+', '@']);
-    let key = ["t=", "T=", "time=", "ts="].iter().find(|key| rest.starts_with(**key)).map_or(0, |key| key.len());
+    let key = ["t=", "T=", "time=", "ts="]
+        .iter()
+        .find(|key| rest.starts_with(**key))
+        .map_or(0, |key| key.len());
     let start = line.len() - rest.len();
     let mut end = start + key + Some(digits_at(line, start + key)).filter(|digits| *digits > 0)?;
     if line[end..].starts_with(':') && digits_at(line, end + 1) == 2 {
@@ -51,7 +66,9 @@ fn leading_number(line: &str) -> Option<Range<usize>> {
     }
     let is_end = |rest: &str| rest.starts_with([' ', '\t', ']', ')', ':', '|', ',']);
     let has_unit = |unit: &&str| line[end..].strip_prefix(*unit).is_some_and(is_end);
-    let unit = [" ms", "ms", "µs", "us", "ns", "s", ""].into_iter().find(has_unit)?;
+    let unit = [" ms", "ms", "µs", "us", "ns", "s", ""]
+        .into_iter()
+        .find(has_unit)?;
     Some(start..end + unit.len())
 }
 
@@ -64,9 +81,15 @@ fn find_time_of_day(line: &str) -> Option<Range<usize>> {
     }
     let zone = line[end..].strip_prefix(' ').unwrap_or(&line[end..]);
     if zone.starts_with(['+', '-']) && (digits_at(zone, 1) == 4 || zone.get(3..4) == Some(":")) {
-        end = line.len() - zone[1..].trim_start_matches(|c: char| c.is_ascii_digit() || c == ':').len();
+        end = line.len()
+            - zone[1..]
+                .trim_start_matches(|c: char| c.is_ascii_digit() || c == ':')
+                .len();
     }
-    end += ["Z", " AM", " PM", " UTC"].iter().find(|suffix| line[end..].starts_with(**suffix)).map_or(0, |s| s.len());
+    end += ["Z", " AM", " PM", " UTC"]
+        .iter()
+        .find(|suffix| line[end..].starts_with(**suffix))
+        .map_or(0, |s| s.len());
     let before = line[..clock].trim_end_matches([' ', 'T', '_']);
     let date = before.trim_end_matches(|c: char| c.is_ascii_digit() || "-/.".contains(c));
     let start = if before[date.len()..].matches(['-', '/', '.']).count() >= 2 {
@@ -75,7 +98,10 @@ fn find_time_of_day(line: &str) -> Option<Range<usize>> {
         let month = |name: &&str| Some(date.trim_end().strip_suffix(*name)?.len());
         // Google's loggers write a level, the month and the day: `I1224`.
         let is_glog = date.len() == 1 && before.len() == 5;
-        MONTHS.iter().find_map(month).unwrap_or(if is_glog { 0 } else { clock })
+        MONTHS
+            .iter()
+            .find_map(month)
+            .unwrap_or(if is_glog { 0 } else { clock })
     };
     Some(start..end)
 }

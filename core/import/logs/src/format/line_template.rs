@@ -9,8 +9,18 @@ use std::ops::Range;
 /// How far from its clock a host's name is looked for, in bytes.
 const HOST_SEARCH_BYTES: usize = 1_000;
 /// Words that only introduce a clock.
-const CLOCK_LABELS: [&str; 10] =
-    ["clock", "vector", "vc", "vclock", "vectorclock", "vector_clock", "map", "ts", "at", "time"];
+const CLOCK_LABELS: [&str; 10] = [
+    "clock",
+    "vector",
+    "vc",
+    "vclock",
+    "vectorclock",
+    "vector_clock",
+    "map",
+    "ts",
+    "at",
+    "time",
+];
 
 /// Where the lines of a log have their host, clock and description.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -42,8 +52,14 @@ impl ClockNotation {
     }
 
     pub(super) fn matches(self, source: &str, parsed_clock: &ParsedClock<'_>) -> bool {
-        ClockNotation::from_clock(source, parsed_clock) == ClockNotation { width: None, ..self }
-            && self.width.is_none_or(|width| width == parsed_clock.counters.len())
+        ClockNotation::from_clock(source, parsed_clock)
+            == ClockNotation {
+                width: None,
+                ..self
+            }
+            && self
+                .width
+                .is_none_or(|width| width == parsed_clock.counters.len())
     }
 }
 
@@ -82,11 +98,19 @@ impl HostPosition {
         clock: &Range<usize>,
         parsed_clock: &ParsedClock<'_>,
     ) -> Option<&'a str> {
-        let before = &line[line.floor_char_boundary(clock.start.saturating_sub(HOST_SEARCH_BYTES))..clock.start];
+        let before = &line
+            [line.floor_char_boundary(clock.start.saturating_sub(HOST_SEARCH_BYTES))..clock.start];
         let after = truncate_to_bytes(&line[clock.end..], HOST_SEARCH_BYTES);
-        let names = |text: &'a str| parsed_clock.names.iter().flat_map(move |name| mentions(text, name));
+        let names = |text: &'a str| {
+            parsed_clock
+                .names
+                .iter()
+                .flat_map(move |name| mentions(text, name))
+        };
         let host = match self {
-            Self::NearestName => names(before).max_by_key(|name| (range_in(line, name).end, name.len())),
+            Self::NearestName => {
+                names(before).max_by_key(|name| (range_in(line, name).end, name.len()))
+            }
             Self::FirstName => names(before)
                 .chain(names(after))
                 .min_by_key(|name| (range_in(line, name).start, usize::MAX - name.len())),
@@ -119,15 +143,19 @@ fn mentions<'a>(text: &'a str, name: &str) -> impl Iterator<Item = &'a str> {
         !text[..*offset].ends_with(char::is_alphanumeric)
             && !text[offset + name.len()..].starts_with(char::is_alphanumeric)
     };
-    text.match_indices(name).filter(is_whole_word).map(|(_, name)| name)
+    text.match_indices(name)
+        .filter(is_whole_word)
+        .map(|(_, name)| name)
 }
 
 /// Splits at punctuation, but keeps `10.0.0.1:80` together.
 pub(crate) fn split_words(text: &str) -> impl DoubleEndedIterator<Item = &str> {
     text.split(|c: char| !c.is_alphanumeric() && !"_-.@:".contains(c))
         .flat_map(|word| {
-            let has_port =
-                word.trim_end_matches(':').split_once(':').is_some_and(|(_, port)| port.parse::<u16>().is_ok());
+            let has_port = word
+                .trim_end_matches(':')
+                .split_once(':')
+                .is_some_and(|(_, port)| port.parse::<u16>().is_ok());
             word.split(move |c| c == ':' && !has_port)
         })
         .map(|word| word.trim_matches(['-', '.', '@', ':']))
@@ -135,24 +163,38 @@ pub(crate) fn split_words(text: &str) -> impl DoubleEndedIterator<Item = &str> {
 }
 
 fn is_clock_label(word: &str) -> bool {
-    CLOCK_LABELS.iter().any(|label| label.eq_ignore_ascii_case(word))
+    CLOCK_LABELS
+        .iter()
+        .any(|label| label.eq_ignore_ascii_case(word))
 }
 
 impl<'a> HostAndClock<'a, '_> {
     /// What the line says about the event apart from its host and clock.
     pub(super) fn description(&self, line: &'a str) -> &'a str {
         let host = range_in(line, self.host);
-        let between = &line[host.end.min(self.clock_range.end)..host.start.max(self.clock_range.start)];
+        let between =
+            &line[host.end.min(self.clock_range.end)..host.start.max(self.clock_range.start)];
         let mut after = &line[host.end.max(self.clock_range.end)..];
         // In a structured log the whole message is one string, and other fields follow it.
-        if line[..host.start].matches('"').count() % 2 == 1 && !between.contains('"') && !after.starts_with('"') {
-            let end = after.match_indices('"').find(|(offset, _)| !after[..*offset].ends_with('\\'));
+        if line[..host.start].matches('"').count() % 2 == 1
+            && !between.contains('"')
+            && !after.starts_with('"')
+        {
+            let end = after
+                .match_indices('"')
+                .find(|(offset, _)| !after[..*offset].ends_with('\\'));
             after = end.map_or(after, |(end, _)| after[..end].trim_end_matches("\\n"));
         }
-        let text = match (split_words(between).rfind(|word| !is_clock_label(word)), split_words(after).next()) {
+        let text = match (
+            split_words(between).rfind(|word| !is_clock_label(word)),
+            split_words(after).next(),
+        ) {
             (None, _) => after,
             (Some(_), None) => {
-                let label = split_words(between).rev().take_while(|word| is_clock_label(word)).last();
+                let label = split_words(between)
+                    .rev()
+                    .take_while(|word| is_clock_label(word))
+                    .last();
                 let end = label.map_or(between.len(), |label| range_in(between, label).start);
                 between[..end].trim_end_matches([' ', '\t', ',', ':', '|', '(', '[', '-', '='])
             }
@@ -174,7 +216,9 @@ impl LineTemplate {
     ) -> Option<HostAndClock<'a, 's>> {
         let mut found = clocks
             .iter()
-            .filter(|(clock, parsed_clock)| self.notation.matches(&line[clock.clone()], parsed_clock))
+            .filter(|(clock, parsed_clock)| {
+                self.notation.matches(&line[clock.clone()], parsed_clock)
+            })
             .filter_map(|(clock, parsed_clock)| {
                 Some(HostAndClock {
                     host: self.host.find_host(line, clock, parsed_clock)?,
@@ -182,7 +226,11 @@ impl LineTemplate {
                     parsed_clock,
                 })
             });
-        if self.uses_last_clock { found.next_back() } else { found.next() }
+        if self.uses_last_clock {
+            found.next_back()
+        } else {
+            found.next()
+        }
     }
 
     /// Reports each event of a text.
@@ -190,15 +238,26 @@ impl LineTemplate {
         let row = |offset: usize, line: &str| {
             let clocks = find_clocks(line);
             let found = self.locate(line, &clocks)?;
-            let (host, event) = (range_in(text, found.host), range_in(text, found.description(line)));
+            let (host, event) = (
+                range_in(text, found.host),
+                range_in(text, found.description(line)),
+            );
             let clock = Some(offset + found.clock_range.start..offset + found.clock_range.end);
-            Some(EventRanges { full: offset..offset + line.len(), host, clock, description: event, message_id: None })
+            Some(EventRanges {
+                full: offset..offset + line.len(),
+                host,
+                clock,
+                description: event,
+                message_id: None,
+            })
         };
         // A description on a line of its own may quote a clock without being an event.
-        let is_event =
-            |row: &EventRanges| self.description == DescriptionPosition::Inline || row.description.is_empty();
-        let mut lines =
-            lines_with_offsets(text).map(|(offset, line)| (line, row(offset, line).filter(is_event))).peekable();
+        let is_event = |row: &EventRanges| {
+            self.description == DescriptionPosition::Inline || row.description.is_empty()
+        };
+        let mut lines = lines_with_offsets(text)
+            .map(|(offset, line)| (line, row(offset, line).filter(is_event)))
+            .peekable();
         let mut above = None;
         while let Some((line, row)) = lines.next() {
             let Some(mut row) = row else {
@@ -207,20 +266,31 @@ impl LineTemplate {
             };
             let other = match self.description {
                 DescriptionPosition::Inline => None,
-                DescriptionPosition::Below => lines.next_if(|(_, row)| row.is_none()).map(|(line, _)| line),
+                DescriptionPosition::Below => lines
+                    .next_if(|(_, row)| row.is_none())
+                    .map(|(line, _)| line),
                 DescriptionPosition::Above => above.take(),
             };
             if let Some(other) = other {
                 // Strip at most as many prefix fields from the description as the clock's line has.
-                let fields =
-                    prefix::suffixes_after_fields(line).take_while(|rest| range_in(text, rest).start <= row.host.start);
-                row.description =
-                    range_in(text, prefix::suffixes_after_fields(other).take(fields.count()).last().unwrap_or(other));
-                row.full = row.full.start.min(range_in(text, other).start)..row.full.end.max(row.description.end);
+                let fields = prefix::suffixes_after_fields(line)
+                    .take_while(|rest| range_in(text, rest).start <= row.host.start);
+                row.description = range_in(
+                    text,
+                    prefix::suffixes_after_fields(other)
+                        .take(fields.count())
+                        .last()
+                        .unwrap_or(other),
+                );
+                row.full = row.full.start.min(range_in(text, other).start)
+                    ..row.full.end.max(row.description.end);
             } else if row.description.is_empty() {
-                // Structured loggers write the message first, and then fields such as host and clock.
-                row.description =
-                    range_in(text, prefix::strip_logger_prefix(&text[row.full.start..row.host.start]).trim_end());
+                // Structured loggers write the message first, and then fields such as host and
+                // clock.
+                row.description = range_in(
+                    text,
+                    prefix::strip_logger_prefix(&text[row.full.start..row.host.start]).trim_end(),
+                );
             }
             on_event(row);
         }

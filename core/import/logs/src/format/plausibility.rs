@@ -1,5 +1,5 @@
-//! Checks that what a format takes for clocks and message ids behaves like them. Process numbers, printed structs and
-//! kinds of messages stand in the same places.
+//! Checks that what a format takes for clocks and message ids behaves like them. Process numbers,
+//! printed structs and kinds of messages stand in the same places.
 
 use super::LogFormat;
 use super::position::EventRanges;
@@ -13,7 +13,8 @@ use std::collections::{BTreeMap, BTreeSet};
 const LAMPORT_CLOCK_MAX: u64 = 100_000_000;
 
 impl LogFormat {
-    /// Whether the clocks or ids that this format finds in `text` could come from a program, even a faulty one.
+    /// Whether the clocks or ids that this format finds in `text` could come from a program, even a
+    /// faulty one.
     pub(super) fn is_plausible(self, text: &str) -> bool {
         let rows = self.event_ranges(text);
         if self.has_message_ids() {
@@ -21,16 +22,30 @@ impl LogFormat {
         }
         let clocks: Vec<(&str, ParsedClock<'_>)> = rows
             .iter()
-            .filter_map(|row| Some((&text[row.host.clone()], ParsedClock::parse(&text[row.clock.clone()?])?)))
+            .filter_map(|row| {
+                Some((
+                    &text[row.host.clone()],
+                    ParsedClock::parse(&text[row.clock.clone()?])?,
+                ))
+            })
             .collect();
-        let covered: usize = rows.iter().map(|row| text[row.full.clone()].lines().count()).sum();
-        let is_on_most_lines = 2 * covered >= text.lines().filter(|line| !line.trim().is_empty()).count();
+        let covered: usize = rows
+            .iter()
+            .map(|row| text[row.full.clone()].lines().count())
+            .sum();
+        let is_on_most_lines =
+            2 * covered >= text.lines().filter(|line| !line.trim().is_empty()).count();
         let hosts: BTreeSet<&str> = clocks.iter().map(|(host, _)| *host).collect();
-        // One counter among other values, as in `{Term:1 Vote:2}` or a leader's `matchIndex`, is no vector clock.
-        let is_single_host_record = hosts.len() == 1 && clocks.iter().any(|(_, clock)| clock.counters.len() > 1);
+        // One counter among other values, as in `{Term:1 Vote:2}` or a leader's `matchIndex`, is no
+        // vector clock.
+        let is_single_host_record =
+            hosts.len() == 1 && clocks.iter().any(|(_, clock)| clock.counters.len() > 1);
         let rising = count_rising(own_counters(&clocks));
-        let has_other_processes =
-            || guess_processes(text).first().is_some_and(|choice| choice.is_likely && choice.has_several());
+        let has_other_processes = || {
+            guess_processes(text)
+                .first()
+                .is_some_and(|choice| choice.is_likely && choice.has_several())
+        };
         if hosts.len() == 1 && matches!(self, LogFormat::Embedded(_)) && has_other_processes() {
             return false;
         }
@@ -46,13 +61,22 @@ impl LogFormat {
 /// Each host's entry in its own clocks.
 fn own_counters<'a>(clocks: &[(&'a str, ParsedClock<'_>)]) -> Vec<(&'a str, u64)> {
     let lists = clocks.iter().filter(|(_, clock)| clock.is_list());
-    let lists: Vec<ListClockEvent<'_>> =
-        lists.map(|(host, clock)| ListClockEvent { host, counters: &clock.counters }).collect();
+    let lists: Vec<ListClockEvent<'_>> = lists
+        .map(|(host, clock)| ListClockEvent {
+            host,
+            counters: &clock.counters,
+        })
+        .collect();
     let (columns, _) = assign_columns(&lists);
     let own = |host: &str, clock: &ParsedClock<'_>| {
-        clock.counter(host).or_else(|| clock.counters.get(*columns.get(host)?).copied())
+        clock
+            .counter(host)
+            .or_else(|| clock.counters.get(*columns.get(host)?).copied())
     };
-    clocks.iter().filter_map(|(host, clock)| Some((*host, own(host, clock)?))).collect()
+    clocks
+        .iter()
+        .filter_map(|(host, clock)| Some((*host, own(host, clock)?)))
+        .collect()
 }
 
 /// How many counters are above all earlier ones of their host.
@@ -66,27 +90,43 @@ pub(super) fn count_rising<'a>(counters: impl IntoIterator<Item = (&'a str, u64)
 }
 
 fn are_lamport_clocks_or_ids(text: &str, rows: &[EventRanges], has_prefixes: bool) -> bool {
-    let clock =
-        |row: &EventRanges| Some((&text[row.host.clone()], text[row.clock.clone()?].parse().unwrap_or(u64::MAX)));
+    let clock = |row: &EventRanges| {
+        Some((
+            &text[row.host.clone()],
+            text[row.clock.clone()?].parse().unwrap_or(u64::MAX),
+        ))
+    };
     let clocks: Vec<(&str, u64)> = rows.iter().filter_map(clock).collect();
     let ids = |is_send: bool| -> Vec<&str> {
-        let ids = rows.iter().filter_map(|row| row.message_id.clone().filter(|(sends, _)| *sends == is_send));
+        let ids = rows.iter().filter_map(|row| {
+            row.message_id
+                .clone()
+                .filter(|(sends, _)| *sends == is_send)
+        });
         ids.map(|(_, id)| &text[id]).collect()
     };
     let (sent, received) = (ids(true), ids(false));
     let distinct: BTreeSet<&str> = sent.iter().copied().collect();
     // "sends RequestVote to S2" names a kind of message, which repeats.
-    let has_ids = 4 * distinct.len() >= 3 * sent.len() && received.iter().any(|id| distinct.contains(id));
-    let are_numbered = distinct.iter().any(|id| id.contains(|c: char| c.is_ascii_digit()));
+    let has_ids =
+        4 * distinct.len() >= 3 * sent.len() && received.iter().any(|id| distinct.contains(id));
+    let are_numbered = distinct
+        .iter()
+        .any(|id| id.contains(|c: char| c.is_ascii_digit()));
     if 2 * clocks.len() <= rows.len() {
-        let has_process_numbers = clocks.iter().any(|(host, _)| is_process_noun(host) && host.len() > 1);
-        return has_ids && !has_process_numbers && are_hosts(text, rows, are_numbered, has_prefixes);
+        let has_process_numbers = clocks
+            .iter()
+            .any(|(host, _)| is_process_noun(host) && host.len() > 1);
+        return has_ids
+            && !has_process_numbers
+            && are_hosts(text, rows, are_numbered, has_prefixes);
     }
     let hosts: BTreeSet<&str> = clocks.iter().map(|(host, _)| *host).collect();
     let rising = count_rising(clocks.iter().copied());
     let is_noun = |host: &&str| host.len() > 1 && is_process_noun(host);
     if hosts.iter().all(is_noun) {
-        // "Server 1" and "Server 2" are two processes, but "client 1" and "server 2" may be two clocks.
+        // "Server 1" and "Server 2" are two processes, but "client 1" and "server 2" may be two
+        // clocks.
         let values: BTreeSet<u64> = clocks.iter().map(|(_, value)| *value).collect();
         let is_counting = rising == rows.len() && 2 * values.len() > rows.len();
         return hosts.len() > 1 && !hosts.iter().any(|host| is_role(host)) && is_counting;
@@ -95,10 +135,12 @@ fn are_lamport_clocks_or_ids(text: &str, rows: &[EventRanges], has_prefixes: boo
     if hosts.len() == 1 && hosts.iter().all(is_word) {
         return rising == clocks.len();
     }
-    let are_times = hosts
-        .iter()
-        .all(|host| host.len() > 3 && host.trim_start_matches('[').starts_with(|c: char| c.is_ascii_digit()))
-        && 2 * hosts.len() > clocks.len() + 2;
+    let are_times = hosts.iter().all(|host| {
+        host.len() > 3
+            && host
+                .trim_start_matches('[')
+                .starts_with(|c: char| c.is_ascii_digit())
+    }) && 2 * hosts.len() > clocks.len() + 2;
     !are_times
         && clocks.iter().all(|(_, value)| *value < LAMPORT_CLOCK_MAX)
         && (has_ids && are_numbered || 3 * rising > 2 * clocks.len() - 2)
@@ -106,16 +148,25 @@ fn are_lamport_clocks_or_ids(text: &str, rows: &[EventRanges], has_prefixes: boo
 
 /// Whether the words before "send" and "receive" are hosts. They may also be levels or roles.
 fn are_hosts(text: &str, rows: &[EventRanges], has_numbered_ids: bool, has_prefixes: bool) -> bool {
-    let name = |row: &EventRanges| text[row.host.clone()].trim_matches(|c: char| !c.is_alphanumeric());
+    let name =
+        |row: &EventRanges| text[row.host.clone()].trim_matches(|c: char| !c.is_alphanumeric());
     let hosts: BTreeSet<&str> = rows.iter().map(name).collect();
-    let Some(guess) = guess_processes(text).into_iter().next().filter(|guess| guess.is_likely) else {
+    let Some(guess) = guess_processes(text)
+        .into_iter()
+        .next()
+        .filter(|guess| guess.is_likely)
+    else {
         return !hosts.iter().all(|host| is_role(host));
     };
-    // A word such as "PREPARE" is weak evidence of an id, so the lines must not name other processes as well.
-    // After a logger's prefix, it is far more often a kind of message.
+    // A word such as "PREPARE" is weak evidence of an id, so the lines must not name other
+    // processes as well. After a logger's prefix, it is far more often a kind of message.
     if has_prefixes && !has_numbered_ids {
         return false;
     }
     let is_guessed = |host: &&str| guess.examples.split(", ").any(|example| example == *host);
-    hosts.iter().any(is_guessed) || has_numbered_ids && !hosts.iter().any(|host| is_role(host) || is_logger_word(host))
+    hosts.iter().any(is_guessed)
+        || has_numbered_ids
+            && !hosts
+                .iter()
+                .any(|host| is_role(host) || is_logger_word(host))
 }

@@ -15,7 +15,9 @@ pub(super) struct EventRanges {
 
 /// Each line with its offset.
 pub(super) fn lines_with_offsets(text: &str) -> impl Iterator<Item = (usize, &str)> {
-    text.split('\n').scan(0, |next, line| Some((std::mem::replace(next, *next + line.len() + 1), line)))
+    text.split('\n').scan(0, |next, line| {
+        Some((std::mem::replace(next, *next + line.len() + 1), line))
+    })
 }
 
 /// The range of `part`, which must be a slice of `text`.

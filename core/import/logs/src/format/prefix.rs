@@ -1,15 +1,24 @@
-//! Recognises what loggers put before a message: timestamps, levels, logger and container names, line numbers.
+//! Recognises what loggers put before a message: timestamps, levels, logger and container names,
+//! line numbers.
 
-const LEVELS: [&str; 11] =
-    ["TRACE", "DEBUG", "INFO", "NOTICE", "WARN", "WARNING", "ERROR", "FATAL", "CRITICAL", "SEVERE", "FINE"];
-const MONTHS: [&str; 12] = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
-const DATE_WORDS: [&str; 11] = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun", "AM", "PM", "UTC", "GMT"];
+const LEVELS: [&str; 11] = [
+    "TRACE", "DEBUG", "INFO", "NOTICE", "WARN", "WARNING", "ERROR", "FATAL", "CRITICAL", "SEVERE",
+    "FINE",
+];
+const MONTHS: [&str; 12] = [
+    "Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec",
+];
+const DATE_WORDS: [&str; 11] = [
+    "Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun", "AM", "PM", "UTC", "GMT",
+];
 const FIELDS_MAX: usize = 16;
 
 /// The line itself, then what remains after each field of its prefix.
 pub(super) fn suffixes_after_fields(line: &str) -> impl Iterator<Item = &str> {
     std::iter::successors(Some(line.trim_start()), |rest| {
-        skip_field(rest).map(str::trim_start).filter(|rest| !rest.is_empty())
+        skip_field(rest)
+            .map(str::trim_start)
+            .filter(|rest| !rest.is_empty())
     })
     .take(FIELDS_MAX)
 }
@@ -34,7 +43,10 @@ fn split_first_word(text: &str) -> (&str, &str) {
 }
 
 fn is_numeric(word: &str) -> bool {
-    word.contains(|c: char| c.is_ascii_digit()) && word.chars().all(|c| c.is_ascii_digit() || ":-/.,+TZ".contains(c))
+    word.contains(|c: char| c.is_ascii_digit())
+        && word
+            .chars()
+            .all(|c| c.is_ascii_digit() || ":-/.,+TZ".contains(c))
 }
 
 /// Skips `Dec 24 03:44:11`.
@@ -42,7 +54,8 @@ fn skip_syslog_date(text: &str) -> Option<&str> {
     let (month, rest) = split_first_word(text);
     let (day, rest) = split_first_word(rest);
     let (time, rest) = split_first_word(rest);
-    (MONTHS.iter().any(|name| month.ends_with(name)) && is_numeric(day) && is_numeric(time)).then_some(rest)
+    (MONTHS.iter().any(|name| month.ends_with(name)) && is_numeric(day) && is_numeric(time))
+        .then_some(rest)
 }
 
 fn skip_field(text: &str) -> Option<&str> {
@@ -65,7 +78,9 @@ fn skip_field(text: &str) -> Option<&str> {
             Some(&text[level.len() + 1 + more.find(':').map_or(0, |at| at + 1)..])
         }
         // `grep -n` writes `12:message`.
-        Some((number, _)) if is_numeric(number) && !is_numeric(first) => Some(&text[number.len() + 1..]),
+        Some((number, _)) if is_numeric(number) && !is_numeric(first) => {
+            Some(&text[number.len() + 1..])
+        }
         _ => {
             let is_logger = first.trim_end_matches('.').contains('.') || first.ends_with(':');
             let is_filler = !first.contains(char::is_alphanumeric) || DATE_WORDS.contains(&first);

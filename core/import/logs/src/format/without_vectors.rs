@@ -11,12 +11,18 @@ use std::ops::Range;
 const SEND_VERBS: [&str; 3] = ["send", "sends", "sent"];
 const RECEIVE_VERBS: [&str; 5] = ["receive", "receives", "received", "recv", "rcv"];
 /// Words after `send` or `receive` that are prose, not message ids.
-const NON_ID_WORDS: [&str; 14] =
-    ["a", "an", "the", "its", "his", "her", "another", "some", "any", "all", "from", "to", "of", "that"];
+const NON_ID_WORDS: [&str; 14] = [
+    "a", "an", "the", "its", "his", "her", "another", "some", "any", "all", "from", "to", "of",
+    "that",
+];
 
 /// Whether a word says what kind of event a line is.
 pub(super) fn is_event_verb(word: &str) -> bool {
-    SEND_VERBS.iter().chain(&RECEIVE_VERBS).chain(&["local", "internal"]).any(|verb| verb.eq_ignore_ascii_case(word))
+    SEND_VERBS
+        .iter()
+        .chain(&RECEIVE_VERBS)
+        .chain(&["local", "internal"])
+        .any(|verb| verb.eq_ignore_ascii_case(word))
 }
 
 /// Parses a line such as `P1 7 send m3 …`. Only the host and some text after it are required.
@@ -24,14 +30,19 @@ pub(super) fn parse_plain_line(line: &str, offset: usize) -> Option<EventRanges>
     let line = line.trim_end();
     let start = line.len() - line.trim_start().len();
     let host_end = start + line[start..].find(char::is_whitespace)?;
-    let mut description_start = host_end + (line[host_end..].len() - line[host_end..].trim_start().len());
+    let mut description_start =
+        host_end + (line[host_end..].len() - line[host_end..].trim_start().len());
     let word = |from: usize| {
         let rest = &line[from..];
         let from = from + rest.len() - rest.trim_start().len();
-        from..from + line[from..].find(char::is_whitespace).unwrap_or(line.len() - from)
+        from..from
+            + line[from..]
+                .find(char::is_whitespace)
+                .unwrap_or(line.len() - from)
     };
     let first = word(description_start);
-    let has_clock = line[first.clone()].bytes().all(|b| b.is_ascii_digit()) && first.end < line.len();
+    let has_clock =
+        line[first.clone()].bytes().all(|b| b.is_ascii_digit()) && first.end < line.len();
     let clock = has_clock.then(|| offset + first.start..offset + first.end);
     if has_clock {
         description_start = word(first.end).start;
@@ -40,14 +51,16 @@ pub(super) fn parse_plain_line(line: &str, offset: usize) -> Option<EventRanges>
     let verb_text = line[verb.clone()].to_ascii_lowercase();
     let sends = SEND_VERBS.contains(&verb_text.as_str());
     let is_message_id = |range: &Range<usize>| {
-        &line[range.clone()] == "A" || !NON_ID_WORDS.contains(&line[range.clone()].to_ascii_lowercase().as_str())
+        &line[range.clone()] == "A"
+            || !NON_ID_WORDS.contains(&line[range.clone()].to_ascii_lowercase().as_str())
     };
-    let id = (sends || RECEIVE_VERBS.contains(&verb_text.as_str())).then(|| word(verb.end)).filter(is_message_id).map(
-        |range| {
+    let id = (sends || RECEIVE_VERBS.contains(&verb_text.as_str()))
+        .then(|| word(verb.end))
+        .filter(is_message_id)
+        .map(|range| {
             let id = line[range.clone()].trim_end_matches([',', ':', ';', '.']);
             (sends, offset + range.start..offset + range.start + id.len())
-        },
-    );
+        });
     let host = line[start..host_end].trim_end_matches(':');
     (!host.is_empty()).then(|| EventRanges {
         full: offset..offset + line.len(),
@@ -62,14 +75,19 @@ pub(super) fn parse_plain_line(line: &str, offset: usize) -> Option<EventRanges>
 pub(super) fn skip_peers(text: &str, rows: Vec<EventRanges>) -> impl Iterator<Item = EventRanges> {
     let mut hosts = BTreeSet::from_iter(rows.iter().map(|row| &text[row.host.clone()]));
     // With `1 send 1`, hosts and messages are numbered independently.
-    if rows.iter().any(|row| row.message_id.clone().is_some_and(|(_, id)| text[id] == text[row.host.clone()])) {
+    if rows.iter().any(|row| {
+        row.message_id
+            .clone()
+            .is_some_and(|(_, id)| text[id] == text[row.host.clone()])
+    }) {
         hosts.retain(|host| host.parse::<u64>().is_err());
     }
     rows.into_iter().map(move |mut row| {
         row.message_id = row.message_id.and_then(|(sends, id)| {
             let words = text[id.start..row.description.end].split_whitespace();
-            let id =
-                words.map(|word| word.trim_end_matches([',', ':', ';', '.'])).find(|word| !hosts.contains(word))?;
+            let id = words
+                .map(|word| word.trim_end_matches([',', ':', ';', '.']))
+                .find(|word| !hosts.contains(word))?;
             (!id.is_empty() && !NON_ID_WORDS.contains(&id)).then(|| (sends, range_in(text, id)))
         });
         row
@@ -79,7 +97,8 @@ pub(super) fn skip_peers(text: &str, rows: Vec<EventRanges>) -> impl Iterator<It
 /// The events of a log whose lines start with a logger's prefix.
 pub(super) fn parse_prefixed_lines(text: &str) -> Vec<EventRanges> {
     let candidates = |line| {
-        prefix::suffixes_after_fields(line).filter_map(|rest| parse_plain_line(rest, range_in(text, rest).start))
+        prefix::suffixes_after_fields(line)
+            .filter_map(|rest| parse_plain_line(rest, range_in(text, rest).start))
     };
     let host = |row: &EventRanges| &text[row.host.clone()];
     let ordered = |line| {
@@ -94,37 +113,60 @@ pub(super) fn parse_prefixed_lines(text: &str) -> Vec<EventRanges> {
             .max_by_key(|row| row.clock.is_some())
     };
     // Other programs write to the same log, so a line without a clock or an id needs a known host.
-    let hosts: BTreeSet<&str> = text.lines().filter_map(ordered).map(|row| host(&row)).collect();
+    let hosts: BTreeSet<&str> = text
+        .lines()
+        .filter_map(ordered)
+        .map(|row| host(&row))
+        .collect();
     let event = |(offset, line)| {
-        let row = ordered(line).or_else(|| candidates(line).filter(|row| hosts.contains(host(row))).last())?;
-        Some(EventRanges { full: offset..row.full.end, ..row })
+        let row = ordered(line).or_else(|| {
+            candidates(line)
+                .filter(|row| hosts.contains(host(row)))
+                .last()
+        })?;
+        Some(EventRanges {
+            full: offset..row.full.end,
+            ..row
+        })
     };
     lines_with_offsets(text).filter_map(event).collect()
 }
 
 /// An expression for the logs that [`has_bare_vectors`] detects.
-pub(super) const BARE_VECTORS_EXPRESSION: &str =
-    r"^.*?(?<host>[A-Za-z][\w.-]*):?\s+(?:\d+\s+(?=\d+,))?(?<clock>\d+(?:[, \t]+\d+)+)(?!\S)[ \t]*(?<event>.*)$";
+pub(super) const BARE_VECTORS_EXPRESSION: &str = r"^.*?(?<host>[A-Za-z][\w.-]*):?\s+(?:\d+\s+(?=\d+,))?(?<clock>\d+(?:[, \t]+\d+)+)(?!\S)[ \t]*(?<event>.*)$";
 
-/// Whether the hosts are followed by vector clocks without brackets, such as `P1 2 0 1`, which start like Lamport
-/// clocks.
+/// Whether the hosts are followed by vector clocks without brackets, such as `P1 2 0 1`, which
+/// start like Lamport clocks.
 pub(super) fn has_bare_vectors(text: &str) -> bool {
     let line_count = text.lines().count();
-    let vectors: Vec<(&str, Vec<u64>)> = text.lines().filter_map(|line| bare_vector(line, line_count)).collect();
+    let vectors: Vec<(&str, Vec<u64>)> = text
+        .lines()
+        .filter_map(|line| bare_vector(line, line_count))
+        .collect();
     let hosts: BTreeSet<&str> = vectors.iter().map(|(host, _)| *host).collect();
-    let wide = vectors.iter().filter(|(_, counters)| counters.len() >= hosts.len());
-    let lists: Vec<ListClockEvent<'_>> = wide.map(|(host, counters)| ListClockEvent { host, counters }).collect();
+    let wide = vectors
+        .iter()
+        .filter(|(_, counters)| counters.len() >= hosts.len());
+    let lists: Vec<ListClockEvent<'_>> = wide
+        .map(|(host, counters)| ListClockEvent { host, counters })
+        .collect();
     let (columns, _) = assign_columns(&lists);
-    let own = lists.iter().filter_map(|event| Some((event.host, *event.counters.get(*columns.get(event.host)?)?)));
+    let own = lists
+        .iter()
+        .filter_map(|event| Some((event.host, *event.counters.get(*columns.get(event.host)?)?)));
     hosts.len() > 1 && 2 * count_rising(own) > line_count
 }
 
 /// A name, and the numbers up to `maximum` that follow it, if there are several.
 fn bare_vector(line: &str, maximum: usize) -> Option<(&str, Vec<u64>)> {
     prefix::suffixes_after_fields(line).find_map(|rest| {
-        let (host, rest) = rest.split_once(char::is_whitespace).filter(|_| rest.starts_with(char::is_alphabetic))?;
+        let (host, rest) = rest
+            .split_once(char::is_whitespace)
+            .filter(|_| rest.starts_with(char::is_alphabetic))?;
         let words = rest.split([' ', '\t', ',']).filter(|word| !word.is_empty());
-        let counters: Vec<u64> = words.map_while(|word| word.parse().ok().filter(|n| *n <= maximum as u64)).collect();
+        let counters: Vec<u64> = words
+            .map_while(|word| word.parse().ok().filter(|n| *n <= maximum as u64))
+            .collect();
         (counters.len() > 1).then_some((host, counters))
     })
 }

@@ -45,43 +45,84 @@ impl Piece {
     }
 
     fn plain(text: &str) -> Piece {
-        Piece { text: text.into(), ..Piece::default() }
+        Piece {
+            text: text.into(),
+            ..Piece::default()
+        }
     }
 }
 
-pub(super) fn first_lines(text: &str, files: &[(String, usize)], candidate: &Candidate<'_>) -> Vec<PreviewLine> {
+pub(super) fn first_lines(
+    text: &str,
+    files: &[(String, usize)],
+    candidate: &Candidate<'_>,
+) -> Vec<PreviewLine> {
     let mut first_events: BTreeMap<usize, usize> = BTreeMap::new();
-    for event in candidate.log.executions.iter().flat_map(|execution| &execution.events) {
-        let first = first_events.entry(file_of(files, event.line)).or_insert(event.line);
+    for event in candidate
+        .log
+        .executions
+        .iter()
+        .flat_map(|execution| &execution.events)
+    {
+        let first = first_events
+            .entry(file_of(files, event.line))
+            .or_insert(event.line);
         *first = event.line.min(*first);
     }
     let mut counts = [0; FILES_MAX];
     let is_shown = |(number, _): &(usize, &str)| {
         let file = file_of(files, *number);
-        let has_started = first_events.get(&file).is_none_or(|first| number + CONTEXT_LINES >= *first);
-        counts.get_mut(file).filter(|_| has_started).is_some_and(|count| {
-            *count += 1;
-            *count <= LINES_MAX / files.len().clamp(1, FILES_MAX)
-        })
+        let has_started = first_events
+            .get(&file)
+            .is_none_or(|first| number + CONTEXT_LINES >= *first);
+        counts
+            .get_mut(file)
+            .filter(|_| has_started)
+            .is_some_and(|count| {
+                *count += 1;
+                *count <= LINES_MAX / files.len().clamp(1, FILES_MAX)
+            })
     };
     let splitter = Splitter {
         finder: ProcessFinder::new(text, ProcessRule::Numbered),
         table: TableColumns::find_header(text, None),
     };
-    let preview = |(number, text)| match candidate.lines.binary_search_by_key(&number, |line| line.number) {
+    let preview = |(number, text)| match candidate
+        .lines
+        .binary_search_by_key(&number, |line| line.number)
+    {
         Ok(index) => splitter.split(&candidate.lines[index]),
         Err(_) => splitter.split(&locate_parts(number, text, candidate)),
     };
-    numbered_lines(text, 1).filter(is_shown).take(LINES_MAX).map(preview).collect()
+    numbered_lines(text, 1)
+        .filter(is_shown)
+        .take(LINES_MAX)
+        .map(preview)
+        .collect()
 }
 
-/// Finds the parts of an event in its line again. The parsers of fixed formats do not keep their places.
+/// Finds the parts of an event in its line again. The parsers of fixed formats do not keep their
+/// places.
 fn locate_parts<'a>(number: usize, text: &'a str, candidate: &Candidate<'_>) -> Line<'a> {
-    let mut line = Line { number, text, ..Line::default() };
-    line.is_used = candidate.log.has_events() && candidate.log.left_over.is_none_or(|(first, _)| number < first);
+    let mut line = Line {
+        number,
+        text,
+        ..Line::default()
+    };
+    line.is_used = candidate.log.has_events()
+        && candidate
+            .log
+            .left_over
+            .is_none_or(|(first, _)| number < first);
     for execution in &candidate.log.executions {
-        for (n, event) in execution.events.iter().enumerate().filter(|(_, event)| event.line.abs_diff(number) <= 1) {
-            line.is_used |= event.line == number || !event.text.is_empty() && text.ends_with(&*event.text);
+        for (n, event) in execution
+            .events
+            .iter()
+            .enumerate()
+            .filter(|(_, event)| event.line.abs_diff(number) <= 1)
+        {
+            line.is_used |=
+                event.line == number || !event.text.is_empty() && text.ends_with(&*event.text);
             if event.line != number {
                 continue;
             }
@@ -92,16 +133,36 @@ fn locate_parts<'a>(number: usize, text: &'a str, candidate: &Candidate<'_>) -> 
                         && !text[range.end..].starts_with(char::is_alphanumeric)
                         && !clocks.iter().any(|(clock, _)| clock.contains(&range.start))
                 };
-                text[from..].matches(part).map(|found| range_in(text, found)).find(is_free)
+                text[from..]
+                    .matches(part)
+                    .map(|found| range_in(text, found))
+                    .find(is_free)
             };
             line.name = find(&execution.hosts[event.host as usize], 0);
             line.time = event.time().and_then(|time| find(time, 0));
-            let after_name =
-                line.name.as_ref().filter(|_| candidate.format != LogFormat::JsonLines).map_or(0, |name| name.end);
-            let lamport = execution.lamport.get(n).and_then(|value| find(&value.to_string(), after_name));
+            let after_name = line
+                .name
+                .as_ref()
+                .filter(|_| candidate.format != LogFormat::JsonLines)
+                .map_or(0, |name| name.end);
+            let lamport = execution
+                .lamport
+                .get(n)
+                .and_then(|value| find(&value.to_string(), after_name));
             let sum: u128 = event.clock.iter().map(|(_, entry)| u128::from(entry)).sum();
-            clocks.sort_by_key(|(_, clock)| clock.counters.iter().copied().map(u128::from).sum::<u128>().abs_diff(sum));
-            line.clock = lamport.or(clocks.first().filter(|_| candidate.has_vectors()).map(|(range, _)| range.clone()));
+            clocks.sort_by_key(|(_, clock)| {
+                clock
+                    .counters
+                    .iter()
+                    .copied()
+                    .map(u128::from)
+                    .sum::<u128>()
+                    .abs_diff(sum)
+            });
+            line.clock = lamport.or(clocks
+                .first()
+                .filter(|_| candidate.has_vectors())
+                .map(|(range, _)| range.clone()));
         }
     }
     line
@@ -118,11 +179,18 @@ impl Splitter<'_> {
         let marks = [&line.name, &line.time, &line.clock];
         let clocks = Vec::from_iter(find_clocks(text).into_iter().map(|(range, _)| range));
         let mut ranges: Vec<Range<usize>> = Vec::new();
-        let wholes = marks.into_iter().flatten().chain(&clocks).cloned().chain(self.finder.timestamps.find(text));
+        let wholes = marks
+            .into_iter()
+            .flatten()
+            .chain(&clocks)
+            .cloned()
+            .chain(self.finder.timestamps.find(text));
         for range in wholes.chain(split_words(text).map(|word| range_in(text, word))) {
             if !range.is_empty()
                 && range.end <= text.len()
-                && ranges.iter().all(|other| other.end <= range.start || range.end <= other.start)
+                && ranges
+                    .iter()
+                    .all(|other| other.end <= range.start || range.end <= other.start)
             {
                 ranges.push(range);
             }
@@ -130,19 +198,51 @@ impl Splitter<'_> {
         ranges.sort_by_key(|range| range.start);
         let (mut pieces, mut end) = (Vec::new(), 0);
         for range in ranges {
-            pieces.push(Piece::plain(&text[std::mem::replace(&mut end, range.end)..range.start]));
-            let part = LinePart::ALL.into_iter().find(|part| marks[*part as usize].as_ref() == Some(&range));
-            pieces.push(Piece { rules: self.rules(text, &range, &clocks), text: text[range].into(), part });
+            pieces.push(Piece::plain(
+                &text[std::mem::replace(&mut end, range.end)..range.start],
+            ));
+            let part = LinePart::ALL
+                .into_iter()
+                .find(|part| marks[*part as usize].as_ref() == Some(&range));
+            pieces.push(Piece {
+                rules: self.rules(text, &range, &clocks),
+                text: text[range].into(),
+                part,
+            });
         }
-        pieces.extend([&text[end..], if text.len() < line.text.len() { "…" } else { "" }].map(Piece::plain));
+        pieces.extend(
+            [
+                &text[end..],
+                if text.len() < line.text.len() {
+                    "…"
+                } else {
+                    ""
+                },
+            ]
+            .map(Piece::plain),
+        );
         pieces.retain(|piece| !piece.text.is_empty());
-        PreviewLine { number: line.number, is_used: line.is_used, pieces }
+        PreviewLine {
+            number: line.number,
+            is_used: line.is_used,
+            pieces,
+        }
     }
 
     /// The rules that take a piece for the process, the time and the clock.
-    fn rules(&self, line: &str, piece: &Range<usize>, clocks: &[Range<usize>]) -> [Option<String>; 3] {
+    fn rules(
+        &self,
+        line: &str,
+        piece: &Range<usize>,
+        clocks: &[Range<usize>],
+    ) -> [Option<String>; 3] {
         if let Some((header, columns)) = self.table {
-            let cells = |text| read_csv(text, columns.delimiter).pop().map(|row| row.cells).unwrap_or_default();
+            let cells = |text| {
+                read_csv(text, columns.delimiter)
+                    .pop()
+                    .map(|row| row.cells)
+                    .unwrap_or_default()
+            };
             let name = cells(header)
                 .get(cells(&line[..piece.end]).len().saturating_sub(1))
                 .map(|name| name.trim().to_string());
@@ -151,13 +251,23 @@ impl Splitter<'_> {
         if let Some(index) = clocks.iter().position(|clock| clock == piece) {
             return [None, None, Some(rule_for_clock(line, clocks, index))];
         }
-        let process = self.finder.rule_for(line, piece).map(|rule| rule.to_string());
-        let Some((index, number)) = numbers(line).enumerate().find(|(_, number)| piece.contains(&number.start)) else {
+        let process = self
+            .finder
+            .rule_for(line, piece)
+            .map(|rule| rule.to_string());
+        let Some((index, number)) = numbers(line)
+            .enumerate()
+            .find(|(_, number)| piece.contains(&number.start))
+        else {
             return [process, None, None];
         };
         let word = word_before(line, number.start);
         let is_label = !word.is_empty() && !is_logger_word(word) || TIME_KEYS.contains(word);
-        let rule = if is_label { word.to_lowercase() } else { (index + 1).to_string() };
+        let rule = if is_label {
+            word.to_lowercase()
+        } else {
+            (index + 1).to_string()
+        };
         let is_counter = number.end == piece.end && line[number].parse::<u64>().is_ok();
         [process, Some(rule.clone()), is_counter.then_some(rule)]
     }

@@ -1,4 +1,5 @@
-//! The styles are those of public logs from students and servers. The lines were written for these tests.
+//! The styles are those of public logs from students and servers. The lines were written for these
+//! tests.
 
 use super::*;
 use proptest::prelude::*;
@@ -11,7 +12,8 @@ fn import_files(files: &[(&str, &str)]) -> ImportedLog {
         starts.push((name.to_string(), text.lines().count() + 1));
         text += content;
     }
-    import_log(&text, &starts, &Corrections::default()).unwrap_or_else(|| panic!("not read:\n{text}"))
+    import_log(&text, &starts, &Corrections::default())
+        .unwrap_or_else(|| panic!("not read:\n{text}"))
 }
 
 fn import(text: &str) -> ImportedLog {
@@ -27,11 +29,23 @@ fn arrows(imported: &ImportedLog) -> String {
     let execution = &imported.log.executions[0];
     let end = |n: usize| {
         let host = execution.events[n].host;
-        format!("{}.{}", host + 1, execution.events[..=n].iter().filter(|event| event.host == host).count())
+        format!(
+            "{}.{}",
+            host + 1,
+            execution.events[..=n]
+                .iter()
+                .filter(|event| event.host == host)
+                .count()
+        )
     };
     let mut arrows = Vec::new();
     for (n, placement) in execution.placements().iter().enumerate() {
-        arrows.extend(placement.heard.iter().map(|(source, _)| format!("{}>{}", end(*source as usize), end(n))));
+        arrows.extend(
+            placement
+                .heard
+                .iter()
+                .map(|(source, _)| format!("{}>{}", end(*source as usize), end(n))),
+        );
     }
     arrows.sort();
     arrows.join(" ")
@@ -39,7 +53,12 @@ fn arrows(imported: &ImportedLog) -> String {
 
 fn faults(imported: &ImportedLog) -> BTreeSet<usize> {
     let execution = &imported.log.executions[0];
-    execution.impossible.iter().chain(&execution.gaps).map(|warning| warning.line).collect()
+    execution
+        .impossible
+        .iter()
+        .chain(&execution.gaps)
+        .map(|warning| warning.line)
+        .collect()
 }
 
 /// The process, its event, its clock afterwards, and that of the message.
@@ -68,7 +87,8 @@ const STORE: [Step; 9] = [
     (1, "applied y", [1, 1, 1], [1, 1, 0]),
 ];
 
-/// `%p` is the process, `%e` the event, `%b` and `%a` the clock before and after, and `%m` that of a message, if any.
+/// `%p` is the process, `%e` the event, `%b` and `%a` the clock before and after, and `%m` that of
+/// a message, if any.
 const STYLES: &[&str] = &[
     "%p%e, clock %a\n",
     "%p%e: %b -> %a\n",
@@ -84,46 +104,89 @@ const STYLES: &[&str] = &[
 fn write_steps(steps: &[Step], style: &str, name: &str, is_map: bool) -> Vec<String> {
     let mut clocks = [[0; 3]; 4];
     let clock = |[a, b, c]: [u64; 3]| {
-        if is_map { format!("{{'node1': {a}, 'node2': {b}, 'node3': {c}}}") } else { format!("[{a}, {b}, {c}]") }
+        if is_map {
+            format!("{{'node1': {a}, 'node2': {b}, 'node3': {c}}}")
+        } else {
+            format!("[{a}, {b}, {c}]")
+        }
     };
     let write = |&(process, event, after, message): &Step| {
         let before = std::mem::replace(&mut clocks[process], after);
-        let message = if message == [0; 3] { String::new() } else { format!(" with timestamp {}", clock(message)) };
-        let line = style.replace("%p", &name.replace('%', &process.to_string())).replace("%e", event);
-        line.replace("%b", &clock(before)).replace("%a", &clock(after)).replace("%m", &message)
+        let message = if message == [0; 3] {
+            String::new()
+        } else {
+            format!(" with timestamp {}", clock(message))
+        };
+        let line = style
+            .replace("%p", &name.replace('%', &process.to_string()))
+            .replace("%e", event);
+        line.replace("%b", &clock(before))
+            .replace("%a", &clock(after))
+            .replace("%m", &message)
     };
     steps.iter().map(write).collect()
 }
 
 #[test]
 fn both_assignments_are_read_in_every_style() {
-    for (steps, expected) in
-        [(&EXCHANGE[..], "1.2>2.1 2.2>3.3 3.2>1.3"), (&STORE, "1.1>2.1 1.1>3.3 2.2>1.3 2.2>3.4 3.1>1.2")]
-    {
-        for (style, is_map) in STYLES.iter().flat_map(|style| [(style, false), (style, true)]) {
+    for (steps, expected) in [
+        (&EXCHANGE[..], "1.2>2.1 2.2>3.3 3.2>1.3"),
+        (&STORE, "1.1>2.1 1.1>3.3 2.2>1.3 2.2>3.4 3.1>1.2"),
+    ] {
+        for (style, is_map) in STYLES
+            .iter()
+            .flat_map(|style| [(style, false), (style, true)])
+        {
             let nameless = write_steps(steps, style, "", is_map);
             let file = |process| {
                 String::from_iter(
-                    steps.iter().zip(&nameless).filter(|(step, _)| step.0 == process).map(|(_, text)| &**text),
+                    steps
+                        .iter()
+                        .zip(&nameless)
+                        .filter(|(step, _)| step.0 == process)
+                        .map(|(_, text)| &**text),
                 )
             };
-            let composed = steps
-                .iter()
-                .zip(&nameless)
-                .flat_map(|(step, text)| text.lines().map(|line| format!("lab4-node{}-1  | {line}\n", step.0)));
+            let composed = steps.iter().zip(&nameless).flat_map(|(step, text)| {
+                text.lines()
+                    .map(|line| format!("lab4-node{}-1  | {line}\n", step.0))
+            });
             for (layout, imported) in [
-                ("one file", import(&write_steps(steps, style, "Node %: ", is_map).concat())),
+                (
+                    "one file",
+                    import(&write_steps(steps, style, "Node %: ", is_map).concat()),
+                ),
                 ("containers", import(&String::from_iter(composed))),
-                ("terminals", import_files(&[("c.txt", &file(2)), ("a.txt", &file(3)), ("b.txt", &file(1))])),
+                (
+                    "terminals",
+                    import_files(&[
+                        ("c.txt", &file(2)),
+                        ("a.txt", &file(3)),
+                        ("b.txt", &file(1)),
+                    ]),
+                ),
             ] {
                 let context = format!(
                     "{layout}, {nameless:?}: {:?}",
-                    imported.log.executions[0].events.iter().map(|event| &event.text).collect::<Vec<_>>()
+                    imported.log.executions[0]
+                        .events
+                        .iter()
+                        .map(|event| &event.text)
+                        .collect::<Vec<_>>()
                 );
-                assert_eq!((arrows(&imported).as_str(), faults(&imported)), (expected, BTreeSet::new()), "{context}");
+                assert_eq!(
+                    (arrows(&imported).as_str(), faults(&imported)),
+                    (expected, BTreeSet::new()),
+                    "{context}"
+                );
                 let events = &imported.log.executions[0].events;
                 assert_eq!(events.len(), steps.len(), "{context}");
-                assert!(events.iter().all(|event| steps.iter().any(|step| *step.1 == *event.text)), "{context}");
+                assert!(
+                    events
+                        .iter()
+                        .all(|event| steps.iter().any(|step| *step.1 == *event.text)),
+                    "{context}"
+                );
                 assert_eq!(imported.reading.doubts, [""; 0], "{context}");
             }
         }
@@ -133,8 +196,14 @@ fn both_assignments_are_read_in_every_style() {
 #[test]
 fn each_clock_finds_its_process() {
     for (text, expected) in [
-        ("P1 send vc [1,0]\nP2 send vc [1,0]\nP2 receive vc [1,1]\n", "1.1>2.1"),
-        ("Before: P0 = [0, 0], P1 = [0, 0]\nAfter: P0 = [1, 0], P1 = [1, 1]\n", "1.1>2.1"),
+        (
+            "P1 send vc [1,0]\nP2 send vc [1,0]\nP2 receive vc [1,1]\n",
+            "1.1>2.1",
+        ),
+        (
+            "Before: P0 = [0, 0], P1 = [0, 0]\nAfter: P0 = [1, 0], P1 = [1, 1]\n",
+            "1.1>2.1",
+        ),
         (
             "ann multicasts m1 [0,1,0]\ncy delivers m1 [0,1,0]\ncy multicasts m2 [1,1,0]\nbo delivers m1 [0,1,0]\n",
             "2.1>1.1 2.1>3.1",
@@ -143,10 +212,17 @@ fn each_clock_finds_its_process() {
             "P1 local, clock [1,0]\nP1 send, clock [2,0]\nP2 receive, clock [2,0]\nP2 send, clock [2,1]\nP1 receive, clock [2,1]\n",
             "1.2>2.1 2.2>1.3",
         ),
-        ("P2 joins vc=[0 1]\nP1 admits vc=[1 1]\nP3 joins vc=[0 0 1]\nP1 admits vc=[2 1 1]\n", "2.1>1.1 3.1>1.2"),
+        (
+            "P2 joins vc=[0 1]\nP1 admits vc=[1 1]\nP3 joins vc=[0 0 1]\nP1 admits vc=[2 1 1]\n",
+            "2.1>1.1 3.1>1.2",
+        ),
     ] {
         let imported = import(text);
-        assert_eq!((arrows(&imported).as_str(), faults(&imported)), (expected, BTreeSet::new()), "{text}");
+        assert_eq!(
+            (arrows(&imported).as_str(), faults(&imported)),
+            (expected, BTreeSet::new()),
+            "{text}"
+        );
     }
 }
 
@@ -158,7 +234,11 @@ fn a_wrong_clock_is_reported_at_its_event() {
         (&EXCHANGE[..], [2, 0, 2], "no tick on a receive"),
         (&EXCHANGE, [3, 0, 0], "no merge"),
         (&EXCHANGE, [4, 0, 2], "two ticks"),
-        (&EXCHANGE, [1, 0, 2], "the message's clock replaces the own one"),
+        (
+            &EXCHANGE,
+            [1, 0, 2],
+            "the message's clock replaces the own one",
+        ),
         (&EXCHANGE[..6], [0, 0, 1], "no tick on a send"),
         (&STORE, [2, 1, 1], "a tick on a delivery"),
         (&STORE, [1, 2, 1], "a write that nobody made"),
@@ -169,7 +249,11 @@ fn a_wrong_clock_is_reported_at_its_event() {
         for style in STYLES {
             let text = write_steps(&steps, style, "Node %: ", false).concat();
             let line = text.trim_end_matches(['-', '\n']).lines().count();
-            assert_eq!(faults(&import(&text)), BTreeSet::from([line]), "{bug}\n{text}");
+            assert_eq!(
+                faults(&import(&text)),
+                BTreeSet::from([line]),
+                "{bug}\n{text}"
+            );
         }
     }
 }
@@ -177,11 +261,28 @@ fn a_wrong_clock_is_reported_at_its_event() {
 #[test]
 fn files_and_containers_outrank_words() {
     let modules = "[disk] opens\n[net] listens\n[disk] flushes\n[net] rests\n";
-    assert_eq!(lanes(&import_files(&[("a.log", modules), ("b.log", modules)])), "a, b");
-    assert_eq!(lanes(&import_files(&[("x/logs/out", modules), ("y/logs/out", modules)])), "x, y");
-    assert_eq!(lanes(&import_files(&[("t1", "Node 0 starts\n"), ("t2", "Node 1 starts\n")])), "Node 0, Node 1");
     assert_eq!(
-        lanes(&import("db-1 | Node 7 is down\nweb-1 | Node 8 is down\ndb-1 exited with code 0\n")),
+        lanes(&import_files(&[("a.log", modules), ("b.log", modules)])),
+        "a, b"
+    );
+    assert_eq!(
+        lanes(&import_files(&[
+            ("x/logs/out", modules),
+            ("y/logs/out", modules)
+        ])),
+        "x, y"
+    );
+    assert_eq!(
+        lanes(&import_files(&[
+            ("t1", "Node 0 starts\n"),
+            ("t2", "Node 1 starts\n")
+        ])),
+        "Node 0, Node 1"
+    );
+    assert_eq!(
+        lanes(&import(
+            "db-1 | Node 7 is down\nweb-1 | Node 8 is down\ndb-1 exited with code 0\n"
+        )),
         "db-1, web-1"
     );
     let mixed = "S1 starts\nS2 starts\n";
@@ -192,11 +293,21 @@ fn files_and_containers_outrank_words() {
 
 #[test]
 fn names_are_neither_parts_of_clocks_nor_ids() {
-    let nameless = import("clock {'p1': 1, 'p2': 0}\nclock {'p1': 2, 'p2': 0}\nclock {'p1': 3, 'p2': 0}\n");
+    let nameless =
+        import("clock {'p1': 1, 'p2': 0}\nclock {'p1': 2, 'p2': 0}\nclock {'p1': 3, 'p2': 0}\n");
     assert_eq!(lanes(&nameless), "run");
-    assert_eq!(arrows(&import("A send B m1\nB recv A m1\nB send C m2\nC recv B m2\n")), "1.1>2.1 2.2>3.1");
-    let ring =
-        String::from_iter((0..60).map(|n| format!("P{n} sends Token to P{0}\nP{0} received Token from P{n}\n", n + 1)));
+    assert_eq!(
+        arrows(&import(
+            "A send B m1\nB recv A m1\nB send C m2\nC recv B m2\n"
+        )),
+        "1.1>2.1 2.2>3.1"
+    );
+    let ring = String::from_iter((0..60).map(|n| {
+        format!(
+            "P{n} sends Token to P{0}\nP{0} received Token from P{n}\n",
+            n + 1
+        )
+    }));
     assert_eq!(import(&ring).log.executions[0].hosts.len(), 61);
 }
 
@@ -218,27 +329,46 @@ fn plans_failures_and_hearsay_send_nothing() {
         "sends entries 1 to 2",
         "sends ASK to 2 nodes",
     ] {
-        let imported = import(&format!("[Node 1] {text}\n[Node 2] rests\n[Node 3] rests\n"));
+        let imported = import(&format!(
+            "[Node 1] {text}\n[Node 2] rests\n[Node 3] rests\n"
+        ));
         assert_eq!(imported.log.executions[0].inferred, [], "{text}");
     }
 }
 
 #[test]
 fn a_receive_is_joined_only_to_its_own_send() {
-    let sender = "09:00:02 Sending HELLO to Node 1\n09:00:09 rests\n09:00:09 Sending ASK to Node 1\n";
+    let sender =
+        "09:00:02 Sending HELLO to Node 1\n09:00:09 rests\n09:00:09 Sending ASK to Node 1\n";
     assert_eq!(
-        arrows(&import_files(&[("node1", "09:00:09 Received ASK from Node 2\n"), ("node2", sender)])),
+        arrows(&import_files(&[
+            ("node1", "09:00:09 Received ASK from Node 2\n"),
+            ("node2", sender)
+        ])),
         "2.3>1.1"
     );
     assert_eq!(
-        arrows(&import("Node 1 broadcasts ping\nNode 2 broadcasts ping\nNode 3 got ping\n")),
+        arrows(&import(
+            "Node 1 broadcasts ping\nNode 2 broadcasts ping\nNode 3 got ping\n"
+        )),
         "",
         "either could be the sender"
     );
-    let indexed = [("node1", "sent state\n"), ("node2", "got state from 0\ngot state from 1\n")];
-    assert_eq!(import_files(&indexed).log.executions[0].inferred, [], "these numbers are not those of the files");
+    let indexed = [
+        ("node1", "sent state\n"),
+        ("node2", "got state from 0\ngot state from 1\n"),
+    ];
+    assert_eq!(
+        import_files(&indexed).log.executions[0].inferred,
+        [],
+        "these numbers are not those of the files"
+    );
     let late = "Node 2 got ping from Node 1\nNode 1 sent ping to Node 2\n";
-    assert_eq!(arrows(&import(&late.repeat(2))), "", "each send is logged after its receive");
+    assert_eq!(
+        arrows(&import(&late.repeat(2))),
+        "",
+        "each send is logged after its receive"
+    );
 }
 
 #[test]
@@ -246,7 +376,10 @@ fn a_role_needs_a_line_about_the_process_itself() {
     let role = |text: &str| {
         let own = format!("aa11bb22cc starts\naa11bb22cc listens\naa11bb22cc rests\n{text}\n");
         let imported = import_files(&[("node1.log", &own), ("node2.log", "dd33ee44ff starts\n")]);
-        imported.log.executions[0].bands.iter().any(|band| band.wordings[0].starts_with("Leader"))
+        imported.log.executions[0]
+            .bands
+            .iter()
+            .any(|band| band.wordings[0].starts_with("Leader"))
     };
     for text in [
         "Node 1 became leader in term 6",
@@ -283,9 +416,14 @@ fn a_role_needs_a_line_about_the_process_itself() {
 #[test]
 fn a_header_may_follow_a_title_and_executions_share_their_order_of_lanes() {
     let table = import("sep=,\ntime,node,event\n1,A,sends Ping to B\n2,B,received Ping from A\n");
-    assert_eq!((lanes(&table), table.log.executions[0].events[0].line), ("A, B".into(), 3));
+    assert_eq!(
+        (lanes(&table), table.log.executions[0].events[0].line),
+        ("A, B".into(), 3)
+    );
     let runs =
-        import("A {\"A\":1} x\nB {\"B\":1} y\n=== two ===\nB {\"B\":1} x\nA {\"A\":1,\"B\":1} y\n").log.executions;
+        import("A {\"A\":1} x\nB {\"B\":1} y\n=== two ===\nB {\"B\":1} x\nA {\"A\":1,\"B\":1} y\n")
+            .log
+            .executions;
     assert_eq!(runs[0].hosts, runs[1].hosts);
     assert!(runs[1].is_before(0, 1));
 }
@@ -294,13 +432,24 @@ fn a_header_may_follow_a_title_and_executions_share_their_order_of_lanes() {
 fn switching_the_clock_off_keeps_the_lanes() {
     let mut corrections = Corrections::default();
     corrections.set(LinePart::Clock, Some("none"));
-    let imported = import_log("x {\"x\":1} asks\ny {\"x\":1,\"y\":1} answers\n", &[], &corrections).expect("a log");
-    assert_eq!((lanes(&imported), arrows(&imported)), ("x, y".into(), String::new()));
+    let imported = import_log(
+        "x {\"x\":1} asks\ny {\"x\":1,\"y\":1} answers\n",
+        &[],
+        &corrections,
+    )
+    .expect("a log");
+    assert_eq!(
+        (lanes(&imported), arrows(&imported)),
+        ("x, y".into(), String::new())
+    );
 }
 
 #[test]
 fn json_lines_in_several_files_keep_their_numeric_times() {
-    let imported = import_files(&[("a", "{\"ts\":20,\"msg\":\"late\"}\n"), ("b", "{\"ts\":10,\"msg\":\"early\"}\n")]);
+    let imported = import_files(&[
+        ("a", "{\"ts\":20,\"msg\":\"late\"}\n"),
+        ("b", "{\"ts\":10,\"msg\":\"early\"}\n"),
+    ]);
     assert_eq!(&*imported.log.executions[0].events[0].text, "early");
 }
 
@@ -308,8 +457,14 @@ fn json_lines_in_several_files_keep_their_numeric_times() {
 fn rivals_and_dropped_lines_are_doubts() {
     let doubts = |text: &str| import(text).reading.doubts;
     assert_eq!(doubts("S1 starts\nS2 starts\n"), [""; 0]);
-    assert_eq!(doubts("S1 C1 a\nS1 C2 b\nS2 C1 c\nS2 C2 d\n"), ["the processes could be S1, S2 or C1, C2"]);
-    assert!(doubts("S1 starts\nS2 starts\nand\nso on\n").contains(&"2 of 4 lines are not in the diagram".into()));
+    assert_eq!(
+        doubts("S1 C1 a\nS1 C2 b\nS2 C1 c\nS2 C2 d\n"),
+        ["the processes could be S1, S2 or C1, C2"]
+    );
+    assert!(
+        doubts("S1 starts\nS2 starts\nand\nso on\n")
+            .contains(&"2 of 4 lines are not in the diagram".into())
+    );
 }
 
 #[test]
@@ -328,12 +483,18 @@ fn a_click_on_a_word_marks_it_and_its_like() {
         (table, LinePart::Time, "30", ["30", "20"]),
     ] {
         let pieces = |reading: Reading| reading.preview.into_iter().flat_map(|line| line.pieces);
-        let clicked = pieces(Reading::of_unknown(text)).find(|piece| piece.text == word).expect(word);
+        let clicked = pieces(Reading::of_unknown(text))
+            .find(|piece| piece.text == word)
+            .expect(word);
         let mut corrections = Corrections::default();
         corrections.set(part, clicked.rule(part));
         let corrected = pieces(import_log(text, &[], &corrections).expect(word).reading);
         assert_eq!(
-            Vec::from_iter(corrected.filter(|piece| piece.part == Some(part)).map(|piece| piece.text)),
+            Vec::from_iter(
+                corrected
+                    .filter(|piece| piece.part == Some(part))
+                    .map(|piece| piece.text)
+            ),
             expected
         );
     }

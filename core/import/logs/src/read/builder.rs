@@ -9,7 +9,8 @@ use lightcone_base::format::shorten;
 use lightcone_execution::{ClockKind, EventPlacement, Execution, LogEvent, VectorClock, Warning};
 use std::collections::BTreeMap;
 
-/// Limit on the total entries of clocks computed from messages. Bounds memory for logs with thousands of hosts.
+/// Limit on the total entries of clocks computed from messages. Bounds memory for logs with
+/// thousands of hosts.
 const ENTRIES_MAX: usize = 20_000_000;
 
 /// The unparsed parts of an event.
@@ -69,8 +70,10 @@ impl ExecutionBuilder {
         if let Some(id) = raw.send
             && self.sent.insert(id.to_string(), n).is_some()
         {
-            self.errors
-                .push(Warning::new(raw.line, &format!("message {id} is sent twice, but message ids must be unique")));
+            self.errors.push(Warning::new(
+                raw.line,
+                &format!("message {id} is sent twice, but message ids must be unique"),
+            ));
         }
         if let Some(id) = raw.receive {
             self.received.push((id.to_string(), n));
@@ -91,9 +94,18 @@ impl ExecutionBuilder {
     }
 
     /// Adds an event whose clock is parsed already.
-    pub(super) fn add_event_with_clock(&mut self, raw: RawEvent<'_>, names: &[String], counters: &[u64]) {
-        let clock =
-            Vec::from_iter(names.iter().zip(counters).map(|(name, counter)| (self.intern_host(name), *counter)));
+    pub(super) fn add_event_with_clock(
+        &mut self,
+        raw: RawEvent<'_>,
+        names: &[String],
+        counters: &[u64],
+    ) {
+        let clock = Vec::from_iter(
+            names
+                .iter()
+                .zip(counters)
+                .map(|(name, counter)| (self.intern_host(name), *counter)),
+        );
         self.has_vectors = true;
         self.push_event(raw, &clock);
     }
@@ -107,38 +119,65 @@ impl ExecutionBuilder {
             self.lamport.push(value);
             return Ok(Vec::new());
         }
-        let parsed_clock = ParsedClock::parse(source)
-            .ok_or_else(|| error("not a map or list of whole numbers, such as {\"P1\":1} or [1,0]"))?;
+        let parsed_clock = ParsedClock::parse(source).ok_or_else(|| {
+            error("not a map or list of whole numbers, such as {\"P1\":1} or [1,0]")
+        })?;
         self.has_vectors = true;
         if parsed_clock.is_list() {
-            self.list_clocks.push((self.events.len(), parsed_clock.counters));
+            self.list_clocks
+                .push((self.events.len(), parsed_clock.counters));
             return Ok(Vec::new());
         }
-        Ok(parsed_clock.names.iter().map(|name| self.intern_host(name)).zip(parsed_clock.counters).collect())
+        Ok(parsed_clock
+            .names
+            .iter()
+            .map(|name| self.intern_host(name))
+            .zip(parsed_clock.counters)
+            .collect())
     }
 
-    /// Gives the entries of list clocks their hosts, and leaves out lines whose host has no position in the list.
+    /// Gives the entries of list clocks their hosts, and leaves out lines whose host has no
+    /// position in the list.
     fn resolve_list_clocks(&mut self) {
-        let (lists, names) = (std::mem::take(&mut self.list_clocks), self.host_names.clone());
+        let (lists, names) = (
+            std::mem::take(&mut self.list_clocks),
+            self.host_names.clone(),
+        );
         let events: Vec<ListClockEvent<'_>> = lists
             .iter()
-            .map(|(n, counters)| ListClockEvent { host: &names[self.events[*n].host as usize], counters })
+            .map(|(n, counters)| ListClockEvent {
+                host: &names[self.events[*n].host as usize],
+                counters,
+            })
             .collect();
         let (columns, _) = assign_columns(&events);
-        self.columns.extend(columns.iter().map(|(host, column)| (host.to_string(), *column)));
-        let mut owners: BTreeMap<usize, u32> =
-            columns.iter().map(|(host, column)| (*column, self.intern_host(host))).collect();
+        self.columns.extend(
+            columns
+                .iter()
+                .map(|(host, column)| (host.to_string(), *column)),
+        );
+        let mut owners: BTreeMap<usize, u32> = columns
+            .iter()
+            .map(|(host, column)| (*column, self.intern_host(host)))
+            .collect();
         let mut keep = vec![true; self.events.len()];
         for ((n, _), ListClockEvent { host, counters }) in lists.iter().zip(events) {
-            let mut owner =
-                |column| *owners.entry(column).or_insert_with(|| self.intern_host(&format!("position {}", column + 1)));
-            let clock: Vec<(u32, u64)> =
-                (0..).zip(counters).map(|(column, counter)| (owner(column), *counter)).collect();
+            let mut owner = |column| {
+                *owners
+                    .entry(column)
+                    .or_insert_with(|| self.intern_host(&format!("position {}", column + 1)))
+            };
+            let clock: Vec<(u32, u64)> = (0..)
+                .zip(counters)
+                .map(|(column, counter)| (owner(column), *counter))
+                .collect();
             self.events[*n].clock = VectorClock::new(&clock);
             keep[*n] = columns.contains_key(host);
             if !keep[*n] {
-                let message = format!("no position in the clock belongs to {host}, so this line is skipped");
-                self.errors.push(Warning::new(self.events[*n].line, &message));
+                let message =
+                    format!("no position in the clock belongs to {host}, so this line is skipped");
+                self.errors
+                    .push(Warning::new(self.events[*n].line, &message));
             }
         }
         let mut keep = keep.into_iter();
@@ -175,18 +214,30 @@ impl ExecutionBuilder {
         }
         for (host, line) in unknown_hosts {
             let name = &self.host_names[host as usize];
-            self.errors.push(Warning::new(line, &format!("the clock mentions {name}, which has no events")));
+            self.errors.push(Warning::new(
+                line,
+                &format!("the clock mentions {name}, which has no events"),
+            ));
         }
         let mut lamport = self.lamport;
         if !lamport.is_empty() {
             lamport.resize(self.events.len(), 0);
         }
-        let mut execution =
-            Execution { label, hosts, events: self.events, lamport, impossible: self.errors, ..Execution::default() };
+        let mut execution = Execution {
+            label,
+            hosts,
+            events: self.events,
+            lamport,
+            impossible: self.errors,
+            ..Execution::default()
+        };
         if self.has_vectors || execution.events.is_empty() {
             execution.lamport = Vec::new();
             execution.sort_hosts_by(|host| self.columns.get(host));
-            if self.counts_only_writes.unwrap_or_else(|| counts_only_writes(&execution)) {
+            if self
+                .counts_only_writes
+                .unwrap_or_else(|| counts_only_writes(&execution))
+            {
                 match_writes(&mut execution);
                 order_by_messages(&mut execution);
             } else {
@@ -204,8 +255,11 @@ impl ExecutionBuilder {
             compute_clocks(&mut execution, &placements);
             execution.set_default_bands();
             if !self.lamport_by_line.is_empty() {
-                execution.lamport =
-                    execution.events.iter().map(|event| *self.lamport_by_line.get(&event.line).unwrap_or(&0)).collect();
+                execution.lamport = execution
+                    .events
+                    .iter()
+                    .map(|event| *self.lamport_by_line.get(&event.line).unwrap_or(&0))
+                    .collect();
             }
         }
         check_lamport_clocks(&mut execution);
@@ -226,17 +280,23 @@ fn assign_sequence_clocks(execution: &mut Execution) {
 }
 
 /// Matches sends with receives, and computes vector clocks from them.
-fn match_messages(execution: &mut Execution, sent: &BTreeMap<String, u32>, received: Vec<(String, u32)>) {
+fn match_messages(
+    execution: &mut Execution,
+    sent: &BTreeMap<String, u32>,
+    received: Vec<(String, u32)>,
+) {
     for (id, to) in received {
         let line = execution.events[to as usize].line;
         match sent.get(&id) {
             Some(from) if *from != to => execution.messages.push((*from, to)),
-            Some(_) => execution
-                .impossible
-                .push(Warning::new(line, &format!("message {id} is sent and received by the same event"))),
-            None => execution
-                .gaps
-                .push(Warning::new(line, &format!("message {id} is received, but its send is not in the log"))),
+            Some(_) => execution.impossible.push(Warning::new(
+                line,
+                &format!("message {id} is sent and received by the same event"),
+            )),
+            None => execution.gaps.push(Warning::new(
+                line,
+                &format!("message {id} is received, but its send is not in the log"),
+            )),
         }
     }
     order_by_messages(execution);
@@ -248,12 +308,21 @@ fn order_by_messages(execution: &mut Execution) {
     let placements = execution.placements();
     let (valid, early): (Vec<_>, Vec<_>) = std::mem::take(&mut execution.messages)
         .into_iter()
-        .partition(|(from, to)| placements[*to as usize].heard.iter().any(|(source, _)| source == from));
+        .partition(|(from, to)| {
+            placements[*to as usize]
+                .heard
+                .iter()
+                .any(|(source, _)| source == from)
+        });
     execution.messages = valid;
     for (from, to) in early {
-        let message =
-            format!("a message is received before it is sent on line {}", execution.events[from as usize].line);
-        execution.impossible.push(Warning::new(execution.events[to as usize].line, &message));
+        let message = format!(
+            "a message is received before it is sent on line {}",
+            execution.events[from as usize].line
+        );
+        execution
+            .impossible
+            .push(Warning::new(execution.events[to as usize].line, &message));
     }
     compute_clocks(execution, &placements);
 }
@@ -281,8 +350,12 @@ fn compute_clocks(execution: &mut Execution, placements: &[EventPlacement]) {
         last[host as usize] = clock;
     }
     if entries >= ENTRIES_MAX {
-        let message = "the vector clocks are incomplete because too many hosts communicate with each other";
-        execution.impossible.push(Warning::new(execution.events.last().map_or(1, |event| event.line), message));
+        let message =
+            "the vector clocks are incomplete because too many hosts communicate with each other";
+        execution.impossible.push(Warning::new(
+            execution.events.last().map_or(1, |event| event.line),
+            message,
+        ));
     }
 }
 
@@ -292,20 +365,36 @@ fn check_lamport_clocks(execution: &mut Execution) {
         return;
     }
     let mut last = vec![0; execution.hosts.len()];
-    for (event, &value) in execution.events.iter().zip(&execution.lamport).filter(|(_, value)| **value > 0) {
+    for (event, &value) in execution
+        .events
+        .iter()
+        .zip(&execution.lamport)
+        .filter(|(_, value)| **value > 0)
+    {
         let before = std::mem::replace(&mut last[event.host as usize], value);
         if value <= before {
             let host = &execution.hosts[event.host as usize];
-            let message = format!("{host}'s clock goes from {before} to {value}, but must increase with each event");
-            execution.impossible.push(Warning::new(event.line, &message));
+            let message = format!(
+                "{host}'s clock goes from {before} to {value}, but must increase with each event"
+            );
+            execution
+                .impossible
+                .push(Warning::new(event.line, &message));
         }
     }
     for &(from, to) in &execution.messages {
-        let (sent, received) = (execution.lamport[from as usize], execution.lamport[to as usize]);
+        let (sent, received) = (
+            execution.lamport[from as usize],
+            execution.lamport[to as usize],
+        );
         if received > 0 && received <= sent {
-            let message =
-                format!("the clock is {received} on receipt, but must be greater than the send's clock, {sent}");
-            execution.impossible.push(Warning::new(execution.events[to as usize].line, &message));
+            let message = format!(
+                "the clock is {received} on receipt, but must be greater than the send's clock, \
+                 {sent}"
+            );
+            execution
+                .impossible
+                .push(Warning::new(execution.events[to as usize].line, &message));
         }
     }
 }

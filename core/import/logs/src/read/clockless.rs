@@ -30,12 +30,19 @@ pub(super) fn read_parts(
     parts: Option<Vec<ExecutionMatches>>,
 ) -> ParsedLog {
     let mut corrections = Corrections::default();
-    corrections.set(LinePart::Process, options.process.as_ref().map(ToString::to_string).as_deref());
+    corrections.set(
+        LinePart::Process,
+        options.process.as_ref().map(ToString::to_string).as_deref(),
+    );
     if let Some(log) = super::table::read(text, first_line, &corrections) {
         return log;
     }
     let source = LogText::new(text, first_line, options.files, &corrections);
-    let Some(rule) = options.process.clone().or_else(|| Some(source.choices.first()?.rule.clone())) else {
+    let Some(rule) = options
+        .process
+        .clone()
+        .or_else(|| Some(source.choices.first()?.rule.clone()))
+    else {
         return ParsedLog::default();
     };
     let mut lines = source.lines(rule);
@@ -53,7 +60,10 @@ pub(crate) fn read_lines(source: &LogText<'_>, lines: &mut Lines<'_>) -> ParsedL
             let Some(host) = line.host else { continue };
             line.is_used = true;
             let number = clock_rule.and_then(|rule| rule.find_number(line.text));
-            if let Some(value) = number.clone().and_then(|number| line.text[number].parse().ok()) {
+            if let Some(value) = number
+                .clone()
+                .and_then(|number| line.text[number].parse().ok())
+            {
                 line.clock = number;
                 // Several lines may describe one tick.
                 if std::mem::replace(&mut lamport_clocks[host], value) != value {
@@ -71,5 +81,8 @@ pub(crate) fn read_lines(source: &LogText<'_>, lines: &mut Lines<'_>) -> ParsedL
         }
         builder
     });
-    ParsedLog { ignored_clocks: clock_like_value(source.text).filter(|_| clock_rule.is_none()), ..log }
+    ParsedLog {
+        ignored_clocks: clock_like_value(source.text).filter(|_| clock_rule.is_none()),
+        ..log
+    }
 }

@@ -16,11 +16,18 @@ enum TestBoundary<'a> {
 
 fn test_boundary(line: &str) -> Option<TestBoundary<'_>> {
     let line = line.trim();
-    if ["... Passed", "--- PASS", "--- FAIL"].iter().any(|start| line.starts_with(start)) {
+    if ["... Passed", "--- PASS", "--- FAIL"]
+        .iter()
+        .any(|start| line.starts_with(start))
+    {
         return Some(TestBoundary::End);
     }
-    let title = line.strip_suffix("...").filter(|_| line.starts_with("Test (") || line.starts_with("Test: "));
-    title.or_else(|| line.strip_prefix("=== RUN")).map(|title| TestBoundary::Start(title.trim()))
+    let title = line
+        .strip_suffix("...")
+        .filter(|_| line.starts_with("Test (") || line.starts_with("Test: "));
+    title
+        .or_else(|| line.strip_prefix("=== RUN"))
+        .map(|title| TestBoundary::Start(title.trim()))
 }
 
 /// Splits after each test, because its processes start writing before its title is printed.
@@ -32,7 +39,9 @@ pub(super) fn split_executions(text: &str, finder: &mut ProcessFinder) -> Vec<Ex
     for line in text.lines() {
         let start = range_in(text, line).start;
         // Students also frame important events with equals signs.
-        let separator = || parse_separator(line).filter(|label| !label.is_empty() && finder.find(label).is_none());
+        let separator = || {
+            parse_separator(line).filter(|label| !label.is_empty() && finder.find(label).is_none())
+        };
         let (ends_part, label) = match (test_boundary(line), separator) {
             (Some(TestBoundary::End), _) => (!part.label.is_empty(), ""),
             (Some(TestBoundary::Start(title)), _) => {
@@ -50,7 +59,10 @@ pub(super) fn split_executions(text: &str, finder: &mut ProcessFinder) -> Vec<Ex
             part.range.end = start;
             parts.push(std::mem::replace(
                 &mut part,
-                ExecutionMatches { range: start..start, ..ExecutionMatches::default() },
+                ExecutionMatches {
+                    range: start..start,
+                    ..ExecutionMatches::default()
+                },
             ));
         }
         part.label = label.into();
@@ -58,7 +70,10 @@ pub(super) fn split_executions(text: &str, finder: &mut ProcessFinder) -> Vec<Ex
     // Processes may go on writing after the last test.
     match parts.last_mut().filter(|_| part.label.is_empty()) {
         Some(last) => last.range.end = text.len(),
-        None => parts.push(ExecutionMatches { range: part.range.start..text.len(), ..part }),
+        None => parts.push(ExecutionMatches {
+            range: part.range.start..text.len(),
+            ..part
+        }),
     }
     parts
 }

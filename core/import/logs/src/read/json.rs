@@ -1,16 +1,20 @@
 //! JSON logs with one object per event, including Lightcone's own traces.
 
 use super::builder::{ExecutionBuilder, RawEvent};
-use crate::field_names::{CLOCK_KEYS, EVENT_KEYS, HOST_KEYS, JsonFields, RECEIVE, SEND, is_json_document};
+use crate::field_names::{
+    CLOCK_KEYS, EVENT_KEYS, HOST_KEYS, JsonFields, RECEIVE, SEND, is_json_document,
+};
 use lightcone_base::json::split_records;
 use lightcone_execution::Warning;
 use serde_json::value::RawValue;
 use std::collections::BTreeMap;
 
-/// The record kinds in a Lightcone trace that are events. Other records become fields of the preceding event.
+/// The record kinds in a Lightcone trace that are events. Other records become fields of the
+/// preceding event.
 const EVENT_RECORD_KINDS: [&str; 4] = ["local", "send", "receive", "timeout"];
 
-/// Reads the events of a part of a log that begins in line `first_line`, and reports each prefix that it skips.
+/// Reads the events of a part of a log that begins in line `first_line`, and reports each prefix
+/// that it skips.
 pub(super) fn read_events(
     text: &str,
     first_line: usize,
@@ -19,14 +23,24 @@ pub(super) fn read_events(
 ) {
     // For a Lightcone trace: the last event of each process.
     let mut last_events: BTreeMap<String, usize> = BTreeMap::new();
-    let lines = (1..).zip(text.lines()).filter(|(_, line)| !line.trim().is_empty()).map(|(n, line)| (n, Ok(line)));
-    let records = if is_json_document(text) { split_records(text) } else { Box::new(lines) };
+    let lines = (1..)
+        .zip(text.lines())
+        .filter(|(_, line)| !line.trim().is_empty())
+        .map(|(n, line)| (n, Ok(line)));
+    let records = if is_json_document(text) {
+        split_records(text)
+    } else {
+        Box::new(lines)
+    };
     for (n, record) in records {
         let line_number = first_line + n - 1;
         let parsed = record.and_then(|record| {
             let (prefix, object) = record.split_at(record.find('{').unwrap_or(0));
-            let fields = serde_json::from_str::<JsonFields<'_>>(object.trim()).inspect(|_| on_prefix(prefix));
-            fields.map_err(|e| format!("this is not a JSON object: {e}").replace(" at line 1 column", " at column"))
+            let fields = serde_json::from_str::<JsonFields<'_>>(object.trim())
+                .inspect(|_| on_prefix(prefix));
+            fields.map_err(|e| {
+                format!("this is not a JSON object: {e}").replace(" at line 1 column", " at column")
+            })
         });
         let fields = match parsed {
             Ok(fields) => fields,
@@ -35,21 +49,28 @@ pub(super) fn read_events(
                 continue;
             }
         };
-        let is_lightcone_record = ["id", "at_us", "kind", "node"].iter().all(|key| fields.contains_key(*key));
+        let is_lightcone_record = ["id", "at_us", "kind", "node"]
+            .iter()
+            .all(|key| fields.contains_key(*key));
         if is_lightcone_record && !accept_or_attach_record(&fields, &last_events, builder) {
             continue;
         }
         if let Err(message) = add_event(&fields, line_number, builder) {
             builder.errors.push(Warning::new(line_number, &message));
         } else if is_lightcone_record {
-            last_events.insert(value_text(fields["node"]), builder.events.len().saturating_sub(1));
+            last_events.insert(
+                value_text(fields["node"]),
+                builder.events.len().saturating_sub(1),
+            );
         }
     }
 }
 
 /// Whether a line is a JSON object with a host and a description, such as a Lightcone record.
 pub fn is_json_event(line: &str) -> bool {
-    let Ok(fields) = serde_json::from_str::<JsonFields<'_>>(line.trim()) else { return false };
+    let Ok(fields) = serde_json::from_str::<JsonFields<'_>>(line.trim()) else {
+        return false;
+    };
     let one_of = |keys: &[&str]| keys.iter().any(|key| fields.contains_key(*key));
     one_of(&HOST_KEYS) && one_of(&EVENT_KEYS)
 }
@@ -64,7 +85,9 @@ fn accept_or_attach_record(
     if EVENT_RECORD_KINDS.contains(&kind.as_str()) {
         return true;
     }
-    let before = last_events.get(&value_text(fields["node"])).and_then(|n| builder.events.get_mut(*n));
+    let before = last_events
+        .get(&value_text(fields["node"]))
+        .and_then(|n| builder.events.get_mut(*n));
     if let (Some(event), Some(label)) = (before, fields.get("label")) {
         let mut fields = std::mem::take(&mut event.fields).into_vec();
         fields.push((kind, value_text(label)));
@@ -73,22 +96,43 @@ fn accept_or_attach_record(
     false
 }
 
-fn add_event(fields: &JsonFields<'_>, line: usize, builder: &mut ExecutionBuilder) -> Result<(), String> {
+fn add_event(
+    fields: &JsonFields<'_>,
+    line: usize,
+    builder: &mut ExecutionBuilder,
+) -> Result<(), String> {
     let one_of = |keys: &[&'static str]| keys.iter().copied().find(|key| fields.contains_key(*key));
-    let required_key =
-        |keys: &[&'static str]| one_of(keys).ok_or_else(|| format!("the key \"{}\" is missing", keys[0]));
-    let vector = CLOCK_KEYS.into_iter().find(|key| fields.get(*key).is_some_and(|raw| raw.get().contains(['{', '['])));
+    let required_key = |keys: &[&'static str]| {
+        one_of(keys).ok_or_else(|| format!("the key \"{}\" is missing", keys[0]))
+    };
+    let vector = CLOCK_KEYS.into_iter().find(|key| {
+        fields
+            .get(*key)
+            .is_some_and(|raw| raw.get().contains(['{', '[']))
+    });
     // Loggers add the machine as "host", while the clock may count by "node".
-    let is_in_clock =
-        |key: &&str| vector.zip(fields.get(*key)).is_some_and(|(clock, name)| fields[clock].get().contains(name.get()));
+    let is_in_clock = |key: &&str| {
+        vector
+            .zip(fields.get(*key))
+            .is_some_and(|(clock, name)| fields[clock].get().contains(name.get()))
+    };
     let host = HOST_KEYS
         .into_iter()
-        .filter(|key| fields.get(*key).is_some_and(|raw| raw.get().starts_with('"')))
+        .filter(|key| {
+            fields
+                .get(*key)
+                .is_some_and(|raw| raw.get().starts_with('"'))
+        })
         .find(is_in_clock);
-    let (host, event, clock) =
-        (host.unwrap_or(required_key(&HOST_KEYS)?), required_key(&EVENT_KEYS)?, vector.or_else(|| one_of(&CLOCK_KEYS)));
+    let (host, event, clock) = (
+        host.unwrap_or(required_key(&HOST_KEYS)?),
+        required_key(&EVENT_KEYS)?,
+        vector.or_else(|| one_of(&CLOCK_KEYS)),
+    );
     let used = [Some(host), Some(event), clock, Some(SEND), Some(RECEIVE)];
-    let others = fields.iter().filter(|(key, _)| !used.contains(&Some(key.as_str())));
+    let others = fields
+        .iter()
+        .filter(|(key, _)| !used.contains(&Some(key.as_str())));
     let text = |key: &str| fields.get(key).map(|raw| value_text(raw));
     let (clock, send, receive) = (clock.and_then(text), text(SEND), text(RECEIVE));
     builder.add_event(RawEvent {
@@ -98,7 +142,9 @@ fn add_event(fields: &JsonFields<'_>, line: usize, builder: &mut ExecutionBuilde
         send: send.as_deref(),
         receive: receive.as_deref(),
         text: value_text(fields[event]),
-        fields: others.map(|(key, raw)| (key.clone(), value_text(raw))).collect(),
+        fields: others
+            .map(|(key, raw)| (key.clone(), value_text(raw)))
+            .collect(),
     });
     Ok(())
 }

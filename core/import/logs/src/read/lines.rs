@@ -1,4 +1,5 @@
-//! Gives each line of free text its process and time. Files and containers are stronger evidence than words.
+//! Gives each line of free text its process and time. Files and containers are stronger evidence
+//! than words.
 
 use super::builder::ExecutionBuilder;
 use super::executions::{is_boundary, split_executions};
@@ -6,8 +7,8 @@ use super::json::value_text;
 use super::{ParsedLog, push_execution};
 use crate::clock::find_clocks;
 use crate::clockless::{
-    CLOCK_WORDS, Guess, ProcessChoice, ProcessFinder, ProcessRule, TIME_FIELD, container_name, letter_runs,
-    list_examples, message_range, rank_processes,
+    CLOCK_WORDS, Guess, ProcessChoice, ProcessFinder, ProcessRule, TIME_FIELD, container_name,
+    letter_runs, list_examples, message_range, rank_processes,
 };
 use crate::corrections::{Corrections, LinePart, numbers, word_before};
 use crate::field_names::JsonFields;
@@ -62,29 +63,47 @@ pub(crate) struct Lines<'a> {
 
 /// The lines that have a word, with their numbers.
 pub(crate) fn numbered_lines(text: &str, first_line: usize) -> impl Iterator<Item = (usize, &str)> {
-    (first_line..).zip(text.lines()).filter(|(_, line)| line.contains(char::is_alphanumeric))
+    (first_line..)
+        .zip(text.lines())
+        .filter(|(_, line)| line.contains(char::is_alphanumeric))
 }
 
 pub(crate) fn file_of(files: &[(String, usize)], line: usize) -> usize {
-    files.partition_point(|(_, first)| *first <= line).saturating_sub(1)
+    files
+        .partition_point(|(_, first)| *first <= line)
+        .saturating_sub(1)
 }
 
 fn are_distinct(names: &[String]) -> bool {
     BTreeSet::from_iter(names).len() == names.len()
 }
 
-/// A name for each file's process: the file's own, or a folder's if two are equal, as with `n1/out.log` and `n2/out.log`.
+/// A name for each file's process: the file's own, or a folder's if two are equal, as with
+/// `n1/out.log` and `n2/out.log`.
 fn file_names(files: &[(String, usize)]) -> Vec<String> {
     let components = |depth| {
-        Vec::from_iter(files.iter().map(|(path, _)| path.rsplit(['/', '\\']).nth(depth).unwrap_or(path).to_string()))
+        Vec::from_iter(files.iter().map(|(path, _)| {
+            path.rsplit(['/', '\\'])
+                .nth(depth)
+                .unwrap_or(path)
+                .to_string()
+        }))
     };
     let stem = |name: &String| {
         let name = name.trim_end_matches(".gz");
-        name.rsplit_once('.').map_or(name, |(stem, _)| stem).to_string()
+        name.rsplit_once('.')
+            .map_or(name, |(stem, _)| stem)
+            .to_string()
     };
     let stems = Vec::from_iter(components(0).iter().map(stem));
-    let distinct = std::iter::once(stems.clone()).chain((0..4).map(components)).find(|names| are_distinct(names));
-    distinct.unwrap_or_else(|| (1..=files.len()).map(|number| format!("file {number}")).collect())
+    let distinct = std::iter::once(stems.clone())
+        .chain((0..4).map(components))
+        .find(|names| are_distinct(names));
+    distinct.unwrap_or_else(|| {
+        (1..=files.len())
+            .map(|number| format!("file {number}"))
+            .collect()
+    })
 }
 
 /// The names that stand right before the clocks of a line, if each clock has its own.
@@ -94,10 +113,17 @@ fn name_clock_owners(line: &str, finder: &mut ProcessFinder) -> Vec<String> {
         let gap = &line[std::mem::replace(&mut end, range.end)..range.start];
         let (place, name) = finder.find(gap)?;
         let is_numbered = name.ends_with(|c: char| c.is_ascii_digit() || c.is_uppercase());
-        (is_numbered && letter_runs(&gap[place.end..]).all(|word| CLOCK_WORDS.contains(word))).then(|| name.to_string())
+        (is_numbered && letter_runs(&gap[place.end..]).all(|word| CLOCK_WORDS.contains(word)))
+            .then(|| name.to_string())
     };
-    let owners: Option<Vec<String>> = clocks.iter().filter(|_| clocks.len() > 1).map(owner).collect();
-    owners.filter(|names| are_distinct(names)).unwrap_or_default()
+    let owners: Option<Vec<String>> = clocks
+        .iter()
+        .filter(|_| clocks.len() > 1)
+        .map(owner)
+        .collect();
+    owners
+        .filter(|names| are_distinct(names))
+        .unwrap_or_default()
 }
 
 impl<'a> LogText<'a> {
@@ -109,7 +135,15 @@ impl<'a> LogText<'a> {
     ) -> LogText<'a> {
         let guesses = rank_processes(text);
         let choices = guesses.iter().map(|guess| guess.choice.clone()).collect();
-        let mut log = LogText { text, first_line, files, corrections, guesses, choices, file_hosts: file_names(files) };
+        let mut log = LogText {
+            text,
+            first_line,
+            files,
+            corrections,
+            guesses,
+            choices,
+            file_hosts: file_names(files),
+        };
         if files.len() > 1 {
             log.rank_files();
         }
@@ -118,28 +152,44 @@ impl<'a> LogText<'a> {
 
     /// Puts the files first among the choices, unless their lines clearly name other processes.
     fn rank_files(&mut self) {
-        let is_process = |name: &String| numbers(name).any(|number| is_process_noun(word_before(name, number.start)));
+        let is_process = |name: &String| {
+            numbers(name).any(|number| is_process_noun(word_before(name, number.start)))
+        };
         let examples = list_examples(&self.file_hosts);
         let own_names = self.own_names().filter(|names| are_distinct(names));
-        let has_clear_names =
-            self.guesses.first().is_some_and(|guess| guess.is_trusted() && guess.choice.has_several());
-        let is_overruled = has_clear_names && own_names.is_none() && !self.file_hosts.iter().any(is_process);
+        let has_clear_names = self
+            .guesses
+            .first()
+            .is_some_and(|guess| guess.is_trusted() && guess.choice.has_several());
+        let is_overruled =
+            has_clear_names && own_names.is_none() && !self.file_hosts.iter().any(is_process);
         // Peers use the name that a process gives itself, and not that of its file.
-        if let Some(names) = own_names.filter(|_| has_clear_names && self.corrections.process_rule().is_none()) {
+        if let Some(names) =
+            own_names.filter(|_| has_clear_names && self.corrections.process_rule().is_none())
+        {
             self.file_hosts = names;
         }
-        self.choices
-            .insert(usize::from(is_overruled), ProcessChoice { rule: ProcessRule::File, examples, is_likely: true });
+        self.choices.insert(
+            usize::from(is_overruled),
+            ProcessChoice {
+                rule: ProcessRule::File,
+                examples,
+                is_likely: true,
+            },
+        );
     }
 
     fn name_finder(&self) -> ProcessFinder {
         ProcessFinder::new(
             self.text,
-            self.guesses.first().map_or(ProcessRule::Numbered, |guess| guess.choice.rule.clone()),
+            self.guesses
+                .first()
+                .map_or(ProcessRule::Numbered, |guess| guess.choice.rule.clone()),
         )
     }
 
-    /// For each file, the name on nearly all of its lines that have one. `None` if a file has several.
+    /// For each file, the name on nearly all of its lines that have one. `None` if a file has
+    /// several.
     fn own_names(&self) -> Option<Vec<String>> {
         let mut finder = self.name_finder();
         let mut counts = vec![BTreeMap::<String, usize>::new(); self.files.len()];
@@ -151,29 +201,61 @@ impl<'a> LogText<'a> {
                 *counts[file].entry(name.into()).or_default() += 1;
             }
         }
-        let own_name = |(counts, file_name): (BTreeMap<String, usize>, &String)| match counts.values().sum::<usize>() {
+        let own_name = |(counts, file_name): (BTreeMap<String, usize>, &String)| match counts
+            .values()
+            .sum::<usize>()
+        {
             0 => Some(file_name.clone()),
-            total => counts.into_iter().find(|(_, count)| 4 * count >= 3 * total).map(|(name, _)| name),
+            total => counts
+                .into_iter()
+                .find(|(_, count)| 4 * count >= 3 * total)
+                .map(|(name, _)| name),
         };
-        counts.into_iter().zip(&self.file_hosts).map(own_name).collect()
+        counts
+            .into_iter()
+            .zip(&self.file_hosts)
+            .map(own_name)
+            .collect()
     }
 
     pub(crate) fn whole(&self) -> Vec<ExecutionMatches> {
-        vec![ExecutionMatches { range: 0..self.text.len(), ..ExecutionMatches::default() }]
+        vec![ExecutionMatches {
+            range: 0..self.text.len(),
+            ..ExecutionMatches::default()
+        }]
     }
 
     pub(crate) fn lines(&self, rule: ProcessRule) -> Lines<'a> {
         let is_by_file = rule == ProcessRule::File;
-        let mut finder = if is_by_file { self.name_finder() } else { ProcessFinder::new(self.text, rule.clone()) };
+        let mut finder = if is_by_file {
+            self.name_finder()
+        } else {
+            ProcessFinder::new(self.text, rule.clone())
+        };
         // A banner in one process's output does not start a new run of the others.
         let is_joined = is_by_file && self.files.len() > 1 || rule == ProcessRule::PREFIX;
-        let parts = if is_joined { self.whole() } else { split_executions(self.text, &mut finder) };
+        let parts = if is_joined {
+            self.whole()
+        } else {
+            split_executions(self.text, &mut finder)
+        };
         let (mut hosts, mut ids, mut lines) = (Vec::new(), BTreeMap::new(), Vec::new());
         for (number, text) in numbered_lines(self.text, self.first_line) {
             let timestamp = finder.timestamps.find(text);
-            let file_host = self.file_hosts.get(file_of(self.files, number)).map(String::as_str).filter(|_| is_by_file);
-            let owners = if is_joined { Vec::new() } else { name_clock_owners(text, &mut finder) };
-            let (name, host) = finder.find(text).filter(|(_, name)| !is_by_file || Some(*name) == file_host).unzip();
+            let file_host = self
+                .file_hosts
+                .get(file_of(self.files, number))
+                .map(String::as_str)
+                .filter(|_| is_by_file);
+            let owners = if is_joined {
+                Vec::new()
+            } else {
+                name_clock_owners(text, &mut finder)
+            };
+            let (name, host) = finder
+                .find(text)
+                .filter(|(_, name)| !is_by_file || Some(*name) == file_host)
+                .unzip();
             let mut intern = |host: &str| {
                 *ids.entry(host.to_string()).or_insert_with(|| {
                     hosts.push(host.to_string());
@@ -182,16 +264,26 @@ impl<'a> LogText<'a> {
             };
             let host = file_host.or(host).map(&mut intern);
             let clock_owners = owners.iter().map(|owner| intern(owner)).collect();
-            let container =
-                container_name(text).filter(|_| finder.has_containers).map(|container| range_in(text, container));
-            let from = timestamp.as_ref().or(container.as_ref()).map_or(0, |range| range.end);
+            let container = container_name(text)
+                .filter(|_| finder.has_containers)
+                .map(|container| range_in(text, container));
+            let from = timestamp
+                .as_ref()
+                .or(container.as_ref())
+                .map_or(0, |range| range.end);
             let message = message_range(text, from, name.clone().unwrap_or_default());
-            let prefix = text.get(from..message.start).unwrap_or_default().trim_start_matches([']', ' ', '|']).trim();
+            let prefix = text
+                .get(from..message.start)
+                .unwrap_or_default()
+                .trim_start_matches([']', ' ', '|'])
+                .trim();
             let time = match self.corrections.value_rule(LinePart::Time) {
                 // A number that is part of a timestamp stands for all of it.
-                Some(rule) => rule
-                    .find_number(text)
-                    .map(|number| timestamp.filter(|time| time.contains(&number.start)).unwrap_or(number)),
+                Some(rule) => rule.find_number(text).map(|number| {
+                    timestamp
+                        .filter(|time| time.contains(&number.start))
+                        .unwrap_or(number)
+                }),
                 None if text.starts_with('{') => timestamp.or_else(|| {
                     numbers(text).find(|number| {
                         text[..number.start].trim_end().ends_with("\":")
@@ -200,9 +292,20 @@ impl<'a> LogText<'a> {
                 }),
                 None => timestamp.filter(|time| Some(time) != name.as_ref()),
             };
-            lines.push(Line { number, text, host, name, time, prefix, message, clock_owners, ..Line::default() });
+            lines.push(Line {
+                number,
+                text,
+                host,
+                name,
+                time,
+                prefix,
+                message,
+                clock_owners,
+                ..Line::default()
+            });
         }
-        // A name that the user chose, and that appears only once, is a heading such as "Terminal 2".
+        // A name that the user chose, and that appears only once, is a heading such as "Terminal
+        // 2".
         if self.corrections.process_rule().is_some()
             && lines.iter().filter(|line| line.host.is_some()).count() == hosts.len()
         {
@@ -210,7 +313,12 @@ impl<'a> LogText<'a> {
                 lines[index].host = lines[index].host.or(lines[index - 1].host);
             }
         }
-        Lines { rule, hosts, lines, parts }
+        Lines {
+            rule,
+            hosts,
+            lines,
+            parts,
+        }
     }
 }
 
@@ -220,24 +328,36 @@ impl<'a> Line<'a> {
     }
 
     pub(super) fn fields(&self, host: &str) -> Vec<(String, String)> {
-        let time = self.time.clone().map(|time| (TIME_FIELD.to_string(), self.text[time].to_string()));
+        let time = self
+            .time
+            .clone()
+            .map(|time| (TIME_FIELD.to_string(), self.text[time].to_string()));
         if self.text.starts_with('{')
             && let Ok(object) = serde_json::from_str::<JsonFields<'_>>(self.text)
         {
-            let others = object.into_iter().map(|(key, value)| (key, value_text(value)));
+            let others = object
+                .into_iter()
+                .map(|(key, value)| (key, value_text(value)));
             return time
                 .into_iter()
-                .chain(others.filter(|(key, value)| !TIME_KEYS.contains(key) && value != self.message()))
+                .chain(
+                    others
+                        .filter(|(key, value)| !TIME_KEYS.contains(key) && value != self.message()),
+                )
                 .collect();
         }
-        let has_more = !["", host].contains(&self.prefix.trim_matches(|c: char| !c.is_alphanumeric()));
+        let has_more =
+            !["", host].contains(&self.prefix.trim_matches(|c: char| !c.is_alphanumeric()));
 
-        time.into_iter().chain(has_more.then(|| (PREFIX_FIELD.into(), self.prefix.into()))).collect()
+        time.into_iter()
+            .chain(has_more.then(|| (PREFIX_FIELD.into(), self.prefix.into())))
+            .collect()
     }
 }
 
 impl<'a> Lines<'a> {
-    /// `read` gets the lines of each execution and the names of the hosts, and marks the lines that it uses.
+    /// `read` gets the lines of each execution and the names of the hosts, and marks the lines that
+    /// it uses.
     pub(super) fn read_executions(
         &mut self,
         source: &LogText<'_>,
@@ -249,11 +369,16 @@ impl<'a> Lines<'a> {
             ..ParsedLog::default()
         };
         for part in &self.parts {
-            let [start, end] = [part.range.start, part.range.end]
-                .map(|offset| self.lines.partition_point(|line| range_in(source.text, line.text).end <= offset));
+            let [start, end] = [part.range.start, part.range.end].map(|offset| {
+                self.lines
+                    .partition_point(|line| range_in(source.text, line.text).end <= offset)
+            });
             let lines = &mut self.lines[start..end];
             push_execution(&mut log, read(lines, &self.hosts), part.label.clone());
-            for line in lines.iter().filter(|line| !line.is_used && !is_boundary(line.text)) {
+            for line in lines
+                .iter()
+                .filter(|line| !line.is_used && !is_boundary(line.text))
+            {
                 log.left_over.get_or_insert((line.number, 0)).1 += 1;
             }
         }

@@ -1,7 +1,7 @@
 //! The logs of Maelstrom's nodes, one after another or interleaved.
 //!
-//! Only nodes write logs. The events of clients and services are inferred from the messages that the nodes exchange
-//! with them.
+//! Only nodes write logs. The events of clients and services are inferred from the messages that
+//! the nodes exchange with them.
 
 mod lines;
 mod literal;
@@ -19,12 +19,14 @@ use crate::matches::ExecutionMatches;
 use lightcone_execution::{Execution, Warning};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// With more clients, those of each node share a lane. Maelstrom opens up to three for each node, and another after
-/// each timeout. A single lane for all of them would make the events of different nodes seem ordered.
+/// With more clients, those of each node share a lane. Maelstrom opens up to three for each node,
+/// and another after each timeout. A single lane for all of them would make the events of different
+/// nodes seem ordered.
 const CLIENT_LANES_MAX: usize = 10;
 
 fn is_numbered(name: &str, letter: char) -> bool {
-    name.strip_prefix(letter).is_some_and(|number| !number.is_empty() && number.bytes().all(|b| b.is_ascii_digit()))
+    name.strip_prefix(letter)
+        .is_some_and(|number| !number.is_empty() && number.bytes().all(|b| b.is_ascii_digit()))
 }
 
 pub(crate) fn is_node(name: &str) -> bool {
@@ -36,15 +38,21 @@ fn is_client(name: &str) -> bool {
 }
 
 pub(super) fn read(text: &str, first_line: usize, parts: Vec<ExecutionMatches>) -> ParsedLog {
-    let mut lines = LineCounter { text, offset: 0, line: first_line };
+    let mut lines = LineCounter {
+        text,
+        offset: 0,
+        line: first_line,
+    };
     let mut log = ParsedLog::default();
     for part in parts {
-        let (messages, other_lines) = read_messages(&text[part.range.clone()], lines.line_at(part.range.start));
+        let (messages, other_lines) =
+            read_messages(&text[part.range.clone()], lines.line_at(part.range.start));
         if let Some(first) = other_lines.first() {
             log.left_over.get_or_insert((*first, 0)).1 += other_lines.len();
         }
         if !messages.is_empty() {
-            log.executions.push(Traffic::new(&messages).into_execution(part.label));
+            log.executions
+                .push(Traffic::new(&messages).into_execution(part.label));
         }
     }
     log
@@ -65,7 +73,8 @@ struct Lane<'a> {
     /// Puts `n2` before `n10`.
     name_length: usize,
     name: &'a str,
-    /// Whether it is for the clients of this node. Next to the node, their arrows cross no other lane.
+    /// Whether it is for the clients of this node. Next to the node, their arrows cross no other
+    /// lane.
     is_for_clients: bool,
 }
 
@@ -76,11 +85,20 @@ impl<'a> Lane<'a> {
             _ if is_client(name) => ProcessKind::Client,
             _ => ProcessKind::Service,
         };
-        Lane { kind, name_length: name.len(), name, is_for_clients: false }
+        Lane {
+            kind,
+            name_length: name.len(),
+            name,
+            is_for_clients: false,
+        }
     }
 
     fn title(self) -> String {
-        if self.is_for_clients { format!("{}'s clients", self.name) } else { self.name.into() }
+        if self.is_for_clients {
+            format!("{}'s clients", self.name)
+        } else {
+            self.name.into()
+        }
     }
 }
 
@@ -102,12 +120,21 @@ struct Traffic<'a> {
 
 impl<'a> Traffic<'a> {
     fn new(messages: &'a [LoggedMessage]) -> Traffic<'a> {
-        let logged = messages.iter().map(|message| (message.node.as_str(), message.is_sent)).collect();
-        Traffic { messages, partners: find_partners(messages), logged }
+        let logged = messages
+            .iter()
+            .map(|message| (message.node.as_str(), message.is_sent))
+            .collect();
+        Traffic {
+            messages,
+            partners: find_partners(messages),
+            logged,
+        }
     }
 
     fn has_log(&self, name: &str) -> bool {
-        [true, false].iter().any(|is_sent| self.logged.contains(&(name, *is_sent)))
+        [true, false]
+            .iter()
+            .any(|is_sent| self.logged.contains(&(name, *is_sent)))
     }
 
     /// Whether the other end of a message should be in a log, but is not.
@@ -116,13 +143,28 @@ impl<'a> Traffic<'a> {
         self.partners[n].is_none() && self.logged.contains(&(message.peer(), !message.is_sent))
     }
 
-    /// The events of each lane. One order of all messages decides theirs, so no arrow points backwards.
+    /// The events of each lane. One order of all messages decides theirs, so no arrow points
+    /// backwards.
     fn lanes(&self) -> BTreeMap<Lane<'a>, Vec<End>> {
-        let clients: BTreeSet<&str> = self.messages.iter().map(LoggedMessage::peer).filter(|p| is_client(p)).collect();
+        let clients: BTreeSet<&str> = self
+            .messages
+            .iter()
+            .map(LoggedMessage::peer)
+            .filter(|p| is_client(p))
+            .collect();
         let mut replies = BTreeMap::new();
-        for (n, message) in self.messages.iter().enumerate().rev().filter(|(_, m)| !m.is_sent && !self.has_log(&m.src))
+        for (n, message) in self
+            .messages
+            .iter()
+            .enumerate()
+            .rev()
+            .filter(|(_, m)| !m.is_sent && !self.has_log(&m.src))
         {
-            replies.extend(message.in_reply_to.map(|id| ((&message.src, &message.dest, id), n)));
+            replies.extend(
+                message
+                    .in_reply_to
+                    .map(|id| ((&message.src, &message.dest, id), n)),
+            );
         }
         let (mut lanes, mut peer_lanes) = (BTreeMap::<Lane<'a>, Vec<End>>::new(), BTreeMap::new());
         let mut is_inferred = vec![false; self.messages.len()];
@@ -135,18 +177,28 @@ impl<'a> Traffic<'a> {
             }
             let request = message.msg_id.filter(|_| message.is_sent);
             let reply = request.and_then(|id| replies.remove(&(&message.dest, &message.src, id)));
-            // Partitions separate only nodes. Without a log, only a reply shows that a node received a message.
+            // Partitions separate only nodes. Without a log, only a reply shows that a node
+            // received a message.
             if message.is_sent && reply.is_none() && is_node(peer) {
                 continue;
             }
             let is_shared = is_client(peer) && clients.len() > CLIENT_LANES_MAX;
             let lane = *peer_lanes.entry(peer).or_insert(if is_shared {
-                Lane { is_for_clients: true, ..node }
+                Lane {
+                    is_for_clients: true,
+                    ..node
+                }
             } else {
                 Lane::of(peer)
             });
-            let new = [Some(n), reply].into_iter().flatten().filter(|n| !std::mem::replace(&mut is_inferred[*n], true));
-            lanes.entry(lane).or_default().extend(new.map(End::Inferred));
+            let new = [Some(n), reply]
+                .into_iter()
+                .flatten()
+                .filter(|n| !std::mem::replace(&mut is_inferred[*n], true));
+            lanes
+                .entry(lane)
+                .or_default()
+                .extend(new.map(End::Inferred));
         }
         lanes
     }
@@ -174,7 +226,10 @@ impl<'a> Traffic<'a> {
         }
         let mut execution = builder.finish(label);
         let hosts: BTreeMap<&String, u32> = execution.hosts.iter().zip(0..).collect();
-        execution.lost = lost.into_iter().map(|(send, dest)| (send, hosts[dest])).collect();
+        execution.lost = lost
+            .into_iter()
+            .map(|(send, dest)| (send, hosts[dest]))
+            .collect();
         execution.gaps.extend(self.gaps());
         execution
     }
@@ -183,14 +238,28 @@ impl<'a> Traffic<'a> {
         let (End::Logged(n) | End::Inferred(n)) = end;
         let (message, is_logged) = (&self.messages[n], matches!(end, End::Logged(_)));
         let is_send = message.is_sent == is_logged;
-        let peer = if is_logged { message.peer() } else { &message.node };
-        let id = self.partners[n].map_or(n, |partner| partner.min(n)).to_string();
-        let mut fields = vec![("type".into(), message.kind.clone()), ("body".into(), message.body.clone())];
+        let peer = if is_logged {
+            message.peer()
+        } else {
+            &message.node
+        };
+        let id = self.partners[n]
+            .map_or(n, |partner| partner.min(n))
+            .to_string();
+        let mut fields = vec![
+            ("type".into(), message.kind.clone()),
+            ("body".into(), message.body.clone()),
+        ];
         if !is_logged {
-            fields.extend((host != message.peer()).then(|| ("client".into(), message.peer().into())));
+            fields
+                .extend((host != message.peer()).then(|| ("client".into(), message.peer().into())));
             fields.push(("inferred".into(), format!("from {}'s log", message.node)));
         }
-        let (verb, preposition) = if is_send { ("send", "to") } else { ("receive", "from") };
+        let (verb, preposition) = if is_send {
+            ("send", "to")
+        } else {
+            ("receive", "from")
+        };
         builder.add_event(RawEvent {
             line: message.line,
             host,
@@ -204,21 +273,44 @@ impl<'a> Traffic<'a> {
 
     /// What the logs do not show, in the order of lines.
     fn gaps(&self) -> Vec<Warning> {
-        let (mut gaps, mut reported, mut first_callers) = (Vec::new(), BTreeSet::new(), BTreeMap::new());
-        for (n, message) in self.messages.iter().enumerate().filter(|(n, _)| self.partners[*n].is_none()) {
+        let (mut gaps, mut reported, mut first_callers) =
+            (Vec::new(), BTreeSet::new(), BTreeMap::new());
+        for (n, message) in self
+            .messages
+            .iter()
+            .enumerate()
+            .filter(|(n, _)| self.partners[*n].is_none())
+        {
             let peer = message.peer();
             let text = if self.lacks_partner(n) {
-                (!message.is_sent).then(|| format!("{} is received, but {peer}'s log lacks its send", message.label))
+                (!message.is_sent).then(|| {
+                    format!(
+                        "{} is received, but {peer}'s log lacks its send",
+                        message.label
+                    )
+                })
             } else if self.has_log(peer) {
                 let verb = if message.is_sent { "receives" } else { "sends" };
-                reported.insert(peer).then(|| format!("{peer} does not log what it {verb}, so arrows are missing"))
+                reported
+                    .insert(peer)
+                    .then(|| format!("{peer} does not log what it {verb}, so arrows are missing"))
             } else if is_node(peer) {
-                let text = || format!("{peer}'s log is missing, so its events are inferred and its losses are unknown");
+                let text = || {
+                    format!(
+                        "{peer}'s log is missing, so its events are inferred and its losses are \
+                         unknown"
+                    )
+                };
                 reported.insert(peer).then(text)
             } else {
-                let is_shared = *first_callers.entry(peer).or_insert(&message.node) != &message.node;
-                let text =
-                    || format!("{peer} writes no log, so the order in which it serves different nodes is a guess");
+                let is_shared =
+                    *first_callers.entry(peer).or_insert(&message.node) != &message.node;
+                let text = || {
+                    format!(
+                        "{peer} writes no log, so the order in which it serves different nodes is \
+                         a guess"
+                    )
+                };
                 (is_shared && !is_client(peer) && reported.insert(peer)).then(text)
             };
             gaps.extend(text.map(|text| Warning::new(message.line, &text)));

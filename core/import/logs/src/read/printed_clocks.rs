@@ -1,5 +1,6 @@
-//! Reads free text in which processes print their vector clocks: before and after each event, beside the clock of a
-//! message, or on lines of their own. An event is a line on which a process's own clock changes, or should have.
+//! Reads free text in which processes print their vector clocks: before and after each event,
+//! beside the clock of a message, or on lines of their own. An event is a line on which a process's
+//! own clock changes, or should have.
 
 mod labels;
 
@@ -19,7 +20,9 @@ use std::collections::{BTreeMap, BTreeSet};
 const LABEL_FILLERS: Words = Words("time t msg value map with at is was and from to its the");
 /// A line with one of these repeats a clock, and may be printed out of turn.
 const SUMMARY_WORDS: Words = Words("final end summary");
-const SEPARATORS: [char; 14] = [' ', '\t', ',', ';', ':', '|', '=', '-', '>', '→', '(', '[', '.', '#'];
+const SEPARATORS: [char; 14] = [
+    ' ', '\t', ',', ';', ':', '|', '=', '-', '>', '→', '(', '[', '.', '#',
+];
 
 /// A line with a clock.
 struct Sample {
@@ -44,9 +47,18 @@ enum Change {
     Changed,
 }
 
-pub(crate) fn read_lines(source: &LogText<'_>, lines: &mut Lines<'_>, notation: &Notation) -> ParsedLog {
+pub(crate) fn read_lines(
+    source: &LogText<'_>,
+    lines: &mut Lines<'_>,
+    notation: &Notation,
+) -> ParsedLog {
     lines.read_executions(source, |lines, hosts| {
-        let mut samples = collect_samples(lines, hosts.len(), notation, source.corrections.value_rule(LinePart::Clock));
+        let mut samples = collect_samples(
+            lines,
+            hosts.len(),
+            notation,
+            source.corrections.value_rule(LinePart::Clock),
+        );
         let columns = find_columns(&samples, hosts, notation);
         samples.retain(|sample| columns.contains_key(&sample.host));
         let counts_only_writes = follow_clocks(&mut samples, &columns);
@@ -58,7 +70,11 @@ pub(crate) fn read_lines(source: &LogText<'_>, lines: &mut Lines<'_>, notation: 
         }
         builder.counts_only_writes = Some(counts_only_writes);
         for sample in &samples {
-            sample.heading.into_iter().chain([sample.line]).for_each(|line| lines[line].is_used = true);
+            sample
+                .heading
+                .into_iter()
+                .chain([sample.line])
+                .for_each(|line| lines[line].is_used = true);
         }
         for (sample, counters) in select_events(&samples, counts_only_writes) {
             let (line, host) = (&mut lines[sample.line], &hosts[sample.host]);
@@ -77,16 +93,24 @@ pub(crate) fn read_lines(source: &LogText<'_>, lines: &mut Lines<'_>, notation: 
 }
 
 fn is_label_word(word: &str) -> bool {
-    [CLOCK_WORDS, BEFORE_WORDS, AFTER_WORDS, LABEL_FILLERS].iter().any(|words| words.contains(word))
+    [CLOCK_WORDS, BEFORE_WORDS, AFTER_WORDS, LABEL_FILLERS]
+        .iter()
+        .any(|words| words.contains(word))
 }
 
 /// What a line says apart from its clocks and their labels. Empty if that is nothing.
 fn describe(line: &Line<'_>, clock: &PrintedClock) -> String {
     let (mut parts, mut start) = (Vec::new(), line.message.start);
-    for range in clock.ranges.iter().filter(|range| line.message.contains(&range.start)) {
+    for range in clock
+        .ranges
+        .iter()
+        .filter(|range| line.message.contains(&range.start))
+    {
         let mut part = line.text[start..range.start].trim_end_matches(SEPARATORS);
         // "Local" is a label in "sends, local clock", but the event in "local, clock".
-        while let Some(word) = letter_runs(part).next_back().filter(|word| part.ends_with(*word))
+        while let Some(word) = letter_runs(part)
+            .next_back()
+            .filter(|word| part.ends_with(*word))
             && (is_label_word(word)
                 || OWN_WORDS.contains(word)
                     && line.text[range_in(line.text, word).end..]
@@ -94,21 +118,36 @@ fn describe(line: &Line<'_>, clock: &PrintedClock) -> String {
                         .starts_with(char::is_alphabetic)
                     && word != "LOCAL")
         {
-            part = part[..part.len() - word.len()].trim_end_matches('_').trim_end_matches(SEPARATORS);
+            part = part[..part.len() - word.len()]
+                .trim_end_matches('_')
+                .trim_end_matches(SEPARATORS);
         }
         parts.push(part);
         start = range.end;
     }
     parts.extend(line.text.get(start..line.message.end));
     parts.retain(|part| part.contains(char::is_alphabetic));
-    let text =
-        Vec::from_iter(parts.iter().map(|part| part.trim_start_matches([' ', ',', ';', ':', '|', ')', ']']))).join(" ");
-    let is_content = |word: &str| !is_label_word(word) && !FILLERS.contains(word) && !is_process_noun(word);
+    let text = Vec::from_iter(
+        parts
+            .iter()
+            .map(|part| part.trim_start_matches([' ', ',', ';', ':', '|', ')', ']'])),
+    )
+    .join(" ");
+    let is_content =
+        |word: &str| !is_label_word(word) && !FILLERS.contains(word) && !is_process_noun(word);
     // As in "clock after send".
-    let label =
-        letter_runs(&text).take_while(|word| !is_content(word)).filter(|word| CLOCK_WORDS.contains(word)).last();
-    let rest = label.map_or(&*text, |label| text[range_in(&text, label).end..].trim_start_matches(SEPARATORS));
-    if letter_runs(rest).any(is_content) { rest.into() } else { String::new() }
+    let label = letter_runs(&text)
+        .take_while(|word| !is_content(word))
+        .filter(|word| CLOCK_WORDS.contains(word))
+        .last();
+    let rest = label.map_or(&*text, |label| {
+        text[range_in(&text, label).end..].trim_start_matches(SEPARATORS)
+    });
+    if letter_runs(rest).any(is_content) {
+        rest.into()
+    } else {
+        String::new()
+    }
 }
 
 fn collect_samples(
@@ -121,24 +160,30 @@ fn collect_samples(
     // For each host, and last for lines without one: the line that describes the next event.
     let mut headings: Vec<Option<(usize, String)>> = vec![None; host_count + 1];
     let mut follows_before = vec![false; host_count];
-    let places = lines
-        .iter()
-        .enumerate()
-        .flat_map(|(index, line)| (0..line.clock_owners.len().max(1)).map(move |place| (index, line, place)));
+    let places = lines.iter().enumerate().flat_map(|(index, line)| {
+        (0..line.clock_owners.len().max(1)).map(move |place| (index, line, place))
+    });
     for (index, line, place) in places {
         let owner = line.clock_owners.get(place).copied();
         last_host = owner.or(line.host).or(last_host);
         let Some(mut clock) = notation.read(line.text, rule, owner.map(|_| place)) else {
             let heading = &mut headings[line.host.unwrap_or(host_count)];
             let is_detail = line.message().contains(':') && Action::of(line.message()).is_none();
-            if !is_detail || heading.as_ref().is_none_or(|(_, text)| Action::of(text).is_none()) {
+            if !is_detail
+                || heading
+                    .as_ref()
+                    .is_none_or(|(_, text)| Action::of(text).is_none())
+            {
                 *heading = Some((index, line.message().trim_end_matches(SEPARATORS).into()));
             }
             continue;
         };
         let Some(host) = last_host else { continue };
         let own_text = describe(line, &clock);
-        let above = [host, host_count].map(|slot| headings[slot].take()).into_iter().flatten();
+        let above = [host, host_count]
+            .map(|slot| headings[slot].take())
+            .into_iter()
+            .flatten();
         // "Sends x to P2" above says more than "after send".
         let says_more = |text: &str| {
             clock.label != Label::Unknown
@@ -151,7 +196,9 @@ fn collect_samples(
             .max_by_key(|(index, text)| (Action::of(text).is_some(), lines[*index].host.is_some()));
         let (heading, text) = heading.map_or((None, own_text), |(index, text)| (Some(index), text));
         let action = Action::of(&text);
-        if !text.is_empty() && (clock.label <= Label::Message || clock.label == Label::Unknown && action.is_some()) {
+        if !text.is_empty()
+            && (clock.label <= Label::Message || clock.label == Label::Unknown && action.is_some())
+        {
             headings[host] = Some((heading.unwrap_or(index), text.clone()));
         }
         // A table of all clocks also lists those that the event leaves alone.
@@ -170,38 +217,75 @@ fn collect_samples(
     }
     let mut printers: BTreeMap<Vec<u64>, BTreeSet<usize>> = BTreeMap::new();
     for sample in &samples {
-        printers.entry(sample.clock.counters.clone()).or_default().insert(sample.host);
+        printers
+            .entry(sample.clock.counters.clone())
+            .or_default()
+            .insert(sample.host);
     }
-    samples.iter_mut().for_each(|sample| sample.is_shared = printers[&sample.clock.counters].len() > 1);
+    samples
+        .iter_mut()
+        .for_each(|sample| sample.is_shared = printers[&sample.clock.counters].len() > 1);
     samples
 }
 
 /// The position of each host's own entry.
-fn find_columns(samples: &[Sample], hosts: &[String], notation: &Notation) -> BTreeMap<usize, usize> {
+fn find_columns(
+    samples: &[Sample],
+    hosts: &[String],
+    notation: &Notation,
+) -> BTreeMap<usize, usize> {
     let printing = BTreeSet::from_iter(samples.iter().map(|sample| sample.host));
     let names = HostNames::new(hosts);
-    let host_of = |key: &String| hosts.iter().position(|host| host == key).or_else(|| Some(names.find(key)? as usize));
-    let named =
-        BTreeMap::from_iter(notation.keys.iter().enumerate().filter_map(|(column, key)| Some((host_of(key)?, column))));
+    let host_of = |key: &String| {
+        hosts
+            .iter()
+            .position(|host| host == key)
+            .or_else(|| Some(names.find(key)? as usize))
+    };
+    let named = BTreeMap::from_iter(
+        notation
+            .keys
+            .iter()
+            .enumerate()
+            .filter_map(|(column, key)| Some((host_of(key)?, column))),
+    );
     if notation.has_names() && named.len() >= printing.len().min(notation.keys.len()) {
         return named;
     }
     // A host that only receives needs a position too.
     let zeros = vec![0; notation.keys.len()];
-    let starts = printing.iter().map(|host| ListClockEvent { host: &hosts[*host], counters: &zeros });
+    let starts = printing.iter().map(|host| ListClockEvent {
+        host: &hosts[*host],
+        counters: &zeros,
+    });
     let is_own = |sample: &&Sample| {
-        sample.clock.label != Label::Before && !(sample.is_shared && sample.action.is_some_and(Action::is_incoming))
+        sample.clock.label != Label::Before
+            && !(sample.is_shared && sample.action.is_some_and(Action::is_incoming))
     };
-    let own = samples
-        .iter()
-        .filter(is_own)
-        .map(|sample| ListClockEvent { host: &hosts[sample.host], counters: &sample.clock.counters });
+    let own = samples.iter().filter(is_own).map(|sample| ListClockEvent {
+        host: &hosts[sample.host],
+        counters: &sample.clock.counters,
+    });
     let (columns, _) = assign_columns(&Vec::from_iter(starts.chain(own)));
-    let is_idle = |column: &usize| samples.iter().all(|sample| sample.clock.counters[*column] == 0);
-    let mut spare = (0..zeros.len()).filter(|column| !columns.values().any(|taken| taken == column)).filter(is_idle);
+    let is_idle = |column: &usize| {
+        samples
+            .iter()
+            .all(|sample| sample.clock.counters[*column] == 0)
+    };
+    let mut spare = (0..zeros.len())
+        .filter(|column| !columns.values().any(|taken| taken == column))
+        .filter(is_idle);
     printing
         .into_iter()
-        .filter_map(|host| Some((host, columns.get(hosts[host].as_str()).copied().or_else(|| spare.next())?)))
+        .filter_map(|host| {
+            Some((
+                host,
+                columns
+                    .get(hosts[host].as_str())
+                    .copied()
+                    .or_else(|| spare.next())?,
+            ))
+        })
         .collect()
 }
 
@@ -209,17 +293,30 @@ fn find_columns(samples: &[Sample], hosts: &[String], notation: &Notation) -> BT
 fn follow_clocks(samples: &mut [Sample], columns: &BTreeMap<usize, usize>) -> bool {
     // If nothing else shows that a message took effect, its clock on arrival has to.
     let shows_updates = samples.iter().any(|sample| {
-        sample.clock.label == Label::After && (sample.text.is_empty() || sample.action.is_some_and(Action::is_incoming))
+        sample.clock.label == Label::After
+            && (sample.text.is_empty() || sample.action.is_some_and(Action::is_incoming))
     });
-    let shows_effects = shows_updates || samples.iter().any(|sample| sample.action == Some(Action::Deliver));
+    let shows_effects = shows_updates
+        || samples
+            .iter()
+            .any(|sample| sample.action == Some(Action::Deliver));
     let shows_own_clocks = samples.iter().any(|sample| {
-        sample.action == Some(Action::Receive) && sample.clock.label == Label::Unknown && !sample.is_shared
+        sample.action == Some(Action::Receive)
+            && sample.clock.label == Label::Unknown
+            && !sample.is_shared
     });
     let mut states: BTreeMap<usize, Vec<u64>> = BTreeMap::new();
     let mut counts = ReceiveCounts::default();
     for sample in samples {
-        let (PrintedClock { counters, label, .. }, own) = (&sample.clock, columns[&sample.host]);
-        let state = states.entry(sample.host).or_insert_with(|| vec![0; counters.len()]);
+        let (
+            PrintedClock {
+                counters, label, ..
+            },
+            own,
+        ) = (&sample.clock, columns[&sample.host]);
+        let state = states
+            .entry(sample.host)
+            .or_insert_with(|| vec![0; counters.len()]);
         let ticks = counters[own] > state[own];
         let is_carried = !ticks
             && match (label, sample.action) {
@@ -237,7 +334,11 @@ fn follow_clocks(samples: &mut [Sample], columns: &BTreeMap<usize, usize>) -> bo
         if *label == Label::Before || is_carried || is_summary {
             continue;
         }
-        sample.change = if counters == state { Change::Same } else { Change::Changed };
+        sample.change = if counters == state {
+            Change::Same
+        } else {
+            Change::Changed
+        };
         if (0..counters.len()).any(|column| column != own && counters[column] > state[column]) {
             counts.add(ticks, &sample.text);
         }
@@ -248,24 +349,35 @@ fn follow_clocks(samples: &mut [Sample], columns: &BTreeMap<usize, usize>) -> bo
 
 /// The samples that are events, each with the clock of its process.
 fn select_events(samples: &[Sample], counts_only_writes: bool) -> Vec<(&Sample, &[u64])> {
-    // A statement that usually prints a new clock has a bug where it does not. Its first word identifies it.
+    // A statement that usually prints a new clock has a bug where it does not. Its first word
+    // identifies it.
     let statement = |sample: &Sample| {
-        (sample.clock.label, sample.heading.is_some(), letter_runs(&sample.text).next().map(String::from))
+        (
+            sample.clock.label,
+            sample.heading.is_some(),
+            letter_runs(&sample.text).next().map(String::from),
+        )
     };
     let mut balances: BTreeMap<_, i64> = BTreeMap::new();
     for sample in samples {
-        *balances.entry(statement(sample)).or_default() += if sample.change == Change::Changed { 1 } else { -1 };
+        *balances.entry(statement(sample)).or_default() += if sample.change == Change::Changed {
+            1
+        } else {
+            -1
+        };
     }
     let mut last: BTreeMap<usize, &Sample> = BTreeMap::new();
     let (mut events, mut last_texts) = (Vec::new(), BTreeMap::new());
     for sample in samples {
         let previous = last.get(&sample.host).copied();
-        let is_multicast =
-            sample.action == Some(Action::Send) && previous.is_some_and(|previous| previous.action == sample.action);
+        let is_multicast = sample.action == Some(Action::Send)
+            && previous.is_some_and(|previous| previous.action == sample.action);
         let is_new = !sample.text.is_empty() && last_texts.get(&sample.host) != Some(&&sample.text);
         let is_event = match sample.change {
             Change::Changed => true,
-            Change::Unrelated => counts_only_writes && is_new && sample.action == Some(Action::Hold),
+            Change::Unrelated => {
+                counts_only_writes && is_new && sample.action == Some(Action::Hold)
+            }
             Change::Same if counts_only_writes => is_new,
             Change::Same => {
                 sample.clock.has_before && sample.clock.label == Label::After
@@ -277,7 +389,11 @@ fn select_events(samples: &[Sample], counts_only_writes: bool) -> Vec<(&Sample, 
         }
         if is_event {
             last_texts.insert(sample.host, &sample.text);
-            events.push((sample, last.get(&sample.host).map_or(&[][..], |last| &last.clock.counters)));
+            events.push((
+                sample,
+                last.get(&sample.host)
+                    .map_or(&[][..], |last| &last.clock.counters),
+            ));
         }
     }
     events

@@ -17,10 +17,11 @@ pub(crate) fn read(text: &str, first_line: usize, corrections: &Corrections) -> 
     let rows = read_csv(text, columns.delimiter);
     let (header, rows) = rows.split_first()?;
     let chosen = |part| {
-        header
-            .cells
-            .iter()
-            .position(|name| corrections.get(part).is_some_and(|rule| name.trim().eq_ignore_ascii_case(rule)))
+        header.cells.iter().position(|name| {
+            corrections
+                .get(part)
+                .is_some_and(|rule| name.trim().eq_ignore_ascii_case(rule))
+        })
     };
     let (time, clock) = (chosen(LinePart::Time), chosen(LinePart::Clock));
     let field_name = |column: usize, name: &String| match corrections.get(LinePart::Time) {
@@ -30,21 +31,26 @@ pub(crate) fn read(text: &str, first_line: usize, corrections: &Corrections) -> 
     };
     // Joined files repeat the header.
     for row in rows.iter().filter(|row| row.cells != header.cells) {
-        let (line, cell) =
-            (first_line + row.line - 1, |column: usize| row.cells.get(column).map_or("", String::as_str));
+        let (line, cell) = (first_line + row.line - 1, |column: usize| {
+            row.cells.get(column).map_or("", String::as_str)
+        });
         let host = columns.host(cell(columns.text));
         if cell(host).is_empty() {
             log.left_over.get_or_insert((line, 0)).1 += 1;
             continue;
         }
         let others = header.cells.iter().zip(&row.cells).enumerate();
-        let others = others.filter(|(column, (_, value))| ![host, columns.text].contains(column) && !value.is_empty());
+        let others = others.filter(|(column, (_, value))| {
+            ![host, columns.text].contains(column) && !value.is_empty()
+        });
         builder.add_event(RawEvent {
             line,
             host: cell(host),
             clock: clock.map(cell),
             text: cell(columns.text).into(),
-            fields: others.map(|(column, (name, value))| (field_name(column, name), value.clone())).collect(),
+            fields: others
+                .map(|(column, (name, value))| (field_name(column, name), value.clone()))
+                .collect(),
             ..RawEvent::default()
         });
     }

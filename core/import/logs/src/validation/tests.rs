@@ -26,7 +26,10 @@ fn random_log(seed: u64, events: usize, loss_percent: u64) -> String {
         let host = random_up_to(hosts as u64 - 1) as usize;
         if !in_flight.is_empty() && random_up_to(9) < 4 {
             let message = in_flight.remove(random_up_to(in_flight.len() as u64 - 1) as usize);
-            clocks[host].iter_mut().zip(message).for_each(|(own, seen)| *own = seen.max(*own));
+            clocks[host]
+                .iter_mut()
+                .zip(message)
+                .for_each(|(own, seen)| *own = seen.max(*own));
         }
         clocks[host][host] += 1;
         if random_up_to(9) < 5 {
@@ -35,8 +38,13 @@ fn random_log(seed: u64, events: usize, loss_percent: u64) -> String {
         if random_up_to(99) < loss_percent {
             continue;
         }
-        let entries = clocks[host].iter().enumerate().filter(|(_, entry)| **entry > 0);
-        let entries: Vec<String> = entries.map(|(host, entry)| format!("\"h{host}\":{entry}")).collect();
+        let entries = clocks[host]
+            .iter()
+            .enumerate()
+            .filter(|(_, entry)| **entry > 0);
+        let entries: Vec<String> = entries
+            .map(|(host, entry)| format!("\"h{host}\":{entry}"))
+            .collect();
         text += &format!("h{host} {{{}}}\nevent {n}\n", entries.join(", "));
     }
     text
@@ -47,16 +55,24 @@ fn pair_counts_match_a_comparison_of_all_clocks() {
     for seed in 0..60 {
         let text = random_log(seed, 80, if seed % 2 == 0 { 0 } else { 5 });
         let execution = parse_execution(&text);
-        let less = |a: &LogEvent, b: &LogEvent| a.clock != b.clock && a.clock.iter().all(|(h, v)| v <= b.entry(h));
+        let less = |a: &LogEvent, b: &LogEvent| {
+            a.clock != b.clock && a.clock.iter().all(|(h, v)| v <= b.entry(h))
+        };
         let mut expected = 0;
         for (n, a) in execution.events.iter().enumerate() {
-            expected += execution.events[n + 1..].iter().filter(|b| less(a, b) || less(b, a)).count() as u64;
+            expected += execution.events[n + 1..]
+                .iter()
+                .filter(|b| less(a, b) || less(b, a))
+                .count() as u64;
         }
         let (pairs, n) = (execution.pairs(), execution.events.len() as u64);
         assert_eq!(pairs.happens_before, expected, "seed {seed}");
         assert_eq!(pairs.happens_before + pairs.concurrent, n * (n - 1) / 2);
         // If a host's last events are dropped, clocks that refer to them look impossible.
-        assert!(seed % 2 == 1 || execution.impossible.is_empty() && execution.gaps.is_empty(), "seed {seed}");
+        assert!(
+            seed % 2 == 1 || execution.impossible.is_empty() && execution.gaps.is_empty(),
+            "seed {seed}"
+        );
     }
 }
 
@@ -67,18 +83,28 @@ fn messages_and_host_order_imply_all_ordered_pairs() {
         let placed = execution.placements();
         let n = placed.len();
         let mut before = vec![vec![false; n]; n];
-        let mut steps: Vec<(u32, usize)> = placed.iter().enumerate().map(|(n, p)| (p.step, n)).collect();
+        let mut steps: Vec<(u32, usize)> = placed
+            .iter()
+            .enumerate()
+            .map(|(n, p)| (p.step, n))
+            .collect();
         steps.sort_unstable();
         let mut last = vec![None; execution.hosts.len()];
         for (_, event) in steps {
             let host = execution.events[event].host as usize;
             let sources = placed[event].heard.iter().map(|(source, exact)| {
-                assert!(*exact && placed[*source as usize].step < placed[event].step, "seed {seed}");
+                assert!(
+                    *exact && placed[*source as usize].step < placed[event].step,
+                    "seed {seed}"
+                );
                 *source as usize
             });
             for source in sources.chain(last[host]) {
                 let known = before[source].clone();
-                before[event].iter_mut().zip(known).for_each(|(own, theirs)| *own |= theirs);
+                before[event]
+                    .iter_mut()
+                    .zip(known)
+                    .for_each(|(own, theirs)| *own |= theirs);
                 before[event][source] = true;
             }
             last[host] = Some(event);
@@ -90,7 +116,8 @@ fn messages_and_host_order_imply_all_ordered_pairs() {
 
 #[test]
 fn contradictory_clocks_still_get_positions() {
-    let text = "a {\"a\":1,\"b\":1}\nx\nb {\"a\":1,\"b\":1}\ny\nb {\"a\":5,\"b\":3}\nz\na {\"a\":3}\nw\n";
+    let text =
+        "a {\"a\":1,\"b\":1}\nx\nb {\"a\":1,\"b\":1}\ny\nb {\"a\":5,\"b\":3}\nz\na {\"a\":3}\nw\n";
     let execution = parse_execution(text);
     assert!(!execution.impossible.is_empty());
     assert!(execution.placements().iter().all(|placed| placed.step > 0));
@@ -100,18 +127,50 @@ fn contradictory_clocks_still_get_positions() {
 fn gaps_are_not_errors_and_errors_have_line_numbers() {
     let gap = parse_execution("a {\"a\":1}\nx\na {\"a\":4}\ny\nb {\"b\":1,\"a\":2}\nz\n");
     assert!(gap.impossible.is_empty(), "{:?}", gap.impossible);
-    assert_eq!(gap.gaps, [Warning::new(3, "events 2 to 3 of a are missing")]);
+    assert_eq!(
+        gap.gaps,
+        [Warning::new(3, "events 2 to 3 of a are missing")]
+    );
     for (text, line, expected) in [
         ("a {\"a\":1}\nx\na {\"a\":1}\ny\n", 3, "must increase"),
-        ("a {\"a\":1}\nx\nb {\"b\":1,\"a\":2}\ny\n", 3, "never exceeds 1"),
-        ("a {\"b\":1}\nx\nb {\"b\":1}\ny\n", 1, "no entry for its own host, a"),
-        ("a {\"a\":1,\"c\":1}\nx\n", 1, "mentions c, which has no events"),
-        ("a {\"a\":1}\nx\nb {\"a\":1,\"b\":1}\ny\nb {\"b\":2}\nz\n", 5, "falls below its previous value"),
-        ("a {\"a\":1}\nx\nb {\"a\":1,\"b\":1}\ny\nc {\"c\":1,\"b\":1}\nz\n", 5, "must be at least"),
-        ("a {\"a\":1}\nx\na {\"a\":-2}\ny\n", 3, "not a map or list of whole numbers"),
+        (
+            "a {\"a\":1}\nx\nb {\"b\":1,\"a\":2}\ny\n",
+            3,
+            "never exceeds 1",
+        ),
+        (
+            "a {\"b\":1}\nx\nb {\"b\":1}\ny\n",
+            1,
+            "no entry for its own host, a",
+        ),
+        (
+            "a {\"a\":1,\"c\":1}\nx\n",
+            1,
+            "mentions c, which has no events",
+        ),
+        (
+            "a {\"a\":1}\nx\nb {\"a\":1,\"b\":1}\ny\nb {\"b\":2}\nz\n",
+            5,
+            "falls below its previous value",
+        ),
+        (
+            "a {\"a\":1}\nx\nb {\"a\":1,\"b\":1}\ny\nc {\"c\":1,\"b\":1}\nz\n",
+            5,
+            "must be at least",
+        ),
+        (
+            "a {\"a\":1}\nx\na {\"a\":-2}\ny\n",
+            3,
+            "not a map or list of whole numbers",
+        ),
     ] {
         let found = parse_execution(text).impossible;
-        assert!(found.iter().any(|r| r.line == line && r.what.contains(expected)), "{text}: {found:?}");
+        assert!(
+            found
+                .iter()
+                .any(|r| r.line == line && r.what.contains(expected)),
+            "{text}: {found:?}"
+        );
     }
 }
 
@@ -122,22 +181,42 @@ fn built_in_formats_are_detected() {
         "a {\"a\":1} x\nb {\"a\":1,\"b\":1} y\n",
         "{\"host\":\"a\",\"clock\":{\"a\":1},\"event\":\"x\"}\n{\"host\":\"b\",\"clock\":{\"a\":1,\"b\":1},\"event\":\"y\",\"n\":3}\n",
     );
-    for text in [govector, "x\na {\"a\":1} \ny\nb {\"a\":1,\"b\":1} \n", one, json] {
+    for text in [
+        govector,
+        "x\na {\"a\":1} \ny\nb {\"a\":1,\"b\":1} \n",
+        one,
+        json,
+    ] {
         let execution = parse_execution(text);
         assert_eq!(execution.hosts, ["a", "b"], "{text}");
         let descriptions: Vec<&str> = execution.events.iter().map(|event| &*event.text).collect();
-        assert_eq!((descriptions, execution.pairs().happens_before), (vec!["x", "y"], 1), "{text}");
+        assert_eq!(
+            (descriptions, execution.pairs().happens_before),
+            (vec!["x", "y"], 1),
+            "{text}"
+        );
     }
-    assert_eq!(*parse_execution(json).events[1].fields, [("n".to_string(), "3".to_string())]);
+    assert_eq!(
+        *parse_execution(json).events[1].fields,
+        [("n".to_string(), "3".to_string())]
+    );
 }
 
 #[test]
 fn a_delimiter_separates_and_names_executions() {
-    let text =
-        "a {\"a\":1}\nx\n=== one ===\na {\"a\":1}\ny\na {\"a\":2}\nz\n=== two ===\n=== three ===\na {\"a\":2}\nw\n";
+    let text = "a {\"a\":1}\nx\n=== one ===\na {\"a\":1}\ny\na {\"a\":2}\nz\n=== two ===\n=== three ===\na {\"a\":2}\nw\n";
     let delimiter = Regex::new("^=== (?<trace>.*) ===$").expect("an expression");
-    let log = read_log(text, 1, &LogParser::detect(text).expect("a form"), Some(&delimiter));
-    let actual: Vec<(&str, usize)> = log.executions.iter().map(|e| (e.label.as_str(), e.events.len())).collect();
+    let log = read_log(
+        text,
+        1,
+        &LogParser::detect(text).expect("a form"),
+        Some(&delimiter),
+    );
+    let actual: Vec<(&str, usize)> = log
+        .executions
+        .iter()
+        .map(|e| (e.label.as_str(), e.events.len()))
+        .collect();
     assert_eq!(actual, [("", 1), ("one", 2), ("three", 1)]);
     assert_eq!(log.executions[2].gaps[0].line, 10);
     assert_eq!(log.left_over, None);
@@ -191,12 +270,30 @@ fn requests_broadcasts_and_gatherings_are_found() {
     let text = "a send 1\nb receive 1\nb send 2\na receive 2\na send 3\nb receive 3\nc receive 3\nb send 4\nc send 5\na receive 4\na receive 5\n";
     let log = read_with_format(text, 1, LogFormat::Plain);
     let found = |arrows: &[(usize, usize)]| log.executions[0].find_pattern(arrows);
-    assert_eq!(found(&[(0, 1), (1, 0)])[0], [0, 1, 2, 3], "a request and its answer");
-    assert_eq!(found(&[(0, 1), (0, 2)]).first().map(Vec::as_slice), Some(&[0, 1, 4, 6][..]));
-    assert!(found(&[(0, 1), (0, 2)]).contains(&vec![4, 5, 4, 6]), "a broadcast");
-    assert!(found(&[(1, 0), (2, 0)]).contains(&vec![7, 9, 8, 10]), "a gathering");
-    assert!(found(&[(0, 1), (2, 3)]).is_empty() && found(&[(0, 0)]).is_empty() && found(&[]).is_empty());
-    assert!(found(&[(0, 1), (1, 2), (2, 3)]).is_empty(), "there are only three hosts");
+    assert_eq!(
+        found(&[(0, 1), (1, 0)])[0],
+        [0, 1, 2, 3],
+        "a request and its answer"
+    );
+    assert_eq!(
+        found(&[(0, 1), (0, 2)]).first().map(Vec::as_slice),
+        Some(&[0, 1, 4, 6][..])
+    );
+    assert!(
+        found(&[(0, 1), (0, 2)]).contains(&vec![4, 5, 4, 6]),
+        "a broadcast"
+    );
+    assert!(
+        found(&[(1, 0), (2, 0)]).contains(&vec![7, 9, 8, 10]),
+        "a gathering"
+    );
+    assert!(
+        found(&[(0, 1), (2, 3)]).is_empty() && found(&[(0, 0)]).is_empty() && found(&[]).is_empty()
+    );
+    assert!(
+        found(&[(0, 1), (1, 2), (2, 3)]).is_empty(),
+        "there are only three hosts"
+    );
 }
 
 #[test]
@@ -226,6 +323,10 @@ fn the_first_difference_has_the_lowest_logical_step() {
     let log = read_with_format(&runs.join("=== next ===\n"), 1, LogFormat::Plain);
     let difference = |n: usize| log.executions[0].first_difference(&log.executions[n]);
     assert_eq!((difference(0), difference(1)), (None, None));
-    assert_eq!(difference(2), Some([Some(3), Some(3)]), "a waits, and has heard of nothing yet");
+    assert_eq!(
+        difference(2),
+        Some([Some(3), Some(3)]),
+        "a waits, and has heard of nothing yet"
+    );
     assert_eq!(difference(3), Some([Some(4), None]));
 }

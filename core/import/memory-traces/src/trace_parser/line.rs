@@ -14,7 +14,8 @@ pub(super) enum AccessLabel {
 }
 
 impl AccessLabel {
-    /// Reads our own labels, those of Dinero, and those of Valgrind's lackey. An instruction fetch is a read.
+    /// Reads our own labels, those of Dinero, and those of Valgrind's lackey. An instruction fetch
+    /// is a read.
     pub(super) fn parse(word: &str) -> Option<AccessLabel> {
         let is_one_of = |names: &[&str]| names.iter().any(|name| name.eq_ignore_ascii_case(word));
         match word {
@@ -33,30 +34,53 @@ pub(super) fn split_words(line: &str) -> Vec<&str> {
     if line.starts_with("==") || line.starts_with("--") {
         return Vec::new();
     }
-    let is_spreadsheet_error =
-        ["#N/A", "#REF!", "#VALUE!", "#DIV/0!", "#NAME?", "#NUM!"].iter().any(|e| line.starts_with(e));
-    let line = line.split('#').next().filter(|_| !is_spreadsheet_error).unwrap_or(line);
+    let is_spreadsheet_error = ["#N/A", "#REF!", "#VALUE!", "#DIV/0!", "#NAME?", "#NUM!"]
+        .iter()
+        .any(|e| line.starts_with(e));
+    let line = line
+        .split('#')
+        .next()
+        .filter(|_| !is_spreadsheet_error)
+        .unwrap_or(line);
     let line = line.split("//").next().unwrap_or(line);
-    let split =
-        |text| str::split(text, [' ', '\t', '\r', '\u{a0}', ',', ';', '"']).filter(|word| !word.is_empty()).collect();
+    let split = |text| {
+        str::split(text, [' ', '\t', '\r', '\u{a0}', ',', ';', '"'])
+            .filter(|word| !word.is_empty())
+            .collect()
+    };
     let before_semicolon: Vec<&str> = split(line.split(';').next().unwrap_or(line));
     // A semicolon starts a comment, except after the first cell of a spreadsheet's row.
-    if before_semicolon.len() == 1 { split(line) } else { before_semicolon }
+    if before_semicolon.len() == 1 {
+        split(line)
+    } else {
+        before_semicolon
+    }
 }
 
 /// Whether these are the names of a table's columns.
 pub(super) fn is_header(words: &[&str]) -> bool {
-    let is_name = |word: &&str| !word.contains(|c: char| c.is_ascii_digit()) && AccessLabel::parse(word).is_none();
-    words.iter().all(is_name) && words.iter().any(|word| word.to_ascii_lowercase().contains("addr"))
+    let is_name = |word: &&str| {
+        !word.contains(|c: char| c.is_ascii_digit()) && AccessLabel::parse(word).is_none()
+    };
+    words.iter().all(is_name)
+        && words
+            .iter()
+            .any(|word| word.to_ascii_lowercase().contains("addr"))
 }
 
 /// The number of a processor: `3`, `P3`, `cpu3`, `core3`.
 pub(super) fn parse_processor(text: &str) -> Option<usize> {
     let lower = text.to_ascii_lowercase();
-    let without_prefix = ["p", "cpu", "core"].into_iter().find_map(|name| lower.strip_prefix(name));
+    let without_prefix = ["p", "cpu", "core"]
+        .into_iter()
+        .find_map(|name| lower.strip_prefix(name));
     let digits = without_prefix.unwrap_or(&lower);
     // `parse` would accept a sign.
-    digits.bytes().all(|b| b.is_ascii_digit()).then(|| digits.parse().ok()).flatten()
+    digits
+        .bytes()
+        .all(|b| b.is_ascii_digit())
+        .then(|| digits.parse().ok())
+        .flatten()
 }
 
 /// Parses a decimal address, or a hexadecimal one with `0x`.
@@ -64,5 +88,8 @@ pub(super) fn parse_decimal_address(text: &str) -> Option<u64> {
     if text.starts_with("0x") || text.starts_with("0X") {
         return parse_hex_address(text);
     }
-    text.bytes().all(|b| b.is_ascii_digit()).then(|| text.parse().ok()).flatten()
+    text.bytes()
+        .all(|b| b.is_ascii_digit())
+        .then(|| text.parse().ok())
+        .flatten()
 }

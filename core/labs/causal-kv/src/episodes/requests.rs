@@ -46,7 +46,10 @@ fn adopt_timer(cx: &Cx<'_>, timer: RecordId, id: RecordId, log: &mut EpisodeLog)
 
 impl Episodes {
     fn find_sent(&self, client: NodeId, serial: u32) -> Option<(RequestIndex, MessageId)> {
-        self.sessions[usize::from(client)].sent.get(serial.checked_sub(1)? as usize).copied()
+        self.sessions[usize::from(client)]
+            .sent
+            .get(serial.checked_sub(1)? as usize)
+            .copied()
     }
 
     pub(super) fn find_request(&self, client: NodeId, serial: u32) -> Option<RequestIndex> {
@@ -61,10 +64,20 @@ impl Episodes {
         log: &mut EpisodeLog,
     ) -> Option<()> {
         let is_write = matches!(cx.history.request(record)?.operation.name, "put" | "delete");
-        let episode = self.tracker.begin_request(if is_write { &WRITE } else { &READ }, id, record, log);
-        self.sessions[usize::from(record.node)].open.push_back(self.requests.len());
+        let episode =
+            self.tracker
+                .begin_request(if is_write { &WRITE } else { &READ }, id, record, log);
+        self.sessions[usize::from(record.node)]
+            .open
+            .push_back(self.requests.len());
         self.requests.push(episode);
-        self.stages.insert(episode, Stage { request_record: id, ..Stage::default() });
+        self.stages.insert(
+            episode,
+            Stage {
+                request_record: id,
+                ..Stage::default()
+            },
+        );
         Some(())
     }
 
@@ -78,15 +91,31 @@ impl Episodes {
     ) -> Option<&mut Stage> {
         let episode = &mut self.requests[request];
         let stage = self.stages.get_mut(*episode)?;
-        let was_stuck = std::mem::take(&mut stage.is_stuck) || self.tracker.recovery_at(record) > Some(*episode);
+        let was_stuck = std::mem::take(&mut stage.is_stuck)
+            || self.tracker.recovery_at(record) > Some(*episode);
         if was_stuck && *episode as usize + 1 < log.episodes().len() {
-            let Stage { request_record, ask, has_arrived, .. } = *stage;
-            let repair = log.owner(id).filter(|&cause| *log.episode(cause).kind == CATCH_UP);
+            let Stage {
+                request_record,
+                ask,
+                has_arrived,
+                ..
+            } = *stage;
+            let repair = log
+                .owner(id)
+                .filter(|&cause| *log.episode(cause).kind == CATCH_UP);
             *episode = self.tracker.begin_sequel(&DELAYED_REQUEST, id, log);
             if let Some(repair) = repair {
                 log.join(*episode, repair);
             }
-            self.stages.insert(*episode, Stage { request_record, ask, has_arrived, ..Stage::default() });
+            self.stages.insert(
+                *episode,
+                Stage {
+                    request_record,
+                    ask,
+                    has_arrived,
+                    ..Stage::default()
+                },
+            );
         }
         log.assign(id, Some(*episode));
         self.stages.get_mut(*episode)
@@ -108,7 +137,9 @@ impl Episodes {
         };
         let current = self.sessions[usize::from(client)].open.front().copied();
         let Some((request, ask)) = self.find_sent(client, serial) else {
-            self.sessions[usize::from(client)].sent.resize(serial as usize, (current?, record.message));
+            self.sessions[usize::from(client)]
+                .sent
+                .resize(serial as usize, (current?, record.message));
             self.advance(current?, id, record, log)?.ask = Some(record.message);
             log.feature(id);
             return Some(());
@@ -129,10 +160,16 @@ impl Episodes {
             (RecordKind::Send, None) => {}
             (RecordKind::Send, Some(outcome)) => {
                 let key = match cx.history.messages.at(ask as usize) {
-                    Message::Ask { question: ClientRequest::Get { key }, .. } => Some(key),
+                    Message::Ask {
+                        question: ClientRequest::Get { key },
+                        ..
+                    } => Some(key),
                     _ => None,
                 };
-                self.stale_answers.extend(self.missed_write(record.node, key, outcome).map(|item| (id, item)));
+                self.stale_answers.extend(
+                    self.missed_write(record.node, key, outcome)
+                        .map(|item| (id, item)),
+                );
             }
             (_, None) => self.observe_arrival(cx, request, id, record, log)?,
             (_, Some(outcome)) => {
@@ -158,7 +195,9 @@ impl Episodes {
         record: &Record,
         log: &mut EpisodeLog,
     ) -> Option<()> {
-        let Note::Asked { missing, clock, .. } = cx.history.note(record)? else { return None };
+        let Note::Asked { missing, clock, .. } = cx.history.note(record)? else {
+            return None;
+        };
         if !self.stages.get(self.requests[request])?.has_arrived {
             let stage = self.advance(request, id, record, log)?;
             (stage.has_arrived, stage.is_retry) = (true, stage.ask != Some(record.message));

@@ -5,7 +5,9 @@ use super::{Cx, DELAYED_REQUEST, Episodes, applied_version, blocker};
 use crate::labels::format_write;
 use crate::{ClientRequest, Message, Note, Outcome, Reply, Version, Versions};
 use lightcone_base::clock::format_vector;
-use lightcone_lab_common::episodes::{Blocker, ItemWriter, Vocabulary, agree, group_nodes, sentences, short_list};
+use lightcone_lab_common::episodes::{
+    Blocker, ItemWriter, Vocabulary, agree, group_nodes, sentences, short_list,
+};
 use lightcone_lab_common::labels::{Quoting, short_name, shorten};
 use lightcone_protocol::episodes::{EpisodeId, EpisodeLog, Wording, count_in_words, loss_reason};
 use lightcone_trace::{NodeId, RecordId, RecordKind};
@@ -24,20 +26,33 @@ fn reply_of<'a>(cx: &Cx<'a>, stage: &Stage) -> Option<&'a Reply> {
 /// A request's verb and its object.
 fn verb_and_object(request: &ClientRequest) -> (&'static str, String) {
     match request {
-        ClientRequest::Put { key, value } => {
-            ("Write", format!("{} = {}", short_name(key), Quoting::On.value(value, shorten)))
-        }
+        ClientRequest::Put { key, value } => (
+            "Write",
+            format!(
+                "{} = {}",
+                short_name(key),
+                Quoting::On.value(value, shorten)
+            ),
+        ),
         ClientRequest::Delete { key } => ("Delete", short_name(key)),
         ClientRequest::Get { key } => ("Read", short_name(key)),
-        ClientRequest::GetAll { keys } => ("Read", short_list(&mut keys.iter().map(|key| short_name(key)))),
+        ClientRequest::GetAll { keys } => (
+            "Read",
+            short_list(&mut keys.iter().map(|key| short_name(key))),
+        ),
         ClientRequest::Keys => ("Read", "the keys".into()),
         ClientRequest::Status => ("Read", "the status".into()),
     }
 }
 
 fn describe_value(versions: &Versions) -> String {
-    let value = versions.as_ref().and_then(|versions| versions.first()?.value.as_ref());
-    value.map_or_else(|| "no value".into(), |value| Quoting::On.value(value, shorten))
+    let value = versions
+        .as_ref()
+        .and_then(|versions| versions.first()?.value.as_ref());
+    value.map_or_else(
+        || "no value".into(),
+        |value| Quoting::On.value(value, shorten),
+    )
 }
 
 /// What a successful read returns.
@@ -45,10 +60,14 @@ fn describe_result(reply: &Reply) -> Option<String> {
     Some(match reply.outcome.as_ref()? {
         Outcome::Found(versions) => describe_value(versions),
         Outcome::FoundAll(all) if matches!(reply.operation, ClientRequest::Keys) => {
-            let live = all.iter().filter_map(|(_, versions)| versions.as_ref()?.first()?.value.as_ref());
+            let live = all
+                .iter()
+                .filter_map(|(_, versions)| versions.as_ref()?.first()?.value.as_ref());
             count_in_words(live.count(), "key", "keys")
         }
-        Outcome::FoundAll(all) => short_list(&mut all.iter().map(|(_, versions)| describe_value(versions))),
+        Outcome::FoundAll(all) => {
+            short_list(&mut all.iter().map(|(_, versions)| describe_value(versions)))
+        }
         Outcome::Status { clock, .. } => format!("the clock {}", format_vector(clock)),
         Outcome::Written(_) | Outcome::Missing(_) => return None,
     })
@@ -56,31 +75,62 @@ fn describe_result(reply: &Reply) -> Option<String> {
 
 impl Episodes {
     pub(super) fn writer<'a>(&'a self, cx: &'a Cx<'_>) -> ItemWriter<'a> {
-        ItemWriter::new(&self.tracker, cx.history.trace, &cx.ctx.names, Vocabulary::WRITES, |record| {
-            let version = applied_version(cx, record)?;
-            Some(match version.value {
-                Some(_) => format_write(version, Quoting::On),
-                None => format!("the deletion of {}", short_name(&version.key)),
-            })
-        })
+        ItemWriter::new(
+            &self.tracker,
+            cx.history.trace,
+            &cx.ctx.names,
+            Vocabulary::WRITES,
+            |record| {
+                let version = applied_version(cx, record)?;
+                Some(match version.value {
+                    Some(_) => format_write(version, Quoting::On),
+                    None => format!("the deletion of {}", short_name(&version.key)),
+                })
+            },
+        )
     }
 
-    pub(super) fn describe_stage(&self, cx: &Cx<'_>, log: &EpisodeLog, episode: EpisodeId) -> Option<Wording> {
-        let (stage, kind, trace) = (self.stages.get(episode)?, log.episode(episode).kind, cx.history.trace);
+    pub(super) fn describe_stage(
+        &self,
+        cx: &Cx<'_>,
+        log: &EpisodeLog,
+        episode: EpisodeId,
+    ) -> Option<Wording> {
+        let (stage, kind, trace) = (
+            self.stages.get(episode)?,
+            log.episode(episode).kind,
+            cx.history.trace,
+        );
         let client = cx.ctx.name(trace.record(stage.request_record).node);
         let Some(ask) = stage.ask else {
             return Some(Wording::new(
                 "Request waits",
-                format!("{client} queues a {}, since it sends one request at a time.", kind.singular),
+                format!(
+                    "{client} queues a {}, since it sends one request at a time.",
+                    kind.singular
+                ),
             ));
         };
-        let Message::Ask { question, .. } = cx.history.messages.at(ask as usize) else { return None };
-        let (reply, facts, writer) = (reply_of(cx, stage), self.tracker.facts(episode), self.writer(cx));
+        let Message::Ask { question, .. } = cx.history.messages.at(ask as usize) else {
+            return None;
+        };
+        let (reply, facts, writer) = (
+            reply_of(cx, stage),
+            self.tracker.facts(episode),
+            self.writer(cx),
+        );
         let operation = reply.map_or(question, |reply| &reply.operation);
-        let ((title, object), node) = (verb_and_object(operation), cx.ctx.name(trace.message(ask).to));
+        let ((title, object), node) = (
+            verb_and_object(operation),
+            cx.ctx.name(trace.message(ask).to),
+        );
         let (verb, result) = (title.to_lowercase(), reply.and_then(describe_result));
         let is_split = cx.ctx.setup.one_by_one && matches!(operation, ClientRequest::GetAll { .. });
-        let target = if is_split { format!("{object} one by one") } else { format!("{object} at {node}") };
+        let target = if is_split {
+            format!("{object} one by one")
+        } else {
+            format!("{object} at {node}")
+        };
         let is_delayed = *kind == DELAYED_REQUEST;
         let is_served = !facts.is_empty() || result.is_some();
         let (request_delay, answer_delay) = self.describe_delays(cx, stage, node, is_served);
@@ -96,28 +146,49 @@ impl Episodes {
             None => format!("{client} {adverb}{verb}s {target}."),
         };
         let mut heading = ItemWriter::heading(log.episode(episode), title, &object);
-        let is_only_ending = is_delayed && reply.is_some() && request_delay.is_empty() && answer_delay.is_empty();
+        let is_only_ending =
+            is_delayed && reply.is_some() && request_delay.is_empty() && answer_delay.is_empty();
         let mut texts = Vec::new();
         if is_served && request_delay.is_empty() && (answer_delay.is_empty() || result.is_none()) {
             texts.extend([success, writer.describe_progress(&facts), answer_delay]);
         } else if !is_only_ending {
-            let again = if is_delayed && stage.is_retry { " again" } else { "" };
-            texts.extend([format!("{client} asks {node}{again} to {verb} {object}."), request_delay]);
+            let again = if is_delayed && stage.is_retry {
+                " again"
+            } else {
+                ""
+            };
+            texts.extend([
+                format!("{client} asks {node}{again} to {verb} {object}."),
+                request_delay,
+            ]);
             texts.extend((!facts.is_empty()).then(|| format!("{node} then accepts the write.")));
             texts.extend([writer.describe_progress(&facts), answer_delay]);
             texts.extend(result.map(|result| format!("{client} then gets {result}.")));
         }
-        let request = if texts.is_empty() { format!("the request to {verb} {object}") } else { "the request".into() };
+        let request = if texts.is_empty() {
+            format!("the request to {verb} {object}")
+        } else {
+            "the request".into()
+        };
         match reply.map(|reply| &reply.outcome) {
             Some(None) => {
                 heading = "No answer".into();
-                texts.push(format!("{client} gets no answer from {node}, and gives up on {request}."));
-                let is_write = matches!(operation, ClientRequest::Put { .. } | ClientRequest::Delete { .. });
-                texts.extend(is_write.then(|| "It cannot tell whether the write took effect.".into()));
+                texts.push(format!(
+                    "{client} gets no answer from {node}, and gives up on {request}."
+                ));
+                let is_write = matches!(
+                    operation,
+                    ClientRequest::Put { .. } | ClientRequest::Delete { .. }
+                );
+                texts.extend(
+                    is_write.then(|| "It cannot tell whether the write took effect.".into()),
+                );
             }
             Some(Some(Outcome::Missing(_))) => {
                 heading = "Refusal".into();
-                texts.push(format!("{node} has not caught up with {client} in time, and refuses {request}."));
+                texts.push(format!(
+                    "{node} has not caught up with {client} in time, and refuses {request}."
+                ));
             }
             Some(_) if texts.is_empty() => {
                 heading = "Answer".into();
@@ -125,14 +196,23 @@ impl Episodes {
             }
             _ => {}
         }
-        texts.extend(
-            stage.missed_write.map(|item| format!("This is stale: {node} has not applied {}.", writer.item(item))),
-        );
+        texts.extend(stage.missed_write.map(|item| {
+            format!(
+                "This is stale: {node} has not applied {}.",
+                writer.item(item)
+            )
+        }));
         Some(Wording::new(heading, sentences(&texts)))
     }
 
     /// What delays a request, and what delays its answer.
-    fn describe_delays(&self, cx: &Cx<'_>, stage: &Stage, node: &str, is_served: bool) -> (String, String) {
+    fn describe_delays(
+        &self,
+        cx: &Cx<'_>,
+        stage: &Stage,
+        node: &str,
+        is_served: bool,
+    ) -> (String, String) {
         let (trace, mut before, mut after) = (cx.history.trace, Vec::new(), String::new());
         let wait = stage.wait.map(|(blocker, at)| {
             let awaited = self.writer(cx).awaited(blocker, at);
@@ -143,14 +223,22 @@ impl Episodes {
             let loss = trace.record(id);
             let reason = loss_reason(trace, &cx.ctx.names, loss);
             if matches!(cx.history.message(loss), Some(Message::Answer { .. })) {
-                let is_confirmed =
-                    reply_of(cx, stage).is_some_and(|reply| matches!(reply.outcome, Some(Outcome::Written(_))));
+                let is_confirmed = reply_of(cx, stage)
+                    .is_some_and(|reply| matches!(reply.outcome, Some(Outcome::Written(_))));
                 after = format!(
                     "The answer is lost {reason}{}.",
-                    if is_confirmed { ", but another one arrives" } else { "" }
+                    if is_confirmed {
+                        ", but another one arrives"
+                    } else {
+                        ""
+                    }
                 );
             } else if Some(loss.message) == stage.ask {
-                let sequel = if stage.is_retry { ", but a retry gets through" } else { "" };
+                let sequel = if stage.is_retry {
+                    ", but a retry gets through"
+                } else {
+                    ""
+                };
                 before.insert(0, format!("The request is lost {reason}{sequel}."));
             } else if !is_served {
                 before.push(format!("A retry is lost {reason}."));
@@ -159,16 +247,25 @@ impl Episodes {
         if !stage.has_arrived
             && !is_served
             && stage.reply.is_none()
-            && stage.ask.is_some_and(|ask| self.tracker.meets_pause(trace, ask))
+            && stage
+                .ask
+                .is_some_and(|ask| self.tracker.meets_pause(trace, ask))
         {
             before.push(format!("{node} is paused, and does not answer."));
         }
         (sentences(&before), after)
     }
 
-    pub(super) fn describe_conflict(&self, cx: &Cx<'_>, log: &EpisodeLog, episode: EpisodeId) -> Option<Wording> {
+    pub(super) fn describe_conflict(
+        &self,
+        cx: &Cx<'_>,
+        log: &EpisodeLog,
+        episode: EpisodeId,
+    ) -> Option<Wording> {
         let ([winner, loser], writer) = (*self.conflicts.get(&episode)?, self.writer(cx));
-        let node = cx.ctx.name(cx.history.trace.record(log.episode(episode).first).node);
+        let node = cx
+            .ctx
+            .name(cx.history.trace.record(log.episode(episode).first).node);
         let reason = if cx.ctx.setup.origin_tiebreak {
             "there"
         } else if self.version(cx, winner)?.rank().0 > self.version(cx, loser)?.rank().0 {
@@ -179,7 +276,10 @@ impl Episodes {
         let pair = writer.items(&[winner.min(loser), winner.max(loser)]);
         Some(Wording::new(
             "Conflict",
-            format!("{node} finds that {pair} are concurrent; {} wins {reason}.", writer.item(winner)),
+            format!(
+                "{node} finds that {pair} are concurrent; {} wins {reason}.",
+                writer.item(winner)
+            ),
         ))
     }
 
@@ -188,16 +288,44 @@ impl Episodes {
         cx: &Cx<'_>,
         episodes: &[EpisodeId],
     ) -> [(usize, &'static str, &'static str); 6] {
-        let stages = || episodes.iter().filter_map(|&episode| self.stages.get(episode));
+        let stages = || {
+            episodes
+                .iter()
+                .filter_map(|&episode| self.stages.get(episode))
+        };
         let count = |test: &dyn Fn(&Stage) -> bool| stages().filter(|stage| test(stage)).count();
         let outcome = |stage: &Stage| reply_of(cx, stage).map(|reply| &reply.outcome);
         [
-            (stages().map(|stage| stage.losses).sum(), "lost request or answer", "lost requests or answers"),
-            (count(&|stage| stage.ask.is_none()), "wait at a client", "waits at a client"),
-            (count(&|stage| stage.wait.is_some()), "wait at a node", "waits at a node"),
-            (count(&|stage| stage.missed_write.is_some()), "stale answer", "stale answers"),
-            (count(&|stage| matches!(outcome(stage), Some(Some(Outcome::Missing(_))))), "refusal", "refusals"),
-            (count(&|stage| matches!(outcome(stage), Some(None))), "timeout", "timeouts"),
+            (
+                stages().map(|stage| stage.losses).sum(),
+                "lost request or answer",
+                "lost requests or answers",
+            ),
+            (
+                count(&|stage| stage.ask.is_none()),
+                "wait at a client",
+                "waits at a client",
+            ),
+            (
+                count(&|stage| stage.wait.is_some()),
+                "wait at a node",
+                "waits at a node",
+            ),
+            (
+                count(&|stage| stage.missed_write.is_some()),
+                "stale answer",
+                "stale answers",
+            ),
+            (
+                count(&|stage| matches!(outcome(stage), Some(Some(Outcome::Missing(_))))),
+                "refusal",
+                "refusals",
+            ),
+            (
+                count(&|stage| matches!(outcome(stage), Some(None))),
+                "timeout",
+                "timeouts",
+            ),
         ]
     }
 
@@ -206,11 +334,16 @@ impl Episodes {
         let record = cx.history.trace.record(id);
         let is_client = !cx.ctx.setup.nodes.has(record.node);
         let effect = match (record.kind, cx.history.message(record)) {
-            (RecordKind::Crash, _) if is_client => "It forgets what it has seen, and any open request.",
+            (RecordKind::Crash, _) if is_client => {
+                "It forgets what it has seen, and any open request."
+            }
             (RecordKind::Restart, _) if is_client => "It begins a new session.",
             (RecordKind::Crash, _) => {
                 let items = self.discarded.get(&id).filter(|items| !items.is_empty())?;
-                return Some(format!("It loses {}, which it was holding back.", self.writer(cx).items(items)));
+                return Some(format!(
+                    "It loses {}, which it was holding back.",
+                    self.writer(cx).items(items)
+                ));
             }
             (RecordKind::Drop, Some(Message::Ask { .. } | Message::Answer { .. })) => {
                 "A client retries if it gets no answer."
@@ -230,7 +363,10 @@ impl Episodes {
             if winners.len() == self.newest.len() {
                 break;
             }
-            if let Some(Note::Applied { version, stored, .. }) = cx.history.note(cx.history.trace.record(id)) {
+            if let Some(Note::Applied {
+                version, stored, ..
+            }) = cx.history.note(cx.history.trace.record(id))
+            {
                 winners.entry(&version.key).or_insert(*stored);
             }
         }
@@ -238,13 +374,22 @@ impl Episodes {
             Some(_) => format_write(version, Quoting::On),
             None => format!("a tombstone for {}", short_name(&version.key)),
         };
-        winners.into_values().filter_map(|winner| self.version(cx, self.tracker.find(winner)?)).map(describe).collect()
+        winners
+            .into_values()
+            .filter_map(|winner| self.version(cx, self.tracker.find(winner)?))
+            .map(describe)
+            .collect()
     }
 
     /// What the oldest write in a node's buffer waits for.
     fn current_blocker(&self, cx: &Cx<'_>, node: NodeId) -> Option<Blocker> {
         let needed = &self.version(cx, *self.tracker.held(node).first()?)?.deps;
-        match self.tracker.deliveries(node).last().and_then(|(_, id)| cx.history.note(cx.history.trace.record(*id))) {
+        match self
+            .tracker
+            .deliveries(node)
+            .last()
+            .and_then(|(_, id)| cx.history.note(cx.history.trace.record(*id)))
+        {
             Some(Note::Applied { clock, .. }) => blocker(clock, needed),
             _ => blocker(&vec![0; needed.len()], needed),
         }
@@ -252,10 +397,15 @@ impl Episodes {
 
     pub(super) fn describe_outcome(&self, cx: &Cx<'_>) -> String {
         let writer = self.writer(cx);
-        let stores =
-            group_nodes(self.tracker.group(), &|node| Some(self.store(cx, node)).filter(|store| !store.is_empty()));
+        let stores = group_nodes(self.tracker.group(), &|node| {
+            Some(self.store(cx, node)).filter(|store| !store.is_empty())
+        });
         let clauses = stores.iter().map(|(nodes, store)| {
-            format!("{} {}", writer.subject(*nodes, "has", "have"), short_list(&mut store.iter().cloned()))
+            format!(
+                "{} {}",
+                writer.subject(*nodes, "has", "have"),
+                short_list(&mut store.iter().cloned())
+            )
         });
         let stores = match stores.len() {
             0 => "Nothing has been written.".into(),
@@ -263,12 +413,22 @@ impl Episodes {
             _ => "The nodes have different values.".into(),
         };
         let mut backlog = writer.describe_backlog(&|node| self.current_blocker(cx, node));
-        let waiting = cx.ctx.names.iter().zip(&self.sessions).filter(|(_, session)| !session.open.is_empty());
+        let waiting = cx
+            .ctx
+            .names
+            .iter()
+            .zip(&self.sessions)
+            .filter(|(_, session)| !session.open.is_empty());
         let waiting: Vec<String> = waiting.map(|(name, _)| name.clone()).collect();
         if !waiting.is_empty() {
-            let (separator, verb) =
-                (if backlog.pop().is_some() { "; " } else { "" }, agree(waiting.len(), "waits", "wait"));
-            backlog += &format!("{separator}{} still {verb} for an answer.", short_list(&mut waiting.into_iter()));
+            let (separator, verb) = (
+                if backlog.pop().is_some() { "; " } else { "" },
+                agree(waiting.len(), "waits", "wait"),
+            );
+            backlog += &format!(
+                "{separator}{} still {verb} for an answer.",
+                short_list(&mut waiting.into_iter())
+            );
         }
         sentences(&[stores, backlog])
     }

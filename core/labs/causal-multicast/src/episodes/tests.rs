@@ -10,7 +10,9 @@ use lightcone_test_support::{TraceLine, scaled_cases, transcript};
 lightcone_test_support::define_assert_story!("causal-multicast", crate::parse);
 
 fn multicast(node: &str, payload: &str) -> String {
-    format!(r#"{{"request":{{"node":"{node}","op":"multicast","args":{{"payload":"{payload}"}}}}}}"#)
+    format!(
+        r#"{{"request":{{"node":"{node}","op":"multicast","args":{{"payload":"{payload}"}}}}}}"#
+    )
 }
 
 #[test]
@@ -58,13 +60,24 @@ fn an_overtaken_multicast_arrives_in_a_later_step() {
 
 /// Compares a step's text with its records. Returns the claim that is wrong or missing.
 fn check_step(run: &Run, text: &str, lines: &[TraceLine]) -> Result<(), String> {
-    for sentence in text.split(". ").filter(|sentence| !sentence.contains("which")) {
-        let Some((subject, _)) = sentence.split_once(" deliver it").or(sentence.split_once(" delivers it")) else {
+    for sentence in text
+        .split(". ")
+        .filter(|sentence| !sentence.contains("which"))
+    {
+        let Some((subject, _)) = sentence
+            .split_once(" deliver it")
+            .or(sentence.split_once(" delivers it"))
+        else {
             continue;
         };
-        for name in run.names().iter().filter(|name| subject == "All" || subject.contains(*name)) {
-            let mut deliveries =
-                lines.iter().filter(|line| line.node == *name && ["deliver", "state"].contains(&&*line.kind));
+        for name in run
+            .names()
+            .iter()
+            .filter(|name| subject == "All" || subject.contains(*name))
+        {
+            let mut deliveries = lines
+                .iter()
+                .filter(|line| line.node == *name && ["deliver", "state"].contains(&&*line.kind));
             if deliveries.next().is_none() {
                 return Err(format!("{name}: {sentence}"));
             }
@@ -72,7 +85,11 @@ fn check_step(run: &Run, text: &str, lines: &[TraceLine]) -> Result<(), String> 
     }
     for name in run.names() {
         let claim = format!("{name} holds it back");
-        if text.contains(&claim) && !lines.iter().any(|line| line.node == *name && line.data.get("held").is_some()) {
+        if text.contains(&claim)
+            && !lines
+                .iter()
+                .any(|line| line.node == *name && line.data.get("held").is_some())
+        {
             return Err(claim);
         }
     }
@@ -84,19 +101,36 @@ fn random_stories_agree_with_their_traces() {
     let switches = crate::CausalMulticast::spec().switches;
     for seed in 0..scaled_cases(150) {
         let switch = (seed % 2 == 1).then(|| switches[seed as usize / 2 % switches.len()].name);
-        let setup = Setup { broken: switch.into_iter().collect(), ..Setup::default() };
+        let setup = Setup {
+            broken: switch.into_iter().collect(),
+            ..Setup::default()
+        };
         let run = run(random_scenario(&crate::LAB, &setup, seed));
         let story = checked_story(&run);
         let mut lines = vec![Vec::new(); story.steps.len()];
         transcript(&run, |line| {
             match story.step_of(line.id as u32) {
                 Some(step) => lines[step].push(line.clone()),
-                None => assert!(line.kind != "deliver", "seed {seed}: record {} has no step", line.id),
+                None => assert!(
+                    line.kind != "deliver",
+                    "seed {seed}: record {} has no step",
+                    line.id
+                ),
             }
             None
         });
-        for (step, lines) in story.steps.iter().zip(&lines).filter(|(step, _)| !step.is_folded) {
-            assert_eq!(check_step(&run, &step.text, lines), Ok(()), "seed {seed}: {}", step.text);
+        for (step, lines) in story
+            .steps
+            .iter()
+            .zip(&lines)
+            .filter(|(step, _)| !step.is_folded)
+        {
+            assert_eq!(
+                check_step(&run, &step.text, lines),
+                Ok(()),
+                "seed {seed}: {}",
+                step.text
+            );
         }
     }
 }

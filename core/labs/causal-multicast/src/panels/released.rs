@@ -1,5 +1,6 @@
-//! The panels in their released form. The page shows the lab's views instead, but scripts read these through
-//! `Run::panels` and `frame().panels`, so their titles, order, kinds, columns and rows must not change.
+//! The panels in their released form. The page shows the lab's views instead, but scripts read
+//! these through `Run::panels` and `frame().panels`, so their titles, order, kinds, columns and
+//! rows must not change.
 
 use super::vectors_panel;
 use crate::labels::short_label;
@@ -9,17 +10,31 @@ use lightcone_trace::NodeId;
 use lightcone_trace::explanation::Topic;
 use lightcone_trace::frame::{Cell, Highlight, Panel};
 
-/// A panel lists only this many of the latest items, to stay readable and cheap to rebuild for every frame.
+/// A panel lists only this many of the latest items, to stay readable and cheap to rebuild for
+/// every frame.
 const LIST_ITEMS_MAX: usize = 60;
 
 pub(crate) fn panels(ctx: &Ctx, processes: &[ProcessView<'_, CausalMulticast>]) -> Vec<Panel> {
-    vec![buffers_panel(ctx, processes), deliveries_panel(ctx, processes), vectors_panel(ctx, processes)]
+    vec![
+        buffers_panel(ctx, processes),
+        deliveries_panel(ctx, processes),
+        vectors_panel(ctx, processes),
+    ]
 }
 
 fn cell_text(ctx: &Ctx, message: &Message) -> String {
     match message.direct_number {
-        Some(_) => format!("{} (direct): {}", ctx.name(message.origin), short_label(message)),
-        None => format!("{} #{}: {}", ctx.name(message.origin), message.seq(), short_label(message)),
+        Some(_) => format!(
+            "{} (direct): {}",
+            ctx.name(message.origin),
+            short_label(message)
+        ),
+        None => format!(
+            "{} #{}: {}",
+            ctx.name(message.origin),
+            message.seq(),
+            short_label(message)
+        ),
     }
 }
 
@@ -33,8 +48,14 @@ fn buffers_panel(ctx: &Ctx, processes: &[ProcessView<'_, CausalMulticast>]) -> P
                     .with_question(Topic::Held.about(me as NodeId, i)),
             );
             for m in missing_dependencies(&disk.vector, message) {
-                let wait_text = format!("{}: needs {}, has {}", ctx.name(m.component), m.required, m.actual);
-                let question = Topic::Waiting.about(me as NodeId, i * ctx.processes() + usize::from(m.component));
+                let wait_text = format!(
+                    "{}: needs {}, has {}",
+                    ctx.name(m.component),
+                    m.required,
+                    m.actual
+                );
+                let question = Topic::Waiting
+                    .about(me as NodeId, i * ctx.processes() + usize::from(m.component));
                 cells.push(Cell::marked(wait_text, Highlight::Missing).with_question(question));
             }
         }
@@ -42,7 +63,8 @@ fn buffers_panel(ctx: &Ctx, processes: &[ProcessView<'_, CausalMulticast>]) -> P
     };
     Panel::Lists {
         title: "Held back".into(),
-        says: "Messages received but not yet delivered. Below each one: the components of V that are still too small."
+        says: "Messages received but not yet delivered. Below each one: the components of V that \
+               are still too small."
             .into(),
         lists: ctx.names.iter().enumerate().map(list).collect(),
     }
@@ -54,15 +76,25 @@ fn deliveries_panel(ctx: &Ctx, processes: &[ProcessView<'_, CausalMulticast>]) -
         let start = delivered.len().saturating_sub(LIST_ITEMS_MAX);
         let earlier = (start > 0).then(|| Cell::plain(format!("{start} earlier")));
         let cell = |message: &std::sync::Arc<Message>| {
-            let highlight = if usize::from(message.origin) == me { Highlight::Own } else { Highlight::Plain };
+            let highlight = if usize::from(message.origin) == me {
+                Highlight::Own
+            } else {
+                Highlight::Plain
+            };
             Cell::marked(cell_text(ctx, message), highlight)
         };
-        (name.clone(), earlier.into_iter().chain(delivered.iter_from(start).map(cell)).collect())
+        (
+            name.clone(),
+            earlier
+                .into_iter()
+                .chain(delivered.iter_from(start).map(cell))
+                .collect(),
+        )
     };
     Panel::Lists {
         title: "Deliveries".into(),
-        says: "If one multicast depends on another, every process delivers them in the same order. Concurrent \
-               multicasts may be delivered in any order."
+        says: "If one multicast depends on another, every process delivers them in the same \
+               order. Concurrent multicasts may be delivered in any order."
             .into(),
         lists: ctx.names.iter().enumerate().map(list).collect(),
     }

@@ -12,8 +12,18 @@ const UNORDERED: &str = r#"{"processes":2,"links":"unordered"}"#;
 
 /// P1's first message takes 60 ms, and its second 10 ms.
 fn overtaking(setup: &str, first: &str, second: &str, later: &[(u32, &str)]) -> Run {
-    let lines = [(0, "link P1 P2 delay=60"), (1, first), (2, "link P1 P2 delay=10"), (3, second)];
-    run_lines(crate::parse, "causal-multicast", setup, &[&lines, later].concat())
+    let lines = [
+        (0, "link P1 P2 delay=60"),
+        (1, first),
+        (2, "link P1 P2 delay=10"),
+        (3, second),
+    ];
+    run_lines(
+        crate::parse,
+        "causal-multicast",
+        setup,
+        &[&lines, later].concat(),
+    )
 }
 
 #[test]
@@ -24,13 +34,25 @@ fn steps_and_explanations_of_overtaking() {
         ("P1 multicast a", "P1 send P2 b", &[]),
         ("P1 send P2 a", "P1 multicast b", &[]),
         ("P1 send P2 a", "P1 send P2 b", &[]),
-        ("P1 multicast a", "P1 multicast b", &[(20, "crash P2"), (80, "restart P2")]),
+        (
+            "P1 multicast a",
+            "P1 multicast b",
+            &[(20, "crash P2"), (80, "restart P2")],
+        ),
     ] {
         let mut run = overtaking(UNORDERED, first, second, later);
         text += &story_text(&run);
-        for id in (0..run.trace().len()).filter(|id| run.trace().record(*id).kind == RecordKind::Receive) {
-            text.extend(run.rule_for_event(id).map(|(rule, _)| format!("Rule: {rule}\n")));
-            text.extend(run.explain(id).map(|explanation| format!("Why: {}\n", explanation.sentence)));
+        for id in
+            (0..run.trace().len()).filter(|id| run.trace().record(*id).kind == RecordKind::Receive)
+        {
+            text.extend(
+                run.rule_for_event(id)
+                    .map(|(rule, _)| format!("Rule: {rule}\n")),
+            );
+            text.extend(
+                run.explain(id)
+                    .map(|explanation| format!("Why: {}\n", explanation.sentence)),
+            );
         }
         text.push('\n');
         run.settle();
@@ -44,11 +66,26 @@ fn without_a_buffer_only_unordered_links_break_one_senders_order() {
     for (links, is_violated) in [("fifo", false), ("unordered", true)] {
         let setup = format!(r#"{{"processes":2,"links":"{links}","broken":["no-buffer"]}}"#);
         for second in ["P1 multicast b", "P1 send P2 b"] {
-            assert_eq!(overtaking(&setup, "P1 multicast a", second, &[]).is_violated(), is_violated);
-            let in_order = run_lines(crate::parse, "causal-multicast", &setup, &[(1, "P1 multicast a"), (3, second)]);
-            let mut search = SystematicSearch::new(in_order.scenario(), Limits::default(), DEFAULT_DEPTH).unwrap();
-            let result = std::iter::repeat_with(|| search.step()).find(|result| !matches!(result, StepResult::More));
-            assert_eq!(matches!(result, Some(StepResult::Found(_))), is_violated, "{links}: {second}");
+            assert_eq!(
+                overtaking(&setup, "P1 multicast a", second, &[]).is_violated(),
+                is_violated
+            );
+            let in_order = run_lines(
+                crate::parse,
+                "causal-multicast",
+                &setup,
+                &[(1, "P1 multicast a"), (3, second)],
+            );
+            let mut search =
+                SystematicSearch::new(in_order.scenario(), Limits::default(), DEFAULT_DEPTH)
+                    .unwrap();
+            let result = std::iter::repeat_with(|| search.step())
+                .find(|result| !matches!(result, StepResult::More));
+            assert_eq!(
+                matches!(result, Some(StepResult::Found(_))),
+                is_violated,
+                "{links}: {second}"
+            );
         }
     }
 }
@@ -67,7 +104,9 @@ fn each_message_is_received_once_despite_loss_duplicates_and_crashes() {
         let (mut sent, mut received) = (Vec::new(), BTreeMap::<_, Vec<_>>::new());
         for record in (0..run.trace().len()).map(|id| run.trace().record(id)) {
             match record.kind {
-                RecordKind::Send => sent.extend(record.message..record.message + u32::from(record.count)),
+                RecordKind::Send => {
+                    sent.extend(record.message..record.message + u32::from(record.count))
+                }
                 RecordKind::Receive => {
                     let link = (run.trace().message(record.message).from, record.node);
                     received.entry(link).or_default().push(record.message);
@@ -76,7 +115,10 @@ fn each_message_is_received_once_despite_loss_duplicates_and_crashes() {
                 _ => {}
             }
         }
-        reordered_links += received.values().filter(|messages| !messages.is_sorted()).count();
+        reordered_links += received
+            .values()
+            .filter(|messages| !messages.is_sorted())
+            .count();
         let mut received: Vec<_> = received.into_values().flatten().collect();
         received.sort_unstable();
         assert_eq!(received, sent, "seed {seed}");

@@ -24,7 +24,9 @@ impl NodeSet {
     }
 
     pub fn contains(self, node: NodeId) -> bool {
-        self.0.checked_shr(node.into()).is_some_and(|bits| bits & 1 == 1)
+        self.0
+            .checked_shr(node.into())
+            .is_some_and(|bits| bits & 1 == 1)
     }
 
     pub fn without(self, other: NodeSet) -> NodeSet {
@@ -84,7 +86,11 @@ pub enum Blocker {
     /// Another item is at the head of its queue.
     Behind(ItemIndex),
     /// The dependencies that it lacks.
-    Dependencies { first: ItemId, last: ItemId, count: u32 },
+    Dependencies {
+        first: ItemId,
+        last: ItemId,
+        count: u32,
+    },
     /// It needs the item's number from this sequencer.
     OwnNumber(NodeId),
     /// It must first deliver this number.
@@ -92,12 +98,20 @@ pub enum Blocker {
 }
 
 impl Blocker {
-    /// Takes each origin with the number of its items that a process has, and the number that it needs.
+    /// Takes each origin with the number of its items that a process has, and the number that it
+    /// needs.
     pub fn from_counts(counts: impl Iterator<Item = (NodeId, u32, u32)>) -> Option<Blocker> {
-        let mut missing = counts.filter(|(_, actual, required)| actual < required).peekable();
-        let first = missing.peek().map(|&(origin, actual, _)| (origin, actual + 1))?;
+        let mut missing = counts
+            .filter(|(_, actual, required)| actual < required)
+            .peekable();
+        let first = missing
+            .peek()
+            .map(|&(origin, actual, _)| (origin, actual + 1))?;
         let (last, count) = missing.fold((first, 0), |(_, count), (origin, actual, required)| {
-            ((origin, required), (required - actual).saturating_add(count))
+            (
+                (origin, required),
+                (required - actual).saturating_add(count),
+            )
         });
         Some(Blocker::Dependencies { first, last, count })
     }

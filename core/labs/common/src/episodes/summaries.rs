@@ -2,14 +2,16 @@
 
 use super::writer::{GROUPS_MAX, ITEMS_NAMED_MAX};
 use super::{
-    Blocker, CATCH_UP, Fact, FactKind, ItemIndex, ItemWriter, MESSAGE, NodeSet, agree, group_nodes, sentences,
+    Blocker, CATCH_UP, Fact, FactKind, ItemIndex, ItemWriter, MESSAGE, NodeSet, agree, group_nodes,
+    sentences,
 };
 use lightcone_base::format::capitalised;
 use lightcone_protocol::episodes::{EpisodeId, EpisodeLog, Wording, count_in_words, join_with_and};
 use lightcone_trace::{NONE, NodeId, RecordKind};
 
 impl ItemWriter<'_> {
-    /// Counts similar episodes and what happens in them. `more` has the lab's own counts, with a singular and a plural.
+    /// Counts similar episodes and what happens in them. `more` has the lab's own counts, with a
+    /// singular and a plural.
     pub fn describe_repetition(
         &self,
         log: &EpisodeLog,
@@ -17,8 +19,16 @@ impl ItemWriter<'_> {
         more: &[(usize, &str, &str)],
     ) -> Wording {
         let kind = log.episode(episodes[0]).kind;
-        let is_done_on_receipt = self.words.item == "message" || *kind == MESSAGE && self.words.is_total_order();
-        let [mut complete, mut deliveries, mut losses, mut holds, mut duplicates, mut redeliveries] = [0; 6];
+        let is_done_on_receipt =
+            self.words.item == "message" || *kind == MESSAGE && self.words.is_total_order();
+        let [
+            mut complete,
+            mut deliveries,
+            mut losses,
+            mut holds,
+            mut duplicates,
+            mut redeliveries,
+        ] = [0; 6];
         let mut incomplete = 0;
         for &episode in episodes {
             let mut own_deliveries = 0;
@@ -41,14 +51,20 @@ impl ItemWriter<'_> {
             }
         }
         let counts = [
-            (if *kind == CATCH_UP { deliveries } else { 0 }, "late delivery", "late deliveries"),
+            (
+                if *kind == CATCH_UP { deliveries } else { 0 },
+                "late delivery",
+                "late deliveries",
+            ),
             (losses, "lost message", "lost messages"),
             (holds, "hold-back", "hold-backs"),
             (duplicates, "duplicate", "duplicates"),
             (redeliveries, "repeated delivery", "repeated deliveries"),
         ];
         let counts = counts.iter().chain(more).filter(|(count, ..)| *count > 0);
-        let counts = join_with_and(counts.map(|(count, singular, plural)| count_in_words(*count, singular, plural)));
+        let counts = join_with_and(
+            counts.map(|(count, singular, plural)| count_in_words(*count, singular, plural)),
+        );
         let number = |plural: &str| capitalised(&count_in_words(episodes.len(), "", plural));
         let mut text = format!(
             "{} {} follow{}{counts}.",
@@ -56,7 +72,11 @@ impl ItemWriter<'_> {
             kind.plural,
             if counts.is_empty() { "" } else { ", with " }
         );
-        let participle = if is_done_on_receipt { "received" } else { self.words.deliver[2] };
+        let participle = if is_done_on_receipt {
+            "received"
+        } else {
+            self.words.deliver[2]
+        };
         let place = if *kind == MESSAGE {
             ""
         } else if is_done_on_receipt {
@@ -70,8 +90,16 @@ impl ItemWriter<'_> {
         } else if incomplete == episodes.len() {
             text += &format!(" None is {participle}{place}{time}.");
         } else if incomplete > 0 {
-            let noun = if *kind == MESSAGE { "message" } else { self.words.item };
-            let subject = capitalised(&count_in_words(incomplete, &format!("{noun} is"), &format!("{noun}s are")));
+            let noun = if *kind == MESSAGE {
+                "message"
+            } else {
+                self.words.item
+            };
+            let subject = capitalised(&count_in_words(
+                incomplete,
+                &format!("{noun} is"),
+                &format!("{noun}s are"),
+            ));
             text += &format!(" {subject} not {participle}{place}{time}.");
         }
         Wording::new(number(kind.plural), text)
@@ -85,26 +113,48 @@ impl ItemWriter<'_> {
         has_sequel: bool,
         [if_dropped, if_duplicated]: [&str; 2],
     ) -> Option<String> {
-        let (record, facts) = (self.trace.record(log.episode(action).first), self.tracker.facts(action));
-        let lagging = self.tracker.lagging.get(&action).copied().unwrap_or_default();
+        let (record, facts) = (
+            self.trace.record(log.episode(action).first),
+            self.tracker.facts(action),
+        );
+        let lagging = self
+            .tracker
+            .lagging
+            .get(&action)
+            .copied()
+            .unwrap_or_default();
         let noun = self.words.item;
         Some(match record.kind {
             _ if has_sequel => return None,
             RecordKind::Drop if facts.is_empty() => format!("No further {noun} goes missing."),
             RecordKind::Drop => if_dropped.into(),
-            RecordKind::Act if self.tracker.duplications.contains(&log.episode(action).first) => if_duplicated.into(),
+            RecordKind::Act
+                if self
+                    .tracker
+                    .duplications
+                    .contains(&log.episode(action).first) =>
+            {
+                if_duplicated.into()
+            }
             RecordKind::Crash | RecordKind::Partition if !facts.is_empty() => {
                 let groups = self.group_by_items(&facts, &|kind| kind == FactKind::Lost);
                 let copies = (!groups.is_empty()).then(|| self.places(&groups, "on the way to"));
                 let controls: Vec<&Fact> = facts.iter().collect();
-                format!("This stops {}.", copies.or_else(|| self.name_controls(&controls))?)
+                format!(
+                    "This stops {}.",
+                    copies.or_else(|| self.name_controls(&controls))?
+                )
             }
             RecordKind::Heal if lagging.is_empty() => format!("No {noun} is missing anywhere."),
-            RecordKind::Heal => format!("{} yet to catch up.", self.subject(lagging, "has", "have")),
+            RecordKind::Heal => {
+                format!("{} yet to catch up.", self.subject(lagging, "has", "have"))
+            }
             RecordKind::Restart | RecordKind::Resume if lagging.contains(record.node) => {
                 "It has yet to catch up.".into()
             }
-            RecordKind::Restart | RecordKind::Resume if self.tracker.group.contains(record.node) => {
+            RecordKind::Restart | RecordKind::Resume
+                if self.tracker.group.contains(record.node) =>
+            {
                 format!("It is not missing any {noun}.")
             }
             _ => return None,
@@ -114,30 +164,50 @@ impl ItemWriter<'_> {
     /// What follows a dropped and a duplicated message, with or without the reliable link layer.
     pub fn link_effects(has_reliable_links: bool) -> [&'static str; 2] {
         if has_reliable_links {
-            ["The sender has to retransmit it.", "The link layer discards duplicates."]
+            [
+                "The sender has to retransmit it.",
+                "The link layer discards duplicates.",
+            ]
         } else {
-            ["Nobody sends it again.", "The link does not discard duplicates."]
+            [
+                "Nobody sends it again.",
+                "The link does not discard duplicates.",
+            ]
         }
     }
 
     /// Who has delivered what in which order, and [what is outstanding](Self::describe_backlog).
     pub fn outcome(&self, blocker: &dyn Fn(NodeId) -> Option<Blocker>) -> String {
         let groups = group_nodes(self.tracker.group, &|node| {
-            let items: Vec<ItemIndex> = self.tracker.deliveries(node).iter().map(|(item, _)| *item).collect();
+            let items: Vec<ItemIndex> = self
+                .tracker
+                .deliveries(node)
+                .iter()
+                .map(|(item, _)| *item)
+                .collect();
             (!items.is_empty()).then_some(items)
         });
         let clauses = self.clauses(&groups, "has delivered", "have delivered");
         let differ = |a: &[ItemIndex], b: &[ItemIndex]| a.iter().zip(b).position(|(a, b)| a != b);
         let longest = groups.iter().max_by_key(|(_, items)| items.len());
-        let difference = groups.iter().filter_map(|(_, items)| differ(items, &longest?.1)).min();
-        let is_complete = self.tracker.items().iter().all(|item| item.delivered == self.tracker.group);
+        let difference = groups
+            .iter()
+            .filter_map(|(_, items)| differ(items, &longest?.1))
+            .min();
+        let is_complete = self
+            .tracker
+            .items()
+            .iter()
+            .all(|item| item.delivered == self.tracker.group);
         let count = self.tracker.items().len();
         let delivered = match (&groups[..], difference) {
             ([], _) => "Nothing has been delivered.".into(),
             ([(nodes, items)], _) if items.len() > ITEMS_NAMED_MAX && nodes.len() > 1 => {
                 format!("{clauses}, in the same order.")
             }
-            ([(nodes, items)], _) if items.len() > 1 && nodes.len() > 1 => format!("{clauses}, in this order."),
+            ([(nodes, items)], _) if items.len() > 1 && nodes.len() > 1 => {
+                format!("{clauses}, in this order.")
+            }
             (_, Some(index)) if self.words.is_total_order() && count > ITEMS_NAMED_MAX => {
                 format!("The orders differ at no. {}.", index + 1)
             }
@@ -145,7 +215,10 @@ impl ItemWriter<'_> {
                 format!("The orders differ at no. {}: {clauses}.", index + 1)
             }
             (_, Some(_)) if is_complete && count > 4 => {
-                format!("All have delivered the {}, in different orders.", count_in_words(count, "", "multicasts"))
+                format!(
+                    "All have delivered the {}, in different orders.",
+                    count_in_words(count, "", "multicasts")
+                )
             }
             _ => format!("{clauses}."),
         };
@@ -156,15 +229,23 @@ impl ItemWriter<'_> {
     pub fn describe_backlog(&self, blocker: &dyn Fn(NodeId) -> Option<Blocker>) -> String {
         let holds = group_nodes(self.tracker.group, &|node| {
             let held: Vec<ItemIndex> = self.tracker.held(node).iter().copied().collect();
-            let reason =
-                || blocker(node).map(|blocker| format!(", {}", self.reason(blocker, NONE))).unwrap_or_default();
+            let reason = || {
+                blocker(node)
+                    .map(|blocker| format!(", {}", self.reason(blocker, NONE)))
+                    .unwrap_or_default()
+            };
             (!held.is_empty()).then(|| self.items(&held) + &reason())
         });
         let holders = |nodes: NodeSet| self.subject(nodes, "still holds back", "still hold back");
-        let mut clauses: Vec<String> =
-            holds.iter().map(|(nodes, held)| format!("{} {held}", holders(*nodes))).collect();
+        let mut clauses: Vec<String> = holds
+            .iter()
+            .map(|(nodes, held)| format!("{} {held}", holders(*nodes)))
+            .collect();
         if holds.len() > GROUPS_MAX {
-            let others = holds[1..].iter().flat_map(|(nodes, _)| nodes.iter()).collect();
+            let others = holds[1..]
+                .iter()
+                .flat_map(|(nodes, _)| nodes.iter())
+                .collect();
             clauses.truncate(1);
             clauses.push(format!("{} wait too", self.names(others)));
         }
@@ -172,7 +253,8 @@ impl ItemWriter<'_> {
             let items = (0..)
                 .zip(self.tracker.items())
                 .filter(|(_, item)| item.recipients.without(item.received).contains(node));
-            Some(items.map(|(index, _)| index).collect::<Vec<ItemIndex>>()).filter(|items| !items.is_empty())
+            Some(items.map(|(index, _)| index).collect::<Vec<ItemIndex>>())
+                .filter(|items| !items.is_empty())
         });
         if lacking.len() > GROUPS_MAX {
             let nodes: NodeSet = lacking.iter().flat_map(|(nodes, _)| nodes.iter()).collect();
@@ -185,6 +267,10 @@ impl ItemWriter<'_> {
         } else if !lacking.is_empty() {
             clauses.push(self.clauses(&lacking, "lacks", "lack"));
         }
-        if clauses.is_empty() { String::new() } else { clauses.join("; ") + "." }
+        if clauses.is_empty() {
+            String::new()
+        } else {
+            clauses.join("; ") + "."
+        }
     }
 }

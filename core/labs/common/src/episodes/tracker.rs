@@ -1,15 +1,16 @@
 //! Follows items through losses, hold-backs and releases, and sorts their records into episodes.
 
 use super::{
-    Blocker, CATCH_UP, Fact, FactKind, ItemIndex, LOCAL_EVENT, MESSAGE, MULTICAST, NodeSet, Route, TrackedItem,
+    Blocker, CATCH_UP, Fact, FactKind, ItemIndex, LOCAL_EVENT, MESSAGE, MULTICAST, NodeSet, Route,
+    TrackedItem,
 };
 use crate::held_back::ItemId;
 use lightcone_protocol::episodes::{EpisodeId, EpisodeKind, EpisodeLog, EpisodeMap};
 use lightcone_protocol::{CheckContext, Protocol};
 use lightcone_trace::frame::Status;
 use lightcone_trace::{
-    Action, DropReason, MessageChange, MessageId, MessageSelector, NONE, NodeId, Record, RecordId, RecordKind,
-    RequestAction, Trace, drop_reason,
+    Action, DropReason, MessageChange, MessageId, MessageSelector, NONE, NodeId, Record, RecordId,
+    RecordKind, RequestAction, Trace, drop_reason,
 };
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
@@ -54,7 +55,8 @@ pub struct ItemTracker {
     items: Vec<TrackedItem>,
     indices: BTreeMap<ItemId, ItemIndex>,
     messages: Vec<MessageState>,
-    /// Each fact links to the previous one of its episode, which saves an allocation for each episode.
+    /// Each fact links to the previous one of its episode, which saves an allocation for each
+    /// episode.
     facts: Vec<(Fact, Option<u32>)>,
     last_facts: EpisodeMap<u32>,
     /// The latest input that has released an item which a loss had stopped.
@@ -66,7 +68,11 @@ impl ItemTracker {
     /// The first `group_size` of the processes receive items.
     pub fn new(processes: usize, group_size: usize) -> ItemTracker {
         let group = (0..group_size as NodeId).collect();
-        ItemTracker { group, processes: vec![ProcessState::default(); processes], ..ItemTracker::default() }
+        ItemTracker {
+            group,
+            processes: vec![ProcessState::default(); processes],
+            ..ItemTracker::default()
+        }
     }
 
     pub fn group(&self) -> NodeSet {
@@ -91,7 +97,9 @@ impl ItemTracker {
     }
 
     pub fn is_lost(&self, message: MessageId) -> bool {
-        self.messages.get(message as usize).is_some_and(|state| state.is_lost && !state.is_received)
+        self.messages
+            .get(message as usize)
+            .is_some_and(|state| state.is_lost && !state.is_received)
     }
 
     pub fn held(&self, node: NodeId) -> &BTreeSet<ItemIndex> {
@@ -104,8 +112,11 @@ impl ItemTracker {
 
     pub(super) fn facts_backwards(&self, episode: EpisodeId) -> impl Iterator<Item = Fact> {
         let at = |index: Option<u32>| Some(self.facts[index? as usize]);
-        std::iter::successors(at(self.last_facts.get(episode).copied()), move |(_, previous)| at(*previous))
-            .map(|(fact, _)| fact)
+        std::iter::successors(
+            at(self.last_facts.get(episode).copied()),
+            move |(_, previous)| at(*previous),
+        )
+        .map(|(fact, _)| fact)
     }
 
     pub fn facts(&self, episode: EpisodeId) -> Vec<Fact> {
@@ -130,11 +141,13 @@ impl ItemTracker {
     }
 
     fn add_fact(&mut self, episode: EpisodeId, fact: Fact) {
-        self.facts.push((fact, self.last_facts.get(episode).copied()));
+        self.facts
+            .push((fact, self.last_facts.get(episode).copied()));
         self.last_facts.insert(episode, self.facts.len() as u32 - 1);
     }
 
-    /// Begins a request's episode. The first thing that a resumed process does is told with the resumption.
+    /// Begins a request's episode. The first thing that a resumed process does is told with the
+    /// resumption.
     pub fn begin_request(
         &self,
         kind: &'static EpisodeKind,
@@ -143,14 +156,24 @@ impl ItemTracker {
         log: &mut EpisodeLog,
     ) -> EpisodeId {
         let episode = log.begin(kind, id);
-        log.episode_mut(episode).joined_to = self.recovery_at(record).filter(|action| action + 1 == episode);
+        log.episode_mut(episode).joined_to = self
+            .recovery_at(record)
+            .filter(|action| action + 1 == episode);
         episode
     }
 
-    /// Begins an episode that ends a wait. It is told with the current action, unless that is a new fault.
-    pub fn begin_sequel(&self, kind: &'static EpisodeKind, id: RecordId, log: &mut EpisodeLog) -> EpisodeId {
+    /// Begins an episode that ends a wait. It is told with the current action, unless that is a new
+    /// fault.
+    pub fn begin_sequel(
+        &self,
+        kind: &'static EpisodeKind,
+        id: RecordId,
+        log: &mut EpisodeLog,
+    ) -> EpisodeId {
         let episode = log.begin(kind, id);
-        log.episode_mut(episode).joined_to = log.current_action().filter(|action| Some(*action) != self.latest_fault);
+        log.episode_mut(episode).joined_to = log
+            .current_action()
+            .filter(|action| Some(*action) != self.latest_fault);
         episode
     }
 
@@ -163,7 +186,8 @@ impl ItemTracker {
         }
     }
 
-    /// Follows faults, and the messages of known items. Call it for each record, before the other methods.
+    /// Follows faults, and the messages of known items. Call it for each record, before the other
+    /// methods.
     pub fn observe<P: Protocol>(
         &mut self,
         cx: &CheckContext<'_, P>,
@@ -176,10 +200,16 @@ impl ItemTracker {
             return self.observe_event(trace, id, record, log);
         }
         match cx.history.action(record) {
-            Some(&Action::Message { which, surgery: MessageChange::DeliverIn(us) }) => {
+            Some(&Action::Message {
+                which,
+                surgery: MessageChange::DeliverIn(us),
+            }) => {
                 self.reschedule(trace, which, record.at_us + us);
             }
-            Some(Action::Message { surgery: MessageChange::Duplicate, .. }) => drop(self.duplications.insert(id)),
+            Some(Action::Message {
+                surgery: MessageChange::Duplicate,
+                ..
+            }) => drop(self.duplications.insert(id)),
             _ => {}
         }
     }
@@ -187,10 +217,11 @@ impl ItemTracker {
     fn reschedule(&mut self, trace: &Trace, selector: MessageSelector, due_us: u64) -> Option<()> {
         let message = match selector {
             MessageSelector::Id(id) | MessageSelector::Copy(id, _) => id,
-            MessageSelector::OnLink { from, to, n } => (0..self.messages.len() as MessageId).rfind(|&id| {
-                let message = trace.message(id);
-                (message.from, message.to, message.n) == (from, to, n)
-            })?,
+            MessageSelector::OnLink { from, to, n } => (0..self.messages.len() as MessageId)
+                .rfind(|&id| {
+                    let message = trace.message(id);
+                    (message.from, message.to, message.n) == (from, to, n)
+                })?,
         };
         self.rescheduled_us.insert(message, due_us);
         let item = self.item_of(message)?;
@@ -198,8 +229,17 @@ impl ItemTracker {
         Some(())
     }
 
-    fn observe_event(&mut self, trace: &Trace, id: RecordId, record: &Record, log: &mut EpisodeLog) {
-        if matches!(record.kind, RecordKind::Crash | RecordKind::Pause | RecordKind::Partition) {
+    fn observe_event(
+        &mut self,
+        trace: &Trace,
+        id: RecordId,
+        record: &Record,
+        log: &mut EpisodeLog,
+    ) {
+        if matches!(
+            record.kind,
+            RecordKind::Crash | RecordKind::Pause | RecordKind::Partition
+        ) {
             self.latest_fault = log.owner(id);
         }
         match record.kind {
@@ -207,7 +247,9 @@ impl ItemTracker {
             RecordKind::Drop => self.observe_loss(trace, id, record, log),
             RecordKind::Link if record.cause != NONE => self.observe_frame(trace, id, record),
             RecordKind::Local => log.feature(id),
-            RecordKind::Pause => self.processes[usize::from(record.node)].pauses_us.push(record.at_us..=u64::MAX),
+            RecordKind::Pause => self.processes[usize::from(record.node)]
+                .pauses_us
+                .push(record.at_us..=u64::MAX),
             RecordKind::Crash | RecordKind::Restart | RecordKind::Resume | RecordKind::Heal => {
                 let Some(action) = log.owner(id) else { return };
                 let lagging = self.group.iter().filter(|&node| {
@@ -215,24 +257,30 @@ impl ItemTracker {
                     process.lacking > 0 || node == record.node && !process.held.is_empty()
                 });
                 self.lagging.insert(action, lagging.collect());
-                let Some(process) = self.processes.get_mut(usize::from(record.node)) else { return };
+                let Some(process) = self.processes.get_mut(usize::from(record.node)) else {
+                    return;
+                };
                 if let Some(pause) = process.pauses_us.last_mut() {
                     *pause = *pause.start()..=record.at_us.min(*pause.end());
                 }
-                process.recovery = (record.kind != RecordKind::Crash).then_some((action, record.at_us));
+                process.recovery =
+                    (record.kind != RecordKind::Crash).then_some((action, record.at_us));
             }
             _ => {}
         }
     }
 
-    /// A `link` record whose cause is a send is a retransmission, or else a frame that is not next on its link.
+    /// A `link` record whose cause is a send is a retransmission, or else a frame that is not next
+    /// on its link.
     fn observe_frame(&mut self, trace: &Trace, id: RecordId, record: &Record) {
         let send = trace.record(record.cause);
         if send.kind != RecordKind::Send {
             return;
         }
         for message in sent_messages(send) {
-            let Some(state) = self.messages.get_mut(message as usize) else { return };
+            let Some(state) = self.messages.get_mut(message as usize) else {
+                return;
+            };
             if record.node == send.node {
                 state.is_resent |= state.is_lost;
             } else if record.node == trace.message(message).to && !state.is_received {
@@ -240,7 +288,12 @@ impl ItemTracker {
                 if let Some(item) = state.item.filter(|_| !state.is_control) {
                     self.add_fact(
                         self.item(item).episode,
-                        Fact { kind: FactKind::OutOfOrder, item, node: record.node, record: id },
+                        Fact {
+                            kind: FactKind::OutOfOrder,
+                            item,
+                            node: record.node,
+                            record: id,
+                        },
                     );
                 }
             }
@@ -248,16 +301,29 @@ impl ItemTracker {
     }
 
     fn observe_loss(&mut self, trace: &Trace, id: RecordId, record: &Record, log: &mut EpisodeLog) {
-        let Some(state) = self.messages.get_mut(record.message as usize) else { return };
-        let Some(item) = state.item.filter(|_| !state.is_lost && !state.is_received) else { return };
+        let Some(state) = self.messages.get_mut(record.message as usize) else {
+            return;
+        };
+        let Some(item) = state.item.filter(|_| !state.is_lost && !state.is_received) else {
+            return;
+        };
         state.is_lost = true;
         // The message has reached its receiver's link layer. Only a retransmission is lost.
         if state.is_out_of_order {
             return;
         }
         let message = trace.message(record.message);
-        let kind = if state.is_control { FactKind::ControlLost } else { FactKind::Lost };
-        let fact = Fact { kind, item, node: message.to, record: id };
+        let kind = if state.is_control {
+            FactKind::ControlLost
+        } else {
+            FactKind::Lost
+        };
+        let fact = Fact {
+            kind,
+            item,
+            node: message.to,
+            record: id,
+        };
         self.items[item as usize].is_disrupted = true;
         let fault = log.current_action().filter(|&action| {
             let first = log.episode(action).first;
@@ -265,16 +331,22 @@ impl ItemTracker {
             match drop_reason(record) {
                 DropReason::Act => true,
                 DropReason::Loss => false,
-                DropReason::Partition => first > message.send && fault.kind == RecordKind::Partition,
+                DropReason::Partition => {
+                    first > message.send && fault.kind == RecordKind::Partition
+                }
                 DropReason::Crashed => {
-                    first > message.send && (fault.kind, fault.node) == (RecordKind::Crash, message.to)
+                    first > message.send
+                        && (fault.kind, fault.node) == (RecordKind::Crash, message.to)
                 }
             }
         });
         if let Some(fault) = fault {
             self.add_fact(fault, fact);
         }
-        if fault.is_some() && drop_reason(record) == DropReason::Crashed && self.meets_pause(trace, record.message) {
+        if fault.is_some()
+            && drop_reason(record) == DropReason::Crashed
+            && self.meets_pause(trace, record.message)
+        {
             // The message's own step has ended with its wait.
             log.assign(id, fault);
         } else if let Some(episode) = log.owner(message.send) {
@@ -283,13 +355,25 @@ impl ItemTracker {
         log.feature(id);
     }
 
-    fn observe_receive(&mut self, trace: &Trace, id: RecordId, record: &Record, log: &mut EpisodeLog) {
-        let Some(item) = self.item_of(record.message) else { return };
+    fn observe_receive(
+        &mut self,
+        trace: &Trace,
+        id: RecordId,
+        record: &Record,
+        log: &mut EpisodeLog,
+    ) {
+        let Some(item) = self.item_of(record.message) else {
+            return;
+        };
         let state = self.messages[record.message as usize];
         self.messages[record.message as usize].is_received = true;
         let arrival = Some((trace.message(record.message).from, record.at_us));
         let is_recovering = self.recovery_at(record).is_some();
-        let is_awaited = self.item(item).awaited_by.without(self.item(item).received).contains(record.node);
+        let is_awaited = self
+            .item(item)
+            .awaited_by
+            .without(self.item(item).received)
+            .contains(record.node);
         let late_arrival = &mut self.processes[usize::from(record.node)].late_arrival;
         let was_buffered = state.is_out_of_order && *late_arrival == arrival;
         let route = if state.is_resent && !was_buffered {
@@ -311,7 +395,12 @@ impl ItemTracker {
         if route != Route::Direct {
             self.add_fact(
                 episode,
-                Fact { kind: FactKind::ControlReceived(route), item, node: record.node, record: id },
+                Fact {
+                    kind: FactKind::ControlReceived(route),
+                    item,
+                    node: record.node,
+                    record: id,
+                },
             );
         }
         if route == Route::Resent {
@@ -320,7 +409,13 @@ impl ItemTracker {
     }
 
     /// Moves a record into the episode that tells an item's progress now, and returns that.
-    fn advance(&mut self, item: ItemIndex, is_late: bool, id: RecordId, log: &mut EpisodeLog) -> EpisodeId {
+    fn advance(
+        &mut self,
+        item: ItemIndex,
+        is_late: bool,
+        id: RecordId,
+        log: &mut EpisodeLog,
+    ) -> EpisodeId {
         let is_catch_up = |episode: &EpisodeId| std::ptr::eq(log.episode(*episode).kind, &CATCH_UP);
         let mut episode = self.item(item).latest_episode;
         let last = log.episodes().len() as EpisodeId - 1;
@@ -328,14 +423,19 @@ impl ItemTracker {
             episode = catch_up.max(episode);
         }
         if is_late && episode != last {
-            episode = if is_catch_up(&last) { last } else { self.begin_sequel(&CATCH_UP, id, log) };
+            episode = if is_catch_up(&last) {
+                last
+            } else {
+                self.begin_sequel(&CATCH_UP, id, log)
+            };
         }
         self.items[item as usize].latest_episode = episode;
         log.assign(id, Some(episode));
         episode
     }
 
-    /// Adds an item to the episode of the record that creates it. With an `item_id`, it can be [found](Self::find).
+    /// Adds an item to the episode of the record that creates it. With an `item_id`, it can be
+    /// [found](Self::find).
     pub fn create(
         &mut self,
         item_id: Option<ItemId>,
@@ -345,7 +445,9 @@ impl ItemTracker {
         log: &mut EpisodeLog,
     ) -> ItemIndex {
         let item = self.items.len() as ItemIndex;
-        let episode = log.owner(id).unwrap_or_else(|| self.begin_sequel(&CATCH_UP, id, log));
+        let episode = log
+            .owner(id)
+            .unwrap_or_else(|| self.begin_sequel(&CATCH_UP, id, log));
         self.items.push(TrackedItem {
             record: id,
             recipients,
@@ -359,8 +461,18 @@ impl ItemTracker {
             unreachable: NodeSet::default(),
         });
         self.indices.extend(item_id.map(|item_id| (item_id, item)));
-        recipients.iter().for_each(|node| self.processes[usize::from(node)].lacking += 1);
-        self.add_fact(episode, Fact { kind: FactKind::Created, item, node: record.node, record: id });
+        recipients
+            .iter()
+            .for_each(|node| self.processes[usize::from(node)].lacking += 1);
+        self.add_fact(
+            episode,
+            Fact {
+                kind: FactKind::Created,
+                item,
+                node: record.node,
+                record: id,
+            },
+        );
         if record.kind == RecordKind::Send {
             self.send(item, id, record, log);
         }
@@ -387,34 +499,58 @@ impl ItemTracker {
 
     /// The receivers of a `send` record.
     pub fn receivers(trace: &Trace, send: &Record) -> NodeSet {
-        sent_messages(send).map(|message| trace.message(message).to).collect()
+        sent_messages(send)
+            .map(|message| trace.message(message).to)
+            .collect()
     }
 
     /// Notes that a record's messages carry an item.
     pub fn send(&mut self, item: ItemIndex, id: RecordId, record: &Record, log: &mut EpisodeLog) {
         let (tracked, faults) = (&mut self.items[item as usize], log.faults());
-        let is_unreachable =
-            |&node: &NodeId| faults.status(node) != Status::Up || !faults.is_connected(record.node, node);
+        let is_unreachable = |&node: &NodeId| {
+            faults.status(node) != Status::Up || !faults.is_connected(record.node, node)
+        };
         tracked.unreachable = tracked.recipients.iter().filter(is_unreachable).collect();
         tracked.send = Some(id);
-        self.add_messages(record, MessageState { item: Some(item), ..MessageState::default() });
+        self.add_messages(
+            record,
+            MessageState {
+                item: Some(item),
+                ..MessageState::default()
+            },
+        );
         log.assign(id, Some(self.item(item).episode));
         log.feature(id);
     }
 
     /// Notes that a record's messages are about an item.
-    pub fn send_control(&mut self, item: ItemIndex, id: RecordId, record: &Record, log: &mut EpisodeLog) {
-        self.add_messages(record, MessageState { item: Some(item), is_control: true, ..MessageState::default() });
+    pub fn send_control(
+        &mut self,
+        item: ItemIndex,
+        id: RecordId,
+        record: &Record,
+        log: &mut EpisodeLog,
+    ) {
+        self.add_messages(
+            record,
+            MessageState {
+                item: Some(item),
+                is_control: true,
+                ..MessageState::default()
+            },
+        );
         self.advance(item, self.is_overdue(item, record), id, log);
     }
 
     /// Whether a record does what a crash or a pause has put off.
     fn is_overdue(&self, item: ItemIndex, record: &Record) -> bool {
-        self.recovery_at(record).is_some_and(|action| action > self.item(item).latest_episode)
+        self.recovery_at(record)
+            .is_some_and(|action| action > self.item(item).latest_episode)
     }
 
     fn add_messages(&mut self, send: &Record, state: MessageState) {
-        self.messages.resize(send.message as usize, MessageState::default());
+        self.messages
+            .resize(send.message as usize, MessageState::default());
         self.messages.extend(sent_messages(send).map(|_| state));
     }
 
@@ -425,19 +561,51 @@ impl ItemTracker {
     }
 
     /// Notes an item's arrival. [`Self::observe`] does this for the item's own messages.
-    pub fn receive(&mut self, item: ItemIndex, route: Route, id: RecordId, record: &Record, log: &mut EpisodeLog) {
+    pub fn receive(
+        &mut self,
+        item: ItemIndex,
+        route: Route,
+        id: RecordId,
+        record: &Record,
+        log: &mut EpisodeLog,
+    ) {
         let episode = self.advance(item, route != Route::Direct, id, log);
-        let kind = if self.mark_received(item, record.node) { FactKind::Received(route) } else { FactKind::Duplicate };
-        self.add_fact(episode, Fact { kind, item, node: record.node, record: id });
+        let kind = if self.mark_received(item, record.node) {
+            FactKind::Received(route)
+        } else {
+            FactKind::Duplicate
+        };
+        self.add_fact(
+            episode,
+            Fact {
+                kind,
+                item,
+                node: record.node,
+                record: id,
+            },
+        );
         log.feature(id);
     }
 
     /// Notes what an item waits for, if the process has it and has not delivered it.
     pub fn hold(&mut self, item: ItemIndex, blocker: Blocker, id: RecordId, node: NodeId) {
-        let TrackedItem { received, delivered, latest_episode, .. } = *self.item(item);
+        let TrackedItem {
+            received,
+            delivered,
+            latest_episode,
+            ..
+        } = *self.item(item);
         if received.without(delivered).contains(node) {
             self.processes[usize::from(node)].held.insert(item);
-            self.add_fact(latest_episode, Fact { kind: FactKind::Held(blocker), item, node, record: id });
+            self.add_fact(
+                latest_episode,
+                Fact {
+                    kind: FactKind::Held(blocker),
+                    item,
+                    node,
+                    record: id,
+                },
+            );
             if let Blocker::Dependencies { first, last, .. } = blocker {
                 for dependency in [self.find(first), self.find(last)].into_iter().flatten() {
                     self.items[dependency as usize].awaited_by.insert(node);
@@ -457,13 +625,19 @@ impl ItemTracker {
         std::mem::take(&mut process.held)
     }
 
-    pub fn deliver(&mut self, item: ItemIndex, id: RecordId, record: &Record, log: &mut EpisodeLog) {
+    pub fn deliver(
+        &mut self,
+        item: ItemIndex,
+        id: RecordId,
+        record: &Record,
+        log: &mut EpisodeLog,
+    ) {
         let trigger = log.owner(id);
         let mut episode = self.advance(item, self.is_overdue(item, record), id, log);
         let tracked = &mut self.items[item as usize];
         // What a loss has stopped may also be released by the messages of a later item.
-        let was_stuck =
-            episode == tracked.episode && (tracked.is_disrupted || self.releasing_input == Some(record.cause));
+        let was_stuck = episode == tracked.episode
+            && (tracked.is_disrupted || self.releasing_input == Some(record.cause));
         if let Some(later) = trigger.filter(|&trigger| was_stuck && trigger > episode) {
             (episode, self.releasing_input) = (later, Some(record.cause));
         }
@@ -479,9 +653,20 @@ impl ItemTracker {
         log.assign(id, Some(episode));
         process.deliveries.push((item, id));
         let position = process.deliveries.len() as u32;
-        let kind =
-            if tracked.delivered.insert(record.node) { FactKind::Delivered(position) } else { FactKind::Redelivered };
-        self.add_fact(episode, Fact { kind, item, node: record.node, record: id });
+        let kind = if tracked.delivered.insert(record.node) {
+            FactKind::Delivered(position)
+        } else {
+            FactKind::Redelivered
+        };
+        self.add_fact(
+            episode,
+            Fact {
+                kind,
+                item,
+                node: record.node,
+                record: id,
+            },
+        );
         log.feature(id);
         log.decide(episode, id);
     }

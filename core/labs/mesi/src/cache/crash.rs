@@ -9,13 +9,22 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 impl CacheState {
-    /// Notes for the lines lost in a crash. Changes in `unrecorded` never reached the trace, so they are undone first.
+    /// Notes for the lines lost in a crash. Changes in `unrecorded` never reached the trace, so
+    /// they are undone first.
     pub(in super::super) fn lost_state(&self, unrecorded: &[&Note]) -> Vec<Note> {
         let sets = self.lines.sets().enumerate();
         let all = sets.flat_map(|(set, ways)| ways.iter().map(move |way| (set, way)));
         let mut lines: BTreeMap<Line, (LineState, LineContent)> = all
             .filter(|(_, way)| way.state.is_valid())
-            .map(|(set, way)| (Line { name: Rc::clone(&way.key), set }, (way.state, way.value.clone())))
+            .map(|(set, way)| {
+                (
+                    Line {
+                        name: Rc::clone(&way.key),
+                        set,
+                    },
+                    (way.state, way.value.clone()),
+                )
+            })
             .collect();
         let mut response_was_sent = true;
         for note in unrecorded.iter().rev() {
@@ -26,7 +35,9 @@ impl CacheState {
                 }
                 // A write hit without a state change has no `Changed` note.
                 Note::Served(served) if served.is_write && !served.write_recorded => {
-                    if let (Some((_, content)), Some(before)) = (lines.get_mut(&served.line), &served.before) {
+                    if let (Some((_, content)), Some(before)) =
+                        (lines.get_mut(&served.line), &served.before)
+                    {
                         *content = before.clone();
                     }
                 }
@@ -37,18 +48,38 @@ impl CacheState {
         let mut notes: Vec<Note> = valid
             .map(|(line, (from, content))| {
                 let change = blank_change(ChangeCause::Crash, content.clone());
-                let is_write_back = |p: &&PendingRequest| p.transaction == Transaction::WriteBack && p.line == line;
+                let is_write_back =
+                    |p: &&PendingRequest| p.transaction == Transaction::WriteBack && p.line == line;
                 let in_doubt = self.pending.as_ref().filter(is_write_back).is_some();
-                Note::Changed(Box::new(LineChange { line, from, to: LineState::I, after: content, in_doubt, ..change }))
+                Note::Changed(Box::new(LineChange {
+                    line,
+                    from,
+                    to: LineState::I,
+                    after: content,
+                    in_doubt,
+                    ..change
+                }))
             })
             .collect();
-        if let Some(SentResponse { txn, line, response: SnoopResponse { content: Some(content), flush, .. } }) =
-            &self.last_response
+        if let Some(SentResponse {
+            txn,
+            line,
+            response:
+                SnoopResponse {
+                    content: Some(content),
+                    flush,
+                    ..
+                },
+        }) = &self.last_response
             && (*flush || self.dirty_handover_txn == Some(*txn))
             && response_was_sent
             && *txn == self.highest_txn
         {
-            notes.push(Note::Doubt { line: line.clone(), txn: *txn, content: content.clone() });
+            notes.push(Note::Doubt {
+                line: line.clone(),
+                txn: *txn,
+                content: content.clone(),
+            });
         }
         notes
     }

@@ -8,13 +8,26 @@ use lightcone_coherence::{CacheAction, LineState, Transaction, lookup_transition
 
 impl CacheStep<'_> {
     /// Responds to a snoop. A repeated snoop gets the same response.
-    pub(super) fn on_snoop(&mut self, txn: Txn, transaction: Transaction, line: &Line, word: Option<&LineContent>) {
+    pub(super) fn on_snoop(
+        &mut self,
+        txn: Txn,
+        transaction: Transaction,
+        line: &Line,
+        word: Option<&LineContent>,
+    ) {
         let bus = self.ctx.setup.bus();
         let incarnation = self.state.incarnation;
         match &self.state.last_response {
             Some(last) if last.txn == txn => {
                 let answer = last.response.clone();
-                return self.out.send(bus, Message::Answer { txn, life: incarnation, answer });
+                return self.out.send(
+                    bus,
+                    Message::Answer {
+                        txn,
+                        life: incarnation,
+                        answer,
+                    },
+                );
             }
             _ if txn <= self.state.highest_txn => return,
             _ => {}
@@ -24,9 +37,20 @@ impl CacheStep<'_> {
             Some(slot) => self.snoop_line(slot, txn, transaction, line, word),
             None => SnoopResponse::NO_COPY,
         };
-        self.state.last_response = Some(SentResponse { txn, line: line.clone(), response: answer.clone() });
+        self.state.last_response = Some(SentResponse {
+            txn,
+            line: line.clone(),
+            response: answer.clone(),
+        });
         let write_back_cancelled = answer.cancelled_serial.is_some();
-        self.out.send(bus, Message::Answer { txn, life: incarnation, answer });
+        self.out.send(
+            bus,
+            Message::Answer {
+                txn,
+                life: incarnation,
+                answer,
+            },
+        );
         if write_back_cancelled {
             self.handle_miss();
         }
@@ -42,12 +66,20 @@ impl CacheStep<'_> {
         word: Option<&LineContent>,
     ) -> SnoopResponse {
         let broken = self.ctx.setup.broken;
-        let event = transaction.snoop_event().expect("a write-back is not snooped");
+        let event = transaction
+            .snoop_event()
+            .expect("a write-back is not snooped");
         let way = self.state.lines.at(slot);
         let (from, content) = (way.state, way.value.clone());
         let Some(table_entry) = lookup_transition(self.protocol(), from, event) else {
-            assert!(broken.any(), "{event:?} comes from a cache that has the line, but it is {from:?} here");
-            return SnoopResponse { previous_state: from, ..SnoopResponse::NO_COPY };
+            assert!(
+                broken.any(),
+                "{event:?} comes from a cache that has the line, but it is {from:?} here"
+            );
+            return SnoopResponse {
+                previous_state: from,
+                ..SnoopResponse::NO_COPY
+            };
         };
         // Broken on purpose: keep the line instead of invalidating it.
         let to = if broken.no_invalidate && table_entry.to == LineState::I {
@@ -62,8 +94,9 @@ impl CacheStep<'_> {
         if supplied_dirty && !to.is_valid() {
             self.state.dirty_handover_txn = Some(txn);
         }
-        let includes_content =
-            !withholds && (supplies_line(self.ctx.setup.coherence, from, event) || self.offers_backup_copy(from));
+        let includes_content = !withholds
+            && (supplies_line(self.ctx.setup.coherence, from, event)
+                || self.offers_backup_copy(from));
         let (cancelled_serial, replacement_serial) = self.resolve_pending_race(from, to, line);
         self.stats.counters.record_snoop(from, to, flush);
         let change = LineChange {
@@ -84,7 +117,12 @@ impl CacheStep<'_> {
             }
             self.change_state(slot, line, to, change);
         } else if from.is_valid() {
-            self.remember_transition(&LineChange { line: line.clone(), from, to, ..change });
+            self.remember_transition(&LineChange {
+                line: line.clone(),
+                from,
+                to,
+                ..change
+            });
         }
         SnoopResponse {
             previous_state: from,
@@ -96,16 +134,23 @@ impl CacheStep<'_> {
         }
     }
 
-    /// In MOESI a shared line may be newer than memory, so sharers also include it in their response. Memory takes that
-    /// copy if the owner or the requester crashes.
+    /// In MOESI a shared line may be newer than memory, so sharers also include it in their
+    /// response. Memory takes that copy if the owner or the requester crashes.
     fn offers_backup_copy(&self, state: LineState) -> bool {
         self.protocol().has_owner() && state != LineState::E
     }
 
-    /// Resolves a race between a snoop and this cache's pending request for the same line. Returns the serial numbers
-    /// of a cancelled write-back and of the BusRdX that replaces a BusUpgr.
-    fn resolve_pending_race(&mut self, from: LineState, to: LineState, line: &Line) -> (Option<u32>, Option<u32>) {
-        let Some(pending) = self.state.pending.as_mut().filter(|p| p.line == *line) else { return (None, None) };
+    /// Resolves a race between a snoop and this cache's pending request for the same line. Returns
+    /// the serial numbers of a cancelled write-back and of the BusRdX that replaces a BusUpgr.
+    fn resolve_pending_race(
+        &mut self,
+        from: LineState,
+        to: LineState,
+        line: &Line,
+    ) -> (Option<u32>, Option<u32>) {
+        let Some(pending) = self.state.pending.as_mut().filter(|p| p.line == *line) else {
+            return (None, None);
+        };
         match pending.transaction {
             Transaction::WriteBack if from.is_dirty() && !to.is_dirty() => {
                 let serial = pending.serial;

@@ -29,9 +29,11 @@ struct LatestWrite {
     in_doubt: bool,
     /// The cache that crashed during its write-back of the line.
     crashed_in_write_back: Option<NodeId>,
-    /// A holder has crashed and memory may be stale. The next transaction shows whether the latest value survived.
+    /// A holder has crashed and memory may be stale. The next transaction shows whether the latest
+    /// value survived.
     is_orphaned: bool,
-    /// The content of the caches that have snooped the open BusUpd. Their reads come after it in bus order.
+    /// The content of the caches that have snooped the open BusUpd. Their reads come after it in
+    /// bus order.
     updated_copies: BTreeMap<NodeId, LineContent>,
 }
 
@@ -57,9 +59,16 @@ impl ObserverModel {
     pub(super) fn new(ctx: &Ctx) -> ObserverModel {
         let memory: BTreeMap<Rc<str>, LineContent> = ctx.setup.memory.iter().cloned().collect();
         let latest = |(name, content): (&Rc<str>, &LineContent)| {
-            (Rc::clone(name), LatestWrite { content: content.clone(), ..LatestWrite::default() })
+            (
+                Rc::clone(name),
+                LatestWrite {
+                    content: content.clone(),
+                    ..LatestWrite::default()
+                },
+            )
         };
-        // Take the caches' initial contents from their first records, since a cache may crash partway through them.
+        // Take the caches' initial contents from their first records, since a cache may crash
+        // partway through them.
         ObserverModel {
             copies: BTreeMap::new(),
             latest_writes: memory.iter().map(latest).collect(),
@@ -71,20 +80,36 @@ impl ObserverModel {
 
     /// The valid copies of a line.
     pub(super) fn copies(&self, line: &str) -> impl Iterator<Item = (NodeId, &LineCopy)> {
-        self.copies.get(line).into_iter().flatten().map(|(cache, copy)| (*cache, copy))
+        self.copies
+            .get(line)
+            .into_iter()
+            .flatten()
+            .map(|(cache, copy)| (*cache, copy))
     }
 
     pub(super) fn memory_content(&self, line: &str) -> LineContent {
         self.memory.get(line).cloned().unwrap_or_default()
     }
 
-    /// The expected content of a clean copy: the owner's if there is one, otherwise memory's. `None` while it is
-    /// unknown whether a crashed owner's value survived.
-    pub(super) fn expected_clean_content(&self, line: &str, state: LineState) -> Option<LineContent> {
-        let owner = self.copies(line).find(|(_, copy)| copy.state == LineState::O);
+    /// The expected content of a clean copy: the owner's if there is one, otherwise memory's.
+    /// `None` while it is unknown whether a crashed owner's value survived.
+    pub(super) fn expected_clean_content(
+        &self,
+        line: &str,
+        state: LineState,
+    ) -> Option<LineContent> {
+        let owner = self
+            .copies(line)
+            .find(|(_, copy)| copy.state == LineState::O);
         match owner {
             Some((_, owner)) if state == LineState::S => Some(owner.content.clone()),
-            _ if self.latest_writes.get(line).is_some_and(|latest| latest.is_orphaned) => None,
+            _ if self
+                .latest_writes
+                .get(line)
+                .is_some_and(|latest| latest.is_orphaned) =>
+            {
+                None
+            }
             _ => Some(self.memory_content(line)),
         }
     }
@@ -95,13 +120,25 @@ impl ObserverModel {
     }
 
     /// Applies a record to the model. For a read, returns the values to compare.
-    pub(super) fn apply(&mut self, id: RecordId, node: NodeId, note: &Note) -> Option<ObservedRead> {
+    pub(super) fn apply(
+        &mut self,
+        id: RecordId,
+        node: NodeId,
+        note: &Note,
+    ) -> Option<ObservedRead> {
         match note {
             Note::Changed(change) => {
                 let line = &change.line.name;
                 let copies = self.copies.entry(Rc::clone(line)).or_default();
                 if change.to.is_valid() {
-                    copies.insert(node, LineCopy { state: change.to, content: change.after.clone(), changed_at: id });
+                    copies.insert(
+                        node,
+                        LineCopy {
+                            state: change.to,
+                            content: change.after.clone(),
+                            changed_at: id,
+                        },
+                    );
                 } else {
                     copies.remove(&node);
                 }
@@ -159,13 +196,14 @@ impl ObserverModel {
         if let Some(word) = &commit.written_word {
             latest.content = latest.content.overwritten_by(word);
         }
-        let is_crashed_write_back =
-            commit.transaction == Transaction::WriteBack && latest.crashed_in_write_back == Some(commit.requester);
-        let no_copy_left = !has_copy && (commit.supplier.is_none() || commit.transaction == Transaction::Rescue);
+        let is_crashed_write_back = commit.transaction == Transaction::WriteBack
+            && latest.crashed_in_write_back == Some(commit.requester);
+        let no_copy_left =
+            !has_copy && (commit.supplier.is_none() || commit.transaction == Transaction::Rescue);
         let rescued = commit.transaction == Transaction::Rescue;
         let is_orphaned = latest.is_orphaned || rescued;
-        let flush_in_doubt =
-            std::mem::take(&mut latest.in_doubt) && (commit.flushed_by.is_some() || commit.supplier.is_none());
+        let flush_in_doubt = std::mem::take(&mut latest.in_doubt)
+            && (commit.flushed_by.is_some() || commit.supplier.is_none());
         if flush_in_doubt || is_crashed_write_back || is_orphaned && no_copy_left {
             latest.content = commit.memory.clone();
             latest.writes.clear();
@@ -186,8 +224,14 @@ impl ObserverModel {
             return Some(ObservedRead {
                 key: Rc::clone(&served.key),
                 actual: value_json(served.value.as_ref()).into(),
-                expected: value_json(latest.updated_copies.get(&node).unwrap_or(&latest.content).get(&served.key))
-                    .into(),
+                expected: value_json(
+                    latest
+                        .updated_copies
+                        .get(&node)
+                        .unwrap_or(&latest.content)
+                        .get(&served.key),
+                )
+                .into(),
                 write_record: latest.writes.get(&served.key).copied(),
             });
         }
@@ -196,7 +240,11 @@ impl ObserverModel {
         {
             latest.content = latest.content.with_value(&served.key, value);
             latest.writes.insert(Rc::clone(&served.key), id);
-            if let Some(copy) = self.copies.get_mut(line).and_then(|copies| copies.get_mut(&node)) {
+            if let Some(copy) = self
+                .copies
+                .get_mut(line)
+                .and_then(|copies| copies.get_mut(&node))
+            {
                 copy.content = copy.content.with_value(&served.key, value);
             }
         }

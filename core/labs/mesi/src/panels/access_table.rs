@@ -7,7 +7,9 @@ use crate::hints::state_hue;
 use lightcone_base::format::{capitalised, pluralize};
 use lightcone_base::json::millis_text;
 use lightcone_base::table::TextTable;
-use lightcone_coherence::{AccessRow, CacheEvent, LineState, Transaction, access_table, describe_eviction};
+use lightcone_coherence::{
+    AccessRow, CacheEvent, LineState, Transaction, access_table, describe_eviction,
+};
 use lightcone_lab_common::chips::{ROWS_MAX, dash, omission_note};
 use lightcone_lab_common::labels::shorten_message;
 use lightcone_protocol::{TracePrefix, TypedTrace};
@@ -41,50 +43,125 @@ struct Row {
 }
 
 /// The table of all accesses that were served before a record.
-pub(crate) fn access_table_until(ctx: &Ctx, history: &TypedTrace<'_, Mesi>, until: RecordId) -> TextTable {
-    let rows: Vec<AccessRow> = replay(ctx, history, 0, until).rows.into_iter().map(|row| row.content).collect();
+pub(crate) fn access_table_until(
+    ctx: &Ctx,
+    history: &TypedTrace<'_, Mesi>,
+    until: RecordId,
+) -> TextTable {
+    let rows: Vec<AccessRow> = replay(ctx, history, 0, until)
+        .rows
+        .into_iter()
+        .map(|row| row.content)
+        .collect();
     access_table("ms", &ctx.names[..ctx.setup.caches], true, &rows)
 }
 
 /// The latest accesses, and the hit ratio of all of them.
 pub(super) fn panel(prefix: &TracePrefix<'_, Mesi>) -> Panel {
     let ctx = prefix.ctx;
-    let mut served = prefix.records().rev().filter(|(.., note)| matches!(note, Some(Note::Served(_))));
+    let mut served = prefix
+        .records()
+        .rev()
+        .filter(|(.., note)| matches!(note, Some(Note::Served(_))));
     let first_listed = served.nth(ROWS_MAX).map_or(0, |(id, ..)| id + 1);
-    let AccessTableBuilder { rows, accesses, hits, .. } = replay(ctx, &prefix.history, first_listed, prefix.end);
+    let AccessTableBuilder {
+        rows,
+        accesses,
+        hits,
+        ..
+    } = replay(ctx, &prefix.history, first_listed, prefix.end);
     let mut rows: Vec<ChipRow> = rows.into_iter().map(chip_row).collect();
     if let Some(last) = rows.last_mut() {
         last.is_current = true;
     }
     let caches = ctx.names[..ctx.setup.caches].iter().map(String::as_str);
-    let columns: Vec<&str> =
-        ["Access"].into_iter().chain(caches).chain(["Result", "Bus", "Data from", "Value", "Memory"]).collect();
+    let columns: Vec<&str> = ["Access"]
+        .into_iter()
+        .chain(caches)
+        .chain(["Result", "Bus", "Data from", "Value", "Memory"])
+        .collect();
     let conclusion = match (100 * hits + accesses / 2).checked_div(accesses) {
         None => "No access has completed yet.".into(),
         Some(percent) => {
-            let (hits, accesses) = (pluralize(hits, "hit", "hits"), pluralize(accesses, "access", "accesses"));
-            format!("Hit ratio: {percent}% ({hits} in {accesses}).{}", omission_note(first_listed > 0))
+            let (hits, accesses) = (
+                pluralize(hits, "hit", "hits"),
+                pluralize(accesses, "access", "accesses"),
+            );
+            format!(
+                "Hit ratio: {percent}% ({hits} in {accesses}).{}",
+                omission_note(first_listed > 0)
+            )
         }
     };
-    Panel::chips("Accesses", "The state of the line in each cache after each access.", &columns, rows, conclusion)
+    Panel::chips(
+        "Accesses",
+        "The state of the line in each cache after each access.",
+        &columns,
+        rows,
+        conclusion,
+    )
 }
 
-fn chip_row(Row { content, record, is_hit }: Row) -> ChipRow {
-    let AccessRow { access, states, bus, from, also, values, .. } = content;
-    let text = |text: &str| if text.is_empty() { dash() } else { vec![Chip::text(shorten_message(text))] };
+fn chip_row(
+    Row {
+        content,
+        record,
+        is_hit,
+    }: Row,
+) -> ChipRow {
+    let AccessRow {
+        access,
+        states,
+        bus,
+        from,
+        also,
+        values,
+        ..
+    } = content;
+    let text = |text: &str| {
+        if text.is_empty() {
+            dash()
+        } else {
+            vec![Chip::text(shorten_message(text))]
+        }
+    };
     // An access starts with a name, but a rescue does not.
-    let mut cells = vec![vec![Chip::text(if is_hit.is_some() { access } else { capitalised(&access) })]];
+    let mut cells = vec![vec![Chip::text(if is_hit.is_some() {
+        access
+    } else {
+        capitalised(&access)
+    })]];
     cells.extend(states.into_iter().map(|state| match state {
         Some(state) => vec![Chip::new(state.letter(), ChipStyle::Soft, state_hue(state))],
         None => vec![Chip::new("Crashed", ChipStyle::Text, Hue::Red)],
     }));
-    let result = |is_hit| if is_hit { Chip::new("Hit", ChipStyle::Text, Hue::Green) } else { Chip::text("Miss") };
+    let result = |is_hit| {
+        if is_hit {
+            Chip::new("Hit", ChipStyle::Text, Hue::Green)
+        } else {
+            Chip::text("Miss")
+        }
+    };
     let mut bus = text(&bus.join(", "));
     bus.extend((!also.is_empty()).then(|| Chip::muted(format!("({also})"))));
     let (value, memory) = values.unwrap_or_default();
-    cells.extend([is_hit.map_or_else(dash, |is_hit| vec![result(is_hit)]), bus, text(&from)]);
-    cells.extend([value, memory].map(|value| if value.is_empty() { dash() } else { vec![Chip::text(value)] }));
-    ChipRow { cells, is_current: false, event: record }
+    cells.extend([
+        is_hit.map_or_else(dash, |is_hit| vec![result(is_hit)]),
+        bus,
+        text(&from),
+    ]);
+    cells.extend([value, memory].map(|value| {
+        if value.is_empty() {
+            dash()
+        } else {
+            vec![Chip::text(value)]
+        }
+    }));
+    ChipRow {
+        cells,
+        is_current: false,
+        event: record,
+    }
 }
 
 fn replay<'a>(
@@ -117,7 +194,9 @@ fn replay<'a>(
                 builder.transactions[cache].clear();
                 builder.evictions[cache].clear();
             }
-            RecordKind::Restart if cache < ctx.setup.caches => builder.caches[cache] = Some(BTreeMap::new()),
+            RecordKind::Restart if cache < ctx.setup.caches => {
+                builder.caches[cache] = Some(BTreeMap::new())
+            }
             _ => {}
         }
         if let Some(note) = history.note(record) {
@@ -131,24 +210,42 @@ impl AccessTableBuilder<'_> {
     /// Adds rows for the initial cache contents.
     fn add_initial_rows(&mut self) {
         let initial_lines = &self.ctx.setup.contents;
-        for (cache, start) in
-            initial_lines.iter().enumerate().flat_map(|(i, all)| all.iter().map(move |start| (i, start)))
+        for (cache, start) in initial_lines
+            .iter()
+            .enumerate()
+            .flat_map(|(i, all)| all.iter().map(move |start| (i, start)))
         {
             if let Some(lines) = &mut self.caches[cache] {
                 lines.insert(Rc::clone(&start.line.name), start.state);
             }
         }
-        let lines: BTreeSet<Rc<str>> =
-            initial_lines.iter().flatten().map(|start| Rc::clone(&start.line.name)).collect();
+        let lines: BTreeSet<Rc<str>> = initial_lines
+            .iter()
+            .flatten()
+            .map(|start| Rc::clone(&start.line.name))
+            .collect();
         for line in lines {
             let memory = self.memory_text(&line);
-            let dirty_copy =
-                initial_lines.iter().flatten().find(|start| start.line.name == line && start.state.is_dirty());
-            let value = dirty_copy.map_or_else(|| memory.clone(), |start| self.content_text(&start.content));
+            let dirty_copy = initial_lines
+                .iter()
+                .flatten()
+                .find(|start| start.line.name == line && start.state.is_dirty());
+            let value = dirty_copy
+                .map_or_else(|| memory.clone(), |start| self.content_text(&start.content));
             let access = format!("start, {line}");
             let (when, states) = ("0".into(), self.line_states(&line));
-            let content = AccessRow { when, access, states, values: Some((value, memory)), ..AccessRow::default() };
-            self.rows.push(Row { content, record: None, is_hit: None });
+            let content = AccessRow {
+                when,
+                access,
+                states,
+                values: Some((value, memory)),
+                ..AccessRow::default()
+            };
+            self.rows.push(Row {
+                content,
+                record: None,
+                is_hit: None,
+            });
         }
     }
 
@@ -161,8 +258,12 @@ impl AccessTableBuilder<'_> {
     }
 
     fn line_states(&self, line: &str) -> Vec<Option<LineState>> {
-        let state = |lines: &BTreeMap<Rc<str>, LineState>| lines.get(line).copied().unwrap_or_default();
-        self.caches.iter().map(|lines| lines.as_ref().map(state)).collect()
+        let state =
+            |lines: &BTreeMap<Rc<str>, LineState>| lines.get(line).copied().unwrap_or_default();
+        self.caches
+            .iter()
+            .map(|lines| lines.as_ref().map(state))
+            .collect()
     }
 
     fn apply_note(&mut self, id: RecordId, at_us: u64, node: NodeId, note: &Note) {
@@ -189,8 +290,14 @@ impl AccessTableBuilder<'_> {
             self.transactions[usize::from(commit.requester)].push(commit.transaction.name());
             return;
         }
-        let from = commit.supplier.map_or_else(String::new, |cache| self.ctx.name(cache).into());
-        let also = if commit.supplier.is_some() { String::new() } else { "the latest value is lost".into() };
+        let from = commit
+            .supplier
+            .map_or_else(String::new, |cache| self.ctx.name(cache).into());
+        let also = if commit.supplier.is_some() {
+            String::new()
+        } else {
+            "the latest value is lost".into()
+        };
         let content = AccessRow {
             when: millis_text(at_us),
             access: format!("the bus looks for {name}"),
@@ -200,7 +307,11 @@ impl AccessTableBuilder<'_> {
             also,
             values: Some((String::new(), self.memory_text(name))),
         };
-        self.rows.extend((id >= self.first_listed).then_some(Row { content, record: Some(id), is_hit: None }));
+        self.rows.extend((id >= self.first_listed).then_some(Row {
+            content,
+            record: Some(id),
+            is_hit: None,
+        }));
     }
 
     fn add_access_row(&mut self, id: RecordId, at_us: u64, node: NodeId, served: &ServedAccess) {
@@ -218,7 +329,10 @@ impl AccessTableBuilder<'_> {
             Some(Some(cache)) => self.ctx.name(cache).into(),
         };
         let verb = if served.is_write { "writes" } else { "reads" };
-        let value = served.value.as_ref().map_or_else(|| "–".into(), |value| value.display_text());
+        let value = served
+            .value
+            .as_ref()
+            .map_or_else(|| "–".into(), |value| value.display_text());
         let line = &served.line.name;
         let content = AccessRow {
             when: millis_text(at_us),
@@ -229,6 +343,10 @@ impl AccessTableBuilder<'_> {
             also: std::mem::take(&mut self.evictions[cache]).join(", "),
             values: Some((value, self.memory_text(line))),
         };
-        self.rows.push(Row { content, record: Some(id), is_hit: Some(served.hit) });
+        self.rows.push(Row {
+            content,
+            record: Some(id),
+            is_hit: Some(served.hit),
+        });
     }
 }

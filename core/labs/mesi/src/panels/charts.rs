@@ -5,12 +5,23 @@ use super::super::note::{ChangeCause, LineChange, ServedAccess, SharingKind};
 use lightcone_coherence::{CacheEvent, LineState, Transaction};
 use lightcone_spec::{Aggregation, Sample, Series};
 
-const fn chart_line(title: &'static str, line: &'static str, unit: &'static str, aggregation: Aggregation) -> Series {
-    Series { title, line, unit, fold: aggregation }
+const fn chart_line(
+    title: &'static str,
+    line: &'static str,
+    unit: &'static str,
+    aggregation: Aggregation,
+) -> Series {
+    Series {
+        title,
+        line,
+        unit,
+        fold: aggregation,
+    }
 }
 
 const HITS_TITLE: &str = "Hits so far";
-/// "No sharing" covers lines never cached, evicted or lost in a crash. See [`SharingKind`] for the other causes.
+/// "No sharing" covers lines never cached, evicted or lost in a crash. See [`SharingKind`] for the
+/// other causes.
 const MISSES_TITLE: &str = "Misses so far by their cause";
 const BUS_TITLE: &str = "Bus transactions so far";
 const GIVEN_UP_TITLE: &str = "Given up or written back so far";
@@ -54,7 +65,12 @@ pub(crate) static SERIES: [Series; 36] = [
     chart_line(VARIANT_TRANSITIONS_TITLE, "F→I", "", Aggregation::Bar),
     chart_line(VARIANT_TRANSITIONS_TITLE, "I→V", "", Aggregation::Bar),
     chart_line(VARIANT_TRANSITIONS_TITLE, "V→I", "", Aggregation::Bar),
-    chart_line("Words written through so far", "BusWr", "", Aggregation::Total),
+    chart_line(
+        "Words written through so far",
+        "BusWr",
+        "",
+        Aggregation::Total,
+    ),
     chart_line("Updates so far", "BusUpd", "", Aggregation::Total),
 ];
 
@@ -73,7 +89,11 @@ const WRITE_THROUGH: usize = 34;
 const UPDATE: usize = 35;
 
 const fn count_one(series: usize) -> Sample {
-    Sample { series, value: 1, of: 0 }
+    Sample {
+        series,
+        value: 1,
+        of: 0,
+    }
 }
 
 pub(crate) fn samples(note: &Note) -> Vec<Sample> {
@@ -81,13 +101,24 @@ pub(crate) fn samples(note: &Note) -> Vec<Sample> {
         Note::Served(served) => access_samples(served),
         Note::Changed(change) => change_samples(change),
         Note::Bus(bus) => {
-            let busy = bus.ended.as_ref().map(|c| Sample { series: BUS_BUSY, value: c.to_us, of: c.from_us });
+            let busy = bus.ended.as_ref().map(|c| Sample {
+                series: BUS_BUSY,
+                value: c.to_us,
+                of: c.from_us,
+            });
             busy.into_iter().collect()
         }
         Note::Committed(commit) => {
-            let memory = Sample { series: IN_MEMORY, value: commit.memory_lines_after, of: commit.memory_lines_before };
+            let memory = Sample {
+                series: IN_MEMORY,
+                value: commit.memory_lines_after,
+                of: commit.memory_lines_before,
+            };
             let transaction = match commit.transaction {
-                Transaction::BusRd | Transaction::BusRdX | Transaction::BusUpgr | Transaction::WriteBack => {
+                Transaction::BusRd
+                | Transaction::BusRdX
+                | Transaction::BusUpgr
+                | Transaction::WriteBack => {
                     Some(count_one(FIRST_TRANSACTION + commit.transaction as usize))
                 }
                 Transaction::BusWr => Some(count_one(WRITE_THROUGH)),
@@ -101,8 +132,16 @@ pub(crate) fn samples(note: &Note) -> Vec<Sample> {
 }
 
 fn access_samples(served: &ServedAccess) -> Vec<Sample> {
-    let hit = Sample { series: FIRST_HIT + usize::from(served.is_write), value: u64::from(served.hit), of: 1 };
-    let cause = match served.coherence_miss.as_ref().and_then(|coherence_miss| coherence_miss.sharing) {
+    let hit = Sample {
+        series: FIRST_HIT + usize::from(served.is_write),
+        value: u64::from(served.hit),
+        of: 1,
+    };
+    let cause = match served
+        .coherence_miss
+        .as_ref()
+        .and_then(|coherence_miss| coherence_miss.sharing)
+    {
         None => 0,
         Some(SharingKind::True) => 1,
         Some(SharingKind::False) => 2,
@@ -112,22 +151,39 @@ fn access_samples(served: &ServedAccess) -> Vec<Sample> {
 }
 
 fn change_samples(change: &LineChange) -> Vec<Sample> {
-    let LineChange { from, to, cause, flushed, transaction, .. } = change;
+    let LineChange {
+        from,
+        to,
+        cause,
+        flushed,
+        transaction,
+        ..
+    } = change;
     let mut samples = Vec::new();
     if from.is_valid() != to.is_valid() {
-        samples.push(Sample { series: IN_CACHES, value: u64::from(to.is_valid()), of: u64::from(from.is_valid()) });
+        samples.push(Sample {
+            series: IN_CACHES,
+            value: u64::from(to.is_valid()),
+            of: u64::from(from.is_valid()),
+        });
     }
     // Crashes and initial contents do not count as transitions.
-    let ChangeCause::Event(event) = cause else { return samples };
-    let matches_transition =
-        |series: &Series| series.line.starts_with(from.letter()) && series.line.ends_with(to.letter());
+    let ChangeCause::Event(event) = cause else {
+        return samples;
+    };
+    let matches_transition = |series: &Series| {
+        series.line.starts_with(from.letter()) && series.line.ends_with(to.letter())
+    };
     samples.extend(
         SERIES[FIRST_TRANSITION..]
             .iter()
             .position(matches_transition)
             .map(|offset| count_one(FIRST_TRANSITION + offset)),
     );
-    if matches!(event, CacheEvent::BusRd | CacheEvent::BusRdX | CacheEvent::BusUpgr | CacheEvent::BusWr) {
+    if matches!(
+        event,
+        CacheEvent::BusRd | CacheEvent::BusRdX | CacheEvent::BusUpgr | CacheEvent::BusWr
+    ) {
         if *to == LineState::I {
             samples.push(count_one(INVALIDATION));
         } else if from.is_exclusive() && to.is_valid() {

@@ -1,12 +1,15 @@
-//! The panels in their released form. The page shows the lab's views instead, but scripts read these through
-//! `Run::panels` and `frame().panels`, so their titles, order, kinds, columns and rows must not change.
+//! The panels in their released form. The page shows the lab's views instead, but scripts read
+//! these through `Run::panels` and `frame().panels`, so their titles, order, kinds, columns and
+//! rows must not change.
 
 use super::state_diagram::{LatestTransitions, NAMES_MAX, caches_in_state, describe_transitions};
 use super::{caches_panel, counters_panel, states_panel};
 use crate::labels::join_cache_names;
 use crate::note::ChangeCause;
 use crate::{Ctx, LineTransition, Mesi};
-use lightcone_coherence::{CacheAction, CacheEvent, Counters, LineState, Transaction, lookup_transition};
+use lightcone_coherence::{
+    CacheAction, CacheEvent, Counters, LineState, Transaction, lookup_transition,
+};
 use lightcone_lab_common::former_names::with_former_headings;
 use lightcone_protocol::ProcessView;
 use lightcone_trace::NodeId;
@@ -24,24 +27,44 @@ pub(crate) fn panels(ctx: &Ctx, processes: &[ProcessView<'_, Mesi>]) -> Vec<Pane
     ]
 }
 
-/// The latest transitions of the displayed line. Several caches can snoop a transaction at the same time.
+/// The latest transitions of the displayed line. Several caches can snoop a transaction at the same
+/// time.
 fn latest_transitions<'a>(processes: &'a [ProcessView<'_, Mesi>]) -> LatestTransitions<'a> {
-    let up = processes.iter().enumerate().filter(|(_, process)| process.state.is_some());
+    let up = processes
+        .iter()
+        .enumerate()
+        .filter(|(_, process)| process.state.is_some());
     let all: LatestTransitions<'a> = up
-        .filter_map(|(i, process)| Some((i as NodeId, process.durable.cache_stats.last_transition.as_ref()?)))
+        .filter_map(|(i, process)| {
+            Some((
+                i as NodeId,
+                process.durable.cache_stats.last_transition.as_ref()?,
+            ))
+        })
         .collect();
-    let Some((_, newest)) = all.iter().max_by_key(|(_, transition)| transition.at_us) else { return all };
-    let same = |transition: &LineTransition| transition.at_us == newest.at_us && transition.line == newest.line;
-    all.iter().copied().filter(|(_, transition)| same(transition)).collect()
+    let Some((_, newest)) = all.iter().max_by_key(|(_, transition)| transition.at_us) else {
+        return all;
+    };
+    let same = |transition: &LineTransition| {
+        transition.at_us == newest.at_us && transition.line == newest.line
+    };
+    all.iter()
+        .copied()
+        .filter(|(_, transition)| same(transition))
+        .collect()
 }
 
 fn transitions_panel(ctx: &Ctx, processes: &[ProcessView<'_, Mesi>]) -> Panel {
     let caches = &processes[..ctx.setup.caches];
     let latest = latest_transitions(caches);
-    let line = latest.first().map(|(_, transition)| &transition.line).or(ctx.setup.shown_line.as_ref());
+    let line = latest
+        .first()
+        .map(|(_, transition)| &transition.line)
+        .or(ctx.setup.shown_line.as_ref());
     let states = ctx.setup.protocol().states();
     let holders_of = |state: LineState| {
-        line.is_some().then(|| caches_in_state(caches, state, |process| super::line_state(process, line)))
+        line.is_some()
+            .then(|| caches_in_state(caches, state, |process| super::line_state(process, line)))
     };
     let node = |state: &LineState| GraphNode {
         why: None,
@@ -66,7 +89,11 @@ fn transitions_panel(ctx: &Ctx, processes: &[ProcessView<'_, Mesi>]) -> Panel {
 fn node_label(ctx: &Ctx, state: LineState, holders: &[NodeId]) -> String {
     match holders.len() {
         0 => state.letter().into(),
-        1..=NAMES_MAX => format!("{}: {}", state.letter(), join_cache_names(ctx, holders.iter().copied())),
+        1..=NAMES_MAX => format!(
+            "{}: {}",
+            state.letter(),
+            join_cache_names(ctx, holders.iter().copied())
+        ),
         n => format!("{}: {n} caches", state.letter()),
     }
 }
@@ -94,19 +121,31 @@ const fn action_label(action: CacheAction) -> Option<&'static str> {
     }
 }
 
-/// The states that an event can lead to. After a read miss, the state depends on whether the line is shared.
-fn successor_states(ctx: &Ctx, from: LineState, event: CacheEvent) -> Vec<(LineState, CacheAction)> {
+/// The states that an event can lead to. After a read miss, the state depends on whether the line
+/// is shared.
+fn successor_states(
+    ctx: &Ctx,
+    from: LineState,
+    event: CacheEvent,
+) -> Vec<(LineState, CacheAction)> {
     let protocol = ctx.setup.protocol();
-    let Some(table_entry) = lookup_transition(protocol, from, event) else { return Vec::new() };
+    let Some(table_entry) = lookup_transition(protocol, from, event) else {
+        return Vec::new();
+    };
     match (from, event) {
         (LineState::I, CacheEvent::PrRd) => {
-            let mut successors =
-                vec![(protocol.after_read(false), table_entry.does), (protocol.after_read(true), table_entry.does)];
+            let mut successors = vec![
+                (protocol.after_read(false), table_entry.does),
+                (protocol.after_read(true), table_entry.does),
+            ];
             successors.dedup();
             successors
         }
         (LineState::I | LineState::S, CacheEvent::PrWr) if protocol.is_write_update() => {
-            vec![(table_entry.to, table_entry.does), (LineState::S, table_entry.does)]
+            vec![
+                (table_entry.to, table_entry.does),
+                (LineState::S, table_entry.does),
+            ]
         }
         // An invalid line ignores snoops and cannot be evicted.
         (LineState::I, _) if event != CacheEvent::PrWr => Vec::new(),
@@ -126,14 +165,31 @@ fn edges(ctx: &Ctx, states: &[LineState], latest: &LatestTransitions<'_>) -> Vec
                     .map(move |(_, action)| (event, action))
             });
             let causes: Vec<(CacheEvent, CacheAction)> = causes.collect();
-            let taken: Vec<_> = latest.iter().filter(|(_, m)| (m.from, m.to) == (from, to)).collect();
-            let (Some(a), Some(b), false) = (index(from), index(to), causes.is_empty() && taken.is_empty()) else {
+            let taken: Vec<_> = latest
+                .iter()
+                .filter(|(_, m)| (m.from, m.to) == (from, to))
+                .collect();
+            let (Some(a), Some(b), false) = (
+                index(from),
+                index(to),
+                causes.is_empty() && taken.is_empty(),
+            ) else {
                 continue;
             };
-            let is_in_table =
-                |m: &LineTransition| causes.iter().any(|(event, _)| m.cause == ChangeCause::Event(*event));
+            let is_in_table = |m: &LineTransition| {
+                causes
+                    .iter()
+                    .any(|(event, _)| m.cause == ChangeCause::Event(*event))
+            };
             let (label, mark) = match taken.first() {
-                None => (causes.iter().map(|(event, _)| event.name()).collect::<Vec<_>>().join(", "), Highlight::Plain),
+                None => (
+                    causes
+                        .iter()
+                        .map(|(event, _)| event.name())
+                        .collect::<Vec<_>>()
+                        .join(", "),
+                    Highlight::Plain,
+                ),
                 Some((_, m)) => {
                     let cache_names = join_cache_names(ctx, taken.iter().map(|(cache, _)| *cache));
                     let action = causes
@@ -141,11 +197,20 @@ fn edges(ctx: &Ctx, states: &[LineState], latest: &LatestTransitions<'_>) -> Vec
                         .find(|(event, _)| m.cause == ChangeCause::Event(*event))
                         .and_then(|(_, d)| action_label(*d));
                     let action = action.map_or(String::new(), |action| format!(" / {action}"));
-                    let mark = if is_in_table(m) { Highlight::Own } else { Highlight::Bad };
+                    let mark = if is_in_table(m) {
+                        Highlight::Own
+                    } else {
+                        Highlight::Bad
+                    };
                     (format!("{cache_names}: {}{action}", m.cause.name()), mark)
                 }
             };
-            edges.push(GraphEdge { from: a, to: b, label, mark });
+            edges.push(GraphEdge {
+                from: a,
+                to: b,
+                label,
+                mark,
+            });
         }
     }
     edges

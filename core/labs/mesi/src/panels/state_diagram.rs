@@ -1,4 +1,5 @@
-//! A line's state diagram, built from the transition table. It shows each cache's state and the last transition.
+//! A line's state diagram, built from the transition table. It shows each cache's state and the
+//! last transition.
 
 use super::super::labels::join_cache_names;
 use super::super::note::{BusNote, ChangeCause, Note};
@@ -19,14 +20,28 @@ fn latest_transitions<'a>(
     prefix: &TracePrefix<'_, Mesi>,
     processes: &'a [ProcessView<'_, Mesi>],
 ) -> LatestTransitions<'a> {
-    let up = processes.iter().enumerate().filter(|(_, process)| process.state.is_some());
+    let up = processes
+        .iter()
+        .enumerate()
+        .filter(|(_, process)| process.state.is_some());
     let all: LatestTransitions<'a> = up
-        .filter_map(|(i, process)| Some((i as NodeId, process.durable.cache_stats.last_transition.as_ref()?)))
+        .filter_map(|(i, process)| {
+            Some((
+                i as NodeId,
+                process.durable.cache_stats.last_transition.as_ref()?,
+            ))
+        })
         .collect();
-    let Some(&(cache, newest)) = all.iter().max_by_key(|(_, transition)| transition.at_us) else { return all };
+    let Some(&(cache, newest)) = all.iter().max_by_key(|(_, transition)| transition.at_us) else {
+        return all;
+    };
     let since_us = transaction_start_us(prefix, cache, newest).unwrap_or(newest.at_us);
-    let is_related = |other: &LineTransition| other.at_us == newest.at_us || other.at_us > since_us && is_snoop(other);
-    all.into_iter().filter(|(_, other)| other.line == newest.line && is_related(other)).collect()
+    let is_related = |other: &LineTransition| {
+        other.at_us == newest.at_us || other.at_us > since_us && is_snoop(other)
+    };
+    all.into_iter()
+        .filter(|(_, other)| other.line == newest.line && is_related(other))
+        .collect()
 }
 
 fn is_snoop(transition: &LineTransition) -> bool {
@@ -34,13 +49,24 @@ fn is_snoop(transition: &LineTransition) -> bool {
 }
 
 /// When the bus began the transaction behind a cache's transition, if there is one.
-fn transaction_start_us(prefix: &TracePrefix<'_, Mesi>, cache: NodeId, transition: &LineTransition) -> Option<u64> {
+fn transaction_start_us(
+    prefix: &TracePrefix<'_, Mesi>,
+    cache: NodeId,
+    transition: &LineTransition,
+) -> Option<u64> {
     if transition.transaction.is_none() && !is_snoop(transition) {
         return None;
     }
     prefix.recent().rev().find_map(|(_, record, note)| {
-        let Note::Bus(BusNote { started: Some(start), .. }) = note? else { return None };
-        let is_cause = start.line == transition.line && (start.requester == cache) != is_snoop(transition);
+        let Note::Bus(BusNote {
+            started: Some(start),
+            ..
+        }) = note?
+        else {
+            return None;
+        };
+        let is_cause =
+            start.line == transition.line && (start.requester == cache) != is_snoop(transition);
         (is_cause && record.at_us < transition.at_us).then_some(record.at_us)
     })
 }
@@ -49,10 +75,14 @@ pub(super) fn panel(prefix: &TracePrefix<'_, Mesi>, processes: &[ProcessView<'_,
     let ctx = prefix.ctx;
     let caches = &processes[..ctx.setup.caches];
     let latest = latest_transitions(prefix, caches);
-    let line = latest.first().map(|(_, transition)| &transition.line).or(ctx.setup.shown_line.as_ref());
+    let line = latest
+        .first()
+        .map(|(_, transition)| &transition.line)
+        .or(ctx.setup.shown_line.as_ref());
     let states = ctx.setup.protocol().states();
     let holders_of = |state: LineState| {
-        line.is_some().then(|| caches_in_state(caches, state, |process| super::line_state(process, line)))
+        line.is_some()
+            .then(|| caches_in_state(caches, state, |process| super::line_state(process, line)))
     };
     let node = |state: &LineState| GraphNode {
         why: None,
@@ -79,7 +109,10 @@ pub(super) fn caches_in_state(
     state: LineState,
     state_of: impl Fn(&ProcessView<'_, Mesi>) -> Option<LineState>,
 ) -> Vec<NodeId> {
-    let matching = caches.iter().enumerate().filter(|(_, process)| state_of(process) == Some(state));
+    let matching = caches
+        .iter()
+        .enumerate()
+        .filter(|(_, process)| state_of(process) == Some(state));
     matching.map(|(i, _)| i as NodeId).collect()
 }
 
@@ -93,7 +126,14 @@ fn describe_holders(ctx: &Ctx, holders: &[NodeId]) -> String {
 
 /// Grid positions: M, E, S and I are the corners of a square, which is larger if O or F needs room.
 fn grid_position(state: LineState, states: &[LineState]) -> (u8, u8) {
-    let far_edge = if states.iter().any(|state| matches!(state, LineState::O | LineState::F)) { 2 } else { 1 };
+    let far_edge = if states
+        .iter()
+        .any(|state| matches!(state, LineState::O | LineState::F))
+    {
+        2
+    } else {
+        1
+    };
     match state {
         LineState::M | LineState::V => (0, 0),
         LineState::E => (far_edge, 0),
@@ -108,26 +148,44 @@ fn grid_position(state: LineState, states: &[LineState]) -> (u8, u8) {
 /// Describes the latest transitions in a sentence.
 pub(super) fn describe_transitions(ctx: &Ctx, latest: &LatestTransitions<'_>) -> String {
     let Some((_, transition)) = latest.first() else {
-        return "The states of a line and the transitions between them. No running cache has made a transition yet."
+        return "The states of a line and the transitions between them. No running cache has made \
+                a transition yet."
             .into();
     };
     let describe = |(cache, m): &(NodeId, &LineTransition)| {
         let (name, from, to) = (ctx.name(*cache), m.from.letter(), m.to.letter());
-        let state_change = if m.from == m.to { format!("stays in {to}") } else { format!("{from} → {to}") };
-        let action = if m.flushed { Some("flush") } else { m.transaction.map(Transaction::name) };
+        let state_change = if m.from == m.to {
+            format!("stays in {to}")
+        } else {
+            format!("{from} → {to}")
+        };
+        let action = if m.flushed {
+            Some("flush")
+        } else {
+            m.transaction.map(Transaction::name)
+        };
         let action = action.map_or(String::new(), |action| format!(", {action}"));
         format!("{name} {state_change} on {}{action}", m.cause.name())
     };
     let all: Vec<String> = latest.iter().map(describe).collect();
-    format!("Latest transitions of line {}: {}.", shorten(&transition.line.name), all.join("; "))
+    format!(
+        "Latest transitions of line {}: {}.",
+        shorten(&transition.line.name),
+        all.join("; ")
+    )
 }
 
-/// The states that an event can lead to. After a read miss, the state depends on whether the line is shared.
+/// The states that an event can lead to. After a read miss, the state depends on whether the line
+/// is shared.
 fn successor_states(ctx: &Ctx, from: LineState, event: CacheEvent) -> Vec<LineState> {
     let protocol = ctx.setup.protocol();
-    let Some(table_entry) = lookup_transition(protocol, from, event) else { return Vec::new() };
+    let Some(table_entry) = lookup_transition(protocol, from, event) else {
+        return Vec::new();
+    };
     match (from, event) {
-        (LineState::I, CacheEvent::PrRd) => vec![protocol.after_read(false), protocol.after_read(true)],
+        (LineState::I, CacheEvent::PrRd) => {
+            vec![protocol.after_read(false), protocol.after_read(true)]
+        }
         (LineState::I | LineState::S, CacheEvent::PrWr) if protocol.is_write_update() => {
             vec![table_entry.to, LineState::S]
         }
@@ -142,15 +200,29 @@ fn edges(ctx: &Ctx, states: &[LineState], latest: &LatestTransitions<'_>) -> Vec
     let mut edges = Vec::new();
     for (a, &from) in (0..).zip(states) {
         for (b, &to) in (0..).zip(states) {
-            let leads_there = |event: &CacheEvent| successor_states(ctx, from, *event).contains(&to);
-            let mut causes: Vec<CacheEvent> = CacheEvent::ALL.into_iter().filter(leads_there).collect();
-            let taken: Vec<_> = latest.iter().filter(|(_, m)| (m.from, m.to) == (from, to)).collect();
+            let leads_there =
+                |event: &CacheEvent| successor_states(ctx, from, *event).contains(&to);
+            let mut causes: Vec<CacheEvent> =
+                CacheEvent::ALL.into_iter().filter(leads_there).collect();
+            let taken: Vec<_> = latest
+                .iter()
+                .filter(|(_, m)| (m.from, m.to) == (from, to))
+                .collect();
             let (label, mark) = if let Some((_, transition)) = taken.first() {
-                let is_in_table = causes.iter().any(|event| transition.cause == ChangeCause::Event(*event));
-                let caches = describe_holders(ctx, &taken.iter().map(|(cache, _)| *cache).collect::<Vec<_>>());
+                let is_in_table = causes
+                    .iter()
+                    .any(|event| transition.cause == ChangeCause::Event(*event));
+                let caches = describe_holders(
+                    ctx,
+                    &taken.iter().map(|(cache, _)| *cache).collect::<Vec<_>>(),
+                );
                 (
                     format!("{caches}: {}", transition.cause.name()),
-                    if is_in_table { Highlight::Own } else { Highlight::Bad },
+                    if is_in_table {
+                        Highlight::Own
+                    } else {
+                        Highlight::Bad
+                    },
                 )
             } else if causes.is_empty() {
                 continue;
@@ -159,11 +231,23 @@ fn edges(ctx: &Ctx, states: &[LineState], latest: &LatestTransitions<'_>) -> Vec
                 if causes.len() > 1 {
                     causes.retain(|event| *event != CacheEvent::Evict);
                 }
-                (causes.iter().map(|event| event.name()).collect::<Vec<_>>().join(", "), Highlight::Plain)
+                (
+                    causes
+                        .iter()
+                        .map(|event| event.name())
+                        .collect::<Vec<_>>()
+                        .join(", "),
+                    Highlight::Plain,
+                )
             };
             // Loops would crowd the picture, so only an illegal one is drawn.
             if a != b || mark == Highlight::Bad {
-                edges.push(GraphEdge { from: a, to: b, label, mark });
+                edges.push(GraphEdge {
+                    from: a,
+                    to: b,
+                    label,
+                    mark,
+                });
             }
         }
     }

@@ -1,9 +1,11 @@
 //! Initial cache contents: `{"C1": {"x": {"state": "M", "value": 7}}, "C2": {"y": "S"}}`.
 //!
-//! A list also sets the LRU order, most recent last: `{"C1": [{"key": "x", "state": "M", "value": 7}]}`.
+//! A list also sets the LRU order, most recent last:
+//! `{"C1": [{"key": "x", "state": "M", "value": 7}]}`.
 //!
-//! A line without a value takes it from its owner or from memory. Unreachable configurations are rejected: a second
-//! copy of a line in M or E, two owners, two forwarders, or a clean line that differs from memory.
+//! A line without a value takes it from its owner or from memory. Unreachable configurations are
+//! rejected: a second copy of a line in M or E, two owners, two forwarders, or a clean line that
+//! differs from memory.
 
 use super::super::line::LineContent;
 use super::{InitialLine, Setup};
@@ -12,12 +14,17 @@ use lightcone_coherence::LineState;
 use std::rc::Rc;
 
 /// Parses and validates the initial contents of each cache.
-pub(super) fn parse_contents(setup: &Setup, payload: &Payload) -> Result<Vec<Vec<InitialLine>>, InputError> {
+pub(super) fn parse_contents(
+    setup: &Setup,
+    payload: &Payload,
+) -> Result<Vec<Vec<InitialLine>>, InputError> {
     let doc = JsonValue::parse(payload.json())?;
     let mut object = doc.object()?;
     let mut caches: Vec<Vec<LineSpec>> = vec![Vec::new(); setup.caches];
     for (i, cache) in caches.iter_mut().enumerate() {
-        let Some(doc) = object.take(&cache_name(i)) else { continue };
+        let Some(doc) = object.take(&cache_name(i)) else {
+            continue;
+        };
         parse_cache_lines(setup, &doc, cache)?;
     }
     object.finish()?;
@@ -49,7 +56,11 @@ struct LineSpec {
 }
 
 /// Parses one cache's lines: an unordered object, or a list with the most recently used line last.
-fn parse_cache_lines(setup: &Setup, doc: &JsonValue<'_>, cache: &mut Vec<LineSpec>) -> Result<(), InputError> {
+fn parse_cache_lines(
+    setup: &Setup,
+    doc: &JsonValue<'_>,
+    cache: &mut Vec<LineSpec>,
+) -> Result<(), InputError> {
     if !doc.is_object() {
         for doc in doc.list()? {
             let mut fields = doc.object()?;
@@ -87,37 +98,78 @@ fn add_entry(
     cache: &mut Vec<LineSpec>,
 ) -> Result<(), InputError> {
     let protocol = setup.protocol();
-    let Some(state) = LineState::from_letter(state).filter(|state| protocol.states().contains(state)) else {
-        let states: Vec<&str> = protocol.states().iter().map(|state| state.letter()).collect();
-        return doc.error(format!("{} has the states {}, not {state:?}", protocol.name(), states.join(", ")));
+    let Some(state) =
+        LineState::from_letter(state).filter(|state| protocol.states().contains(state))
+    else {
+        let states: Vec<&str> = protocol
+            .states()
+            .iter()
+            .map(|state| state.letter())
+            .collect();
+        return doc.error(format!(
+            "{} has the states {}, not {state:?}",
+            protocol.name(),
+            states.join(", ")
+        ));
     };
-    let (line, key) = setup.locate_key(key).or_else(|message| doc.error(message))?;
+    let (line, key) = setup
+        .locate_key(key)
+        .or_else(|message| doc.error(message))?;
     let value = value.map(|value| value.payload()).transpose()?;
     if !state.is_valid() {
-        return if value.is_some() { doc.error("an invalid line cannot have a value") } else { Ok(()) };
+        return if value.is_some() {
+            doc.error("an invalid line cannot have a value")
+        } else {
+            Ok(())
+        };
     }
     let word = value.map(|value| (key, value));
     match cache.iter_mut().find(|spec| spec.line == line) {
         Some(spec) if spec.state != state => {
             let (old_state, new_state) = (spec.state.letter(), state.letter());
-            return doc.error(format!("line {} cannot be in both {old_state} and {new_state}", line.name));
+            return doc.error(format!(
+                "line {} cannot be in both {old_state} and {new_state}",
+                line.name
+            ));
         }
         Some(spec) => spec.words.extend(word),
         None => {
-            if cache.iter().filter(|spec| spec.line.set == line.set).count() == setup.ways {
-                let lines = if setup.ways == 1 { "1 line".into() } else { format!("{} lines", setup.ways) };
-                return doc.error(format!("this line does not fit: its set has room for {lines}"));
+            if cache
+                .iter()
+                .filter(|spec| spec.line.set == line.set)
+                .count()
+                == setup.ways
+            {
+                let lines = if setup.ways == 1 {
+                    "1 line".into()
+                } else {
+                    format!("{} lines", setup.ways)
+                };
+                return doc.error(format!(
+                    "this line does not fit: its set has room for {lines}"
+                ));
             }
             let words = word.into_iter().collect();
-            cache.push(LineSpec { line, state, words, path: doc.path().into() });
+            cache.push(LineSpec {
+                line,
+                state,
+                words,
+                path: doc.path().into(),
+            });
         }
     }
     Ok(())
 }
 
 /// The caches that hold a line, with their indices.
-fn holders<'a>(caches: &'a [Vec<LineSpec>], line: &super::Line) -> impl Iterator<Item = (usize, &'a LineSpec)> {
-    let all = caches.iter().enumerate().flat_map(|(i, cache)| cache.iter().map(move |spec| (i, spec)));
+fn holders<'a>(
+    caches: &'a [Vec<LineSpec>],
+    line: &super::Line,
+) -> impl Iterator<Item = (usize, &'a LineSpec)> {
+    let all = caches
+        .iter()
+        .enumerate()
+        .flat_map(|(i, cache)| cache.iter().map(move |spec| (i, spec)));
     all.filter(move |(_, spec)| spec.line == *line)
 }
 
@@ -125,13 +177,16 @@ fn check_single_writer(caches: &[Vec<LineSpec>], spec: &LineSpec) -> Result<(), 
     let all: Vec<(usize, &LineSpec)> = holders(caches, &spec.line).collect();
     let is_exclusive = |state: LineState| state.is_exclusive();
     let is_unique_role = |state: LineState| matches!(state, LineState::O | LineState::F);
-    let Some((first_cache, first)) =
-        all.iter().find(|(_, g)| is_exclusive(g.state)).or(all.iter().find(|(_, g)| is_unique_role(g.state)))
+    let Some((first_cache, first)) = all
+        .iter()
+        .find(|(_, g)| is_exclusive(g.state))
+        .or(all.iter().find(|(_, g)| is_unique_role(g.state)))
     else {
         return Ok(());
     };
     let conflicts = |g: &LineSpec| is_exclusive(first.state) || g.state == first.state;
-    let Some((second_cache, second)) = all.iter().find(|(i, g)| i != first_cache && conflicts(g)) else {
+    let Some((second_cache, second)) = all.iter().find(|(i, g)| i != first_cache && conflicts(g))
+    else {
         return Ok(());
     };
     let rule = if is_exclusive(first.state) {
@@ -157,16 +212,23 @@ fn resolve_content(
     cache: usize,
     spec: &LineSpec,
 ) -> Result<InitialLine, InputError> {
-    let memory = setup.memory.iter().find(|(line, _)| *line == spec.line.name).map(|(_, content)| content.clone());
+    let memory = setup
+        .memory
+        .iter()
+        .find(|(line, _)| *line == spec.line.name)
+        .map(|(_, content)| content.clone());
     let apply_words = |content: LineContent, spec: &LineSpec| {
-        spec.words.iter().fold(content, |content, (key, value)| content.with_value(key, value))
+        spec.words.iter().fold(content, |content, (key, value)| {
+            content.with_value(key, value)
+        })
     };
     let memory = memory.unwrap_or_default();
     let owner = holders(caches, &spec.line).find(|(_, g)| g.state == LineState::O);
     let (expected, source_name) = match owner {
-        Some((owner, owner_spec)) if owner_spec.state != spec.state => {
-            (apply_words(memory.clone(), owner_spec), format!("its owner {}", cache_name(owner)))
-        }
+        Some((owner, owner_spec)) if owner_spec.state != spec.state => (
+            apply_words(memory.clone(), owner_spec),
+            format!("its owner {}", cache_name(owner)),
+        ),
         _ => (memory, "memory".into()),
     };
     let content = apply_words(expected.clone(), spec);
@@ -182,5 +244,9 @@ fn resolve_content(
         );
         return Err(InputError::new(spec.path.clone(), message));
     }
-    Ok(InitialLine { line: spec.line.clone(), state: spec.state, content })
+    Ok(InitialLine {
+        line: spec.line.clone(),
+        state: spec.state,
+        content,
+    })
 }

@@ -13,17 +13,25 @@ use std::collections::{BTreeMap, BTreeSet};
 /// Totals of the samples up to the cursor, by title and line. Levels without samples are omitted.
 fn sample_totals(run: &Run) -> BTreeMap<(&'static str, &'static str), u64> {
     let mut sums: BTreeMap<_, u64> = BTreeMap::new();
-    let all: Vec<Sample> = run.timed_samples().into_iter().map(|(_, sample)| sample).collect();
+    let all: Vec<Sample> = run
+        .timed_samples()
+        .into_iter()
+        .map(|(_, sample)| sample)
+        .collect();
     for (i, series) in SERIES.iter().enumerate() {
         let series_samples = || all.iter().filter(|sample| sample.series == i);
         if series.fold == Aggregation::Level && series_samples().next().is_none() {
             continue;
         }
         let sum = match series.fold {
-            Aggregation::Percent | Aggregation::Total | Aggregation::Bar => series_samples().map(|s| s.value).sum(),
+            Aggregation::Percent | Aggregation::Total | Aggregation::Bar => {
+                series_samples().map(|s| s.value).sum()
+            }
             Aggregation::Cover => series_samples().map(|s| s.value - s.of).sum(),
-            Aggregation::Level => series_samples()
-                .fold(series_samples().next().map_or(0, |first| first.of), |level, s| level + s.value - s.of),
+            Aggregation::Level => series_samples().fold(
+                series_samples().next().map_or(0, |first| first.of),
+                |level, s| level + s.value - s.of,
+            ),
             fold => panic!("{fold:?} is not used here"),
         };
         sums.insert((series.title, series.line), sum);
@@ -34,7 +42,10 @@ fn sample_totals(run: &Run) -> BTreeMap<(&'static str, &'static str), u64> {
 /// The same totals, taken from the counters.
 fn counter_totals(run: &Run) -> BTreeMap<(&'static str, &'static str), u64> {
     let all: BTreeMap<&str, u64> = run.metrics().into_iter().collect();
-    let metric = |name: &str| *all.get(name).unwrap_or_else(|| panic!("there is no {name}"));
+    let metric = |name: &str| {
+        *all.get(name)
+            .unwrap_or_else(|| panic!("there is no {name}"))
+    };
     let value = |title: &str, line: &str| match (title, line) {
         ("Hits so far", "of reads") => metric("read_hits"),
         ("Hits so far", "of writes") => metric("write_hits"),
@@ -57,9 +68,20 @@ fn counter_totals(run: &Run) -> BTreeMap<(&'static str, &'static str), u64> {
         // A metric that this protocol lacks counts as 0.
         (_, "BusWr") => all.get("bus_wr").copied().unwrap_or(0),
         (_, "BusUpd") => all.get("bus_upd").copied().unwrap_or(0),
-        (_, transition) => all.get(&*transition.to_lowercase().replace('→', "_to_")).copied().unwrap_or(0),
+        (_, transition) => all
+            .get(&*transition.to_lowercase().replace('→', "_to_"))
+            .copied()
+            .unwrap_or(0),
     };
-    SERIES.iter().map(|series| ((series.title, series.line), value(series.title, series.line))).collect()
+    SERIES
+        .iter()
+        .map(|series| {
+            (
+                (series.title, series.line),
+                value(series.title, series.line),
+            )
+        })
+        .collect()
 }
 
 /// Whether the record before `position` is the last one with its timestamp.
@@ -72,7 +94,11 @@ fn is_end_of_instant(run: &Run, position: u32) -> bool {
 fn assert_samples_match_counters(run: &mut Run, context: &str) {
     let end = run.trace().len();
     let positions: Vec<u32> = (0..end).filter(|p| is_end_of_instant(run, *p)).collect();
-    let sampled = positions.iter().rev().step_by(positions.len() / 5 + 1).copied();
+    let sampled = positions
+        .iter()
+        .rev()
+        .step_by(positions.len() / 5 + 1)
+        .copied();
     for position in [end].into_iter().chain(sampled).chain([end]) {
         run.seek(position);
         assert_eq!(run.position(), position, "{context}");
@@ -89,10 +115,19 @@ fn samples_match_counters_in_every_scenario() {
     for builtin in SPEC.scenarios {
         let mut run = play(&builtin.json());
         assert_samples_match_counters(&mut run, builtin.id);
-        non_zero.extend(counter_totals(&run).into_iter().filter(|(_, value)| *value > 0).map(|(name, _)| name));
+        non_zero.extend(
+            counter_totals(&run)
+                .into_iter()
+                .filter(|(_, value)| *value > 0)
+                .map(|(name, _)| name),
+        );
     }
     // Every series must be non-zero somewhere, or the comparison proves nothing.
-    let missing: Vec<_> = SERIES.iter().filter(|s| !non_zero.contains(&(s.title, s.line))).map(|s| s.line).collect();
+    let missing: Vec<_> = SERIES
+        .iter()
+        .filter(|s| !non_zero.contains(&(s.title, s.line)))
+        .map(|s| s.line)
+        .collect();
     assert_eq!(missing, [""; 0]);
 }
 
@@ -104,7 +139,9 @@ fn samples_match_counters_in_random_runs_with_faults() {
     for seed in 0..runs {
         let scenario = random_scenario(lab, &Setup::default(), seed);
         let mut run = run_and_settle(scenario);
-        lost += (0..run.trace().len()).filter(|id| run.data(*id).contains("\"why\":\"crash\"")).count();
+        lost += (0..run.trace().len())
+            .filter(|id| run.data(*id).contains("\"why\":\"crash\""))
+            .count();
         assert_samples_match_counters(&mut run, &format!("seed {seed}"));
     }
     assert!(40 * lost as u64 > runs, "{lost} lines died");
@@ -119,18 +156,44 @@ fn charts_show_the_sample_totals() {
         let charts = charts(&run, end_us);
         let (sums, all) = (sample_totals(&run), run.metrics());
         let mut lines = 0;
-        for (chart, line) in charts.iter().flat_map(|chart| chart.lines.iter().map(move |line| (chart, line))) {
-            let Some(series) = SERIES.iter().find(|s| s.title == chart.title && s.line == line.name) else { continue };
+        for (chart, line) in charts
+            .iter()
+            .flat_map(|chart| chart.lines.iter().map(move |line| (chart, line)))
+        {
+            let Some(series) = SERIES
+                .iter()
+                .find(|s| s.title == chart.title && s.line == line.name)
+            else {
+                continue;
+            };
             lines += 1;
             assert_eq!(chart.bars, series.fold == Aggregation::Bar);
             match series.fold {
                 Aggregation::Percent => {
-                    let name = if line.name == "of reads" { "reads" } else { "writes" };
-                    let total = all.iter().find(|(n, _)| *n == name).expect("they are counted").1;
+                    let name = if line.name == "of reads" {
+                        "reads"
+                    } else {
+                        "writes"
+                    };
+                    let total = all
+                        .iter()
+                        .find(|(n, _)| *n == name)
+                        .expect("they are counted")
+                        .1;
                     let hits = sums[&(chart.title, line.name)];
-                    assert_eq!(line.now, (total > 0).then(|| (100 * hits + total / 2) / total), "{id}: {}", line.name);
+                    assert_eq!(
+                        line.now,
+                        (total > 0).then(|| (100 * hits + total / 2) / total),
+                        "{id}: {}",
+                        line.name
+                    );
                 }
-                _ => assert_eq!(line.now, sums.get(&(chart.title, line.name)).copied(), "{id}: {}", line.name),
+                _ => assert_eq!(
+                    line.now,
+                    sums.get(&(chart.title, line.name)).copied(),
+                    "{id}: {}",
+                    line.name
+                ),
             }
         }
         // The series of other protocols have their own charts.

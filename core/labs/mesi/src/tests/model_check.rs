@@ -1,13 +1,17 @@
-//! Exhaustive model checking with two caches, one line, two values and every order of message delivery.
+//! Exhaustive model checking with two caches, one line, two values and every order of message
+//! delivery.
 //!
-//! The processes are stepped directly, without the simulator or a clock, and every enabled step is explored. Within a
-//! fault budget, messages may also be lost or duplicated, timers may fire early, and caches may crash and restart.
+//! The processes are stepped directly, without the simulator or a clock, and every enabled step is
+//! explored. Within a fault budget, messages may also be lost or duplicated, timers may fire early,
+//! and caches may crash and restart.
 
 use super::super::bus::{self, Bus};
 use super::super::cache::{self, CacheState};
 use super::super::line::{Line, LineContent};
 use super::super::note::{ChangeCause, Note};
-use super::super::{Access, CacheStats, Ctx, Disk, DiskChange, Effects, Mesi, Message, Request, State, Timer, Write};
+use super::super::{
+    Access, CacheStats, Ctx, Disk, DiskChange, Effects, Mesi, Message, Request, State, Timer, Write,
+};
 use lightcone_base::json::Payload;
 use lightcone_coherence::{LineState, Transaction};
 use lightcone_protocol::{CrashNotice, EffectKind, Input, Out, Protocol, context};
@@ -66,7 +70,11 @@ struct ModelChecker {
 }
 
 fn build_context(setup: &str) -> Ctx {
-    let memory = if setup.contains("memory_ms") { "" } else { ",\"memory_ms\":0" };
+    let memory = if setup.contains("memory_ms") {
+        ""
+    } else {
+        ",\"memory_ms\":0"
+    };
     let text = format!(
         "{{\"format\":\"lightcone/1\",\"lab\":\"mesi\",\"setup\":{{\"caches\":2,\"lines\":1,\"bus_ms\":0,\"transfer_ms\":0{setup}{memory}}}}}"
     );
@@ -88,14 +96,27 @@ fn split_effects(out: &mut Effects) -> (Vec<Write>, Vec<Note>, Vec<EffectKind<Me
 
 impl ModelChecker {
     fn new(bounds: SearchBounds) -> ModelChecker {
-        let x = Line { name: "x".into(), set: 0 };
-        ModelChecker { ctx: build_context(bounds.setup), bounds, x, violations: BTreeSet::new() }
+        let x = Line {
+            name: "x".into(),
+            set: 0,
+        };
+        ModelChecker {
+            ctx: build_context(bounds.setup),
+            bounds,
+            x,
+            violations: BTreeSet::new(),
+        }
     }
 
     fn initial_state(&self) -> GlobalState {
         let boot = |me| cache::boot(&self.ctx, me, &Disk::default(), &mut Out::default());
-        let start =
-            self.ctx.setup.contents.iter().flatten().find(|start| start.state.is_dirty() && start.line == self.x);
+        let start = self
+            .ctx
+            .setup
+            .contents
+            .iter()
+            .flatten()
+            .find(|start| start.state.is_dirty() && start.line == self.x);
         GlobalState {
             caches: [boot(0), boot(1)],
             bus: Bus::new(&self.ctx.setup),
@@ -120,7 +141,14 @@ impl ModelChecker {
             bus::step(&self.ctx, &bus_disk(world), input, &mut out);
         } else {
             let cache_state = &mut next.caches[usize::from(node)];
-            cache::step(&self.ctx, node, cache_state, &Disk::default(), input, &mut out);
+            cache::step(
+                &self.ctx,
+                node,
+                cache_state,
+                &Disk::default(),
+                input,
+                &mut out,
+            );
         }
         self.apply_effects(&mut next, node, &mut out);
         next
@@ -141,9 +169,14 @@ impl ModelChecker {
         for kind in effect_kinds {
             match kind {
                 EffectKind::Send { to, message } => world.in_flight.push((node, to, message)),
-                EffectKind::Arm { timer: Timer::Retry, .. } => world.retry_armed[usize::from(node)] = true,
+                EffectKind::Arm {
+                    timer: Timer::Retry,
+                    ..
+                } => world.retry_armed[usize::from(node)] = true,
                 EffectKind::Disarm(Timer::Retry) => world.retry_armed[usize::from(node)] = false,
-                EffectKind::Arm { timer: Timer::Turn, .. } => world.phase_timer_armed = true,
+                EffectKind::Arm {
+                    timer: Timer::Turn, ..
+                } => world.phase_timer_armed = true,
                 EffectKind::Disarm(Timer::Turn) => world.phase_timer_armed = false,
                 EffectKind::Record(_) | EffectKind::Reply(_) => {}
             }
@@ -173,13 +206,20 @@ impl ModelChecker {
                     world.latest_write = world.latest_write.overwritten_by(word);
                 }
                 let flush_in_doubt = commit.flushed_by.is_some() || commit.supplier.is_none();
-                let lost = world.flushing_cache.take().is_some_and(|(_, down)| down) && flush_in_doubt;
+                let lost =
+                    world.flushing_cache.take().is_some_and(|(_, down)| down) && flush_in_doubt;
                 let is_crashed_write_back = commit.transaction == Transaction::WriteBack
                     && world.crashed_in_write_back == Some(commit.requester);
                 let rescue = commit.transaction == Transaction::Rescue;
-                let has_copy = world.caches.iter().any(|cache_state| cache_state.lines.find(0, &self.x.name).is_some());
+                let has_copy = world
+                    .caches
+                    .iter()
+                    .any(|cache_state| cache_state.lines.find(0, &self.x.name).is_some());
                 let no_copy_left = !has_copy && (commit.supplier.is_none() || rescue);
-                if lost || is_crashed_write_back || (std::mem::take(&mut world.is_orphaned) || rescue) && no_copy_left {
+                if lost
+                    || is_crashed_write_back
+                    || (std::mem::take(&mut world.is_orphaned) || rescue) && no_copy_left
+                {
                     world.latest_write = commit.memory.clone();
                 }
             }
@@ -188,8 +228,15 @@ impl ModelChecker {
                     world.latest_write = world.latest_write.with_value(&served.key, value)
                 }
                 // A sharer sees a BusUpd before it commits. `check` compares the copies afterwards.
-                _ if world.bus.open.as_ref().is_some_and(|open| open.request.transaction == Transaction::BusUpd) => {}
-                value if !served.is_write && value.as_ref() != world.latest_write.get(&served.key) => {
+                _ if world
+                    .bus
+                    .open
+                    .as_ref()
+                    .is_some_and(|open| open.request.transaction == Transaction::BusUpd) => {}
+                value
+                    if !served.is_write
+                        && value.as_ref() != world.latest_write.get(&served.key) =>
+                {
                     self.violations.insert("read-last-write");
                 }
                 _ => {}
@@ -200,16 +247,23 @@ impl ModelChecker {
 
     fn check_invariants(&mut self, world: &GlobalState) {
         let copy_in = |cache_state: &CacheState| {
-            cache_state
-                .lines
-                .find(0, &self.x.name)
-                .map(|slot| (cache_state.lines.at(slot).state, cache_state.lines.at(slot).value.clone()))
+            cache_state.lines.find(0, &self.x.name).map(|slot| {
+                (
+                    cache_state.lines.at(slot).state,
+                    cache_state.lines.at(slot).value.clone(),
+                )
+            })
         };
-        let copies: Vec<(LineState, LineContent)> = world.caches.iter().filter_map(copy_in).collect();
+        let copies: Vec<(LineState, LineContent)> =
+            world.caches.iter().filter_map(copy_in).collect();
         if copies.len() > 1 && copies.iter().any(|(state, _)| state.is_exclusive()) {
             self.violations.insert("single-writer");
         }
-        let open = world.bus.open.as_ref().is_some_and(|open| open.request.line == self.x);
+        let open = world
+            .bus
+            .open
+            .as_ref()
+            .is_some_and(|open| open.request.line == self.x);
         let memory = world.memory.get("x").cloned().unwrap_or_default();
         let is_held_twice = |state| copies.iter().filter(|(other, _)| *other == state).count() > 1;
         if is_held_twice(LineState::O) || is_held_twice(LineState::F) {
@@ -232,13 +286,27 @@ impl ModelChecker {
         for (i, (from, to, message)) in world.in_flight.iter().enumerate() {
             let mut rest = world.clone();
             rest.in_flight.remove(i);
-            successors.push(self.step(&rest, *to, Input::Message { from: *from, message }));
+            successors.push(self.step(
+                &rest,
+                *to,
+                Input::Message {
+                    from: *from,
+                    message,
+                },
+            ));
             if world.faults_left > 0 {
                 rest.faults_left -= 1;
                 // The message is either lost or duplicated.
                 successors.push(rest.clone());
                 rest.in_flight = world.in_flight.clone();
-                successors.push(self.step(&rest, *to, Input::Message { from: *from, message }));
+                successors.push(self.step(
+                    &rest,
+                    *to,
+                    Input::Message {
+                        from: *from,
+                        message,
+                    },
+                ));
             }
         }
         for node in 0..2 {
@@ -246,14 +314,19 @@ impl ModelChecker {
         }
         // Retry timers fire when no message is in transit, or earlier at the cost of a fault.
         let quiet = world.in_flight.is_empty();
-        for node in (0..=BUS).filter(|node| world.retry_armed[usize::from(*node)] && (quiet || world.faults_left > 0)) {
+        for node in (0..=BUS).filter(|node| {
+            world.retry_armed[usize::from(*node)] && (quiet || world.faults_left > 0)
+        }) {
             let mut before = world.clone();
             before.retry_armed[usize::from(node)] = false;
             before.faults_left -= u8::from(!quiet);
             successors.push(self.step(&before, node, Input::Timeout(Timer::Retry)));
         }
         if world.phase_timer_armed {
-            let before = GlobalState { phase_timer_armed: false, ..world.clone() };
+            let before = GlobalState {
+                phase_timer_armed: false,
+                ..world.clone()
+            };
             successors.push(self.step(&before, BUS, Input::Timeout(Timer::Turn)));
         }
         if world.faults_left > 0 {
@@ -271,14 +344,27 @@ impl ModelChecker {
         before.accesses_left[i] -= 1;
         let access = |key: &str, value: Option<&str>| {
             let key: Rc<str> = key.into();
-            let line = Line { name: Rc::clone(&key), set: 0 };
-            Request::Access(Rc::new(Access { line, key, value: value.map(Payload::from_text) }))
+            let line = Line {
+                name: Rc::clone(&key),
+                set: 0,
+            };
+            Request::Access(Rc::new(Access {
+                line,
+                key,
+                value: value.map(Payload::from_text),
+            }))
         };
-        let mut all = vec![access("x", None), access("x", Some("a")), access("x", Some("b"))];
+        let mut all = vec![
+            access("x", None),
+            access("x", Some("a")),
+            access("x", Some("b")),
+        ];
         if self.bounds.evicts {
             all.push(access("y", None));
         }
-        all.iter().map(|request| self.step(&before, node, Input::Request { id: 0, request })).collect()
+        all.iter()
+            .map(|request| self.step(&before, node, Input::Request { id: 0, request }))
+            .collect()
     }
 
     /// Crashes a cache, notifies the bus and restarts the cache.
@@ -291,14 +377,34 @@ impl ModelChecker {
         for note in crate::lost_state(&crashed, &[]) {
             self.apply_note(&mut next, node, &note);
         }
-        if let Some((_, down)) = next.flushing_cache.as_mut().filter(|(flusher, _)| *flusher == node) {
+        if let Some((_, down)) = next
+            .flushing_cache
+            .as_mut()
+            .filter(|(flusher, _)| *flusher == node)
+        {
             *down = true;
         }
         let mut out = Out::default();
-        next.caches[i] = cache::boot(&self.ctx, node, &Disk { incarnation, ..Disk::default() }, &mut out);
+        next.caches[i] = cache::boot(
+            &self.ctx,
+            node,
+            &Disk {
+                incarnation,
+                ..Disk::default()
+            },
+            &mut out,
+        );
         next.retry_armed[i] = false;
         let mut out = Out::default();
-        bus::on_crash(&self.ctx, &bus_disk(&next), CrashNotice { node, just_now: true }, &mut out);
+        bus::on_crash(
+            &self.ctx,
+            &bus_disk(&next),
+            CrashNotice {
+                node,
+                just_now: true,
+            },
+            &mut out,
+        );
         self.apply_effects(&mut next, BUS, &mut out);
         next
     }
@@ -325,7 +431,8 @@ fn explore(bounds: SearchBounds) -> SearchResult {
     while let Some(world) = frontier.pop_front() {
         checker.check_invariants(&world);
         let next = checker.successors(&world);
-        if world.in_flight.is_empty() && !world.phase_timer_armed && world.retry_armed == [false; 3] {
+        if world.in_flight.is_empty() && !world.phase_timer_armed && world.retry_armed == [false; 3]
+        {
             // The system is quiescent.
             if !world.caches.iter().all(CacheState::is_idle) || !world.bus.is_idle() {
                 checker.violations.insert("stuck");
@@ -338,19 +445,31 @@ fn explore(bounds: SearchBounds) -> SearchResult {
             }
         }
     }
-    SearchResult { states: visited.len(), final_states, violations: checker.violations }
+    SearchResult {
+        states: visited.len(),
+        final_states,
+        violations: checker.violations,
+    }
 }
 
 const MOESI: &str = ",\"protocol\":\"moesi\"";
 const WRITE_ALLOCATE: &str = ",\"write\":\"through-allocate\"";
 const OWNER_AND_SHARER: &str = ",\"protocol\":\"moesi\",\"memory\":{\"x\":\"o\"},\"contents\":{\"C1\":{\"x\":{\"state\":\"O\",\"value\":\"n\"}},\"C2\":{\"x\":\"S\"}}";
-const DEFAULT_BOUNDS: SearchBounds = SearchBounds { setup: "", accesses: [3; 2], faults: 0, evicts: false };
+const DEFAULT_BOUNDS: SearchBounds = SearchBounds {
+    setup: "",
+    accesses: [3; 2],
+    faults: 0,
+    evicts: false,
+};
 
 /// Asserts that no state within the bounds violates a rule and that a final state exists.
 fn assert_no_violations(cases: &[(&str, SearchBounds)]) {
     for (name, bounds) in cases {
         let result = explore(*bounds);
-        println!("{name}: {} states, {} ends, {:?}", result.states, result.final_states, result.violations);
+        println!(
+            "{name}: {} states, {} ends, {:?}",
+            result.states, result.final_states, result.violations
+        );
         assert!(result.final_states > 0, "{name}");
         assert_eq!(result.violations, BTreeSet::new(), "{name}");
     }
@@ -373,16 +492,40 @@ fn no_order_of_a_few_accesses_breaks_a_rule() {
     ];
     for setup in sampled_cases(setups) {
         assert_no_violations(&[
-            (setup, SearchBounds { setup, accesses: [2, 1], faults: 0, evicts: true }),
-            (setup, SearchBounds { setup, accesses: [1; 2], faults: 1, evicts: false }),
+            (
+                setup,
+                SearchBounds {
+                    setup,
+                    accesses: [2, 1],
+                    faults: 0,
+                    evicts: true,
+                },
+            ),
+            (
+                setup,
+                SearchBounds {
+                    setup,
+                    accesses: [1; 2],
+                    faults: 1,
+                    evicts: false,
+                },
+            ),
         ]);
     }
 }
 
 #[test]
 fn a_few_accesses_expose_a_missing_invalidation() {
-    let result = explore(SearchBounds { setup: r#","broken":["no-invalidate"]"#, accesses: [2, 1], ..DEFAULT_BOUNDS });
-    assert!(result.violations.contains("single-writer"), "{:?}", result.violations);
+    let result = explore(SearchBounds {
+        setup: r#","broken":["no-invalidate"]"#,
+        accesses: [2, 1],
+        ..DEFAULT_BOUNDS
+    });
+    assert!(
+        result.violations.contains("single-writer"),
+        "{:?}",
+        result.violations
+    );
 }
 
 #[test]
@@ -390,17 +533,48 @@ fn a_few_accesses_expose_a_missing_invalidation() {
 fn no_order_of_deliveries_breaks_a_rule() {
     assert_no_violations(&[
         ("three accesses each", DEFAULT_BOUNDS),
-        ("three accesses each, MSI", SearchBounds { setup: ",\"protocol\":\"msi\"", ..DEFAULT_BOUNDS }),
-        ("three accesses each, MOESI", SearchBounds { setup: MOESI, ..DEFAULT_BOUNDS }),
-        ("three accesses each, MESIF", SearchBounds { setup: ",\"protocol\":\"mesif\"", ..DEFAULT_BOUNDS }),
+        (
+            "three accesses each, MSI",
+            SearchBounds {
+                setup: ",\"protocol\":\"msi\"",
+                ..DEFAULT_BOUNDS
+            },
+        ),
+        (
+            "three accesses each, MOESI",
+            SearchBounds {
+                setup: MOESI,
+                ..DEFAULT_BOUNDS
+            },
+        ),
+        (
+            "three accesses each, MESIF",
+            SearchBounds {
+                setup: ",\"protocol\":\"mesif\"",
+                ..DEFAULT_BOUNDS
+            },
+        ),
         (
             "three accesses each, clean lines from memory",
-            SearchBounds { setup: ",\"supplier\":\"memory\"", ..DEFAULT_BOUNDS },
+            SearchBounds {
+                setup: ",\"supplier\":\"memory\"",
+                ..DEFAULT_BOUNDS
+            },
         ),
-        ("three accesses each, write-through", SearchBounds { setup: ",\"write\":\"through\"", ..DEFAULT_BOUNDS }),
+        (
+            "three accesses each, write-through",
+            SearchBounds {
+                setup: ",\"write\":\"through\"",
+                ..DEFAULT_BOUNDS
+            },
+        ),
         (
             "two accesses each, write-through with allocation",
-            SearchBounds { setup: WRITE_ALLOCATE, accesses: [2; 2], ..DEFAULT_BOUNDS },
+            SearchBounds {
+                setup: WRITE_ALLOCATE,
+                accesses: [2; 2],
+                ..DEFAULT_BOUNDS
+            },
         ),
         (
             "with another line",
@@ -410,18 +584,41 @@ fn no_order_of_deliveries_breaks_a_rule() {
                 ..DEFAULT_BOUNDS
             },
         ),
-        ("with another line, MOESI", SearchBounds { setup: MOESI, evicts: true, accesses: [2; 2], ..DEFAULT_BOUNDS }),
+        (
+            "with another line, MOESI",
+            SearchBounds {
+                setup: MOESI,
+                evicts: true,
+                accesses: [2; 2],
+                ..DEFAULT_BOUNDS
+            },
+        ),
         (
             "with another line, MESIF",
-            SearchBounds { setup: ",\"protocol\":\"mesif\"", evicts: true, accesses: [2; 2], ..DEFAULT_BOUNDS },
+            SearchBounds {
+                setup: ",\"protocol\":\"mesif\"",
+                evicts: true,
+                accesses: [2; 2],
+                ..DEFAULT_BOUNDS
+            },
         ),
         (
             "with another line, write-through",
-            SearchBounds { setup: WRITE_ALLOCATE, evicts: true, accesses: [2, 1], ..DEFAULT_BOUNDS },
+            SearchBounds {
+                setup: WRITE_ALLOCATE,
+                evicts: true,
+                accesses: [2, 1],
+                ..DEFAULT_BOUNDS
+            },
         ),
         (
             "an owner and a sharer at the start",
-            SearchBounds { setup: OWNER_AND_SHARER, evicts: true, accesses: [2; 2], ..DEFAULT_BOUNDS },
+            SearchBounds {
+                setup: OWNER_AND_SHARER,
+                evicts: true,
+                accesses: [2; 2],
+                ..DEFAULT_BOUNDS
+            },
         ),
     ]);
 }
@@ -437,10 +634,22 @@ fn large_search_accesses() -> [u8; 2] {
 #[ignore = "slow"]
 fn no_order_of_deliveries_with_a_fault_breaks_a_rule() {
     assert_no_violations(&[
-        ("two accesses each, one fault", SearchBounds { accesses: [2; 2], faults: 1, ..DEFAULT_BOUNDS }),
+        (
+            "two accesses each, one fault",
+            SearchBounds {
+                accesses: [2; 2],
+                faults: 1,
+                ..DEFAULT_BOUNDS
+            },
+        ),
         (
             "two accesses each, one fault, MOESI",
-            SearchBounds { setup: MOESI, accesses: [2; 2], faults: 1, ..DEFAULT_BOUNDS },
+            SearchBounds {
+                setup: MOESI,
+                accesses: [2; 2],
+                faults: 1,
+                ..DEFAULT_BOUNDS
+            },
         ),
         (
             "one fault, MOESI with clean lines from memory",
@@ -478,12 +687,29 @@ fn no_order_of_deliveries_breaks_a_rule_with_two_faults_or_write_through() {
         ),
         (
             "one fault, write-through with allocation",
-            SearchBounds { setup: WRITE_ALLOCATE, accesses: large_search_accesses(), faults: 1, ..DEFAULT_BOUNDS },
+            SearchBounds {
+                setup: WRITE_ALLOCATE,
+                accesses: large_search_accesses(),
+                faults: 1,
+                ..DEFAULT_BOUNDS
+            },
         ),
-        ("one access each, two faults", SearchBounds { accesses: [1; 2], faults: 2, ..DEFAULT_BOUNDS }),
+        (
+            "one access each, two faults",
+            SearchBounds {
+                accesses: [1; 2],
+                faults: 2,
+                ..DEFAULT_BOUNDS
+            },
+        ),
         (
             "an owner and a sharer at the start, two faults",
-            SearchBounds { setup: OWNER_AND_SHARER, accesses: [1; 2], faults: 2, ..DEFAULT_BOUNDS },
+            SearchBounds {
+                setup: OWNER_AND_SHARER,
+                accesses: [1; 2],
+                faults: 2,
+                ..DEFAULT_BOUNDS
+            },
         ),
     ]);
 }
@@ -494,7 +720,12 @@ fn no_order_of_deliveries_breaks_a_rule_with_a_fault_and_evictions() {
     assert_no_violations(&[
         (
             "an owner and a sharer at the start, one fault",
-            SearchBounds { setup: OWNER_AND_SHARER, accesses: large_search_accesses(), faults: 1, evicts: true },
+            SearchBounds {
+                setup: OWNER_AND_SHARER,
+                accesses: large_search_accesses(),
+                faults: 1,
+                evicts: true,
+            },
         ),
         (
             "with another line, one fault",
@@ -508,7 +739,12 @@ fn no_order_of_deliveries_breaks_a_rule_with_a_fault_and_evictions() {
         // With slow memory, a cache can crash during its write-back.
         (
             "with another line and a slow memory, one fault",
-            SearchBounds { setup: ",\"memory_ms\":1", accesses: [2, 1], faults: 1, evicts: true },
+            SearchBounds {
+                setup: ",\"memory_ms\":1",
+                accesses: [2, 1],
+                faults: 1,
+                evicts: true,
+            },
         ),
     ]);
 }
@@ -525,9 +761,21 @@ fn each_switch_breaks_its_rule_in_some_order() {
     ] {
         let setup: &'static str = Box::leak(format!(",\"broken\":[\"{switch}\"]").into_boxed_str());
         // Reading the overwritten value takes a third access.
-        let accesses = if switch == "stale-upgrade" { [3; 2] } else { [2; 2] };
-        let result = explore(SearchBounds { setup, accesses, faults, ..DEFAULT_BOUNDS });
-        println!("{switch}: {} states, {:?}", result.states, result.violations);
+        let accesses = if switch == "stale-upgrade" {
+            [3; 2]
+        } else {
+            [2; 2]
+        };
+        let result = explore(SearchBounds {
+            setup,
+            accesses,
+            faults,
+            ..DEFAULT_BOUNDS
+        });
+        println!(
+            "{switch}: {} states, {:?}",
+            result.states, result.violations
+        );
         assert!(result.violations.contains(rule), "{switch}");
     }
 }
@@ -535,10 +783,30 @@ fn each_switch_breaks_its_rule_in_some_order() {
 #[test]
 #[ignore = "slow"]
 fn no_order_of_deliveries_breaks_a_rule_in_the_other_variants() {
-    for setup in [r#","protocol":"mosi""#, r#","protocol":"msi-rdx""#, r#","protocol":"firefly""#] {
+    for setup in [
+        r#","protocol":"mosi""#,
+        r#","protocol":"msi-rdx""#,
+        r#","protocol":"firefly""#,
+    ] {
         assert_no_violations(&[
-            (setup, SearchBounds { setup, evicts: true, accesses: [2; 2], ..DEFAULT_BOUNDS }),
-            (setup, SearchBounds { setup, accesses: large_search_accesses(), faults: 1, ..DEFAULT_BOUNDS }),
+            (
+                setup,
+                SearchBounds {
+                    setup,
+                    evicts: true,
+                    accesses: [2; 2],
+                    ..DEFAULT_BOUNDS
+                },
+            ),
+            (
+                setup,
+                SearchBounds {
+                    setup,
+                    accesses: large_search_accesses(),
+                    faults: 1,
+                    ..DEFAULT_BOUNDS
+                },
+            ),
         ]);
     }
 }

@@ -9,8 +9,18 @@ use lightcone_test_support::{assert_golden, json_string, scaled_cases};
 
 #[test]
 fn small_runs_are_told_exactly() {
-    let stories = ["eviction", "two-upgrades", "dirty-crash", "owner-crash", "lost-message"]
-        .map(|id| story_text(&play(&SPEC.scenario(id).expect("the scenario is built in").json())));
+    let stories = [
+        "eviction",
+        "two-upgrades",
+        "dirty-crash",
+        "owner-crash",
+        "lost-message",
+    ]
+    .map(|id| {
+        story_text(&play(
+            &SPEC.scenario(id).expect("the scenario is built in").json(),
+        ))
+    });
     assert_golden(env!("CARGO_MANIFEST_DIR"), "stories", &stories.join("\n"));
 }
 
@@ -22,8 +32,18 @@ fn an_overtaken_read_is_told_after_the_write_that_it_sees() {
         {"at_ms":1,"act":{"request":{"node":"C1","op":"read","args":{"key":"x"}}}},
         {"at_ms":2,"act":{"request":{"node":"C2","op":"write","args":{"key":"x","value":7}}}}]}"#,
     ));
-    let openings: Vec<_> = story.steps[1..].iter().filter_map(|step| step.text.split([',', ':']).next()).collect();
-    assert_eq!(openings, ["C1 starts to read x", "C2 writes x = 7", "C1's read of x = 7 completes"]);
+    let openings: Vec<_> = story.steps[1..]
+        .iter()
+        .filter_map(|step| step.text.split([',', ':']).next())
+        .collect();
+    assert_eq!(
+        openings,
+        [
+            "C1 starts to read x",
+            "C2 writes x = 7",
+            "C1's read of x = 7 completes"
+        ]
+    );
 }
 
 fn check_against_trace(run: &Run) {
@@ -32,22 +52,50 @@ fn check_against_trace(run: &Run) {
         let (data, text) = (&line["data"], |key: &str| json_string(&line["data"][key]));
         let expected = match line["kind"].as_str() {
             Some("reply") if data["hit"].is_boolean() => {
-                vec![text("key"), if data["hit"] == true { ": a hit." } else { ": a miss." }.into()]
+                vec![
+                    text("key"),
+                    if data["hit"] == true {
+                        ": a hit."
+                    } else {
+                        ": a miss."
+                    }
+                    .into(),
+                ]
             }
             Some("state") if data["why"] == "crash" => vec!["loses".into()],
-            Some("state") if data["why"] == "evict" => vec![format!("evicts {} ({}→I)", text("line"), text("from"))],
-            Some("state") if data["why"].is_string() && data["why"] != "start" && data["from"] != data["to"] => {
-                vec![json_string(&line["node"]), text("line"), format!("{}→{}", text("from"), text("to"))]
+            Some("state") if data["why"] == "evict" => {
+                vec![format!("evicts {} ({}→I)", text("line"), text("from"))]
+            }
+            Some("state")
+                if data["why"].is_string()
+                    && data["why"] != "start"
+                    && data["from"] != data["to"] =>
+            {
+                vec![
+                    json_string(&line["node"]),
+                    text("line"),
+                    format!("{}→{}", text("from"), text("to")),
+                ]
             }
             Some("state") if data["bus"] == "BusRd" || data["bus"] == "BusRdX" => {
                 let source = data["from"].as_str().unwrap_or("memory");
-                vec![text("by"), text("bus"), format!("{} from {source}", text("line"))]
+                vec![
+                    text("by"),
+                    text("bus"),
+                    format!("{} from {source}", text("line")),
+                ]
             }
             _ => continue,
         };
-        let step = &story.steps[story.step_of(id).unwrap_or_else(|| panic!("{line} has no step"))];
+        let step = &story.steps[story
+            .step_of(id)
+            .unwrap_or_else(|| panic!("{line} has no step"))];
         let is_told = |part: &String| step.text.contains(part) || part.starts_with("0x");
-        assert!(step.is_folded || expected.iter().all(is_told), "{line} is not in {:?}", step.text);
+        assert!(
+            step.is_folded || expected.iter().all(is_told),
+            "{line} is not in {:?}",
+            step.text
+        );
     }
 }
 

@@ -1,9 +1,11 @@
-//! The 24-step walkthrough of the untimed cache model, run with messages and checked against the known answers.
+//! The 24-step walkthrough of the untimed cache model, run with messages and checked against the
+//! known answers.
 
 use super::{play, trace_lines};
 use serde_json::Value;
 
-/// A step: its accesses (cache, operation, line), and all changes of state that it makes, in any order.
+/// A step: its accesses (cache, operation, line), and all changes of state that it makes, in any
+/// order.
 type Step = (&'static [(u8, char, char)], &'static str);
 
 /// `2 A SM BusUpgr` means that C2's line A goes from S to M using a BusUpgr.
@@ -52,10 +54,20 @@ fn address(line: char) -> &'static str {
 fn format_change(line: &Value) -> String {
     let (data, node) = (&line["data"], line["node"].as_str().expect("a cache"));
     let word = |key: &str| data[key].as_str().unwrap_or_default();
-    let name = "ABCD".chars().find(|c| address(*c) == word("line")).expect("one of the four");
+    let name = "ABCD"
+        .chars()
+        .find(|c| address(*c) == word("line"))
+        .expect("one of the four");
     let flush_suffix = if data["flush"] == true { " flush" } else { "" };
-    let transaction = data["asked"].as_str().map_or(String::new(), |transaction| format!(" {transaction}"));
-    format!("{} {name} {}{}{transaction}{flush_suffix}", &node[1..], word("from"), word("to"))
+    let transaction = data["asked"]
+        .as_str()
+        .map_or(String::new(), |transaction| format!(" {transaction}"));
+    format!(
+        "{} {name} {}{}{transaction}{flush_suffix}",
+        &node[1..],
+        word("from"),
+        word("to")
+    )
 }
 
 #[test]
@@ -84,8 +96,14 @@ fn the_lab_matches_the_walkthrough_table() {
     let all = trace_lines(&run);
     for (i, (accesses, expected)) in WALKTHROUGH.iter().enumerate() {
         let (from, to) = (100_000 * (i as u64 + 1), 100_000 * (i as u64 + 2));
-        let step_lines: Vec<&Value> =
-            all.iter().filter(|l| l["at_us"].as_u64().is_some_and(|at| (from..to).contains(&at))).collect();
+        let step_lines: Vec<&Value> = all
+            .iter()
+            .filter(|l| {
+                l["at_us"]
+                    .as_u64()
+                    .is_some_and(|at| (from..to).contains(&at))
+            })
+            .collect();
         let mut changes: Vec<String> = step_lines
             .iter()
             .filter(|l| l["kind"] == "state" && l["data"]["to"].is_string())
@@ -98,8 +116,14 @@ fn the_lab_matches_the_walkthrough_table() {
         let replies = step_lines.iter().filter(|l| l["kind"] == "reply").count();
         assert_eq!(replies, accesses.len(), "step {}", i + 1);
     }
-    // The loser of the race in step 23 turns its BusUpgr into a BusRdX, and step 24 reads the last value written.
-    assert_eq!(all.iter().filter(|l| l["data"]["busrdx_instead"] == true).count(), 1);
+    // The loser of the race in step 23 turns its BusUpgr into a BusRdX, and step 24 reads the last
+    // value written.
+    assert_eq!(
+        all.iter()
+            .filter(|l| l["data"]["busrdx_instead"] == true)
+            .count(),
+        1
+    );
     let last = all.iter().rfind(|l| l["kind"] == "reply").expect("a reply");
     assert_eq!(last["data"]["value"], "3 in step 23");
 }

@@ -26,35 +26,84 @@ fn program(faults: &str, rest: &str, actions: &str) -> String {
 }
 
 fn broken(source: &str) -> Vec<String> {
-    run(source).broken_assumptions().iter().map(|assumption| assumption.explain.clone()).collect()
+    run(source)
+        .broken_assumptions()
+        .iter()
+        .map(|assumption| assumption.explain.clone())
+        .collect()
 }
 
 #[test]
 fn a_fault_breaks_an_assumption_unless_it_is_listed() {
     let message = |what: &str| format!("A message from P1 to P2 {what}.");
     let cases = [
-        ("crash", "crash(5, 'P2')", "No process crashes", "P2 crashes.".into()),
-        ("pause", "pause(5, 'P3')", "No process pauses", "P3 pauses.".into()),
-        ("loss", "lose(5, 'P1', 'P2', n=1)", "No message is lost", message("is lost")),
-        ("partition", "partition(0, ['P1'])", "The network is never partitioned", message("is blocked")),
-        ("duplication", "duplicate(5, 'P1', 'P2', n=2)", "No message is duplicated", message("arrives twice")),
-        ("reordering", "delay(5, 'P1', 'P2', 50, n=1)", "Links keep the order of messages", message("is overtaken")),
+        (
+            "crash",
+            "crash(5, 'P2')",
+            "No process crashes",
+            "P2 crashes.".into(),
+        ),
+        (
+            "pause",
+            "pause(5, 'P3')",
+            "No process pauses",
+            "P3 pauses.".into(),
+        ),
+        (
+            "loss",
+            "lose(5, 'P1', 'P2', n=1)",
+            "No message is lost",
+            message("is lost"),
+        ),
+        (
+            "partition",
+            "partition(0, ['P1'])",
+            "The network is never partitioned",
+            message("is blocked"),
+        ),
+        (
+            "duplication",
+            "duplicate(5, 'P1', 'P2', n=2)",
+            "No message is duplicated",
+            message("arrives twice"),
+        ),
+        (
+            "reordering",
+            "delay(5, 'P1', 'P2', 50, n=1)",
+            "Links keep the order of messages",
+            message("is overtaken"),
+        ),
     ];
     for (fault, action, assumption, cause) in cases {
         let expected = format!("The assumption “{assumption}” is broken. {cause}");
         assert_eq!(broken(&program("[]", "", action)), [expected]);
-        assert_eq!(broken(&program(&format!("['{fault}']"), "", action)), [""; 0], "{fault}");
+        assert_eq!(
+            broken(&program(&format!("['{fault}']"), "", action)),
+            [""; 0],
+            "{fault}"
+        );
     }
 }
 
 #[test]
 fn a_crash_may_take_the_senders_messages_with_it() {
-    assert_eq!(broken(&program("['crash']", "", "crash(4, 'P1'); lose(5, 'P1', 'P2', n=2)")), [""; 0]);
+    assert_eq!(
+        broken(&program(
+            "['crash']",
+            "",
+            "crash(4, 'P1'); lose(5, 'P1', 'P2', n=2)"
+        )),
+        [""; 0]
+    );
 }
 
 #[test]
 fn an_assumption_is_broken_only_from_its_event_on() {
-    let mut run = run(&program("['crash-stop']", "", "crash(20, 'P3'); restart(30, 'P3')"));
+    let mut run = run(&program(
+        "['crash-stop']",
+        "",
+        "crash(20, 'P3'); restart(30, 'P3')",
+    ));
     assert_eq!(
         run.broken_assumptions()[0].explain,
         "The assumption “A crashed process stays down” is broken. P3 restarts."
@@ -66,13 +115,22 @@ fn an_assumption_is_broken_only_from_its_event_on() {
 #[test]
 fn with_crash_stop_neither_settling_nor_a_search_restarts_a_process() {
     let source = program("['crash-stop']", "", "crash(20, 'P3')");
-    assert_eq!(record_ids(&run_and_settle(first_scenario(&source)), RecordKind::Restart), [0; 0]);
+    assert_eq!(
+        record_ids(
+            &run_and_settle(first_scenario(&source)),
+            RecordKind::Restart
+        ),
+        [0; 0]
+    );
     let rule = "def always_it(processes, disks):\n    return len(processes) > 0 and \
         all(disk['starts'] == 1 for disk in disks.values())\n";
-    let counting =
-        format!("    def start(self):\n        self.disk['starts'] = self.disk.get('starts', 0) + 1\n{rule}");
+    let counting = format!(
+        "    def start(self):\n        self.disk['starts'] = self.disk.get('starts', 0) + 1\n{rule}"
+    );
     let is_found = |faults, rest: &str| {
-        let search = Search::new(Scenario::empty(load(&program(faults, rest, "pass")).unwrap()));
+        let search = Search::new(Scenario::empty(
+            load(&program(faults, rest, "pass")).unwrap(),
+        ));
         (0..100).any(|number| search.attempt(number).found.is_some())
     };
     assert!(is_found("['crash']", &counting) && !is_found("['crash-stop']", &counting));
@@ -81,10 +139,23 @@ fn with_crash_stop_neither_settling_nor_a_search_restarts_a_process() {
 
 #[test]
 fn rules_are_checked_outside_the_assumptions_but_a_search_ignores_such_runs() {
-    let source = program("['crash-stop']", &format!("{THREE_UP}{ONE_CRASH}"), "crash(20, 'P3'); crash(30, 'P4')");
-    assert_eq!(broken(&source), ["The assumption “At most one process crashes” is broken. Two are down."]);
+    let source = program(
+        "['crash-stop']",
+        &format!("{THREE_UP}{ONE_CRASH}"),
+        "crash(20, 'P3'); crash(30, 'P4')",
+    );
+    assert_eq!(
+        broken(&source),
+        ["The assumption “At most one process crashes” is broken. Two are down."]
+    );
     assert!(run(&source).is_violated());
-    assert!(Search::new(first_scenario(&source)).attempt(0).found.is_some(), "the user has chosen these actions");
+    assert!(
+        Search::new(first_scenario(&source))
+            .attempt(0)
+            .found
+            .is_some(),
+        "the user has chosen these actions"
+    );
     let search = Search::new(Scenario::empty(load(&source).unwrap()));
     let results = Vec::from_iter((0..100).map(|number| search.attempt(number)));
     assert!(results.iter().all(|result| result.found.is_none()));
@@ -93,26 +164,46 @@ fn rules_are_checked_outside_the_assumptions_but_a_search_ignores_such_runs() {
 
 #[test]
 fn an_assumption_can_bound_the_delay() {
-    let timely =
-        "def assuming_timely(processes):\n    return longest_delay() <= 10 or f'One took {longest_delay()} ms.'\n";
+    let timely = "def assuming_timely(processes):\n    return longest_delay() <= 10 or f'One took {longest_delay()} ms.'\n";
     assert_eq!(broken(&program("[]", timely, "pass")), [""; 0]);
     let slow = program("[]", timely, "delay(0, 'P1', 'P2', 25)");
-    assert_eq!(broken(&slow), ["The assumption “timely” is broken. One took 25 ms."]);
-    let in_transit = program("[]", timely, "delay(0, 'P1', 'P2', 500); at(41, 'P3', 'greet')");
-    assert_eq!(broken(&in_transit), ["The assumption “timely” is broken. One took 40 ms."]);
+    assert_eq!(
+        broken(&slow),
+        ["The assumption “timely” is broken. One took 25 ms."]
+    );
+    let in_transit = program(
+        "[]",
+        timely,
+        "delay(0, 'P1', 'P2', 500); at(41, 'P3', 'greet')",
+    );
+    assert_eq!(
+        broken(&in_transit),
+        ["The assumption “timely” is broken. One took 40 ms."]
+    );
 }
 
 #[test]
 fn a_rule_can_count_the_faults() {
     let rule = "def finally_count(processes):\n    return str(fault_count())\n";
-    let count = |actions| violation_reports(&run_and_settle(first_scenario(&program("[]", rule, actions))));
+    let count = |actions| {
+        violation_reports(&run_and_settle(first_scenario(&program(
+            "[]", rule, actions,
+        ))))
+    };
     assert_eq!(count("pass"), ["count: 0"]);
-    assert_eq!(count("crash(3, 'P3'); pause(4, 'P4'); lose(5, 'P1', 'P2', n=1)"), ["count: 3"]);
+    assert_eq!(
+        count("crash(3, 'P3'); pause(4, 'P4'); lose(5, 'P1', 'P2', n=1)"),
+        ["count: 3"]
+    );
 }
 
 #[test]
 fn an_exception_in_an_assumption_is_an_error() {
-    let run = run(&program("[]", "def assuming_it(processes):\n    return 1 / 0\n", "pass"));
+    let run = run(&program(
+        "[]",
+        "def assuming_it(processes):\n    return 1 / 0\n",
+        "pass",
+    ));
     assert_eq!(
         violation_reports(&run),
         ["no-errors: The assumption it failed on line 11: ZeroDivisionError: division by zero"]
@@ -122,17 +213,37 @@ fn an_exception_in_an_assumption_is_an_error() {
 #[test]
 fn a_helper_is_not_an_assumption_despite_its_name() {
     let count = |functions: &str, call: &str| {
-        let lab = load(&format!("class Process:\n    def start(self): {call}\ndef assuming_it{functions}\n"));
-        lab.ok().and_then(|lab| lab.spec().program).map(|program| program.assumptions.len())
+        let lab = load(&format!(
+            "class Process:\n    def start(self): {call}\ndef assuming_it{functions}\n"
+        ));
+        lab.ok()
+            .and_then(|lab| lab.spec().program)
+            .map(|program| program.assumptions.len())
     };
     let cases = [
         ("(): return 1", "assuming_it()", Some(0)),
         ("(a, b, c): return 1", "pass", Some(0)),
         ("(name): return name == 'P1'", "assuming_it(me)", Some(0)),
-        ("(name): return name == 'P1'", "filter(assuming_it, others)", Some(0)),
-        ("(processes): return len(processes)", "assuming_it(others)", Some(0)),
-        ("(p): return p.up\ndef always_up(ps): return all(assuming_it(p) for p in ps.values())", "pass", Some(0)),
-        ("(ps): return True\ndef always_up(ps): return assuming_it(ps)", "pass", Some(1)),
+        (
+            "(name): return name == 'P1'",
+            "filter(assuming_it, others)",
+            Some(0),
+        ),
+        (
+            "(processes): return len(processes)",
+            "assuming_it(others)",
+            Some(0),
+        ),
+        (
+            "(p): return p.up\ndef always_up(ps): return all(assuming_it(p) for p in ps.values())",
+            "pass",
+            Some(0),
+        ),
+        (
+            "(ps): return True\ndef always_up(ps): return assuming_it(ps)",
+            "pass",
+            Some(1),
+        ),
         ("(ps): return True", "pass  # See assuming_it().", Some(1)),
         ("(): return longest_delay() < 5", "pass", None),
         ("(processes): len(processes) > 1", "pass", None),

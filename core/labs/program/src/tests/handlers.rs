@@ -22,7 +22,11 @@ def scenario_one():
         r#"[1, a] {"line":7,"value":[1,"a"]}"#,
     ];
     assert_eq!(
-        Vec::from_iter((2..run.trace().len()).map(|id| format!("{} {}", run.label(id), run.data(id)))),
+        Vec::from_iter((2..run.trace().len()).map(|id| format!(
+            "{} {}",
+            run.label(id),
+            run.data(id)
+        ))),
         expected
     );
 }
@@ -62,7 +66,15 @@ def scenario_one():
     crash(2, 'P1')
     restart(3, 'P1')
     at(4, 'P1', 'go')";
-    assert_eq!(printed_lines(source), ["1 1 1 1 1 1 2", "2 2 2 2 2 1 2", "1 1 1 1 1 1 2", "1 3 1 1 1 1 2"]);
+    assert_eq!(
+        printed_lines(source),
+        [
+            "1 1 1 1 1 1 2",
+            "2 2 2 2 2 1 2",
+            "1 1 1 1 1 1 2",
+            "1 3 1 1 1 1 2"
+        ]
+    );
 }
 
 #[test]
@@ -75,9 +87,19 @@ fn a_reply_answers_the_request_that_led_to_it() {
 def scenario_one():
     at(1, 'P1', 'wait', 9)
     at(2, 'P1', 'wait', 3)");
-    let answered = |id| format!("{} {}", run.label(run.trace().record(id).cause), run.label(id));
+    let answered = |id| {
+        format!(
+            "{} {}",
+            run.label(run.trace().record(id).cause),
+            run.label(id)
+        )
+    };
     assert_eq!(
-        Vec::from_iter(record_ids(&run, RecordKind::Reply).into_iter().map(answered)),
+        Vec::from_iter(
+            record_ids(&run, RecordKind::Reply)
+                .into_iter()
+                .map(answered)
+        ),
         ["wait(3) 3", "wait(9) 9"]
     );
 }
@@ -99,8 +121,14 @@ def finally_empty(processes):
     return not processes['P1'].items
 def scenario_one():
     crash(1, 'P1')";
-    let expected = ["up: One is down.", "empty: “No items are left” is false at the end."];
-    assert_eq!(violation_reports(&run_and_settle(first_scenario(source))), expected);
+    let expected = [
+        "up: One is down.",
+        "empty: “No items are left” is false at the end.",
+    ];
+    assert_eq!(
+        violation_reports(&run_and_settle(first_scenario(source))),
+        expected
+    );
 }
 
 #[test]
@@ -123,7 +151,10 @@ def finally_done(processes):
     return processes['P1'].left == 0";
     let run = run_and_settle(first_scenario(source));
     // The work ends at 9 s, and three quiet seconds follow.
-    assert_eq!((violation_reports(&run), run.trace().last_us() / 1_000_000), (vec![], 12));
+    assert_eq!(
+        (violation_reports(&run), run.trace().last_us() / 1_000_000),
+        (vec![], 12)
+    );
 }
 
 #[test]
@@ -139,7 +170,10 @@ def finally_all_arrive(processes):
 def scenario_one():
     delay(1, 'P1', 'P2', 9000, n=1)";
     let run = run_and_settle(first_scenario(source));
-    assert_eq!((violation_reports(&run), run.trace().last_us()), (vec![], 9_001_000));
+    assert_eq!(
+        (violation_reports(&run), run.trace().last_us()),
+        (vec![], 9_001_000)
+    );
 }
 
 #[test]
@@ -150,10 +184,17 @@ class Process:
     def start(self):
         print(choose(range(999)), chance(50), random.random(), uuid.uuid4())",
     );
-    let output_for_seed =
-        |seed| labels(&lightcone_engine::run(Scenario { seed, ..scenario.clone() }), RecordKind::Local);
-    let other_thread =
-        std::thread::scope(|scope| scope.spawn(|| output_for_seed(1)).join()).expect("it does not panic");
+    let output_for_seed = |seed| {
+        labels(
+            &lightcone_engine::run(Scenario {
+                seed,
+                ..scenario.clone()
+            }),
+            RecordKind::Local,
+        )
+    };
+    let other_thread = std::thread::scope(|scope| scope.spawn(|| output_for_seed(1)).join())
+        .expect("it does not panic");
     assert_eq!(output_for_seed(1), other_thread);
     assert_ne!(output_for_seed(2), other_thread);
     assert_ne!(other_thread[0], other_thread[1]);
@@ -161,19 +202,29 @@ class Process:
 
 #[test]
 fn a_saved_scenario_keeps_the_program_and_its_settings() {
-    let source =
-        "PROCESSES = 1\nSETTINGS = {'n': 1}\nclass Process:\n    def start(self):\n        print(settings['n'])";
-    let scenario = first_scenario(source).with_setup_field("n", "-2.5").expect("any value fits");
-    let json: serde_json::Value = serde_json::from_str(&scenario.to_json()).expect("the text is valid JSON");
-    assert_eq!(json["setup"], serde_json::json!({"program": source, "settings": {"n": -2.5}}));
+    let source = "PROCESSES = 1\nSETTINGS = {'n': 1}\nclass Process:\n    def start(self):\n        print(settings['n'])";
+    let scenario = first_scenario(source)
+        .with_setup_field("n", "-2.5")
+        .expect("any value fits");
+    let json: serde_json::Value =
+        serde_json::from_str(&scenario.to_json()).expect("the text is valid JSON");
+    assert_eq!(
+        json["setup"],
+        serde_json::json!({"program": source, "settings": {"n": -2.5}})
+    );
     let again = Scenario::parse(&scenario.to_json(), &[&crate::LAB]).expect("it was saved");
-    assert_eq!(labels(&lightcone_engine::run(again), RecordKind::Local), ["-2.5"]);
+    assert_eq!(
+        labels(&lightcone_engine::run(again), RecordKind::Local),
+        ["-2.5"]
+    );
 }
 
 #[test]
 fn a_step_prefers_the_receive_that_has_an_effect() {
-    let run = run("NETWORK = {'delay_ms': 10}\nclass Process:\n    def start(self): send('P1', 'vote')\n    \
-        def on_vote(self, sender):\n        if sender == 'P2': self.state = 'elected'\n");
+    let run = run(
+        "NETWORK = {'delay_ms': 10}\nclass Process:\n    def start(self): send('P1', 'vote')\n    \
+        def on_vote(self, sender):\n        if sender == 'P2': self.state = 'elected'\n",
+    );
     let event = lightcone_engine::event_ref::find_step_event("P1 at 15 ms", &run);
     assert_eq!(event, Ok(record_ids(&run, RecordKind::Receive)[1]));
 }

@@ -118,8 +118,16 @@ fn changes_by_library_code_are_saved() {
         );
         // `id` makes the last handler start again from the saved memory.
         let printed = printed_lines(&source);
-        assert_ne!(printed, ["[] [0, 1, 2, 3, 4, 5, 6, 7, 8] False"], "{change}");
-        assert_eq!((printed.len(), printed), (1, printed_lines(&(source + ALWAYS_COPIED))), "{change}");
+        assert_ne!(
+            printed,
+            ["[] [0, 1, 2, 3, 4, 5, 6, 7, 8] False"],
+            "{change}"
+        );
+        assert_eq!(
+            (printed.len(), printed),
+            (1, printed_lines(&(source + ALWAYS_COPIED))),
+            "{change}"
+        );
     }
 }
 
@@ -143,9 +151,18 @@ fn values_whose_copies_behave_differently_are_always_copied() {
     let cases = [
         ("self.a = self.b = 'some ' + me", "self.a is self.b"),
         ("self.a = self.b = (me,)", "id(self.a) == id(self.b)"),
-        ("self.a = float('nan'); self.b = [self.a]", "self.a in self.b"),
-        ("self.a = {1: 1}; self.b = iter(self.a)", "self.a.update({2: 2}) or list(self.b) == [1, 2]"),
-        ("self.a = Box(); self.b = vars(self.a)", "setattr(self.a, 'x', 1) or 'x' in self.b"),
+        (
+            "self.a = float('nan'); self.b = [self.a]",
+            "self.a in self.b",
+        ),
+        (
+            "self.a = {1: 1}; self.b = iter(self.a)",
+            "self.a.update({2: 2}) or list(self.b) == [1, 2]",
+        ),
+        (
+            "self.a = Box(); self.b = vars(self.a)",
+            "setattr(self.a, 'x', 1) or 'x' in self.b",
+        ),
     ];
     for (start, question) in cases {
         let source = format!(
@@ -176,8 +193,17 @@ def finally_reached(processes):
         run.settle();
         run.now_us()
     };
-    assert_eq!(settled(source), settled(&source.replace("dict(entry)", "entry").replace("self.log = [e", "_ = [e")));
-    assert!(settled(source) < settled(&source.replace("dict(entry)", "{'term': entry['term'] + 1}")));
+    assert_eq!(
+        settled(source),
+        settled(
+            &source
+                .replace("dict(entry)", "entry")
+                .replace("self.log = [e", "_ = [e")
+        )
+    );
+    assert!(
+        settled(source) < settled(&source.replace("dict(entry)", "{'term': entry['term'] + 1}"))
+    );
 }
 
 #[test]
@@ -194,7 +220,10 @@ def scenario_load():
             log.replace("self", "p")
         ));
         TRANSFERRED_BYTES.set(0);
-        assert_eq!(lightcone_engine::run(scenario).trace().message_count(), 3 * requests);
+        assert_eq!(
+            lightcone_engine::run(scenario).trace().message_count(),
+            3 * requests
+        );
         TRANSFERRED_BYTES.get()
     };
     for log in ["self.log", "self.disk['log']"] {

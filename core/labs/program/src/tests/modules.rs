@@ -59,10 +59,12 @@ fn modules_print_what_cpython_prints() {
             "4294967296 range(5, 9) True 3",
         ),
     ];
-    let imports =
-        "import array, ast, base64, datetime, hashlib, hmac, math, random, statistics, struct, time, uuid, zlib";
+    let imports = "import array, ast, base64, datetime, hashlib, hmac, math, random, statistics, struct, time, uuid, zlib";
     let prints = String::from_iter(cases.map(|(arguments, _)| format!("\nprint({arguments})")));
-    assert_eq!(printed_lines(&format!("{imports}{prints}")), cases.map(|(_, printed)| printed));
+    assert_eq!(
+        printed_lines(&format!("{imports}{prints}")),
+        cases.map(|(_, printed)| printed)
+    );
 }
 
 #[test]
@@ -84,7 +86,10 @@ class Process:
         else:
             is_same = digest.digest() == hashlib.blake2s(b'aaa', digest_size=1).digest()
             print(waiting.get(), numbers, is_same, datetime.datetime.now() - began, SHARED.qsize())";
-    assert_eq!(printed_lines(source), ["-2 array('b', [5, 6, 7]) True 0:00:00.002000 3"; 2]);
+    assert_eq!(
+        printed_lines(source),
+        ["-2 array('b', [5, 6, 7]) True 0:00:00.002000 3"; 2]
+    );
 }
 
 #[test]

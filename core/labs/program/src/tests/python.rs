@@ -9,13 +9,21 @@ use std::path::PathBuf;
 #[ignore = "reads the data beside the project; cargo xtask test runs it where they are"]
 fn common_features_print_what_cpython_prints() {
     let default_folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../../shared/data");
-    let folder = PathBuf::from(std::env::var_os("LIGHTCONE_DATA").unwrap_or(default_folder.into())).join("python");
+    let folder = PathBuf::from(std::env::var_os("LIGHTCONE_DATA").unwrap_or(default_folder.into()))
+        .join("python");
     let read = |name: &str| std::fs::read_to_string(folder.join(name)).expect("the file exists");
     let expected = read("EXPECTED.txt");
-    let cases: Vec<_> = expected.split("== ").filter_map(|case| case.split_once('\n')).collect();
+    let cases: Vec<_> = expected
+        .split("== ")
+        .filter_map(|case| case.split_once('\n'))
+        .collect();
     assert!(cases.len() >= 37);
     for (name, output) in cases {
-        assert_eq!(printed_lines(&read(name)).join("\n"), output.trim_end(), "{name}");
+        assert_eq!(
+            printed_lines(&read(name)).join("\n"),
+            output.trim_end(),
+            "{name}"
+        );
     }
 }
 
@@ -77,15 +85,33 @@ class Process:
         print(self.a is self.b, self.a[0] is method.__self__ is self, role is Role.LEADER, nothing is NOTHING)
         print(table[0], next(ids), queue.maxlen, most(1), pattern.pattern, dice.random() == random.Random(1).random())
         print(next(rest), len(unique.hex))";
-    assert_eq!(printed_lines(&[TYPES, source].concat()), ["True True True True", "6 7 1 3 a True", "8 32"]);
+    assert_eq!(
+        printed_lines(&[TYPES, source].concat()),
+        ["True True True True", "6 7 1 3 a True", "8 32"]
+    );
 }
 
 fn random_value(rng: &mut Rng, depth: u32) -> String {
     const LEAVES: &str = r"None|True|-3|2**80|-0.0|float('inf')|1j|'é\n'|b'\xff'|Role.LEADER|range(3)|{1, 'a'}|()|Box|frozenset({(1, 2)})|c.Counter('aab')|fractions.Fraction(1, 3)|bytearray(b'a')";
     const NESTED: &str = "[@, @]|(@,)|{'k': @, (1, 2): @}|Pair(@, @)|Box(@)|Frozen(@)|Items([@])|c.deque([@])|c.OrderedDict(a=@)|c.defaultdict(list, a=@)|KeyError(@)";
-    let templates: Vec<&str> = if depth == 0 || rng.percent(20) { LEAVES } else { NESTED }.split('|').collect();
+    let templates: Vec<&str> = if depth == 0 || rng.percent(20) {
+        LEAVES
+    } else {
+        NESTED
+    }
+    .split('|')
+    .collect();
     let template = templates[rng.range(0, templates.len() as u64 - 1) as usize];
-    template.chars().map(|c| if c == '@' { random_value(rng, depth - 1) } else { c.into() }).collect()
+    template
+        .chars()
+        .map(|c| {
+            if c == '@' {
+                random_value(rng, depth - 1)
+            } else {
+                c.into()
+            }
+        })
+        .collect()
 }
 
 #[test]
@@ -122,13 +148,29 @@ fn a_seed_belongs_to_its_process_and_lasts_across_events() {
         print(random.random())\n        timer('later', 1)\n    def after_later(self):\n        print(random.random())"
         ))
     };
-    let expected = printed_lines("import random\nr = random.Random('key')\nprint(r.random())\nprint(r.random())");
-    let twice: Vec<_> = expected.iter().flat_map(|number| [number.clone(), number.clone()]).collect();
+    let expected = printed_lines(
+        "import random\nr = random.Random('key')\nprint(r.random())\nprint(r.random())",
+    );
+    let twice: Vec<_> = expected
+        .iter()
+        .flat_map(|number| [number.clone(), number.clone()])
+        .collect();
     assert_eq!(program("", "random.seed('key')"), twice);
     assert_eq!(program("random.seed('key')", "pass"), twice);
     let first_only = program("", "me == 'P1' and random.seed('key')");
-    assert_eq!(first_only.iter().zip(&twice).map(|(a, b)| a == b).collect::<Vec<_>>(), [true, false, true, false]);
-    assert!(program("", "pass").iter().all(|number| !expected.contains(number)));
+    assert_eq!(
+        first_only
+            .iter()
+            .zip(&twice)
+            .map(|(a, b)| a == b)
+            .collect::<Vec<_>>(),
+        [true, false, true, false]
+    );
+    assert!(
+        program("", "pass")
+            .iter()
+            .all(|number| !expected.contains(number))
+    );
 }
 
 #[test]
@@ -142,7 +184,10 @@ class Key:
 for make in (lambda n: Key(str(n)), lambda n: (Key(str(n)),), lambda n: Fraction(1, n + 3), range):
     print(len({hash(make(n)) for n in range(8)}))
 print(hash(Key('a', 1)) == hash(Key('a', 2)), hash(Fraction(4, 2)) == hash(2), hash(len) != hash(abs))";
-    assert_eq!(printed_lines(source), ["8", "8", "8", "8", "True True True"]);
+    assert_eq!(
+        printed_lines(source),
+        ["8", "8", "8", "8", "True True True"]
+    );
 }
 
 #[test]

@@ -53,15 +53,23 @@ def scenario_pause():
 #[test]
 fn stories_of_retries_pauses_and_open_requests() {
     let scenarios = load(RELAY).expect("the program is valid").spec().scenarios;
-    let stories: Vec<String> =
-        scenarios.iter().map(|builtin| story_text(&lightcone_engine::run(parse(builtin)))).collect();
+    let stories: Vec<String> = scenarios
+        .iter()
+        .map(|builtin| story_text(&lightcone_engine::run(parse(builtin))))
+        .collect();
     assert_golden(env!("CARGO_MANIFEST_DIR"), "stories", &stories.join("\n"));
 }
 
 #[test]
 fn a_circling_token_is_neither_one_endless_step_nor_many() {
-    let example = ALL.iter().find(|example| example.id == "token-ring").expect("the gallery has it");
-    let run = lightcone_engine::run(Scenario { until_us: 3_000_000, ..first_scenario(example.source) });
+    let example = ALL
+        .iter()
+        .find(|example| example.id == "token-ring")
+        .expect("the gallery has it");
+    let run = lightcone_engine::run(Scenario {
+        until_us: 3_000_000,
+        ..first_scenario(example.source)
+    });
     let story = checked_story(&run);
     assert!(story.steps.len() < 12, "{}", story_text(&run));
     assert_eq!(story.step_of(run.trace().len() - 1), None);
@@ -81,10 +89,20 @@ fn every_outcome_of_a_random_run_is_told_in_its_order() {
                 RecordKind::Reply => ["return", "get a reply"],
                 _ => continue,
             };
-            let step = story.step_of(id).unwrap_or_else(|| panic!("{}: {id} has no step", example.id));
+            let step = story
+                .step_of(id)
+                .unwrap_or_else(|| panic!("{}: {id} has no step", example.id));
             let text = &story.steps[step].text;
-            assert!(words.iter().any(|word| text.contains(word)), "{}: {id} is not in {text}", example.id);
-            assert!(std::mem::replace(&mut last_steps[usize::from(record.node)], step) <= step, "{}: {id}", example.id);
+            assert!(
+                words.iter().any(|word| text.contains(word)),
+                "{}: {id} is not in {text}",
+                example.id
+            );
+            assert!(
+                std::mem::replace(&mut last_steps[usize::from(record.node)], step) <= step,
+                "{}: {id}",
+                example.id
+            );
         }
     }
 }

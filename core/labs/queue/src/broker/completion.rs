@@ -25,8 +25,15 @@ pub(super) fn on_written(cx: StepContext<'_, Queue>, broker: &mut Broker, out: &
         broker.merge_stored(cx, &item);
         completed.push((item, after_write));
     }
-    let saved = SaveNote { items: Rc::clone(&items), live_before: before, live_after: total_live_count(broker) };
-    out.persist(Note::Saved(Box::new(saved)), Write(vec![DiskChange::Saved(items)]));
+    let saved = SaveNote {
+        items: Rc::clone(&items),
+        live_before: before,
+        live_after: total_live_count(broker),
+    };
+    out.persist(
+        Note::Saved(Box::new(saved)),
+        Write(vec![DiskChange::Saved(items)]),
+    );
     run_after_write(cx, broker, &completed, out);
 }
 
@@ -45,13 +52,25 @@ pub(super) fn on_stored_remote(
     let mut completed: Vec<(StoredMessage, AfterWrite)> = Vec::new();
     for (id, stage) in stored {
         let key = (Rc::clone(queue), *id);
-        if broker.remote_writes.get(&key).is_none_or(|remote| remote.item.stage() > *stage) {
+        if broker
+            .remote_writes
+            .get(&key)
+            .is_none_or(|remote| remote.item.stage() > *stage)
+        {
             continue;
         }
-        let PendingStoreWrite { item, after_write, .. } =
-            broker.remote_writes.remove(&key).expect("the pending write was found above");
+        let PendingStoreWrite {
+            item, after_write, ..
+        } = broker
+            .remote_writes
+            .remove(&key)
+            .expect("the pending write was found above");
         broker.merge_stored(cx, &item);
-        completed.extend(after_write.into_iter().map(|after_write| (item.clone(), after_write)));
+        completed.extend(
+            after_write
+                .into_iter()
+                .map(|after_write| (item.clone(), after_write)),
+        );
     }
     run_after_write(cx, broker, &completed, out);
 }
@@ -64,7 +83,10 @@ pub(super) fn on_fetched(
     items: &[StoredMessage],
     out: &mut Effects,
 ) {
-    broker.input_note = Some(Note::Copied { new: items.len() as u32, known: 0 });
+    broker.input_note = Some(Note::Copied {
+        new: items.len() as u32,
+        known: 0,
+    });
     let queue_state = broker.queue_mut(cx, queue);
     if queue_state.owner_state.is_none() || queue_state.is_loaded {
         return;
@@ -92,23 +114,36 @@ fn run_after_write(
     for (item, after_write) in completed {
         let queue_state = broker.queue_mut(cx, &item.queue);
         match after_write {
-            AfterWrite::MakeAvailable => owner::update_delivery_state(cx, broker, item, MoveReason::Produced, out),
-            AfterWrite::ConfirmCopy(_) => owner::update_delivery_state(cx, broker, item, MoveReason::Copied, out),
-            AfterWrite::ConfirmAck(_) => owner::retire_message(queue_state, item, MoveReason::Acknowledged, out),
+            AfterWrite::MakeAvailable => {
+                owner::update_delivery_state(cx, broker, item, MoveReason::Produced, out)
+            }
+            AfterWrite::ConfirmCopy(_) => {
+                owner::update_delivery_state(cx, broker, item, MoveReason::Copied, out)
+            }
+            AfterWrite::ConfirmAck(_) => {
+                owner::retire_message(queue_state, item, MoveReason::Acknowledged, out)
+            }
             AfterWrite::RemoveOnDelivery => {
                 owner::retire_message(queue_state, item, MoveReason::RemovedOnDelivery, out)
             }
-            AfterWrite::Redrive => owner::update_delivery_state(cx, broker, item, MoveReason::Redriven, out),
+            AfterWrite::Redrive => {
+                owner::update_delivery_state(cx, broker, item, MoveReason::Redriven, out)
+            }
             // Another broker's redrive has overtaken this write.
             AfterWrite::DeadLetter
-                if queue_state.items.get(&item.id).is_some_and(|stored| stored.phase == MessagePhase::Live) =>
+                if queue_state
+                    .items
+                    .get(&item.id)
+                    .is_some_and(|stored| stored.phase == MessagePhase::Live) =>
             {
                 if let Some(owner_state) = &mut queue_state.owner_state {
                     owner_state.retiring.remove(&item.id);
                 }
                 owner::update_delivery_state(cx, broker, item, MoveReason::Copied, out);
             }
-            AfterWrite::DeadLetter => owner::retire_message(queue_state, item, MoveReason::DeliveryLimit, out),
+            AfterWrite::DeadLetter => {
+                owner::retire_message(queue_state, item, MoveReason::DeliveryLimit, out)
+            }
         }
     }
     // Send to the replicas first and answer the clients last.
@@ -117,7 +152,8 @@ fn run_after_write(
         replication::replicate_queue(cx, broker, name, true, out);
     }
     confirm_copies(cx, broker, completed, out);
-    // This call only separates the sends to brokers from those to clients, so that they form two events.
+    // This call only separates the sends to brokers from those to clients, so that they form two
+    // events.
     out.disarm(Timer::Work);
     for (_, after_write) in completed {
         if let AfterWrite::ConfirmAck(request_id) = after_write {
@@ -142,7 +178,10 @@ fn confirm_copies(
     let mut ids_by_sender: BTreeMap<(NodeId, &Rc<str>), Vec<Id>> = BTreeMap::new();
     for (item, after_write) in completed {
         if let AfterWrite::ConfirmCopy(from) = after_write {
-            ids_by_sender.entry((*from, &item.queue)).or_default().push(item.id);
+            ids_by_sender
+                .entry((*from, &item.queue))
+                .or_default()
+                .push(item.id);
         }
     }
     for ((from, queue), ids) in ids_by_sender {

@@ -7,7 +7,9 @@ use super::request::RequestId;
 use super::state::Broker;
 use crate::note::{MoveReason, RequestResult};
 use crate::stored_message::{MessagePhase, StoredMessage};
-use crate::{BrokerReply, ControlCall, ControlKind, ControlResult, Effects, Message, Queue, RefusalReason};
+use crate::{
+    BrokerReply, ControlCall, ControlKind, ControlResult, Effects, Message, Queue, RefusalReason,
+};
 use lightcone_lab_common::step::StepContext;
 use lightcone_trace::NodeId;
 use std::rc::Rc;
@@ -27,17 +29,27 @@ pub(super) fn on_control_call(
         .and_then(|owner_state| owner_state.last_calls.get(&request_id.client));
     let (request_result, result) = match last {
         Some(last) if last.request_number > request_id.number => return RequestResult::Outdated,
-        Some(last) if last.request_number == request_id.number => (RequestResult::DuplicateCall, last.result.clone()),
+        Some(last) if last.request_number == request_id.number => {
+            (RequestResult::DuplicateCall, last.result.clone())
+        }
         _ => {
             let result = execute_call(cx, broker, queue, request_id.client, call, out);
-            (RequestResult::CallExecuted(result.clone().map(drop)), result)
+            (
+                RequestResult::CallExecuted(result.clone().map(drop)),
+                result,
+            )
         }
     };
     let queue_state = broker.queue_mut(cx, queue);
     if let Some(owner_state) = &mut queue_state.owner_state {
         owner_state.last_calls.insert(
             request_id.client,
-            LastControlCall { request_number: request_id.number, verb: call.verb, result, answered: false },
+            LastControlCall {
+                request_number: request_id.number,
+                verb: call.verb,
+                result,
+                answered: false,
+            },
         );
     }
     reply_to_open_calls(queue_state, out);
@@ -54,8 +66,12 @@ fn execute_call(
 ) -> ControlResult {
     let (queue_state, broken) = (broker.queue_mut(cx, queue), cx.ctx.setup.broken);
     let Some((id, receipt)) = call.delivery else {
-        let mut dead: Vec<StoredMessage> =
-            queue_state.items.values().filter(|item| item.phase == MessagePhase::Dead).cloned().collect();
+        let mut dead: Vec<StoredMessage> = queue_state
+            .items
+            .values()
+            .filter(|item| item.phase == MessagePhase::Dead)
+            .cloned()
+            .collect();
         if call.verb == ControlKind::Redrive {
             for item in &mut dead {
                 (item.phase, item.redriven_at) = (MessagePhase::Live, item.receive_count());
@@ -78,7 +94,8 @@ fn execute_call(
         }
     }
     if call.verb == ControlKind::Nack {
-        if let Some(dead) = queue_state.end_delivery(cx, id, call.hide_us, MoveReason::Nacked, out) {
+        if let Some(dead) = queue_state.end_delivery(cx, id, call.hide_us, MoveReason::Nacked, out)
+        {
             broker.save(cx, dead, AfterWrite::DeadLetter, out);
         }
     } else if !broken.extend_ignored {
@@ -89,15 +106,31 @@ fn execute_call(
 
 /// Answers the open calls. A redrive waits until its messages are on stable storage.
 pub(super) fn reply_to_open_calls(queue_state: &mut QueueState, out: &mut Effects) {
-    let Some(owner_state) = &mut queue_state.owner_state else { return };
-    let is_stored =
-        |item: &StoredMessage| queue_state.items.get(&item.id).is_some_and(|stored| stored.stage() >= item.stage());
+    let Some(owner_state) = &mut queue_state.owner_state else {
+        return;
+    };
+    let is_stored = |item: &StoredMessage| {
+        queue_state
+            .items
+            .get(&item.id)
+            .is_some_and(|stored| stored.stage() >= item.stage())
+    };
     for (client, call) in &mut owner_state.last_calls {
-        if !call.answered && call.result.as_deref().unwrap_or_default().iter().all(is_stored) {
+        if !call.answered
+            && call
+                .result
+                .as_deref()
+                .unwrap_or_default()
+                .iter()
+                .all(is_stored)
+        {
             call.answered = true;
             out.send(
                 *client,
-                Message::Answer { n: call.request_number, answer: BrokerReply::Called(call.verb, call.result.clone()) },
+                Message::Answer {
+                    n: call.request_number,
+                    answer: BrokerReply::Called(call.verb, call.result.clone()),
+                },
             );
         }
     }

@@ -9,7 +9,8 @@ use lightcone_trace::NodeId;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The owner's delivery state for a queue. It is volatile and is rebuilt from the messages on takeover.
+/// The owner's delivery state for a queue. It is volatile and is rebuilt from the messages on
+/// takeover.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct OwnerState {
     /// Messages that can be delivered.
@@ -37,7 +38,8 @@ pub(crate) struct InFlightDelivery {
     pub(super) deferred_reply: Option<RequestId>,
 }
 
-/// A consumer's latest control call, stored so that a retry gets the same answer and has no further effect.
+/// A consumer's latest control call, stored so that a retry gets the same answer and has no further
+/// effect.
 #[derive(Clone, Debug)]
 pub(super) struct LastControlCall {
     pub(super) request_number: u32,
@@ -47,8 +49,9 @@ pub(super) struct LastControlCall {
 }
 
 impl OwnerState {
-    /// Tracks a message by its phase and returns its state if that changed. A message delivered earlier counts
-    /// as in flight, with a fresh visibility timeout, because its consumer may still be processing it.
+    /// Tracks a message by its phase and returns its state if that changed. A message delivered
+    /// earlier counts as in flight, with a fresh visibility timeout, because its consumer may still
+    /// be processing it.
     pub(super) fn track_message(
         &mut self,
         cx: StepContext<'_, Queue>,
@@ -61,26 +64,45 @@ impl OwnerState {
             return None;
         }
         self.uncommitted.remove(&id);
-        let is_tracked = self.ready.contains(id) || self.in_flight.contains_key(&id) || self.delayed.contains_key(&id);
+        let is_tracked = self.ready.contains(id)
+            || self.in_flight.contains_key(&id)
+            || self.delayed.contains_key(&id);
         match (item.phase, item.last.filter(|_| item.attempts() > 0)) {
             (MessagePhase::Live, _) if is_tracked || self.retiring.contains(&id) => None,
-            (MessagePhase::Live, None) => Some(self.enqueue(cx, item, item.born_us + item.schedule.delay_us)),
+            (MessagePhase::Live, None) => {
+                Some(self.enqueue(cx, item, item.born_us + item.schedule.delay_us))
+            }
             (MessagePhase::Live, Some(delivery)) => {
                 let until_us = cx.now_us + cx.ctx.setup.visibility_us;
-                self.in_flight
-                    .insert(id, InFlightDelivery { delivery, invisible_until_us: until_us, deferred_reply: None });
+                self.in_flight.insert(
+                    id,
+                    InFlightDelivery {
+                        delivery,
+                        invisible_until_us: until_us,
+                        deferred_reply: None,
+                    },
+                );
                 Some(DeliveryState::InFlight)
             }
             (MessagePhase::Dead | MessagePhase::Acked, _) => {
                 self.remove(id);
-                let to = if item.phase == MessagePhase::Dead { DeliveryState::Dead } else { DeliveryState::Acked };
+                let to = if item.phase == MessagePhase::Dead {
+                    DeliveryState::Dead
+                } else {
+                    DeliveryState::Acked
+                };
                 is_tracked.then_some(to)
             }
         }
     }
 
     /// Makes a message ready, or delays it until `due_us`.
-    pub(super) fn enqueue(&mut self, cx: StepContext<'_, Queue>, item: &StoredMessage, due_us: u64) -> DeliveryState {
+    pub(super) fn enqueue(
+        &mut self,
+        cx: StepContext<'_, Queue>,
+        item: &StoredMessage,
+        due_us: u64,
+    ) -> DeliveryState {
         if due_us > cx.now_us {
             self.delayed.insert(item.id, due_us);
             return DeliveryState::Delayed;
@@ -103,7 +125,8 @@ struct Rank {
     born_us: u64,
 }
 
-/// Messages in the order in which they are delivered. Each appears once, even if its copies disagree about its age.
+/// Messages in the order in which they are delivered. Each appears once, even if its copies
+/// disagree about its age.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct ReadyQueue {
     by_rank: BTreeSet<(Rank, Id)>,
@@ -113,7 +136,10 @@ pub(crate) struct ReadyQueue {
 impl ReadyQueue {
     pub(crate) fn insert(&mut self, item: &StoredMessage) {
         if !self.contains(item.id) {
-            let rank = Rank { priority: Reverse(item.schedule.priority), born_us: item.born_us };
+            let rank = Rank {
+                priority: Reverse(item.schedule.priority),
+                born_us: item.born_us,
+            };
             self.by_rank.insert((rank, item.id));
             self.ranks.insert(item.id, rank);
         }

@@ -48,7 +48,10 @@ impl Journal {
             return Vec::new();
         }
         self.writing = std::mem::take(&mut self.waiting);
-        self.writing.iter().map(|entry| DiskChange::WriteStarted(entry.item.clone())).collect()
+        self.writing
+            .iter()
+            .map(|entry| DiskChange::WriteStarted(entry.item.clone()))
+            .collect()
     }
 
     /// Ends the current batch and returns it.
@@ -58,7 +61,10 @@ impl Journal {
 
     /// The unfinished writes of a message.
     pub(crate) fn pending_writes_of(&self, id: Id) -> impl Iterator<Item = &JournalEntry> {
-        self.writing.iter().chain(&self.waiting).filter(move |entry| entry.item.id == id)
+        self.writing
+            .iter()
+            .chain(&self.waiting)
+            .filter(move |entry| entry.item.id == id)
     }
 
     pub(crate) fn is_empty(&self) -> bool {

@@ -8,13 +8,17 @@ use super::request::RequestId;
 use super::state::{Broker, LastDelivery};
 use crate::note::{DeliveryState, MoveReason, RequestNote, RequestResult, TransitionNote};
 use crate::stored_message::{Delivery, Id, MessagePhase, Receipt, Schedule, StoredMessage};
-use crate::{BrokerReply, ClientRequest, ControlCall, DiskChange, Effects, Message, Note, Queue, RefusalReason, Write};
+use crate::{
+    BrokerReply, ClientRequest, ControlCall, DiskChange, Effects, Message, Note, Queue,
+    RefusalReason, Write,
+};
 use lightcone_base::json::Payload;
 use lightcone_lab_common::step::StepContext;
 use lightcone_trace::NodeId;
 use std::rc::Rc;
 
-/// Forwarding limit, after which a request is dropped. Brokers may disagree about the owner for a while.
+/// Forwarding limit, after which a request is dropped. Brokers may disagree about the owner for a
+/// while.
 const HOPS_MAX: u8 = 3;
 
 /// Handles a direct or forwarded client request and returns a note with the outcome.
@@ -30,36 +34,86 @@ pub(super) fn on_client_request(
     let queue = request.queue();
     let queue_state = broker.queue_mut(cx, queue);
     let (owner, replicas) = (queue_state.owner, queue_state.target_replicas.clone());
-    let note = |result| Note::Asked(Box::new(RequestNote { request: request.clone(), result, owner, replicas }));
+    let note = |result| {
+        Note::Asked(Box::new(RequestNote {
+            request: request.clone(),
+            result,
+            owner,
+            replicas,
+        }))
+    };
     if queue_state.owner_state.is_none() {
         let to = owner.filter(|owner| *owner != cx.me && hops < HOPS_MAX);
         if let Some(to) = to {
-            out.send(to, Message::Route { client, n, ask: request.clone(), hops: hops + 1 });
+            out.send(
+                to,
+                Message::Route {
+                    client,
+                    n,
+                    ask: request.clone(),
+                    hops: hops + 1,
+                },
+            );
         }
-        return note(if to.is_some() { RequestResult::Forwarded } else { RequestResult::Dropped });
+        return note(if to.is_some() {
+            RequestResult::Forwarded
+        } else {
+            RequestResult::Dropped
+        });
     }
-    // Other brokers may have written to the shared store, so fetch again before reporting an empty queue.
+    // Other brokers may have written to the shared store, so fetch again before reporting an empty
+    // queue.
     let finds_nothing = matches!(request, ClientRequest::Consume { .. })
-        && queue_state.owner_state.as_ref().is_some_and(|f| f.ready.is_empty());
-    let needs_all = matches!(request, ClientRequest::Call { call: ControlCall { delivery: None, .. }, .. });
-    let needs_fetch = !queue_state.is_loaded || ((finds_nothing || needs_all) && !queue_state.just_loaded);
+        && queue_state
+            .owner_state
+            .as_ref()
+            .is_some_and(|f| f.ready.is_empty());
+    let needs_all = matches!(
+        request,
+        ClientRequest::Call {
+            call: ControlCall { delivery: None, .. },
+            ..
+        }
+    );
+    let needs_fetch =
+        !queue_state.is_loaded || ((finds_nothing || needs_all) && !queue_state.just_loaded);
     if let Some(store) = cx.ctx.setup.store().filter(|_| needs_fetch) {
         queue_state.is_loaded = false;
         let is_call = |request: &ClientRequest| matches!(request, ClientRequest::Call { .. });
+        queue_state.deferred_requests.retain(|(other, deferred)| {
+            other.client != client || is_call(deferred) != is_call(request)
+        });
         queue_state
             .deferred_requests
-            .retain(|(other, deferred)| other.client != client || is_call(deferred) != is_call(request));
-        queue_state.deferred_requests.push((request_id, request.clone()));
-        out.send(store, Message::Fetch { queue: Rc::clone(queue) });
+            .push((request_id, request.clone()));
+        out.send(
+            store,
+            Message::Fetch {
+                queue: Rc::clone(queue),
+            },
+        );
         return note(RequestResult::AwaitingFetch);
     }
     let result = match request {
-        ClientRequest::Produce { body, schedule, .. } => {
-            on_produce(cx, broker, queue, Id { producer: client, n }, body, *schedule, out)
+        ClientRequest::Produce { body, schedule, .. } => on_produce(
+            cx,
+            broker,
+            queue,
+            Id {
+                producer: client,
+                n,
+            },
+            body,
+            *schedule,
+            out,
+        ),
+        ClientRequest::Call { call, .. } => {
+            control::on_control_call(cx, broker, queue, request_id, *call, out)
         }
-        ClientRequest::Call { call, .. } => control::on_control_call(cx, broker, queue, request_id, *call, out),
         ClientRequest::Consume { .. } => on_consume(cx, broker, queue, request_id, out),
-        ClientRequest::Ack { id, receipt, .. } => on_ack(cx, broker, queue, request_id, *id, *receipt, out),
+        ClientRequest::Ack { id, receipt, .. } => {
+            on_ack(cx, broker, queue, request_id, *id, *receipt, out)
+        }
     };
     note(result)
 }
@@ -104,7 +158,13 @@ fn on_produce(
     };
     broker.save(cx, item, AfterWrite::MakeAvailable, out);
     if cx.ctx.setup.broken.ack_before_disk {
-        out.send(id.producer, Message::Answer { n: id.n, answer: BrokerReply::Produced });
+        out.send(
+            id.producer,
+            Message::Answer {
+                n: id.n,
+                answer: BrokerReply::Produced,
+            },
+        );
     }
     RequestResult::Accepted
 }
@@ -117,12 +177,19 @@ pub(super) fn confirm_to_producers(
     out: &mut Effects,
 ) {
     let setup = &cx.ctx.setup;
-    let Some(queue_state) = broker.queues.get_mut(queue) else { return };
-    let Some(mut owner_state) = queue_state.owner_state.take() else { return };
+    let Some(queue_state) = broker.queues.get_mut(queue) else {
+        return;
+    };
+    let Some(mut owner_state) = queue_state.owner_state.take() else {
+        return;
+    };
     let mut answered = Vec::new();
     owner_state.unconfirmed.retain(|id| {
-        let Some(item) = queue_state.items.get(id) else { return true };
-        let one_copy_suffices = !setup.acks_all || setup.shared_storage || setup.broken.no_replication;
+        let Some(item) = queue_state.items.get(id) else {
+            return true;
+        };
+        let one_copy_suffices =
+            !setup.acks_all || setup.shared_storage || setup.broken.no_replication;
         let enough = one_copy_suffices
             || item.phase == MessagePhase::Acked
             || queue_state.copy_count(cx, *id) >= queue_state.copies_needed(setup);
@@ -133,7 +200,13 @@ pub(super) fn confirm_to_producers(
     });
     queue_state.owner_state = Some(owner_state);
     for id in answered {
-        out.send(id.producer, Message::Answer { n: id.n, answer: BrokerReply::Produced });
+        out.send(
+            id.producer,
+            Message::Answer {
+                n: id.n,
+                answer: BrokerReply::Produced,
+            },
+        );
     }
 }
 
@@ -145,7 +218,11 @@ fn on_consume(
     request_id: RequestId,
     out: &mut Effects,
 ) -> RequestResult {
-    if let Some(LastDelivery { request_number, id, receipt }) = broker.last_deliveries.get(&request_id.client).copied()
+    if let Some(LastDelivery {
+        request_number,
+        id,
+        receipt,
+    }) = broker.last_deliveries.get(&request_id.client).copied()
     {
         let flight = broker
             .queue_mut(cx, queue)
@@ -154,7 +231,11 @@ fn on_consume(
             .and_then(|owner_state| owner_state.in_flight.get(&id).copied());
         match flight.filter(|flight| flight.delivery.receipt == receipt) {
             _ if request_number > request_id.number => return RequestResult::Outdated,
-            Some(InFlightDelivery { delivery, deferred_reply: Some(_), .. }) if request_number == request_id.number => {
+            Some(InFlightDelivery {
+                delivery,
+                deferred_reply: Some(_),
+                ..
+            }) if request_number == request_id.number => {
                 replicate_delivery(cx, broker, queue, id, delivery, out);
                 return RequestResult::DeliveryUnrecorded;
             }
@@ -167,15 +248,37 @@ fn on_consume(
         }
     }
     let queue_state = broker.queue_mut(cx, queue);
-    let Some(id) = queue_state.owner_state.as_mut().and_then(|owner_state| owner_state.ready.pop()) else {
+    let Some(id) = queue_state
+        .owner_state
+        .as_mut()
+        .and_then(|owner_state| owner_state.ready.pop())
+    else {
         request_id.reply(BrokerReply::Empty, out);
         return RequestResult::Empty;
     };
-    let count = queue_state.items.get(&id).map_or(0, StoredMessage::receive_count) + 1;
+    let count = queue_state
+        .items
+        .get(&id)
+        .map_or(0, StoredMessage::receive_count)
+        + 1;
     broker.delivery_count += 1;
-    let receipt = Receipt { broker: cx.me, n: broker.delivery_count };
-    broker.last_deliveries.insert(request_id.client, LastDelivery { request_number: request_id.number, id, receipt });
-    let delivery = Delivery { count, receipt, consumer: request_id.client };
+    let receipt = Receipt {
+        broker: cx.me,
+        n: broker.delivery_count,
+    };
+    broker.last_deliveries.insert(
+        request_id.client,
+        LastDelivery {
+            request_number: request_id.number,
+            id,
+            receipt,
+        },
+    );
+    let delivery = Delivery {
+        count,
+        receipt,
+        consumer: request_id.client,
+    };
     let deferred_reply = cx.ctx.setup.records_delivery_first().then_some(request_id);
     mark_in_flight(cx, broker, queue, id, delivery, deferred_reply, out);
     if deferred_reply.is_none() {
@@ -202,7 +305,14 @@ fn mark_in_flight(
         item.last = Some(delivery);
     }
     if let Some(owner_state) = &mut queue_state.owner_state {
-        owner_state.in_flight.insert(id, InFlightDelivery { delivery, invisible_until_us: until_us, deferred_reply });
+        owner_state.in_flight.insert(
+            id,
+            InFlightDelivery {
+                delivery,
+                invisible_until_us: until_us,
+                deferred_reply,
+            },
+        );
     }
     let note = queue_state.transition_note(id, DeliveryState::InFlight, MoveReason::Delivered);
     let mut changes = vec![DiskChange::Delivered];
@@ -222,9 +332,14 @@ pub(super) fn on_delivery_recorded(
     out: &mut Effects,
 ) {
     broker.input_note = Some(Note::Nothing);
-    let flight =
-        broker.queue_mut(cx, queue).owner_state.as_mut().and_then(|owner_state| owner_state.in_flight.get_mut(&id));
-    let Some(flight) = flight.filter(|flight| flight.delivery.receipt == receipt) else { return };
+    let flight = broker
+        .queue_mut(cx, queue)
+        .owner_state
+        .as_mut()
+        .and_then(|owner_state| owner_state.in_flight.get_mut(&id));
+    let Some(flight) = flight.filter(|flight| flight.delivery.receipt == receipt) else {
+        return;
+    };
     let delivery = flight.delivery;
     if let Some(request) = flight.deferred_reply.take() {
         send_delivery(cx, broker, queue, request, id, delivery, out);
@@ -241,15 +356,25 @@ fn send_delivery(
     out: &mut Effects,
 ) {
     let queue_state = broker.queue_mut(cx, queue);
-    let (Some(item), Some(owner_state)) = (queue_state.items.get(&id), &queue_state.owner_state) else { return };
+    let (Some(item), Some(owner_state)) = (queue_state.items.get(&id), &queue_state.owner_state)
+    else {
+        return;
+    };
     let depth = owner_state.ready.len() as u32;
     let lag = depth + owner_state.in_flight.len() as u32;
     let visibility_us = cx.ctx.setup.visibility_us;
-    let answer = BrokerReply::Delivered { item: item.clone(), delivery, visibility_us, depth, lag };
+    let answer = BrokerReply::Delivered {
+        item: item.clone(),
+        delivery,
+        visibility_us,
+        depth,
+        lag,
+    };
     request_id.reply(answer, out);
 }
 
-/// Reports a delivery to the replicas or the store. With `ack-on-delivery`, removes the message instead.
+/// Reports a delivery to the replicas or the store. With `ack-on-delivery`, removes the message
+/// instead.
 fn replicate_delivery(
     cx: StepContext<'_, Queue>,
     broker: &mut Broker,
@@ -261,7 +386,10 @@ fn replicate_delivery(
     let setup = &cx.ctx.setup;
     let queue_state = broker.queue_mut(cx, queue);
     if setup.broken.ack_on_delivery {
-        let tombstone = queue_state.items.get(&id).map(|item| item.to_tombstone(Some(delivery)));
+        let tombstone = queue_state
+            .items
+            .get(&id)
+            .map(|item| item.to_tombstone(Some(delivery)));
         if let Some(owner_state) = &mut queue_state.owner_state {
             owner_state.in_flight.remove(&id);
             owner_state.retiring.insert(id);
@@ -271,7 +399,12 @@ fn replicate_delivery(
         }
         return;
     }
-    let mut recipients: Vec<NodeId> = queue_state.target_replicas.iter().copied().filter(|t| *t != cx.me).collect();
+    let mut recipients: Vec<NodeId> = queue_state
+        .target_replicas
+        .iter()
+        .copied()
+        .filter(|t| *t != cx.me)
+        .collect();
     if setup.broken.no_replication {
         recipients.clear();
     }
@@ -279,7 +412,14 @@ fn replicate_delivery(
         recipients = vec![store];
     }
     for broker in recipients {
-        out.send(broker, Message::Mark { queue: Rc::clone(queue), id, delivery });
+        out.send(
+            broker,
+            Message::Mark {
+                queue: Rc::clone(queue),
+                id,
+                delivery,
+            },
+        );
     }
 }
 
@@ -297,7 +437,10 @@ fn on_ack(
     let result = validate_ack(cx, queue_state, request_id.client, id, receipt);
     match result {
         Ok(Some(delivery)) => {
-            let item = queue_state.items.get(&id).map(|item| item.to_tombstone(Some(delivery)));
+            let item = queue_state
+                .items
+                .get(&id)
+                .map(|item| item.to_tombstone(Some(delivery)));
             if let Some(owner_state) = &mut queue_state.owner_state {
                 owner_state.remove(id);
                 owner_state.retiring.insert(id);
@@ -309,7 +452,11 @@ fn on_ack(
         }
         // A duplicate: answer again if the first acknowledgement has reached the disk.
         Ok(None) => {
-            if queue_state.items.get(&id).is_some_and(|item| item.phase == MessagePhase::Acked) {
+            if queue_state
+                .items
+                .get(&id)
+                .is_some_and(|item| item.phase == MessagePhase::Acked)
+            {
                 request_id.reply(BrokerReply::Acked(Ok(())), out);
             }
             RequestResult::DuplicateAck
@@ -329,7 +476,8 @@ fn validate_ack(
     id: Id,
     receipt: Receipt,
 ) -> Result<Option<Delivery>, RefusalReason> {
-    let (Some(item), Some(owner_state)) = (queue_state.items.get(&id), &queue_state.owner_state) else {
+    let (Some(item), Some(owner_state)) = (queue_state.items.get(&id), &queue_state.owner_state)
+    else {
         return Err(RefusalReason::Unknown);
     };
     let last = item.last.filter(|last| last.receipt == receipt);
@@ -338,11 +486,20 @@ fn validate_ack(
     }
     if cx.ctx.setup.broken.stale_ack_accepted && item.phase == MessagePhase::Live {
         // Broken on purpose: accept any receipt.
-        return Ok(Some(Delivery { count: item.receive_count(), receipt, consumer: client }));
+        return Ok(Some(Delivery {
+            count: item.receive_count(),
+            receipt,
+            consumer: client,
+        }));
     }
-    let in_flight = owner_state.in_flight.get(&id).map(|flight| flight.delivery).filter(|d| d.receipt == receipt);
+    let in_flight = owner_state
+        .in_flight
+        .get(&id)
+        .map(|flight| flight.delivery)
+        .filter(|d| d.receipt == receipt);
     let is_queued = owner_state.ready.contains(id) || owner_state.delayed.contains_key(&id);
-    let timed_out = last.filter(|_| cx.ctx.setup.accept_late_ack && is_queued && item.attempts() > 0);
+    let timed_out =
+        last.filter(|_| cx.ctx.setup.accept_late_ack && is_queued && item.attempts() > 0);
     match in_flight.or(timed_out) {
         Some(delivery) if delivery.consumer == client => Ok(Some(delivery)),
         Some(_) => Err(RefusalReason::NotYours),
@@ -359,16 +516,21 @@ pub(super) fn update_delivery_state(
     out: &mut Effects,
 ) {
     let queue_state = broker.queue_mut(cx, &item.queue);
-    let Some(item) = queue_state.items.get(&item.id).cloned() else { return };
+    let Some(item) = queue_state.items.get(&item.id).cloned() else {
+        return;
+    };
     let is_committed = queue_state.is_committed(cx, &item);
-    let new_state =
-        queue_state.owner_state.as_mut().and_then(|owner_state| owner_state.track_message(cx, &item, is_committed));
+    let new_state = queue_state
+        .owner_state
+        .as_mut()
+        .and_then(|owner_state| owner_state.track_message(cx, &item, is_committed));
     if let Some(to) = new_state {
         out.state(queue_state.transition_note(item.id, to, reason));
     }
 }
 
-/// Retires a message once its tombstone or dead letter is stored. A merge may have advanced its phase beyond `retired`.
+/// Retires a message once its tombstone or dead letter is stored. A merge may have advanced its
+/// phase beyond `retired`.
 pub(super) fn retire_message(
     queue_state: &mut QueueState,
     retired: &StoredMessage,
@@ -380,8 +542,15 @@ pub(super) fn retire_message(
         owner_state.retiring.remove(&id);
         owner_state.remove(id);
     }
-    let dead = queue_state.items.get(&id).is_some_and(|item| item.phase == MessagePhase::Dead);
-    let to = if dead { DeliveryState::Dead } else { DeliveryState::Acked };
+    let dead = queue_state
+        .items
+        .get(&id)
+        .is_some_and(|item| item.phase == MessagePhase::Dead);
+    let to = if dead {
+        DeliveryState::Dead
+    } else {
+        DeliveryState::Acked
+    };
     let (queue, receives) = (Rc::clone(&queue_state.name), retired.receive_count());
     out.state(Note::Moved(Box::new(TransitionNote {
         id,

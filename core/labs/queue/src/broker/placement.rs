@@ -11,7 +11,11 @@ use std::rc::Rc;
 
 impl Broker {
     /// The named queue, created if necessary.
-    pub(super) fn queue_mut(&mut self, cx: StepContext<'_, Queue>, name: &Rc<str>) -> &mut QueueState {
+    pub(super) fn queue_mut(
+        &mut self,
+        cx: StepContext<'_, Queue>,
+        name: &Rc<str>,
+    ) -> &mut QueueState {
         if !self.queues.contains_key(name) {
             let mut queue_state = QueueState {
                 name: Rc::clone(name),
@@ -35,26 +39,51 @@ impl Broker {
             }
             self.queues.insert(Rc::clone(name), queue_state);
         }
-        self.queues.get_mut(name).expect("the queue was created above if it was missing")
+        self.queues
+            .get_mut(name)
+            .expect("the queue was created above if it was missing")
     }
 }
 
 /// Computes a queue's ring order, owner, required replicas and target replicas.
-pub(super) fn compute_placement(cx: StepContext<'_, Queue>, broker: &Broker, queue_state: &mut QueueState) {
+pub(super) fn compute_placement(
+    cx: StepContext<'_, Queue>,
+    broker: &Broker,
+    queue_state: &mut QueueState,
+) {
     let setup = &cx.ctx.setup;
     let rings = &broker.rings;
     let position = rings.current.position(&queue_state.name);
-    let (current, next) = (rings.current.brokers_from(position), rings.next.brokers_from(position));
+    let (current, next) = (
+        rings.current.brokers_from(position),
+        rings.next.brokers_from(position),
+    );
     let is_alive = |b: &NodeId| broker.is_alive(cx, *b);
     let is_serving = |b: &NodeId| {
-        is_alive(b) && if *b == cx.me { broker.is_serving } else { broker.peers[usize::from(*b)].is_serving }
+        is_alive(b)
+            && if *b == cx.me {
+                broker.is_serving
+            } else {
+                broker.peers[usize::from(*b)].is_serving
+            }
     };
     // Skip brokers that are still catching up. If all are, use the first live one.
-    queue_state.owner = current.iter().copied().find(is_serving).or_else(|| current.iter().copied().find(is_alive));
-    queue_state.required_replicas =
-        union(current.iter().copied().take(setup.replicas), next.iter().copied().take(setup.replicas));
+    queue_state.owner = current
+        .iter()
+        .copied()
+        .find(is_serving)
+        .or_else(|| current.iter().copied().find(is_alive));
+    queue_state.required_replicas = union(
+        current.iter().copied().take(setup.replicas),
+        next.iter().copied().take(setup.replicas),
+    );
     let first_live = |ring_order: &[NodeId]| -> Vec<NodeId> {
-        ring_order.iter().copied().filter(is_alive).take(setup.replicas).collect()
+        ring_order
+            .iter()
+            .copied()
+            .filter(is_alive)
+            .take(setup.replicas)
+            .collect()
     };
     queue_state.target_replicas = if setup.broken.points_not_brokers {
         brokers_at_next_points(&rings.current, position, setup.replicas, is_alive)
@@ -65,8 +94,18 @@ pub(super) fn compute_placement(cx: StepContext<'_, Queue>, broker: &Broker, que
 }
 
 /// Broken on purpose: uses the next R points, even if several belong to one broker.
-fn brokers_at_next_points(ring: &Ring, position: u64, count: usize, is_alive: impl Fn(&NodeId) -> bool) -> Vec<NodeId> {
-    union(ring.next_points(position, count).into_iter().filter(is_alive), [])
+fn brokers_at_next_points(
+    ring: &Ring,
+    position: u64,
+    count: usize,
+    is_alive: impl Fn(&NodeId) -> bool,
+) -> Vec<NodeId> {
+    union(
+        ring.next_points(position, count)
+            .into_iter()
+            .filter(is_alive),
+        [],
+    )
 }
 
 fn union(a: impl IntoIterator<Item = NodeId>, b: impl IntoIterator<Item = NodeId>) -> Vec<NodeId> {

@@ -1,4 +1,5 @@
-//! One broker's state for one queue: its messages, their deliveries, and the copies on other brokers.
+//! One broker's state for one queue: its messages, their deliveries, and the copies on other
+//! brokers.
 
 use super::delivery::OwnerState;
 use super::request::RequestId;
@@ -15,7 +16,8 @@ use std::rc::Rc;
 #[derive(Clone, Debug)]
 pub(crate) struct QueueState {
     pub(crate) name: Rc<str>,
-    /// Messages and tombstones on this broker's disk or, with shared storage, known to be in the store.
+    /// Messages and tombstones on this broker's disk or, with shared storage, known to be in the
+    /// store.
     pub(crate) items: BTreeMap<Id, StoredMessage>,
     /// Number of live items. Cached because there may be many tombstones to scan.
     pub(super) live_count: u64,
@@ -23,11 +25,13 @@ pub(crate) struct QueueState {
     pub(super) committed: BTreeSet<Id>,
     /// The brokers of the current ring, in order from the queue's position.
     pub(crate) ring_order: Vec<NodeId>,
-    /// Brokers that must have a message before any copy is deleted: the first R of the current and the next ring.
+    /// Brokers that must have a message before any copy is deleted: the first R of the current and
+    /// the next ring.
     pub(crate) required_replicas: Vec<NodeId>,
     /// The owner, in this broker's view.
     pub(crate) owner: Option<NodeId>,
-    /// Brokers that should have a copy now: the first R unsuspected ones of the current and the next ring.
+    /// Brokers that should have a copy now: the first R unsuspected ones of the current and the
+    /// next ring.
     pub(crate) target_replicas: Vec<NodeId>,
     /// Replication state of each broker that this one sends copies to.
     pub(super) replication: BTreeMap<NodeId, ReplicaProgress>,
@@ -56,7 +60,8 @@ pub(super) struct CopyStatus {
     pub(super) stage: Option<MessageStage>,
     /// Confirmed under the current membership table.
     pub(super) is_confirmed: bool,
-    /// The owner reports that all required replicas have the message on disk under the current table.
+    /// The owner reports that all required replicas have the message on disk under the current
+    /// table.
     pub(super) is_safe: bool,
     /// When the message was last offered or copied; 0 makes it due at once.
     pub(super) sent_us: u64,
@@ -66,7 +71,11 @@ impl ReplicaProgress {
     /// Invalidates the confirmations given under the previous table.
     pub(super) fn invalidate_confirmations(&mut self) {
         for copy_status in self.copies.values_mut() {
-            (copy_status.is_confirmed, copy_status.is_safe, copy_status.sent_us) = (false, false, 0);
+            (
+                copy_status.is_confirmed,
+                copy_status.is_safe,
+                copy_status.sent_us,
+            ) = (false, false, 0);
         }
     }
 
@@ -77,11 +86,17 @@ impl ReplicaProgress {
 
     /// Whether the other broker has all `items`, in the same or a later stage.
     pub(super) fn has_all(&self, items: &BTreeMap<Id, StoredMessage>) -> bool {
-        self.unconfirmed.iter().all(|id| items.get(id).is_none_or(|item| self.stage(*id) >= Some(item.stage())))
+        self.unconfirmed.iter().all(|id| {
+            items
+                .get(id)
+                .is_none_or(|item| self.stage(*id) >= Some(item.stage()))
+        })
     }
 
     fn stage(&self, id: Id) -> Option<MessageStage> {
-        self.copies.get(&id).and_then(|copy_status| copy_status.stage)
+        self.copies
+            .get(&id)
+            .and_then(|copy_status| copy_status.stage)
     }
 }
 
@@ -119,12 +134,16 @@ impl QueueState {
         });
         let before = existing.phase;
         existing.merge(item);
-        self.live_count =
-            self.live_count + u64::from(existing.phase == MessagePhase::Live) - u64::from(before == MessagePhase::Live);
+        self.live_count = self.live_count + u64::from(existing.phase == MessagePhase::Live)
+            - u64::from(before == MessagePhase::Live);
     }
 
     pub(crate) fn remove_message(&mut self, id: Id) {
-        self.live_count -= u64::from(self.items.remove(&id).is_some_and(|item| item.phase == MessagePhase::Live));
+        self.live_count -= u64::from(
+            self.items
+                .remove(&id)
+                .is_some_and(|item| item.phase == MessagePhase::Live),
+        );
     }
 
     pub(crate) fn live_count(&self) -> u64 {
@@ -155,7 +174,8 @@ impl QueueState {
         is_checked && self.in_sync_count(setup) < setup.min_replicas
     }
 
-    /// Ends an unacknowledged delivery. If it was the last one allowed, returns the dead letter to be saved.
+    /// Ends an unacknowledged delivery. If it was the last one allowed, returns the dead letter to
+    /// be saved.
     pub(super) fn end_delivery(
         &mut self,
         cx: StepContext<'_, Queue>,
@@ -169,7 +189,10 @@ impl QueueState {
         let (item, max_receives) = (self.items.get(&id)?, cx.ctx.setup.max_receives);
         if max_receives > 0 && item.attempts() >= max_receives {
             owner_state.retiring.insert(id);
-            return Some(StoredMessage { phase: MessagePhase::Dead, ..item.clone() });
+            return Some(StoredMessage {
+                phase: MessagePhase::Dead,
+                ..item.clone()
+            });
         }
         let new_state = owner_state.enqueue(cx, item, cx.now_us + delay_us);
         out.state(self.transition_note(id, new_state, reason));
@@ -185,7 +208,12 @@ impl QueueState {
             return Vec::new();
         }
         match self.owner {
-            Some(owner) if owner == cx.me => self.target_replicas.iter().copied().filter(|t| *t != cx.me).collect(),
+            Some(owner) if owner == cx.me => self
+                .target_replicas
+                .iter()
+                .copied()
+                .filter(|t| *t != cx.me)
+                .collect(),
             Some(owner) => vec![owner],
             None => Vec::new(),
         }
@@ -194,12 +222,16 @@ impl QueueState {
     /// Stops tracking former recipients and starts tracking new ones.
     pub(super) fn update_recipients(&mut self, cx: StepContext<'_, Queue>) {
         let recipients = self.recipients(cx);
-        self.replication.retain(|broker, _| recipients.contains(broker));
+        self.replication
+            .retain(|broker, _| recipients.contains(broker));
         for recipient in recipients {
             let all = &self.items;
             self.replication
                 .entry(recipient)
-                .or_insert_with(|| ReplicaProgress { unconfirmed: all_ids(all), ..ReplicaProgress::default() });
+                .or_insert_with(|| ReplicaProgress {
+                    unconfirmed: all_ids(all),
+                    ..ReplicaProgress::default()
+                });
         }
     }
 
@@ -217,23 +249,34 @@ impl QueueState {
         self.replication = replication;
     }
 
-    /// Whether this broker needs the owner to declare its copies safe, because it is leaving or is not a replica.
+    /// Whether this broker needs the owner to declare its copies safe, because it is leaving or is
+    /// not a replica.
     fn needs_safety_confirmation(&self, cx: StepContext<'_, Queue>, status: MemberStatus) -> bool {
-        self.owner != Some(cx.me) && (status == MemberStatus::Leaving || self.holds_surplus_copies(cx))
+        self.owner != Some(cx.me)
+            && (status == MemberStatus::Leaving || self.holds_surplus_copies(cx))
     }
 
     pub(super) fn holds_surplus_copies(&self, cx: StepContext<'_, Queue>) -> bool {
-        self.owner != Some(cx.me) && !self.required_replicas.contains(&cx.me) && !self.target_replicas.contains(&cx.me)
+        self.owner != Some(cx.me)
+            && !self.required_replicas.contains(&cx.me)
+            && !self.target_replicas.contains(&cx.me)
     }
 
-    /// Whether all required replicas have a message on disk under the current table. Only the owner knows.
+    /// Whether all required replicas have a message on disk under the current table. Only the owner
+    /// knows.
     pub(super) fn is_fully_replicated(&self, cx: StepContext<'_, Queue>, id: Id) -> bool {
-        let Some(item) = self.items.get(&id) else { return false };
+        let Some(item) = self.items.get(&id) else {
+            return false;
+        };
         let has_copy = |replica: &NodeId| {
-            let copy_status = self.replication.get(replica).and_then(|progress| progress.copies.get(&id));
+            let copy_status = self
+                .replication
+                .get(replica)
+                .and_then(|progress| progress.copies.get(&id));
             *replica == cx.me
-                || copy_status
-                    .is_some_and(|copy_status| copy_status.is_confirmed && copy_status.stage >= Some(item.stage()))
+                || copy_status.is_some_and(|copy_status| {
+                    copy_status.is_confirmed && copy_status.stage >= Some(item.stage())
+                })
         };
         self.owner == Some(cx.me)
             && self.required_replicas.len() >= cx.ctx.setup.replicas
@@ -243,15 +286,26 @@ impl QueueState {
     /// Whether all local messages are known to be safe, so that this broker may leave.
     pub(super) fn is_handed_over(&self, cx: StepContext<'_, Queue>) -> bool {
         if self.owner == Some(cx.me) {
-            return self.items.keys().all(|id| self.is_fully_replicated(cx, *id));
+            return self
+                .items
+                .keys()
+                .all(|id| self.is_fully_replicated(cx, *id));
         }
         let owner = self.owner.and_then(|owner| self.replication.get(&owner));
-        self.items.keys().all(|id| owner.and_then(|o| o.copies.get(id)).is_some_and(|copy_status| copy_status.is_safe))
+        self.items.keys().all(|id| {
+            owner
+                .and_then(|o| o.copies.get(id))
+                .is_some_and(|copy_status| copy_status.is_safe)
+        })
     }
 
     /// Whether `broker` is known to have all the messages of this queue that it should have.
     pub(super) fn is_caught_up(&self, cx: StepContext<'_, Queue>, broker: NodeId) -> bool {
-        let tracked_broker = if self.owner == Some(cx.me) { Some(broker) } else { self.owner };
+        let tracked_broker = if self.owner == Some(cx.me) {
+            Some(broker)
+        } else {
+            self.owner
+        };
         let is_relevant = self.required_replicas.contains(&broker)
             || self.target_replicas.contains(&broker)
             || tracked_broker == self.owner;
@@ -260,37 +314,65 @@ impl QueueState {
             return true;
         }
         // A suspected broker has no entry in `replication`, so it does not count as caught up.
-        !is_relevant || self.items.is_empty() || progress.is_some_and(|progress| progress.has_all(&self.items))
+        !is_relevant
+            || self.items.is_empty()
+            || progress.is_some_and(|progress| progress.has_all(&self.items))
     }
 
     /// How many brokers of the ring have a message on disk, this one included.
     pub(super) fn copy_count(&self, cx: StepContext<'_, Queue>, id: Id) -> usize {
-        let has_copy =
-            |b: &&NodeId| **b != cx.me && self.replication.get(b).and_then(|progress| progress.stage(id)).is_some();
+        let has_copy = |b: &&NodeId| {
+            **b != cx.me
+                && self
+                    .replication
+                    .get(b)
+                    .and_then(|progress| progress.stage(id))
+                    .is_some()
+        };
         1 + self.ring_order.iter().filter(has_copy).count()
     }
 
     /// The number of unsuspected replicas, the owner included.
     pub(super) fn in_sync_count(&self, setup: &Setup) -> usize {
-        self.ring_order.iter().filter(|broker| self.target_replicas.contains(broker)).take(setup.replicas).count()
+        self.ring_order
+            .iter()
+            .filter(|broker| self.target_replicas.contains(broker))
+            .take(setup.replicas)
+            .count()
     }
 
-    /// The copies needed to confirm a message: one on every unsuspected replica, and at least `min_replicas`.
+    /// The copies needed to confirm a message: one on every unsuspected replica, and at least
+    /// `min_replicas`.
     pub(crate) fn copies_needed(&self, setup: &Setup) -> usize {
         if setup.broken.points_not_brokers {
             return self.target_replicas.len();
         }
         let in_sync = self.in_sync_count(setup);
-        if setup.broken.no_min_replicas { in_sync } else { in_sync.max(setup.min_replicas) }
+        if setup.broken.no_min_replicas {
+            in_sync
+        } else {
+            in_sync.max(setup.min_replicas)
+        }
     }
 
     /// The replicas, suspected or not, that have not confirmed a message to the owner.
     pub(crate) fn missing_replicas(&self, id: Id) -> Vec<NodeId> {
         let is_replica = |b: &NodeId| {
-            Some(*b) != self.owner && (self.required_replicas.contains(b) || self.target_replicas.contains(b))
+            Some(*b) != self.owner
+                && (self.required_replicas.contains(b) || self.target_replicas.contains(b))
         };
-        let is_missing_message = |b: &NodeId| self.replication.get(b).and_then(|progress| progress.stage(id)).is_none();
-        self.ring_order.iter().copied().filter(is_replica).filter(is_missing_message).collect()
+        let is_missing_message = |b: &NodeId| {
+            self.replication
+                .get(b)
+                .and_then(|progress| progress.stage(id))
+                .is_none()
+        };
+        self.ring_order
+            .iter()
+            .copied()
+            .filter(is_replica)
+            .filter(is_missing_message)
+            .collect()
     }
 
     /// Whether a recipient has nothing left to confirm about a message.
@@ -301,7 +383,9 @@ impl QueueState {
         id: Id,
         copy_status: &CopyStatus,
     ) -> bool {
-        let Some(item) = self.items.get(&id) else { return true };
+        let Some(item) = self.items.get(&id) else {
+            return true;
+        };
         let has_confirmation = if self.needs_safety_confirmation(cx, status) {
             copy_status.is_safe
         } else {

@@ -1,9 +1,10 @@
 //! Replication: every replica gets each message, and no broker deletes one too early.
 //!
-//! One mechanism handles new messages, joins, catching up after a crash, and merging after a partition: the owner of a
-//! queue pushes its messages to its targets, and every other broker pushes its messages to the owner. A new message is
-//! sent at once. A bulk transfer sends the ids first (`Offer`), then only the messages that the receiver lacks
-//! (`Copy`). Anything unconfirmed is sent again.
+//! One mechanism handles new messages, joins, catching up after a crash, and merging after a
+//! partition: the owner of a queue pushes its messages to its targets, and every other broker
+//! pushes its messages to the owner. A new message is sent at once. A bulk transfer sends the ids
+//! first (`Offer`), then only the messages that the receiver lacks (`Copy`). Anything unconfirmed
+//! is sent again.
 
 use super::journal::AfterWrite;
 use super::queue_state::{CopyStatus, QueueState, ReplicaProgress};
@@ -28,7 +29,8 @@ pub(super) fn replicate_all(cx: StepContext<'_, Queue>, broker: &mut Broker, out
     }
 }
 
-/// Replicates a queue's unconfirmed messages. Unless `send_directly` is set, their ids are offered first.
+/// Replicates a queue's unconfirmed messages. Unless `send_directly` is set, their ids are offered
+/// first.
 pub(super) fn replicate_queue(
     cx: StepContext<'_, Queue>,
     broker: &mut Broker,
@@ -37,21 +39,36 @@ pub(super) fn replicate_queue(
     out: &mut Effects,
 ) {
     let (status, resend_us) = (broker.membership.status(cx.me), cx.ctx.setup.retry_us);
-    let Some(queue_state) = broker.queues.get_mut(name) else { return };
+    let Some(queue_state) = broker.queues.get_mut(name) else {
+        return;
+    };
     let mut replication = std::mem::take(&mut queue_state.replication);
     for (to, progress) in &mut replication {
         let (mut copies, mut offers) = (Vec::new(), Vec::new());
-        let ReplicaProgress { copies: statuses, unconfirmed } = progress;
+        let ReplicaProgress {
+            copies: statuses,
+            unconfirmed,
+        } = progress;
         unconfirmed.retain(|id| {
-            let Some(item) = queue_state.items.get(id) else { return false };
-            if statuses.get(id).is_some_and(|copy_status| queue_state.is_settled(cx, status, *id, copy_status)) {
+            let Some(item) = queue_state.items.get(id) else {
+                return false;
+            };
+            if statuses
+                .get(id)
+                .is_some_and(|copy_status| queue_state.is_settled(cx, status, *id, copy_status))
+            {
                 return false;
             }
             let is_first = !statuses.contains_key(id);
             let copy_status = statuses.entry(*id).or_default();
-            let is_due = is_first || copy_status.sent_us == 0 || cx.now_us >= copy_status.sent_us + resend_us;
+            let is_due = is_first
+                || copy_status.sent_us == 0
+                || cx.now_us >= copy_status.sent_us + resend_us;
             let is_up_to_date = copy_status.stage >= Some(item.stage());
-            if is_due && (is_up_to_date || (is_first && !send_directly)) && offers.len() < OFFER_BATCH_MAX {
+            if is_due
+                && (is_up_to_date || (is_first && !send_directly))
+                && offers.len() < OFFER_BATCH_MAX
+            {
                 offers.push((*id, item.stage()));
                 copy_status.sent_us = cx.now_us.max(1);
             } else if is_due && !is_up_to_date && copies.len() < COPY_BATCH_MAX {
@@ -61,10 +78,22 @@ pub(super) fn replicate_queue(
             true
         });
         if !offers.is_empty() {
-            out.send(*to, Message::Offer { queue: Rc::clone(name), ids: offers.into() });
+            out.send(
+                *to,
+                Message::Offer {
+                    queue: Rc::clone(name),
+                    ids: offers.into(),
+                },
+            );
         }
         if !copies.is_empty() {
-            out.send(*to, Message::Copy { queue: Rc::clone(name), items: copies.into() });
+            out.send(
+                *to,
+                Message::Copy {
+                    queue: Rc::clone(name),
+                    items: copies.into(),
+                },
+            );
         }
     }
     queue_state.replication = replication;
@@ -82,18 +111,23 @@ pub(super) fn on_copy(
     let mut already_stored = Vec::new();
     for item in items.iter() {
         note_peer_has(broker.queue_mut(cx, queue), from, item.id, item.stage());
-        if broker.queue_mut(cx, queue).items.get(&item.id).is_some_and(|local| local.stage() >= item.stage()) {
-            already_stored.push(item.id);
-        } else if !broker
-            .journal
-            .pending_writes_of(item.id)
-            .any(|e| e.item.stage() >= item.stage() && e.after_write == AfterWrite::ConfirmCopy(from))
+        if broker
+            .queue_mut(cx, queue)
+            .items
+            .get(&item.id)
+            .is_some_and(|local| local.stage() >= item.stage())
         {
+            already_stored.push(item.id);
+        } else if !broker.journal.pending_writes_of(item.id).any(|e| {
+            e.item.stage() >= item.stage() && e.after_write == AfterWrite::ConfirmCopy(from)
+        }) {
             broker.save(cx, item.clone(), AfterWrite::ConfirmCopy(from), out);
         }
     }
-    broker.input_note =
-        Some(Note::Copied { new: (items.len() - already_stored.len()) as u32, known: already_stored.len() as u32 });
+    broker.input_note = Some(Note::Copied {
+        new: (items.len() - already_stored.len()) as u32,
+        known: already_stored.len() as u32,
+    });
     if !already_stored.is_empty() {
         send_storage_status(cx, broker, from, queue, &already_stored, out);
     }
@@ -112,9 +146,17 @@ pub(super) fn on_offer(
     let mut new_count = 0;
     for (id, stage) in ids.iter() {
         note_peer_has(queue_state, from, *id, *stage);
-        new_count += u32::from(queue_state.items.get(id).is_none_or(|local| local.stage() < *stage));
+        new_count += u32::from(
+            queue_state
+                .items
+                .get(id)
+                .is_none_or(|local| local.stage() < *stage),
+        );
     }
-    broker.input_note = Some(Note::Copied { new: new_count, known: ids.len() as u32 - new_count });
+    broker.input_note = Some(Note::Copied {
+        new: new_count,
+        known: ids.len() as u32 - new_count,
+    });
     let ids: Vec<Id> = ids.iter().map(|(id, _)| *id).collect();
     send_storage_status(cx, broker, from, queue, &ids, out);
 }
@@ -124,7 +166,11 @@ fn note_peer_has(queue_state: &mut QueueState, from: NodeId, id: Id, stage: Mess
     if let Some(progress) = queue_state.replication.get_mut(&from) {
         let copy_status = progress.copies.entry(id).or_default();
         copy_status.stage = copy_status.stage.max(Some(stage));
-        if queue_state.items.get(&id).is_some_and(|local| local.stage() > stage) {
+        if queue_state
+            .items
+            .get(&id)
+            .is_some_and(|local| local.stage() > stage)
+        {
             progress.unconfirmed.insert(id);
         }
     }
@@ -141,12 +187,31 @@ pub(super) fn send_storage_status(
 ) {
     let table = broker.membership.clone();
     let queue_state = broker.queue_mut(cx, queue);
-    let stored: Vec<(Id, MessageStage)> =
-        ids.iter().filter_map(|id| Some((*id, queue_state.items.get(id)?.stage()))).collect();
-    let missing: Vec<Id> = ids.iter().copied().filter(|id| !queue_state.items.contains_key(id)).collect();
-    let safe: Vec<Id> = ids.iter().copied().filter(|id| queue_state.is_fully_replicated(cx, *id)).collect();
+    let stored: Vec<(Id, MessageStage)> = ids
+        .iter()
+        .filter_map(|id| Some((*id, queue_state.items.get(id)?.stage())))
+        .collect();
+    let missing: Vec<Id> = ids
+        .iter()
+        .copied()
+        .filter(|id| !queue_state.items.contains_key(id))
+        .collect();
+    let safe: Vec<Id> = ids
+        .iter()
+        .copied()
+        .filter(|id| queue_state.is_fully_replicated(cx, *id))
+        .collect();
     let queue = Rc::clone(queue);
-    out.send(to, Message::Stored { queue, has: stored.into(), lacks: missing.into(), safe: safe.into(), table });
+    out.send(
+        to,
+        Message::Stored {
+            queue,
+            has: stored.into(),
+            lacks: missing.into(),
+            safe: safe.into(),
+            table,
+        },
+    );
 }
 
 pub(super) fn on_stored(
@@ -156,11 +221,24 @@ pub(super) fn on_stored(
     message: &Message,
     out: &mut Effects,
 ) {
-    let Message::Stored { queue, has: stored, lacks: missing, safe, table } = message else { return };
+    let Message::Stored {
+        queue,
+        has: stored,
+        lacks: missing,
+        safe,
+        table,
+    } = message
+    else {
+        return;
+    };
 
     let same_table = *table == broker.membership;
-    let Some(queue_state) = broker.queues.get_mut(queue) else { return };
-    let Some(progress) = queue_state.replication.get_mut(&from) else { return };
+    let Some(queue_state) = broker.queues.get_mut(queue) else {
+        return;
+    };
+    let Some(progress) = queue_state.replication.get_mut(&from) else {
+        return;
+    };
     for (id, stage) in stored.iter() {
         let copy_status = progress.copies.entry(*id).or_default();
         // Replies may be reordered, but the stage on a disk only advances.
@@ -170,7 +248,11 @@ pub(super) fn on_stored(
             ..*copy_status
         };
         // The sender has an older stage, so send the newer one at once.
-        if queue_state.items.get(id).is_some_and(|local| Some(local.stage()) > copy_status.stage) {
+        if queue_state
+            .items
+            .get(id)
+            .is_some_and(|local| Some(local.stage()) > copy_status.stage)
+        {
             copy_status.sent_us = 0;
             progress.unconfirmed.insert(*id);
         }
@@ -189,15 +271,28 @@ pub(super) fn on_stored(
     owner::confirm_to_producers(cx, broker, queue, out);
 }
 
-/// If this broker is not a replica of the queue, deletes the copies that the owner has declared safe.
-pub(super) fn drop_surplus_copies(cx: StepContext<'_, Queue>, broker: &mut Broker, queue: &Rc<str>, out: &mut Effects) {
-    let Some(queue_state) = broker.queues.get_mut(queue) else { return };
+/// If this broker is not a replica of the queue, deletes the copies that the owner has declared
+/// safe.
+pub(super) fn drop_surplus_copies(
+    cx: StepContext<'_, Queue>,
+    broker: &mut Broker,
+    queue: &Rc<str>,
+    out: &mut Effects,
+) {
+    let Some(queue_state) = broker.queues.get_mut(queue) else {
+        return;
+    };
     if !queue_state.holds_surplus_copies(cx) {
         return;
     }
-    let owner = queue_state.owner.and_then(|owner| queue_state.replication.get(&owner));
-    let safe =
-        |id: &&Id| owner.and_then(|progress| progress.copies.get(id)).is_some_and(|copy_status| copy_status.is_safe);
+    let owner = queue_state
+        .owner
+        .and_then(|owner| queue_state.replication.get(&owner));
+    let safe = |id: &&Id| {
+        owner
+            .and_then(|progress| progress.copies.get(id))
+            .is_some_and(|copy_status| copy_status.is_safe)
+    };
     let ids: Rc<[Id]> = queue_state.items.keys().filter(safe).copied().collect();
     if ids.is_empty() {
         return;
@@ -218,10 +313,15 @@ pub(super) fn drop_surplus_copies(cx: StepContext<'_, Queue>, broker: &mut Broke
 /// Records a delivery made by another broker. The write is instantaneous and is not confirmed.
 pub(super) fn on_delivery_mark(broker: &mut Broker, queue: &Rc<str>, id: Id, delivery: Delivery) {
     broker.input_note = Some(Note::Nothing);
-    if let Some(item) = broker.queues.get_mut(queue).and_then(|queue_state| queue_state.items.get_mut(&id))
+    if let Some(item) = broker
+        .queues
+        .get_mut(queue)
+        .and_then(|queue_state| queue_state.items.get_mut(&id))
         && item.phase == MessagePhase::Live
     {
         item.last = item.last.max(Some(delivery));
     }
-    broker.input_writes.push(DiskChange::DeliveryMark(Rc::clone(queue), id, delivery));
+    broker
+        .input_writes
+        .push(DiskChange::DeliveryMark(Rc::clone(queue), id, delivery));
 }

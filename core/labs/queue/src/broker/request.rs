@@ -14,6 +14,12 @@ pub(crate) struct RequestId {
 impl RequestId {
     /// Answers the client directly, even if another broker forwarded the request.
     pub(super) fn reply(self, answer: BrokerReply, out: &mut Effects) {
-        out.send(self.client, Message::Answer { n: self.number, answer });
+        out.send(
+            self.client,
+            Message::Answer {
+                n: self.number,
+                answer,
+            },
+        );
     }
 }

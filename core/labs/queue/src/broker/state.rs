@@ -28,7 +28,8 @@ pub(crate) struct Broker {
     pub(super) remote_writes: BTreeMap<(Rc<str>, Id), PendingStoreWrite>,
     /// Number of deliveries made, counted across restarts.
     pub(super) delivery_count: u32,
-    /// Each consumer's last delivery, with its request number, so that a retry gets the same delivery.
+    /// Each consumer's last delivery, with its request number, so that a retry gets the same
+    /// delivery.
     pub(super) last_deliveries: BTreeMap<NodeId, LastDelivery>,
     /// The pending join or leave request.
     pub(super) membership_request: Option<MembershipRequest>,
@@ -117,8 +118,13 @@ impl Broker {
     /// Emits a `state` record if anything has changed since the last one.
     pub(super) fn record_status(&mut self, cx: StepContext<'_, Queue>, out: &mut Effects) {
         let status = self.membership.status(cx.me);
-        let suspects: Vec<NodeId> =
-            cx.ctx.setup.brokers.all_except(cx.me).filter(|b| self.peers[usize::from(*b)].suspected).collect();
+        let suspects: Vec<NodeId> = cx
+            .ctx
+            .setup
+            .brokers
+            .all_except(cx.me)
+            .filter(|b| self.peers[usize::from(*b)].suspected)
+            .collect();
         let current = RecordedStatus {
             status,
             is_serving: self.is_serving,
@@ -130,7 +136,10 @@ impl Broker {
         }
         // The initial state needs no record.
         let is_initial = self.last_status.is_none() && self.incarnation == 1;
-        let new_table = self.last_status.as_ref().is_some_and(|last| last.table != self.membership);
+        let new_table = self
+            .last_status
+            .as_ref()
+            .is_some_and(|last| last.table != self.membership);
         self.last_status = Some(current);
         if !is_initial {
             out.state(Note::Stands(Box::new(StatusNote {
@@ -151,13 +160,20 @@ impl Broker {
         let (old, new) = (next_ring_size(&self.membership), next_ring_size(&table));
         if self.rings.next != rings.next {
             let ideal_ppm = 1_000_000 * old.abs_diff(new) as u64 / old.max(new).max(1) as u64;
-            self.ring_movement = Some(RingMovement { actual_ppm: self.rings.next.moved_ppm(&rings.next), ideal_ppm });
+            self.ring_movement = Some(RingMovement {
+                actual_ppm: self.rings.next.moved_ppm(&rings.next),
+                ideal_ppm,
+            });
         }
         self.rings = Rc::new(rings);
         self.membership = table.clone();
         self.input_writes.push(DiskChange::Membership(table));
         self.peers.iter_mut().for_each(Peer::invalidate_reports);
-        for progress in self.queues.values_mut().flat_map(|queue_state| queue_state.replication.values_mut()) {
+        for progress in self
+            .queues
+            .values_mut()
+            .flat_map(|queue_state| queue_state.replication.values_mut())
+        {
             progress.invalidate_confirmations();
         }
     }

@@ -32,14 +32,32 @@ pub(crate) fn boot(disk: &Disk, out: &mut Effects) -> SharedStore {
         Some(Note::Booted(Box::new(booted))),
         Some(Write(vec![DiskChange::Incarnation(disk.incarnation + 1)])),
     );
-    SharedStore { log: disk.log.clone(), journal: Journal::default(), table: disk.membership.clone() }
+    SharedStore {
+        log: disk.log.clone(),
+        journal: Journal::default(),
+        table: disk.membership.clone(),
+    }
 }
 
 pub(crate) fn step(ctx: &Ctx, store: &mut SharedStore, input: Input<'_, Queue>, out: &mut Effects) {
     match input {
-        Input::Message { from, message: Message::Copy { items, .. } } => on_copy(ctx, store, from, items, out),
-        Input::Message { from, message: Message::Fetch { queue } } => on_fetch(store, from, queue, out),
-        Input::Message { from, message: Message::Mark { queue, id, delivery } } => {
+        Input::Message {
+            from,
+            message: Message::Copy { items, .. },
+        } => on_copy(ctx, store, from, items, out),
+        Input::Message {
+            from,
+            message: Message::Fetch { queue },
+        } => on_fetch(store, from, queue, out),
+        Input::Message {
+            from,
+            message:
+                Message::Mark {
+                    queue,
+                    id,
+                    delivery,
+                },
+        } => {
             if let Some(item) = store.log.get_mut(queue).and_then(|log| log.get_mut(id))
                 && item.phase == MessagePhase::Live
             {
@@ -47,7 +65,14 @@ pub(crate) fn step(ctx: &Ctx, store: &mut SharedStore, input: Input<'_, Queue>, 
             }
             let change = DiskChange::DeliveryMark(Rc::clone(queue), *id, *delivery);
             out.annotate_input(None, Some(Write(vec![change])));
-            out.send(from, Message::Marked { queue: Rc::clone(queue), id: *id, receipt: delivery.receipt });
+            out.send(
+                from,
+                Message::Marked {
+                    queue: Rc::clone(queue),
+                    id: *id,
+                    receipt: delivery.receipt,
+                },
+            );
         }
         Input::Timeout(Timer::Disk) => on_written(ctx, store, out),
         Input::Message { .. } | Input::Timeout(_) | Input::Request { .. } => {
@@ -57,13 +82,26 @@ pub(crate) fn step(ctx: &Ctx, store: &mut SharedStore, input: Input<'_, Queue>, 
 }
 
 /// Writes new messages to disk and confirms known ones at once.
-fn on_copy(ctx: &Ctx, store: &mut SharedStore, from: NodeId, items: &[StoredMessage], out: &mut Effects) {
+fn on_copy(
+    ctx: &Ctx,
+    store: &mut SharedStore,
+    from: NodeId,
+    items: &[StoredMessage],
+    out: &mut Effects,
+) {
     for item in items {
-        let stored = store.log.get(&item.queue).and_then(|log| log.get(&item.id)).map(StoredMessage::stage);
+        let stored = store
+            .log
+            .get(&item.queue)
+            .and_then(|log| log.get(&item.id))
+            .map(StoredMessage::stage);
         if stored >= Some(item.stage()) {
             send_storage_status(store, from, item, out);
         } else {
-            store.journal.enqueue(JournalEntry { item: item.clone(), after_write: AfterWrite::ConfirmCopy(from) });
+            store.journal.enqueue(JournalEntry {
+                item: item.clone(),
+                after_write: AfterWrite::ConfirmCopy(from),
+            });
         }
     }
     begin_write(ctx, store, out);
@@ -80,24 +118,50 @@ fn begin_write(ctx: &Ctx, store: &mut SharedStore, out: &mut Effects) {
 
 /// Sends a whole queue to the broker that serves it.
 fn on_fetch(store: &SharedStore, from: NodeId, queue: &Rc<str>, out: &mut Effects) {
-    let items: Rc<[StoredMessage]> = store.log.get(queue).into_iter().flat_map(BTreeMap::values).cloned().collect();
-    out.send(from, Message::Copy { queue: Rc::clone(queue), items });
+    let items: Rc<[StoredMessage]> = store
+        .log
+        .get(queue)
+        .into_iter()
+        .flat_map(BTreeMap::values)
+        .cloned()
+        .collect();
+    out.send(
+        from,
+        Message::Copy {
+            queue: Rc::clone(queue),
+            items,
+        },
+    );
 }
 
 /// Handles the completion of a batch.
 fn on_written(ctx: &Ctx, store: &mut SharedStore, out: &mut Effects) {
     let written = store.journal.finish_batch();
     let count_live = |store: &SharedStore| {
-        store.log.values().flat_map(BTreeMap::values).filter(|item| item.phase == MessagePhase::Live).count() as u64
+        store
+            .log
+            .values()
+            .flat_map(BTreeMap::values)
+            .filter(|item| item.phase == MessagePhase::Live)
+            .count() as u64
     };
     let before = count_live(store);
     for JournalEntry { item, .. } in &written {
         let log = store.log.entry(Rc::clone(&item.queue)).or_default();
-        log.entry(item.id).and_modify(|stored| stored.merge(item)).or_insert_with(|| item.clone());
+        log.entry(item.id)
+            .and_modify(|stored| stored.merge(item))
+            .or_insert_with(|| item.clone());
     }
     let items: Rc<[StoredMessage]> = written.iter().map(|entry| entry.item.clone()).collect();
-    let saved = SaveNote { items: Rc::clone(&items), live_before: before, live_after: count_live(store) };
-    out.persist(Note::Saved(Box::new(saved)), Write(vec![DiskChange::Saved(items)]));
+    let saved = SaveNote {
+        items: Rc::clone(&items),
+        live_before: before,
+        live_after: count_live(store),
+    };
+    out.persist(
+        Note::Saved(Box::new(saved)),
+        Write(vec![DiskChange::Saved(items)]),
+    );
     for JournalEntry { item, after_write } in &written {
         if let AfterWrite::ConfirmCopy(from) = after_write {
             send_storage_status(store, *from, item, out);
@@ -107,8 +171,21 @@ fn on_written(ctx: &Ctx, store: &mut SharedStore, out: &mut Effects) {
 }
 
 fn send_storage_status(store: &SharedStore, to: NodeId, item: &StoredMessage, out: &mut Effects) {
-    let stage = store.log.get(&item.queue).and_then(|log| log.get(&item.id)).map_or(item.stage(), StoredMessage::stage);
+    let stage = store
+        .log
+        .get(&item.queue)
+        .and_then(|log| log.get(&item.id))
+        .map_or(item.stage(), StoredMessage::stage);
     let (none, table) = (Rc::new([]), store.table.clone());
     let queue = Rc::clone(&item.queue);
-    out.send(to, Message::Stored { queue, has: Rc::new([(item.id, stage)]), lacks: none.clone(), safe: none, table });
+    out.send(
+        to,
+        Message::Stored {
+            queue,
+            has: Rc::new([(item.id, stage)]),
+            lacks: none.clone(),
+            safe: none,
+            table,
+        },
+    );
 }

@@ -10,14 +10,20 @@ use lightcone_protocol::{Check, CheckContext, ProcessView, RuleViolation};
 use lightcone_trace::{NodeId, Record, RecordId};
 use std::rc::Rc;
 
-/// Eventually every message is ready or finished, exactly its replicas store it, and no process is waiting.
+/// Eventually every message is ready or finished, exactly its replicas store it, and no process is
+/// waiting.
 #[derive(Clone, Debug, Default)]
 pub(super) struct NothingPending {
     locations: MessageLocations,
 }
 
 impl Check<Queue> for NothingPending {
-    fn observe(&mut self, watch: &CheckContext<'_, Queue>, id: RecordId, record: &Record) -> Option<RuleViolation> {
+    fn observe(
+        &mut self,
+        watch: &CheckContext<'_, Queue>,
+        id: RecordId,
+        record: &Record,
+    ) -> Option<RuleViolation> {
         self.locations.observe(watch, id, record);
         None
     }
@@ -28,52 +34,75 @@ impl Check<Queue> for NothingPending {
         processes: &[ProcessView<'_, Queue>],
     ) -> Option<RuleViolation> {
         let ctx = watch.ctx;
-        let clients =
-            processes.iter().enumerate().find_map(|(me, process)| describe_waiting_client(ctx, me as NodeId, process));
+        let clients = processes
+            .iter()
+            .enumerate()
+            .find_map(|(me, process)| describe_waiting_client(ctx, me as NodeId, process));
         let explain = clients
             .or_else(|| find_busy_broker(ctx, processes))
             .or_else(|| self.find_misplaced_message(ctx, processes))?;
-        Some(RuleViolation { explain, events: Vec::new() })
+        Some(RuleViolation {
+            explain,
+            events: Vec::new(),
+        })
     }
 }
 
 /// A client that still waits for an answer.
-fn describe_waiting_client(ctx: &Ctx, me: NodeId, process: &ProcessView<'_, Queue>) -> Option<String> {
+fn describe_waiting_client(
+    ctx: &Ctx,
+    me: NodeId,
+    process: &ProcessView<'_, Queue>,
+) -> Option<String> {
     let name = ctx.name(me);
     match process.state.map(|state| &state.0) {
         Some(Process::Producer(producer)) => {
             let active_job = producer.active_job.as_ref()?;
-            Some(format!("{name} is still waiting for {name}-{} to be confirmed.", active_job.request_number))
+            Some(format!(
+                "{name} is still waiting for {name}-{} to be confirmed.",
+                active_job.request_number
+            ))
         }
-        Some(Process::Consumer(consumer)) => (consumer.active_job.is_some() || consumer.control.is_busy())
-            .then(|| format!("{name} still has not completed its request.")),
+        Some(Process::Consumer(consumer)) => (consumer.active_job.is_some()
+            || consumer.control.is_busy())
+        .then(|| format!("{name} still has not completed its request.")),
         _ => None,
     }
 }
 
-/// Reports a broker that is still joining, leaving, catching up or writing, or that has a message in flight.
+/// Reports a broker that is still joining, leaving, catching up or writing, or that has a message
+/// in flight.
 fn find_busy_broker(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> Option<String> {
-    for (me, broker) in
-        processes.iter().enumerate().filter_map(|(me, process)| Some((me as NodeId, as_broker(process)?)))
+    for (me, broker) in processes
+        .iter()
+        .enumerate()
+        .filter_map(|(me, process)| Some((me as NodeId, as_broker(process)?)))
     {
         let name = ctx.name(me);
         let status = broker.membership.status(me);
         if matches!(status, MemberStatus::Joining | MemberStatus::Leaving) {
-            return Some(format!("{name} is still {}: its share has not been handed over.", status.name()));
+            return Some(format!(
+                "{name} is still {}: its share has not been handed over.",
+                status.name()
+            ));
         }
         if !broker.is_serving {
-            return Some(format!("{name} has restarted but is still not serving requests."));
+            return Some(format!(
+                "{name} has restarted but is still not serving requests."
+            ));
         }
         if !broker.journal.is_empty() {
             return Some(format!("{name} is still writing to its disk."));
         }
         for queue_state in broker.queues.values() {
-            let in_flight =
-                queue_state.owner_state.as_ref().and_then(|owner_state| owner_state.in_flight.keys().next());
+            let in_flight = queue_state
+                .owner_state
+                .as_ref()
+                .and_then(|owner_state| owner_state.in_flight.keys().next());
             if let Some(id) = in_flight {
                 return Some(format!(
-                    "{} in {} is still in flight at {name}: it was delivered but not acknowledged, and it never \
-                     becomes visible again.",
+                    "{} in {} is still in flight at {name}: it was delivered but not \
+                     acknowledged, and it never becomes visible again.",
                     id_text(ctx, *id),
                     queue_state.name
                 ));
@@ -85,11 +114,22 @@ fn find_busy_broker(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> Option<S
 
 impl NothingPending {
     /// A message that is not where it should be.
-    fn find_misplaced_message(&self, ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> Option<String> {
+    fn find_misplaced_message(
+        &self,
+        ctx: &Ctx,
+        processes: &[ProcessView<'_, Queue>],
+    ) -> Option<String> {
         if ctx.setup.shared_storage {
-            return self.locations.stored_ids().find_map(|id| self.describe_undeliverable(ctx, processes, id));
+            return self
+                .locations
+                .stored_ids()
+                .find_map(|id| self.describe_undeliverable(ctx, processes, id));
         }
-        let tables: Vec<_> = processes.iter().filter_map(as_broker).map(|broker| &broker.membership).collect();
+        let tables: Vec<_> = processes
+            .iter()
+            .filter_map(as_broker)
+            .map(|broker| &broker.membership)
+            .collect();
         let table = tables.first()?;
         if tables.iter().any(|other| other != table) {
             return Some("The brokers disagree about the ring's membership.".into());
@@ -112,7 +152,8 @@ impl NothingPending {
                     }
                     Some(_) if !replicas.contains(&node) => {
                         return Some(format!(
-                            "{broker_name} still has a copy of {name}, although it is not a replica of {queue}.",
+                            "{broker_name} still has a copy of {name}, although it is not a \
+                             replica of {queue}.",
                             queue = quote_name(&queue)
                         ));
                     }
@@ -133,12 +174,20 @@ impl NothingPending {
     }
 
     fn latest_stage(&self, ctx: &Ctx, id: Id) -> Option<MessageStage> {
-        let nodes = (0..ctx.processes() as NodeId).filter(|node| ctx.roles[usize::from(*node)] != "producer");
-        nodes.filter_map(|node| self.locations.stage(id, node)).max()
+        let nodes = (0..ctx.processes() as NodeId)
+            .filter(|node| ctx.roles[usize::from(*node)] != "producer");
+        nodes
+            .filter_map(|node| self.locations.stage(id, node))
+            .max()
     }
 
     /// A live message that no broker has ready.
-    fn describe_undeliverable(&self, ctx: &Ctx, processes: &[ProcessView<'_, Queue>], id: Id) -> Option<String> {
+    fn describe_undeliverable(
+        &self,
+        ctx: &Ctx,
+        processes: &[ProcessView<'_, Queue>],
+        id: Id,
+    ) -> Option<String> {
         let phase = self.latest_stage(ctx, id)?.phase;
         if !is_retained(phase) || phase == MessagePhase::Dead {
             return None;
@@ -154,7 +203,10 @@ impl NothingPending {
         // With shared storage, a new owner may not fetch a queue until a client uses it.
         let must_be_loaded = !ctx.setup.shared_storage;
         must_be_loaded.then(|| {
-            format!("{} is on disk and unacknowledged, but no broker is ready to deliver it.", id_text(ctx, id))
+            format!(
+                "{} is on disk and unacknowledged, but no broker is ready to deliver it.",
+                id_text(ctx, id)
+            )
         })
     }
 }

@@ -39,7 +39,12 @@ pub(super) struct MessageLocations {
 }
 
 impl MessageLocations {
-    pub(super) fn observe(&mut self, watch: &CheckContext<'_, Queue>, id: RecordId, record: &Record) {
+    pub(super) fn observe(
+        &mut self,
+        watch: &CheckContext<'_, Queue>,
+        id: RecordId,
+        record: &Record,
+    ) {
         self.removed_from_disk = false;
         match record.kind {
             RecordKind::Send => self.apply_send(watch, id, record),
@@ -47,7 +52,8 @@ impl MessageLocations {
             RecordKind::Receive => self.apply_receive(watch, record),
             RecordKind::Crash => {
                 self.down.insert(record.node);
-                self.being_processed.retain(|(consumer, _)| *consumer != record.node);
+                self.being_processed
+                    .retain(|(consumer, _)| *consumer != record.node);
             }
             RecordKind::Restart => drop(self.down.remove(&record.node)),
             _ => {}
@@ -55,9 +61,17 @@ impl MessageLocations {
         match watch.history.note(record) {
             Some(Note::Saved(saved)) => {
                 for item in saved.items.iter() {
-                    let disk = self.disks.entry(item.id).or_default().entry(record.node).or_insert(item.stage());
+                    let disk = self
+                        .disks
+                        .entry(item.id)
+                        .or_default()
+                        .entry(record.node)
+                        .or_insert(item.stage());
                     *disk = item.stage().max(*disk);
-                    self.ever_stored_on.entry(item.id).or_default().insert(record.node);
+                    self.ever_stored_on
+                        .entry(item.id)
+                        .or_default()
+                        .insert(record.node);
                     self.removed_from_disk |= !is_retained(item.phase);
                 }
             }
@@ -87,15 +101,26 @@ impl MessageLocations {
     fn apply_send(&mut self, watch: &CheckContext<'_, Queue>, id: RecordId, record: &Record) {
         for (number, message) in sent_messages(watch, record) {
             match message {
-                Message::Ask { n, ask: ClientRequest::Produce { queue, body, .. } } => {
-                    let produced_id = Id { producer: record.node, n: *n };
-                    self.produced.entry(produced_id).or_insert_with(|| ProducedMessage {
-                        body: body.clone(),
-                        queue: Rc::clone(queue),
-                        sent_in: id,
-                    });
+                Message::Ask {
+                    n,
+                    ask: ClientRequest::Produce { queue, body, .. },
+                } => {
+                    let produced_id = Id {
+                        producer: record.node,
+                        n: *n,
+                    };
+                    self.produced
+                        .entry(produced_id)
+                        .or_insert_with(|| ProducedMessage {
+                            body: body.clone(),
+                            queue: Rc::clone(queue),
+                            sent_in: id,
+                        });
                 }
-                Message::Answer { answer: BrokerReply::Delivered { item, .. }, .. } => {
+                Message::Answer {
+                    answer: BrokerReply::Delivered { item, .. },
+                    ..
+                } => {
                     self.deliveries_in_transit.insert(number, item.id);
                 }
                 _ => {}
@@ -105,7 +130,10 @@ impl MessageLocations {
 
     fn apply_receive(&mut self, watch: &CheckContext<'_, Queue>, record: &Record) {
         if let Some(id) = self.deliveries_in_transit.remove(&record.message)
-            && matches!(watch.history.note(record), Some(Note::Came { late: false, .. }))
+            && matches!(
+                watch.history.note(record),
+                Some(Note::Came { late: false, .. })
+            )
         {
             self.being_processed.insert((record.node, id));
         }
@@ -114,21 +142,34 @@ impl MessageLocations {
     /// The disks that keep a message, live or as a dead letter.
     pub(super) fn disks_holding(&self, id: Id) -> Vec<NodeId> {
         let disks = self.disks.get(&id).into_iter().flatten();
-        disks.filter(|(_, stage)| is_retained(stage.phase)).map(|(node, _)| *node).collect()
+        disks
+            .filter(|(_, stage)| is_retained(stage.phase))
+            .map(|(node, _)| *node)
+            .collect()
     }
 
     /// Whether the message is being processed or is in transit to a consumer.
     pub(super) fn is_with_consumer(&self, id: Id) -> bool {
         self.being_processed.iter().any(|(_, held)| *held == id)
-            || self.deliveries_in_transit.values().any(|in_transit| *in_transit == id)
+            || self
+                .deliveries_in_transit
+                .values()
+                .any(|in_transit| *in_transit == id)
     }
 
     pub(super) fn brokers_down(&self, ctx: &Ctx) -> Vec<NodeId> {
-        self.down.iter().copied().filter(|node| ctx.setup.brokers.has(*node)).collect()
+        self.down
+            .iter()
+            .copied()
+            .filter(|node| ctx.setup.brokers.has(*node))
+            .collect()
     }
 
     pub(super) fn stage(&self, id: Id, node: NodeId) -> Option<MessageStage> {
-        self.disks.get(&id).and_then(|disks| disks.get(&node)).copied()
+        self.disks
+            .get(&id)
+            .and_then(|disks| disks.get(&node))
+            .copied()
     }
 
     /// All messages that were ever on a disk.

@@ -12,7 +12,8 @@ use std::rc::Rc;
 #[derive(Clone, Debug, Default)]
 pub(super) struct StaysInvisible {
     promises: BTreeMap<(NodeId, Id), InvisibilityPromise>,
-    /// When each process last received a message. A pause can postpone the other records of that step.
+    /// When each process last received a message. A pause can postpone the other records of that
+    /// step.
     received_us: BTreeMap<NodeId, u64>,
 }
 
@@ -25,7 +26,12 @@ struct InvisibilityPromise {
 }
 
 impl Check<Queue> for StaysInvisible {
-    fn observe(&mut self, watch: &CheckContext<'_, Queue>, id: RecordId, record: &Record) -> Option<RuleViolation> {
+    fn observe(
+        &mut self,
+        watch: &CheckContext<'_, Queue>,
+        id: RecordId,
+        record: &Record,
+    ) -> Option<RuleViolation> {
         match record.kind {
             RecordKind::Receive => drop(self.received_us.insert(record.node, record.at_us)),
             RecordKind::Crash => self.promises.retain(|(owner, _), _| *owner != record.node),
@@ -35,7 +41,8 @@ impl Check<Queue> for StaysInvisible {
             Note::Asked(note) => self.check_request(watch.ctx, id, record.node, note),
             Note::Moved(transition) => self.check_transition(watch.ctx, id, record, transition),
             Note::Serves { queue, .. } => {
-                self.promises.retain(|(owner, _), promise| *owner != record.node || promise.queue != *queue);
+                self.promises
+                    .retain(|(owner, _), promise| *owner != record.node || promise.queue != *queue);
                 None
             }
             _ => None,
@@ -44,8 +51,15 @@ impl Check<Queue> for StaysInvisible {
 }
 
 impl StaysInvisible {
-    fn check_request(&mut self, ctx: &Ctx, id: RecordId, owner: NodeId, note: &RequestNote) -> Option<RuleViolation> {
-        let (ClientRequest::Call { call, .. }, RequestResult::CallExecuted(Ok(()))) = (&note.request, note.result)
+    fn check_request(
+        &mut self,
+        ctx: &Ctx,
+        id: RecordId,
+        owner: NodeId,
+        note: &RequestNote,
+    ) -> Option<RuleViolation> {
+        let (ClientRequest::Call { call, .. }, RequestResult::CallExecuted(Ok(()))) =
+            (&note.request, note.result)
         else {
             return None;
         };
@@ -61,7 +75,10 @@ impl StaysInvisible {
                 id_text(ctx, message),
                 receipt_text(ctx, promise.receipt)
             );
-            RuleViolation { explain, events: vec![made_at, id] }
+            RuleViolation {
+                explain,
+                events: vec![made_at, id],
+            }
         })
     }
 
@@ -77,7 +94,15 @@ impl StaysInvisible {
             MoveReason::Delivered => {
                 let until_us = self.received_us.get(&record.node)? + ctx.setup.visibility_us;
                 let (queue, receipt) = (Rc::clone(&transition.queue), transition.delivery?.receipt);
-                self.promises.insert(key, InvisibilityPromise { queue, receipt, until_us, made_at: id })?
+                self.promises.insert(
+                    key,
+                    InvisibilityPromise {
+                        queue,
+                        receipt,
+                        until_us,
+                        made_at: id,
+                    },
+                )?
             }
             MoveReason::Expired | MoveReason::DelayEnded => self.promises.remove(&key)?,
             MoveReason::Nacked => return None,
@@ -94,7 +119,10 @@ impl StaysInvisible {
                 millis_text(record.at_us),
                 millis_text(ended.until_us)
             );
-            RuleViolation { explain, events: vec![ended.made_at, id] }
+            RuleViolation {
+                explain,
+                events: vec![ended.made_at, id],
+            }
         })
     }
 }

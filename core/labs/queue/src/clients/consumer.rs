@@ -1,15 +1,15 @@
 //! A consumer requests, processes and acknowledges one message at a time.
 //!
-//! After a crash during processing, the work is not done. After a crash between processing and acknowledging, it is
-//! done but the queue does not know. Both cases lead to redelivery.
+//! After a crash during processing, the work is not done. After a crash between processing and
+//! acknowledging, it is done but the queue does not know. Both cases lead to redelivery.
 
 mod control;
 
 use crate::note::ReplyNote;
 use crate::stored_message::{Delivery, Id, Receipt, StoredMessage};
 use crate::{
-    BrokerReply, ClientRequest, Ctx, Disk, DiskChange, Effects, Message, Note, Queue, RefusalReason, Request, Timer,
-    Write,
+    BrokerReply, ClientRequest, Ctx, Disk, DiskChange, Effects, Message, Note, Queue,
+    RefusalReason, Request, Timer, Write,
 };
 use lightcone_base::json::JsonValue;
 use lightcone_lab_common::client::{JobQueue, ServerPicker};
@@ -70,10 +70,14 @@ pub(crate) struct Consumer {
 }
 
 impl Consumer {
-    /// The latest delivery of the message `id` or, without an id, the one with this receipt or the latest of all.
+    /// The latest delivery of the message `id` or, without an id, the one with this receipt or the
+    /// latest of all.
     fn find_delivery(&self, id: Option<Id>, receipt: Option<Receipt>) -> Option<&ReceivedDelivery> {
         self.received.iter().rfind(|received| {
-            id.map_or(receipt.is_none_or(|receipt| receipt == received.receipt), |id| id == received.id)
+            id.map_or(
+                receipt.is_none_or(|receipt| receipt == received.receipt),
+                |id| id == received.id,
+            )
         })
     }
 }
@@ -93,8 +97,18 @@ pub(crate) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk) -> Consumer {
 
 pub(crate) fn step(ctx: &Ctx, consumer: &mut Consumer, input: Input<'_, Queue>, out: &mut Effects) {
     match input {
-        Input::Request { id, request: Request::Call(call) } => consumer.control.waiting.push_back((id, call.clone())),
-        Input::Message { message: Message::Answer { n, answer: BrokerReply::Called(_, result) }, .. } => {
+        Input::Request {
+            id,
+            request: Request::Call(call),
+        } => consumer.control.waiting.push_back((id, call.clone())),
+        Input::Message {
+            message:
+                Message::Answer {
+                    n,
+                    answer: BrokerReply::Called(_, result),
+                },
+            ..
+        } => {
             consumer.control.on_reply(*n, result, out);
         }
         Input::Timeout(Timer::Resend) => consumer.control.resend(ctx, out),
@@ -108,39 +122,58 @@ pub(crate) fn step(ctx: &Ctx, consumer: &mut Consumer, input: Input<'_, Queue>, 
             consumer.jobs.push(id, job);
             start_next_job(ctx, consumer, out);
         }
-        Input::Message { message: Message::Answer { n, answer }, .. } => on_reply(ctx, consumer, *n, answer, out),
+        Input::Message {
+            message: Message::Answer { n, answer },
+            ..
+        } => on_reply(ctx, consumer, *n, answer, out),
         Input::Timeout(Timer::Retry) => {
             consumer.broker.prepare_retry(ctx.setup.brokers);
             send_request(ctx, consumer, out);
         }
         Input::Timeout(Timer::Work) => finish_processing(ctx, consumer, out),
-        Input::Message { .. } | Input::Timeout(_) => unreachable!("a consumer gets only answers and its own timers"),
+        Input::Message { .. } | Input::Timeout(_) => {
+            unreachable!("a consumer gets only answers and its own timers")
+        }
     }
     control::start_next_call(ctx, consumer, out);
 }
 
 /// Starts the next job if the consumer is idle.
 fn start_next_job(ctx: &Ctx, consumer: &mut Consumer, out: &mut Effects) {
-    let Some((request, (job, via))) = consumer.jobs.next(consumer.active_job.as_ref()) else { return };
+    let Some((request, (job, via))) = consumer.jobs.next(consumer.active_job.as_ref()) else {
+        return;
+    };
     consumer.broker.server = via.unwrap_or(consumer.broker.server);
     let phase = match &job {
         Job::Consume(queue) | Job::Drain(queue) => JobPhase::Requesting(Rc::clone(queue)),
         &Job::Ack(id, receipt) => {
             let id = id.or_else(|| Some(consumer.find_delivery(None, receipt)?.id));
-            let Some((id, (queue, last))) = id.and_then(|id| consumer.processed.get_key_value(&id)) else {
+            let Some((id, (queue, last))) = id.and_then(|id| consumer.processed.get_key_value(&id))
+            else {
                 let result = Err(RefusalReason::NotProcessed);
-                let replied = id.map_or(ReplyNote::NotReceived, |id| ReplyNote::Acked { id, receipt, result });
+                let replied = id.map_or(ReplyNote::NotReceived, |id| ReplyNote::Acked {
+                    id,
+                    receipt,
+                    result,
+                });
                 out.reply(request, Note::Replied(Box::new(replied)));
                 return start_next_job(ctx, consumer, out);
             };
             JobPhase::Acknowledging(*id, Rc::clone(queue), receipt.unwrap_or(last.receipt))
         }
     };
-    consumer.active_job = Some(ActiveJob { request, job, request_number: 0, phase, received_count: 0 });
+    consumer.active_job = Some(ActiveJob {
+        request,
+        job,
+        request_number: 0,
+        phase,
+        received_count: 0,
+    });
     send_new_request(ctx, consumer, out);
 }
 
-/// Sends a new request. Its number is persisted first, so an answer from before a restart cannot match it.
+/// Sends a new request. Its number is persisted first, so an answer from before a restart cannot
+/// match it.
 fn send_new_request(ctx: &Ctx, consumer: &mut Consumer, out: &mut Effects) {
     let n = consumer.jobs.next_serial();
     if let Some(active_job) = &mut consumer.active_job {
@@ -151,23 +184,36 @@ fn send_new_request(ctx: &Ctx, consumer: &mut Consumer, out: &mut Effects) {
 
 /// Sends or resends the pending request.
 fn send_request(ctx: &Ctx, consumer: &mut Consumer, out: &mut Effects) {
-    let Some(active_job) = &consumer.active_job else { return };
+    let Some(active_job) = &consumer.active_job else {
+        return;
+    };
     let request = match &active_job.phase {
-        JobPhase::Requesting(queue) => ClientRequest::Consume { queue: Rc::clone(queue) },
-        JobPhase::Acknowledging(id, queue, receipt) => {
-            ClientRequest::Ack { queue: Rc::clone(queue), id: *id, receipt: *receipt }
-        }
+        JobPhase::Requesting(queue) => ClientRequest::Consume {
+            queue: Rc::clone(queue),
+        },
+        JobPhase::Acknowledging(id, queue, receipt) => ClientRequest::Ack {
+            queue: Rc::clone(queue),
+            id: *id,
+            receipt: *receipt,
+        },
         JobPhase::Processing(_) => return,
     };
     let write = Write(vec![DiskChange::RequestNumber(active_job.request_number)]);
     consumer.broker.on_sent();
     out.send_with_note(
         consumer.broker.server,
-        Message::Ask { n: active_job.request_number, ask: request },
+        Message::Ask {
+            n: active_job.request_number,
+            ask: request,
+        },
         Note::Nothing,
         Some(write),
     );
-    out.arm(Timer::Retry, ctx.setup.retry_us, ctx.setup.retry_us + ctx.setup.retry_us / 2);
+    out.arm(
+        Timer::Retry,
+        ctx.setup.retry_us,
+        ctx.setup.retry_us + ctx.setup.retry_us / 2,
+    );
 }
 
 /// Handles a broker's answer. Late answers have no effect.
@@ -178,7 +224,16 @@ fn on_reply(ctx: &Ctx, consumer: &mut Consumer, n: u32, answer: &BrokerReply, ou
         .filter(|active_job| active_job.request_number == n)
         .map(|active_job| active_job.phase.clone());
     match (current_phase, answer) {
-        (Some(JobPhase::Requesting(_)), BrokerReply::Delivered { item, delivery, depth, lag, .. }) => {
+        (
+            Some(JobPhase::Requesting(_)),
+            BrokerReply::Delivered {
+                item,
+                delivery,
+                depth,
+                lag,
+                ..
+            },
+        ) => {
             let latency_us = out.now_us().saturating_sub(item.born_us);
             let arrival_note = Note::Came {
                 latency_us: Some(latency_us),
@@ -190,17 +245,36 @@ fn on_reply(ctx: &Ctx, consumer: &mut Consumer, n: u32, answer: &BrokerReply, ou
             start_processing(ctx, consumer, item, *delivery, out);
         }
         (Some(JobPhase::Requesting(queue)), BrokerReply::Empty) => {
-            let active_job = consumer.active_job.take().expect("an answer is handled only while its job is active");
+            let active_job = consumer
+                .active_job
+                .take()
+                .expect("an answer is handled only while its job is active");
             let replied = match active_job.job {
-                Job::Drain(_) => ReplyNote::Drained { queue, count: active_job.received_count },
+                Job::Drain(_) => ReplyNote::Drained {
+                    queue,
+                    count: active_job.received_count,
+                },
                 _ => ReplyNote::Consumed { queue, got: None },
             };
             finish_job(ctx, consumer, Some((active_job.request, replied)), out);
         }
         (Some(JobPhase::Acknowledging(id, _, receipt)), BrokerReply::Acked(result)) => {
-            out.annotate_input(Some(Note::AckAnswered { id, result: *result }), None);
-            let active_job = consumer.active_job.as_ref().expect("an answer is handled only while its job is active");
-            let replied = ReplyNote::Acked { id, receipt: Some(receipt), result: *result };
+            out.annotate_input(
+                Some(Note::AckAnswered {
+                    id,
+                    result: *result,
+                }),
+                None,
+            );
+            let active_job = consumer
+                .active_job
+                .as_ref()
+                .expect("an answer is handled only while its job is active");
+            let replied = ReplyNote::Acked {
+                id,
+                receipt: Some(receipt),
+                result: *result,
+            };
             match &active_job.job {
                 Job::Drain(queue) => continue_drain(ctx, consumer, &Rc::clone(queue), out),
                 Job::Ack(..) => {
@@ -211,7 +285,12 @@ fn on_reply(ctx: &Ctx, consumer: &mut Consumer, n: u32, answer: &BrokerReply, ou
             }
         }
         (_, BrokerReply::Delivered { delivery, .. }) => {
-            let note = Note::Came { latency_us: None, late: true, levels: None, count: delivery.count };
+            let note = Note::Came {
+                latency_us: None,
+                late: true,
+                levels: None,
+                count: delivery.count,
+            };
             out.annotate_input(Some(note), None);
         }
         _ => {}
@@ -219,15 +298,33 @@ fn on_reply(ctx: &Ctx, consumer: &mut Consumer, n: u32, answer: &BrokerReply, ou
 }
 
 /// Starts processing a delivered message and, for `consume`, replies to the user.
-fn start_processing(ctx: &Ctx, consumer: &mut Consumer, item: &StoredMessage, delivery: Delivery, out: &mut Effects) {
-    let Some(active_job) = &mut consumer.active_job else { return };
+fn start_processing(
+    ctx: &Ctx,
+    consumer: &mut Consumer,
+    item: &StoredMessage,
+    delivery: Delivery,
+    out: &mut Effects,
+) {
+    let Some(active_job) = &mut consumer.active_job else {
+        return;
+    };
     consumer.broker.on_reply();
     out.disarm(Timer::Retry);
     active_job.received_count += 1;
-    consumer.received.push(ReceivedDelivery { id: item.id, receipt: delivery.receipt, queue: Rc::clone(&item.queue) });
-    let item = StoredMessage { last: Some(delivery), ..item.clone() };
+    consumer.received.push(ReceivedDelivery {
+        id: item.id,
+        receipt: delivery.receipt,
+        queue: Rc::clone(&item.queue),
+    });
+    let item = StoredMessage {
+        last: Some(delivery),
+        ..item.clone()
+    };
     if matches!(active_job.job, Job::Consume(_)) {
-        let replied = ReplyNote::Consumed { queue: Rc::clone(&item.queue), got: Some((item.clone(), delivery)) };
+        let replied = ReplyNote::Consumed {
+            queue: Rc::clone(&item.queue),
+            got: Some((item.clone(), delivery)),
+        };
         out.reply(active_job.request, Note::Replied(Box::new(replied)));
     }
     active_job.phase = JobPhase::Processing(item);
@@ -239,23 +336,47 @@ fn start_processing(ctx: &Ctx, consumer: &mut Consumer, item: &StoredMessage, de
 
 /// Whether a message is one that makes its consumer fail: an object with `"poison": true`.
 fn is_poison(item: &StoredMessage) -> bool {
-    let poison =
-        |json: &str| -> Option<bool> { JsonValue::parse(json).ok()?.object().ok()?.take("poison")?.bool().ok() };
-    item.body.as_ref().and_then(|body| poison(body.json())).unwrap_or(false)
+    let poison = |json: &str| -> Option<bool> {
+        JsonValue::parse(json)
+            .ok()?
+            .object()
+            .ok()?
+            .take("poison")?
+            .bool()
+            .ok()
+    };
+    item.body
+        .as_ref()
+        .and_then(|body| poison(body.json()))
+        .unwrap_or(false)
 }
 
 /// Finishes processing a message and, with `auto_ack`, acknowledges it.
 fn finish_processing(ctx: &Ctx, consumer: &mut Consumer, out: &mut Effects) {
-    let Some(ActiveJob { phase: JobPhase::Processing(item), job, .. }) = &consumer.active_job else { return };
+    let Some(ActiveJob {
+        phase: JobPhase::Processing(item),
+        job,
+        ..
+    }) = &consumer.active_job
+    else {
+        return;
+    };
     let (item, job) = (item.clone(), job.clone());
     let (id, queue) = (item.id, Rc::clone(&item.queue));
     if is_poison(&item) {
         return abandon_message(ctx, consumer, id, &queue, out);
     }
-    let (Some(body), Some(delivery)) = (item.body, item.last) else { return };
+    let (Some(body), Some(delivery)) = (item.body, item.last) else {
+        return;
+    };
     let times = 1 + u32::from(consumer.processed.contains_key(&id));
     consumer.processed.insert(id, (Rc::clone(&queue), delivery));
-    let note = Note::Processed { id, queue: Rc::clone(&queue), body, times };
+    let note = Note::Processed {
+        id,
+        queue: Rc::clone(&queue),
+        body,
+        times,
+    };
     out.state_with_write(note, Write(vec![DiskChange::Processed(id)]));
     if ctx.setup.auto_ack {
         if let Some(active_job) = &mut consumer.active_job {
@@ -271,9 +392,14 @@ fn finish_processing(ctx: &Ctx, consumer: &mut Consumer, out: &mut Effects) {
 
 /// Stops processing a message without acknowledging it.
 fn abandon_message(ctx: &Ctx, consumer: &mut Consumer, id: Id, queue: &Rc<str>, out: &mut Effects) {
-    out.state(Note::Failed { id, queue: Rc::clone(queue) });
+    out.state(Note::Failed {
+        id,
+        queue: Rc::clone(queue),
+    });
     match consumer.active_job {
-        Some(ActiveJob { job: Job::Drain(_), .. }) => continue_drain(ctx, consumer, queue, out),
+        Some(ActiveJob {
+            job: Job::Drain(_), ..
+        }) => continue_drain(ctx, consumer, queue, out),
         _ => finish_job(ctx, consumer, None, out),
     }
 }
@@ -288,7 +414,12 @@ fn continue_drain(ctx: &Ctx, consumer: &mut Consumer, queue: &Rc<str>, out: &mut
 }
 
 /// Ends the current job and starts the next.
-fn finish_job(ctx: &Ctx, consumer: &mut Consumer, reply: Option<(RecordId, ReplyNote)>, out: &mut Effects) {
+fn finish_job(
+    ctx: &Ctx,
+    consumer: &mut Consumer,
+    reply: Option<(RecordId, ReplyNote)>,
+    out: &mut Effects,
+) {
     consumer.active_job = None;
     consumer.broker.on_reply();
     out.disarm(Timer::Retry);

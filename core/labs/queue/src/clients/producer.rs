@@ -1,8 +1,12 @@
-//! A producer sends one message at a time. It persists the message's number first and retries until it is answered.
+//! A producer sends one message at a time. It persists the message's number first and retries until
+//! it is answered.
 
 use crate::note::ReplyNote;
 use crate::stored_message::{Id, Schedule};
-use crate::{BrokerReply, ClientRequest, Ctx, Disk, DiskChange, Effects, Message, Note, Queue, Request, Timer, Write};
+use crate::{
+    BrokerReply, ClientRequest, Ctx, Disk, DiskChange, Effects, Message, Note, Queue, Request,
+    Timer, Write,
+};
 use lightcone_base::json::Payload;
 use lightcone_lab_common::client::{JobQueue, ServerPicker};
 use lightcone_protocol::Input;
@@ -41,23 +45,58 @@ pub(crate) struct Producer {
 /// Starts a producer. A message pending at a crash is forgotten; it may or may not be in the queue.
 pub(crate) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk) -> Producer {
     let broker = ServerPicker::new(ctx.setup.brokers.for_attempt(me, 0));
-    Producer { me, broker, active_job: None, jobs: JobQueue::new(disk.last_request_number) }
+    Producer {
+        me,
+        broker,
+        active_job: None,
+        jobs: JobQueue::new(disk.last_request_number),
+    }
 }
 
 pub(crate) fn step(ctx: &Ctx, producer: &mut Producer, input: Input<'_, Queue>, out: &mut Effects) {
     match input {
-        Input::Request { id, request: Request::Produce(queue, body, schedule, via) } => {
-            producer.jobs.push(id, Job { queue: Rc::clone(queue), body: body.clone(), schedule: *schedule, via: *via });
+        Input::Request {
+            id,
+            request: Request::Produce(queue, body, schedule, via),
+        } => {
+            producer.jobs.push(
+                id,
+                Job {
+                    queue: Rc::clone(queue),
+                    body: body.clone(),
+                    schedule: *schedule,
+                    via: *via,
+                },
+            );
             start_next_job(ctx, producer, out);
         }
-        Input::Message { message: Message::Answer { n, answer: BrokerReply::Produced }, .. } => {
-            let Some(active_job) = producer.active_job.take_if(|active_job| active_job.request_number == *n) else {
+        Input::Message {
+            message:
+                Message::Answer {
+                    n,
+                    answer: BrokerReply::Produced,
+                },
+            ..
+        } => {
+            let Some(active_job) = producer
+                .active_job
+                .take_if(|active_job| active_job.request_number == *n)
+            else {
                 return;
             };
             producer.broker.on_reply();
             out.disarm(Timer::Retry);
-            let id = Id { producer: producer.me, n: active_job.request_number };
-            out.reply(active_job.request, Note::Replied(Box::new(ReplyNote::Produced { queue: active_job.queue, id })));
+            let id = Id {
+                producer: producer.me,
+                n: active_job.request_number,
+            };
+            out.reply(
+                active_job.request,
+                Note::Replied(Box::new(ReplyNote::Produced {
+                    queue: active_job.queue,
+                    id,
+                })),
+            );
             start_next_job(ctx, producer, out);
         }
         Input::Timeout(Timer::Retry) => {
@@ -72,25 +111,54 @@ pub(crate) fn step(ctx: &Ctx, producer: &mut Producer, input: Input<'_, Queue>, 
 
 /// Sends the next message if the producer is idle.
 fn start_next_job(ctx: &Ctx, producer: &mut Producer, out: &mut Effects) {
-    let Some((request, Job { queue, body, schedule, via })) = producer.jobs.next(producer.active_job.as_ref()) else {
+    let Some((
+        request,
+        Job {
+            queue,
+            body,
+            schedule,
+            via,
+        },
+    )) = producer.jobs.next(producer.active_job.as_ref())
+    else {
         return;
     };
     let n = producer.jobs.next_serial();
     producer.broker.server = via.unwrap_or(producer.broker.server);
-    producer.active_job = Some(ActiveJob { request, queue, body, schedule, request_number: n });
-    send_request(ctx, producer, Some(Write(vec![DiskChange::RequestNumber(n)])), out);
+    producer.active_job = Some(ActiveJob {
+        request,
+        queue,
+        body,
+        schedule,
+        request_number: n,
+    });
+    send_request(
+        ctx,
+        producer,
+        Some(Write(vec![DiskChange::RequestNumber(n)])),
+        out,
+    );
 }
 
 /// Sends or resends the pending message.
 fn send_request(ctx: &Ctx, producer: &mut Producer, write: Option<Write>, out: &mut Effects) {
-    let Some(active_job) = &producer.active_job else { return };
+    let Some(active_job) = &producer.active_job else {
+        return;
+    };
     let request = ClientRequest::Produce {
         queue: Rc::clone(&active_job.queue),
         body: active_job.body.clone(),
         schedule: active_job.schedule,
     };
-    let message = Message::Ask { n: active_job.request_number, ask: request };
+    let message = Message::Ask {
+        n: active_job.request_number,
+        ask: request,
+    };
     producer.broker.on_sent();
     out.send_with_note(producer.broker.server, message, Note::Nothing, write);
-    out.arm(Timer::Retry, ctx.setup.retry_us, ctx.setup.retry_us + ctx.setup.retry_us / 2);
+    out.arm(
+        Timer::Retry,
+        ctx.setup.retry_us,
+        ctx.setup.retry_us + ctx.setup.retry_us / 2,
+    );
 }

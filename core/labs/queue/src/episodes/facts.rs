@@ -19,7 +19,8 @@ pub(super) struct Job {
     /// The number of the request whose answer the client awaits.
     pub(super) awaited: Option<u32>,
     pub(super) is_started: bool,
-    /// The latest expiry or extension of its message, which must be told before the rest of the job.
+    /// The latest expiry or extension of its message, which must be told before the rest of the
+    /// job.
     pub(super) interruption: RecordId,
     /// The message that it returns or extends.
     pub(super) target: Option<Id>,
@@ -28,9 +29,24 @@ pub(super) struct Job {
 }
 
 impl Job {
-    pub(super) fn new(client: NodeId, request: RecordId, episode: EpisodeId, kind: &'static EpisodeKind) -> Job {
+    pub(super) fn new(
+        client: NodeId,
+        request: RecordId,
+        episode: EpisodeId,
+        kind: &'static EpisodeKind,
+    ) -> Job {
         let message = MessageHistory::default();
-        Job { client, request, episode, kind, awaited: None, is_started: false, interruption: 0, target: None, message }
+        Job {
+            client,
+            request,
+            episode,
+            kind,
+            awaited: None,
+            is_started: false,
+            interruption: 0,
+            target: None,
+            message,
+        }
     }
 }
 
@@ -70,7 +86,8 @@ pub(super) enum Progress {
 
 #[derive(Clone, Default)]
 pub(super) struct Client {
-    /// The jobs without a reply. Control calls run alongside the others, and are in the second queue.
+    /// The jobs without a reply. Control calls run alongside the others, and are in the second
+    /// queue.
     pub(super) unanswered: [VecDeque<JobId>; 2],
     pub(super) jobs_by_number: Vec<Option<JobId>>,
     /// The delivery that it is processing, or about to acknowledge automatically.
@@ -92,7 +109,8 @@ pub(super) enum Fact {
     Queued,
     Retried,
     AckResent,
-    /// A kind of message is lost on its way to the process. The drop's code keeps different reasons apart.
+    /// A kind of message is lost on its way to the process. The drop's code keeps different reasons
+    /// apart.
     Lost(&'static str, u8),
     SentToPaused(&'static str),
     Unroutable,
@@ -130,7 +148,8 @@ pub(super) struct Entry {
     pub(super) count: u32,
 }
 
-/// The part of a job that one episode tells. For an expiry or a dead letter, the job is the one that produced the message.
+/// The part of a job that one episode tells. For an expiry or a dead letter, the job is the one
+/// that produced the message.
 #[derive(Clone)]
 pub(super) struct JobFacts {
     pub(super) job: JobId,
@@ -141,17 +160,29 @@ pub(super) struct JobFacts {
 
 impl JobFacts {
     pub(super) fn new(job: JobId) -> JobFacts {
-        JobFacts { job, entries: Vec::new(), answer: None }
+        JobFacts {
+            job,
+            entries: Vec::new(),
+            answer: None,
+        }
     }
 
     /// Returns whether the fact is new.
     pub(super) fn add(&mut self, node: NodeId, fact: Fact, record: RecordId) -> bool {
-        let known = self.entries.iter_mut().find(|entry| entry.node == node && entry.fact == fact);
+        let known = self
+            .entries
+            .iter_mut()
+            .find(|entry| entry.node == node && entry.fact == fact);
         if let Some(entry) = known {
             entry.count += 1;
             return false;
         }
-        self.entries.push(Entry { node, fact, record, count: 1 });
+        self.entries.push(Entry {
+            node,
+            fact,
+            record,
+            count: 1,
+        });
         true
     }
 

@@ -1,48 +1,94 @@
 //! The lab's metrics and time series.
 
 use crate::note::{DeliveryState, MoveReason, ReplyNote};
-use crate::{BrokerReply, Ctx, Id, Message, MessagePhase, MessageStage, Note, Queue, StoredMessage, as_broker};
+use crate::{
+    BrokerReply, Ctx, Id, Message, MessagePhase, MessageStage, Note, Queue, StoredMessage,
+    as_broker,
+};
 use lightcone_protocol::{CheckContext, Meter, ProcessView};
 use lightcone_spec::{Aggregation, Sample, Series};
 use lightcone_trace::{NodeId, Record, RecordId, RecordKind};
 use std::collections::{BTreeMap, BTreeSet};
 
-const fn series(title: &'static str, line: &'static str, unit: &'static str, aggregation: Aggregation) -> Series {
-    Series { title, line, unit, fold: aggregation }
+const fn series(
+    title: &'static str,
+    line: &'static str,
+    unit: &'static str,
+    aggregation: Aggregation,
+) -> Series {
+    Series {
+        title,
+        line,
+        unit,
+        fold: aggregation,
+    }
 }
 
 pub(crate) static SERIES: [Series; 9] = [
     series("Messages so far", "answered", "", Aggregation::Total),
     series("Messages so far", "processed", "", Aggregation::Total),
-    series("From a message's birth to its delivery", "", "µs", Aggregation::Spread),
-    series("Depth: ready messages when one was delivered", "", "", Aggregation::Spread),
-    series("Lag: messages not acknowledged when one was delivered", "", "", Aggregation::Spread),
+    series(
+        "From a message's birth to its delivery",
+        "",
+        "µs",
+        Aggregation::Spread,
+    ),
+    series(
+        "Depth: ready messages when one was delivered",
+        "",
+        "",
+        Aggregation::Spread,
+    ),
+    series(
+        "Lag: messages not acknowledged when one was delivered",
+        "",
+        "",
+        Aggregation::Spread,
+    ),
     series("Live copies on all disks", "", "", Aggregation::Level),
     series("Once more", "redelivered", "", Aggregation::Total),
     series("Once more", "processed again", "", Aggregation::Total),
-    series("Balance of the ring: largest share of the mean share", "", "%", Aggregation::Spread),
+    series(
+        "Balance of the ring: largest share of the mean share",
+        "",
+        "%",
+        Aggregation::Spread,
+    ),
 ];
 
 /// The samples that a note contributes. Series are identified by their index in `SERIES`.
 pub(crate) fn samples(note: &Note) -> Vec<Sample> {
-    let sample = |series, value| Sample { series, value, of: 0 };
+    let sample = |series, value| Sample {
+        series,
+        value,
+        of: 0,
+    };
     match note {
         Note::Replied(replied) => match &**replied {
             ReplyNote::Produced { .. } => vec![sample(0, 1)],
             _ => Vec::new(),
         },
         Note::Processed { .. } => vec![sample(1, 1)],
-        Note::Came { latency_us, levels: depth_and_lag, .. } => {
-            let depth_and_lag =
-                depth_and_lag.map(|(depth, lag)| [sample(3, u64::from(depth)), sample(4, u64::from(lag))]);
-            latency_us.map(|us| sample(2, us)).into_iter().chain(depth_and_lag.into_iter().flatten()).collect()
+        Note::Came {
+            latency_us,
+            levels: depth_and_lag,
+            ..
+        } => {
+            let depth_and_lag = depth_and_lag
+                .map(|(depth, lag)| [sample(3, u64::from(depth)), sample(4, u64::from(lag))]);
+            latency_us
+                .map(|us| sample(2, us))
+                .into_iter()
+                .chain(depth_and_lag.into_iter().flatten())
+                .collect()
         }
         Note::Stands(status_note) => vec![sample(8, status_note.balance_percent)],
         _ => Vec::new(),
     }
 }
 
-/// Counts across brokers and consumers, which do not know what the others have delivered or processed.
+/// Counts across brokers and consumers, which do not know what the others have delivered or
+/// processed.
 #[derive(Clone, Default)]
 pub(crate) struct QueueMeter {
     produced: u64,
@@ -57,11 +103,26 @@ pub(crate) struct QueueMeter {
 }
 
 impl Meter<Queue> for QueueMeter {
-    fn observe(&mut self, cx: &CheckContext<'_, Queue>, _id: RecordId, record: &Record, samples: &mut Vec<Sample>) {
-        let sample = |series, value| Sample { series, value, of: 0 };
-        let live =
-            |stage: Option<MessageStage>| u64::from(stage.is_some_and(|stage| stage.phase == MessagePhase::Live));
-        let copy_change = |before, after| Sample { series: 5, value: live(after), of: live(before) };
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, Queue>,
+        _id: RecordId,
+        record: &Record,
+        samples: &mut Vec<Sample>,
+    ) {
+        let sample = |series, value| Sample {
+            series,
+            value,
+            of: 0,
+        };
+        let live = |stage: Option<MessageStage>| {
+            u64::from(stage.is_some_and(|stage| stage.phase == MessagePhase::Live))
+        };
+        let copy_change = |before, after| Sample {
+            series: 5,
+            value: live(after),
+            of: live(before),
+        };
         match cx.history.note(record) {
             Some(Note::Saved(saved)) => {
                 for item in saved.items.iter() {
@@ -72,7 +133,10 @@ impl Meter<Queue> for QueueMeter {
                 }
             }
             Some(Note::Dropped(_, ids)) => {
-                samples.extend(ids.iter().map(|id| copy_change(self.copies.remove(&(record.node, *id)), None)));
+                samples.extend(
+                    ids.iter()
+                        .map(|id| copy_change(self.copies.remove(&(record.node, *id)), None)),
+                );
             }
             Some(Note::Moved(moved))
                 if moved.to == DeliveryState::InFlight
@@ -86,14 +150,27 @@ impl Meter<Queue> for QueueMeter {
                 self.duplicates += 1;
                 samples.push(sample(7, 1));
             }
-            Some(Note::Replied(reply)) if matches!(**reply, ReplyNote::Produced { .. }) => self.produced += 1,
+            Some(Note::Replied(reply)) if matches!(**reply, ReplyNote::Produced { .. }) => {
+                self.produced += 1
+            }
             _ if record.kind == RecordKind::Send => {
-                let sent = (0..u32::from(record.count)).map(|i| cx.history.messages.at((record.message + i) as usize));
-                let refusals = sent
-                    .filter(|message| matches!(message, Message::Answer { answer: BrokerReply::Acked(Err(_)), .. }));
+                let sent = (0..u32::from(record.count))
+                    .map(|i| cx.history.messages.at((record.message + i) as usize));
+                let refusals = sent.filter(|message| {
+                    matches!(
+                        message,
+                        Message::Answer {
+                            answer: BrokerReply::Acked(Err(_)),
+                            ..
+                        }
+                    )
+                });
                 self.acks_refused += refusals.count() as u64;
             }
-            Some(Note::Came { latency_us: Some(us), .. }) => {
+            Some(Note::Came {
+                latency_us: Some(us),
+                ..
+            }) => {
                 self.arrivals += 1;
                 self.total_latency_us += us;
             }
@@ -111,8 +188,16 @@ impl Meter<Queue> for QueueMeter {
             ("produced", self.produced),
             ("delivered", self.delivered.len() as u64 + self.redeliveries),
             ("processed", processed),
-            ("processed_a_second", (processed * 1_000_000).checked_div(now_us).unwrap_or(0)),
-            ("delivery_us_mean", self.total_latency_us.checked_div(self.arrivals).unwrap_or(0)),
+            (
+                "processed_a_second",
+                (processed * 1_000_000).checked_div(now_us).unwrap_or(0),
+            ),
+            (
+                "delivery_us_mean",
+                self.total_latency_us
+                    .checked_div(self.arrivals)
+                    .unwrap_or(0),
+            ),
             ("redelivered", self.redeliveries),
             ("duplicates", self.duplicates),
             ("acks_refused", self.acks_refused),
@@ -120,10 +205,19 @@ impl Meter<Queue> for QueueMeter {
     }
 }
 
-/// The state of a live message. One that no running owner knows has the state that the next owner would give it.
-fn delivery_state(item: &StoredMessage, processes: &[ProcessView<'_, Queue>], now_us: u64) -> DeliveryState {
+/// The state of a live message. One that no running owner knows has the state that the next owner
+/// would give it.
+fn delivery_state(
+    item: &StoredMessage,
+    processes: &[ProcessView<'_, Queue>],
+    now_us: u64,
+) -> DeliveryState {
     let brokers = processes.iter().filter_map(as_broker);
-    let owners = || brokers.clone().filter_map(|broker| broker.queues.get(&item.queue)?.owner_state.as_ref());
+    let owners = || {
+        brokers
+            .clone()
+            .filter_map(|broker| broker.queues.get(&item.queue)?.owner_state.as_ref())
+    };
     let id = &item.id;
     if owners().any(|owner| owner.in_flight.contains_key(id) || owner.retiring.contains(id)) {
         DeliveryState::InFlight
@@ -140,15 +234,34 @@ fn delivery_state(item: &StoredMessage, processes: &[ProcessView<'_, Queue>], no
     }
 }
 
-pub(crate) fn metrics(ctx: &Ctx, processes: &[ProcessView<'_, Queue>], now_us: u64) -> Vec<(&'static str, u64)> {
-    let queues: BTreeSet<_> = processes.iter().flat_map(|process| process.durable.log.keys()).collect();
-    let items: Vec<StoredMessage> =
-        queues.into_iter().flat_map(|queue| super::merged_messages(processes, queue).into_values()).collect();
+pub(crate) fn metrics(
+    ctx: &Ctx,
+    processes: &[ProcessView<'_, Queue>],
+    now_us: u64,
+) -> Vec<(&'static str, u64)> {
+    let queues: BTreeSet<_> = processes
+        .iter()
+        .flat_map(|process| process.durable.log.keys())
+        .collect();
+    let items: Vec<StoredMessage> = queues
+        .into_iter()
+        .flat_map(|queue| super::merged_messages(processes, queue).into_values())
+        .collect();
     let in_phase = |phase| items.iter().filter(|item| item.phase == phase).count() as u64;
     let live = items.iter().filter(|item| item.phase == MessagePhase::Live);
-    let in_state = |state| live.clone().filter(|item| delivery_state(item, processes, now_us) == state).count() as u64;
+    let in_state = |state| {
+        live.clone()
+            .filter(|item| delivery_state(item, processes, now_us) == state)
+            .count() as u64
+    };
     // Only a broker itself changes its status, and it keeps it through a crash.
-    let is_member = |broker: &NodeId| processes[usize::from(*broker)].durable.membership.status(*broker).is_on_ring();
+    let is_member = |broker: &NodeId| {
+        processes[usize::from(*broker)]
+            .durable
+            .membership
+            .status(*broker)
+            .is_on_ring()
+    };
     let members = (0..ctx.setup.brokers.count() as NodeId).filter(is_member);
     let ring = ctx.setup.ring(members.clone());
     vec![

@@ -42,11 +42,20 @@ fn message_counts(
     all: &BTreeMap<Id, StoredMessage>,
 ) -> MessageCounts {
     let count_in_phase = |phase| all.values().filter(|item| item.phase == phase).count();
-    let in_flight_ids = all.keys().filter(|id| invisible_until_us(ctx, processes, queue, **id).is_some());
-    let in_flight = in_flight_ids.filter(|id| all[*id].phase == MessagePhase::Live).count();
-    let is_hidden =
-        |item: &&StoredMessage| delayed_until_us(processes, item).is_some() || is_uncommitted(processes, item);
-    let hidden = all.values().filter(|item| item.phase == MessagePhase::Live).filter(is_hidden).count();
+    let in_flight_ids = all
+        .keys()
+        .filter(|id| invisible_until_us(ctx, processes, queue, **id).is_some());
+    let in_flight = in_flight_ids
+        .filter(|id| all[*id].phase == MessagePhase::Live)
+        .count();
+    let is_hidden = |item: &&StoredMessage| {
+        delayed_until_us(processes, item).is_some() || is_uncommitted(processes, item)
+    };
+    let hidden = all
+        .values()
+        .filter(|item| item.phase == MessagePhase::Live)
+        .filter(is_hidden)
+        .count();
     let live = count_in_phase(MessagePhase::Live);
     MessageCounts {
         live,
@@ -72,15 +81,28 @@ pub(crate) fn invisible_until_us(
 
 /// Whether an owner hides a message until enough replicas have it.
 pub(crate) fn is_uncommitted(processes: &[ProcessView<'_, Queue>], item: &StoredMessage) -> bool {
-    let mut owner_states =
-        processes.iter().filter_map(|process| as_broker(process)?.queues.get(&item.queue)?.owner_state.as_ref());
+    let mut owner_states = processes.iter().filter_map(|process| {
+        as_broker(process)?
+            .queues
+            .get(&item.queue)?
+            .owner_state
+            .as_ref()
+    });
     owner_states.any(|owner_state| owner_state.uncommitted.contains(&item.id))
 }
 
 /// When a delayed message becomes ready.
-pub(crate) fn delayed_until_us(processes: &[ProcessView<'_, Queue>], item: &StoredMessage) -> Option<u64> {
-    let mut owner_states =
-        processes.iter().filter_map(|process| as_broker(process)?.queues.get(&item.queue)?.owner_state.as_ref());
+pub(crate) fn delayed_until_us(
+    processes: &[ProcessView<'_, Queue>],
+    item: &StoredMessage,
+) -> Option<u64> {
+    let mut owner_states = processes.iter().filter_map(|process| {
+        as_broker(process)?
+            .queues
+            .get(&item.queue)?
+            .owner_state
+            .as_ref()
+    });
     owner_states.find_map(|owner_state| owner_state.delayed.get(&item.id).copied())
 }
 
@@ -90,24 +112,45 @@ fn invisible_until_at_broker(
     id: Id,
     broker: NodeId,
 ) -> Option<u64> {
-    let queue_state = as_broker(&processes[usize::from(broker)])?.queues.get(queue)?;
-    queue_state.owner_state.as_ref()?.in_flight.get(&id).map(|flight| flight.invisible_until_us)
+    let queue_state = as_broker(&processes[usize::from(broker)])?
+        .queues
+        .get(queue)?;
+    queue_state
+        .owner_state
+        .as_ref()?
+        .in_flight
+        .get(&id)
+        .map(|flight| flight.invisible_until_us)
 }
 
 /// One panel for each of the queues with the most unacknowledged messages.
 pub(super) fn queue_panels(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> Vec<Panel> {
-    let mut all: Vec<(usize, Rc<str>)> =
-        queue_names(ctx, processes).into_iter().map(|q| (unacknowledged_count(processes, &q), q)).collect();
+    let mut all: Vec<(usize, Rc<str>)> = queue_names(ctx, processes)
+        .into_iter()
+        .map(|q| (unacknowledged_count(processes, &q), q))
+        .collect();
     if ctx.setup.positions.is_some() {
         // Queues that only have a position must not displace those with messages.
-        all.retain(|(_, queue)| processes.iter().any(|process| process.durable.log.contains_key(queue)));
+        all.retain(|(_, queue)| {
+            processes
+                .iter()
+                .any(|process| process.durable.log.contains_key(queue))
+        });
     }
-    all.sort_by(|(count_a, name_a), (count_b, name_b)| count_b.cmp(count_a).then_with(|| name_a.cmp(name_b)));
-    all.into_iter().take(QUEUES_MAX).filter_map(|(_, queue)| queue_panel(ctx, processes, &queue)).collect()
+    all.sort_by(|(count_a, name_a), (count_b, name_b)| {
+        count_b.cmp(count_a).then_with(|| name_a.cmp(name_b))
+    });
+    all.into_iter()
+        .take(QUEUES_MAX)
+        .filter_map(|(_, queue)| queue_panel(ctx, processes, &queue))
+        .collect()
 }
 
 fn unacknowledged_count(processes: &[ProcessView<'_, Queue>], queue: &Rc<str>) -> usize {
-    merged_messages(processes, queue).values().filter(|item| item.phase != MessagePhase::Acked).count()
+    merged_messages(processes, queue)
+        .values()
+        .filter(|item| item.phase != MessagePhase::Acked)
+        .count()
 }
 
 fn queue_panel(ctx: &Ctx, processes: &[ProcessView<'_, Queue>], queue: &Rc<str>) -> Option<Panel> {
@@ -123,7 +166,8 @@ fn queue_panel(ctx: &Ctx, processes: &[ProcessView<'_, Queue>], queue: &Rc<str>)
     });
     let omitted = shown.len().saturating_sub(MESSAGES_MAX);
     shown.truncate(MESSAGES_MAX);
-    let holders = (0..ctx.processes() as NodeId).filter(|b| processes[usize::from(*b)].durable.log.contains_key(queue));
+    let holders = (0..ctx.processes() as NodeId)
+        .filter(|b| processes[usize::from(*b)].durable.log.contains_key(queue));
     let row = |b: NodeId| {
         let process = &processes[usize::from(b)];
         let serves = serving_brokers(ctx, processes, queue).contains(&b);
@@ -134,8 +178,15 @@ fn queue_panel(ctx: &Ctx, processes: &[ProcessView<'_, Queue>], queue: &Rc<str>)
             (true, false) => ("has copies", Some(0)),
         };
         let log = process.durable.log.get(queue);
-        let cell =
-            |item: &&StoredMessage| message_cell(ctx, processes, queue, log.and_then(|log| log.get(&item.id)), b);
+        let cell = |item: &&StoredMessage| {
+            message_cell(
+                ctx,
+                processes,
+                queue,
+                log.and_then(|log| log.get(&item.id)),
+                b,
+            )
+        };
         MatrixRow {
             head: ctx.name(b).into(),
             says: description.into(),
@@ -145,12 +196,16 @@ fn queue_panel(ctx: &Ctx, processes: &[ProcessView<'_, Queue>], queue: &Rc<str>)
             why: None,
         }
     };
-    let omitted_text = if omitted > 0 { format!(" Not shown: {omitted} more.") } else { String::new() };
+    let omitted_text = if omitted > 0 {
+        format!(" Not shown: {omitted} more.")
+    } else {
+        String::new()
+    };
     Some(Panel::Matrix {
         title: format!("Queue {}", shorten(queue)),
         says: format!(
-            "The messages on each disk. Filled: ready. Outlined: invisible until the time shown. Hatched: \
-             acknowledged. Struck through: dead letter.{omitted_text}"
+            "The messages on each disk. Filled: ready. Outlined: invisible until the time shown. \
+             Hatched: acknowledged. Struck through: dead letter.{omitted_text}"
         ),
         columns: shown.iter().map(|item| id_text(ctx, item.id)).collect(),
         rows: holders.map(row).collect(),
@@ -164,9 +219,17 @@ fn message_cell(
     item: Option<&StoredMessage>,
     broker: NodeId,
 ) -> MatrixCell {
-    let Some(item) = item else { return MatrixCell { span: 1, ..MatrixCell::default() } };
+    let Some(item) = item else {
+        return MatrixCell {
+            span: 1,
+            ..MatrixCell::default()
+        };
+    };
     let until_us = invisible_until_at_broker(processes, queue, item.id, broker);
-    let text = item.body.as_ref().map_or_else(String::new, |body| shorten(&body.display_text()));
+    let text = item
+        .body
+        .as_ref()
+        .map_or_else(String::new, |body| shorten(&body.display_text()));
     let priority = match item.schedule.priority {
         0 => String::new(),
         n => format!(", priority {n}"),
@@ -179,16 +242,32 @@ fn message_cell(
         (MessagePhase::Live, Some(until_us)) => {
             let to = item.last.map_or("unknown", |last| ctx.name(last.consumer));
             let until = format!("→ {to} {}", millis_text(until_us / 1_000 * 1_000));
-            (until, 1, CellStyle::Open, format!("in flight to {to} until {} ms", millis_text(until_us)))
+            (
+                until,
+                1,
+                CellStyle::Open,
+                format!("in flight to {to} until {} ms", millis_text(until_us)),
+            )
         }
-        (MessagePhase::Live, None) if is_uncommitted(processes, item) => {
-            (text, 4, CellStyle::Open, "invisible until enough replicas have it".into())
-        }
+        (MessagePhase::Live, None) if is_uncommitted(processes, item) => (
+            text,
+            4,
+            CellStyle::Open,
+            "invisible until enough replicas have it".into(),
+        ),
         (MessagePhase::Live, None) => match delayed_until_us(processes, item) {
-            Some(us) => {
-                (format!("due {}", us / 1_000), 4, CellStyle::Open, format!("delayed until {} ms", millis_text(us)))
-            }
-            None => (text, 2, CellStyle::Solid, "ready, or a replica's copy".into()),
+            Some(us) => (
+                format!("due {}", us / 1_000),
+                4,
+                CellStyle::Open,
+                format!("delayed until {} ms", millis_text(us)),
+            ),
+            None => (
+                text,
+                2,
+                CellStyle::Solid,
+                "ready, or a replica's copy".into(),
+            ),
         },
         (MessagePhase::Dead, _) => (text, 3, CellStyle::Struck, "dead letter".into()),
         (MessagePhase::Acked, _) => ("acked".into(), 0, CellStyle::Hatched, "acknowledged".into()),
@@ -209,25 +288,41 @@ fn message_cell(
 pub(super) fn lag_panel(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> Panel {
     let row = |queue: &Rc<str>| {
         let all = merged_messages(processes, queue);
-        let MessageCounts { live, ready, in_flight, dead, acked } = message_counts(ctx, processes, queue, &all);
+        let MessageCounts {
+            live,
+            ready,
+            in_flight,
+            dead,
+            acked,
+        } = message_counts(ctx, processes, queue, &all);
         let first_in_flight = all.values().find(|item| {
-            item.phase == MessagePhase::Live && invisible_until_us(ctx, processes, queue, item.id).is_some()
+            item.phase == MessagePhase::Live
+                && invisible_until_us(ctx, processes, queue, item.id).is_some()
         });
         let dead_letter = all.values().find(|item| item.phase == MessagePhase::Dead);
-        let consumers = (0..ctx.processes() as NodeId).filter(|w| is_consuming(&processes[usize::from(*w)], queue));
-        let marked = |n: usize, mark| Cell::marked(n.to_string(), if n > 0 { mark } else { Highlight::Plain });
+        let consumers = (0..ctx.processes() as NodeId)
+            .filter(|w| is_consuming(&processes[usize::from(*w)], queue));
+        let marked = |n: usize, mark| {
+            Cell::marked(n.to_string(), if n > 0 { mark } else { Highlight::Plain })
+        };
         let cells = vec![
             Cell::plain(names_or_dash(ctx, serving_brokers(ctx, processes, queue))),
             marked(live, Highlight::Behind),
             Cell::plain(ready.to_string()),
-            marked(in_flight, Highlight::Held).with_question(first_in_flight.map(|item| why_held_question(item.id))),
+            marked(in_flight, Highlight::Held)
+                .with_question(first_in_flight.map(|item| why_held_question(item.id))),
             Cell::plain(acked.to_string()),
-            marked(dead, Highlight::Bad).with_question(dead_letter.map(|item| why_held_question(item.id))),
+            marked(dead, Highlight::Bad)
+                .with_question(dead_letter.map(|item| why_held_question(item.id))),
             Cell::plain(names_or_dash(ctx, consumers)),
         ];
         (shorten(queue), cells)
     };
-    let rows: Vec<_> = queue_names(ctx, processes).iter().take(ROWS_MAX).map(row).collect();
+    let rows: Vec<_> = queue_names(ctx, processes)
+        .iter()
+        .take(ROWS_MAX)
+        .map(row)
+        .collect();
     let description = if rows.is_empty() {
         "No queues yet. A queue is created when its first message arrives."
     } else {
@@ -236,7 +331,17 @@ pub(super) fn lag_panel(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> Pane
     let columns = if rows.is_empty() {
         Vec::new()
     } else {
-        ["Served by", "Lag", "Ready", "In flight", "Acked", "Dead", "Consumers"].map(String::from).to_vec()
+        [
+            "Served by",
+            "Lag",
+            "Ready",
+            "In flight",
+            "Acked",
+            "Dead",
+            "Consumers",
+        ]
+        .map(String::from)
+        .to_vec()
     };
     Panel::Table {
         title: "Queues and lag".into(),
@@ -246,13 +351,18 @@ pub(super) fn lag_panel(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> Pane
     }
 }
 
-/// A sentence for each message that cannot be confirmed because a replica is down, suspected or slow.
+/// A sentence for each message that cannot be confirmed because a replica is down, suspected or
+/// slow.
 fn describe_unconfirmed(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> String {
     let mut text = String::new();
-    for queue_state in processes.iter().filter_map(as_broker).flat_map(|broker| broker.queues.values()) {
-        if let Some(owner) =
-            queue_state.owner.filter(|_| queue_state.owner_state.is_some() && queue_state.refuses_messages(&ctx.setup))
-        {
+    for queue_state in processes
+        .iter()
+        .filter_map(as_broker)
+        .flat_map(|broker| broker.queues.values())
+    {
+        if let Some(owner) = queue_state.owner.filter(|_| {
+            queue_state.owner_state.is_some() && queue_state.refuses_messages(&ctx.setup)
+        }) {
             text += &format!(
                 " {} refuses new messages for {}: fewer than {} replicas are in sync.",
                 ctx.name(owner),
@@ -260,14 +370,21 @@ fn describe_unconfirmed(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> Stri
                 ctx.setup.min_replicas
             );
         }
-        let waiting = queue_state.owner_state.iter().flat_map(|owner_state| &owner_state.unconfirmed);
+        let waiting = queue_state
+            .owner_state
+            .iter()
+            .flat_map(|owner_state| &owner_state.unconfirmed);
         for id in waiting.filter(|id| queue_state.items.contains_key(id)) {
             text += &format!(
                 " {} is waiting: {} needs {} copies, but has no confirmation from {}.",
                 ctx.name(id.producer),
                 id_text(ctx, *id),
                 queue_state.copies_needed(&ctx.setup),
-                lightcone_lab_common::labels::join_names(ctx, &queue_state.missing_replicas(*id), "or")
+                lightcone_lab_common::labels::join_names(
+                    ctx,
+                    &queue_state.missing_replicas(*id),
+                    "or"
+                )
             );
         }
     }
@@ -278,8 +395,7 @@ fn is_consuming(process: &ProcessView<'_, Queue>, queue: &Rc<str>) -> bool {
     let active_job = as_consumer(process).and_then(|consumer| consumer.active_job.as_ref());
     active_job.is_some_and(|active_job| match &active_job.phase {
         consumer::JobPhase::Processing(item) => item.queue == *queue,
-        consumer::JobPhase::Requesting(job_queue) | consumer::JobPhase::Acknowledging(_, job_queue, _) => {
-            job_queue == queue
-        }
+        consumer::JobPhase::Requesting(job_queue)
+        | consumer::JobPhase::Acknowledging(_, job_queue, _) => job_queue == queue,
     })
 }

@@ -1,5 +1,6 @@
-//! The panels in their released form. The page shows the lab's views instead, but scripts read these through
-//! `Run::panels` and `frame().panels`, so their titles, order, kinds, columns and rows must not change.
+//! The panels in their released form. The page shows the lab's views instead, but scripts read
+//! these through `Run::panels` and `frame().panels`, so their titles, order, kinds, columns and
+//! rows must not change.
 
 use super::{queues, ring};
 use crate::{Ctx, Queue};
@@ -12,11 +13,25 @@ pub(crate) fn panels(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> Vec<Pan
     panels.extend(queues::queue_panels(ctx, processes));
     panels.push(with_former_headings(
         queues::lag_panel(ctx, processes),
-        &["served by", "lag", "ready", "in flight", "acked", "dead", "consumers"],
+        &[
+            "served by",
+            "lag",
+            "ready",
+            "in flight",
+            "acked",
+            "dead",
+            "consumers",
+        ],
     ));
     panels.push(with_former_headings(
         ring::brokers_panel(ctx, processes),
-        &["status", "share", "share after changes", "queues served", "live copies"],
+        &[
+            "status",
+            "share",
+            "share after changes",
+            "queues served",
+            "live copies",
+        ],
     ));
     panels
 }

@@ -14,28 +14,46 @@ pub(crate) fn timing_advice(setup: &Setup, link: LinkSettings) -> TimingAdvice {
     let time_to_ack_us = setup.process_us + 2 * round_trip_us + setup.disk_us;
     let numbers = vec![
         Field::new("visibility timeout", ms(setup.visibility_us)),
-        Field::new("time to acknowledge", format!("rarely over {}", ms(time_to_ack_us))),
+        Field::new(
+            "time to acknowledge",
+            format!("rarely over {}", ms(time_to_ack_us)),
+        ),
         Field::new("crash detected", format!("after {}", ms(setup.suspect_us))),
         Field::new("round trip", format!("rarely over {}", ms(round_trip_us))),
     ];
     let (mark, description) = if setup.process_us >= setup.visibility_us && setup.accept_late_ack {
         (
             Highlight::Bad,
-            "Processing takes longer than the visibility timeout, so another consumer may receive the same message in \
-             the meantime.",
+            "Processing takes longer than the visibility timeout, so another consumer may receive \
+             the same message in the meantime.",
         )
     } else if setup.process_us >= setup.visibility_us {
         (
             Highlight::Bad,
-            "Processing takes longer than the visibility timeout, so every acknowledgement is too late and the message \
-             is redelivered repeatedly.",
+            "Processing takes longer than the visibility timeout, so every acknowledgement is too \
+             late and the message is redelivered repeatedly.",
         )
     } else if time_to_ack_us >= setup.visibility_us {
-        (Highlight::Held, "Some acknowledgements arrive too late, so messages may be delivered twice.")
+        (
+            Highlight::Held,
+            "Some acknowledgements arrive too late, so messages may be delivered twice.",
+        )
     } else if round_trip_us >= setup.suspect_us {
-        (Highlight::Bad, "Heartbeat delays exceed the failure detector's timeout, so healthy brokers are suspected.")
+        (
+            Highlight::Bad,
+            "Heartbeat delays exceed the failure detector's timeout, so healthy brokers are \
+             suspected.",
+        )
     } else {
-        (Highlight::Plain, "Stable: a message is redelivered only after a failure.")
+        (
+            Highlight::Plain,
+            "Stable: a message is redelivered only after a failure.",
+        )
     };
-    TimingAdvice { title: "Timing", numbers, says: description.into(), mark }
+    TimingAdvice {
+        title: "Timing",
+        numbers,
+        says: description.into(),
+        mark,
+    }
 }

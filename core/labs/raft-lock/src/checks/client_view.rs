@@ -17,14 +17,16 @@ struct ClientLockView {
     held: Vec<(Rc<str>, HeldLock)>,
     /// The record that last changed `held`.
     changed_at: RecordId,
-    /// The client was paused and has not taken a step since, so it cannot have noticed an expired lease.
+    /// The client was paused and has not taken a step since, so it cannot have noticed an expired
+    /// lease.
     paused: bool,
 }
 
 /// No two clients think they hold conflicting locks at the same time.
 ///
-/// Two kinds of clients are exempt because they cannot know better: paused clients, which fencing tokens guard against,
-/// and clients not yet told that their transaction was aborted. [`ClientsAgree`] checks that they eventually find out.
+/// Two kinds of clients are exempt because they cannot know better: paused clients, which fencing
+/// tokens guard against, and clients not yet told that their transaction was aborted.
+/// [`ClientsAgree`] checks that they eventually find out.
 #[derive(Clone, Debug, Default)]
 pub(super) struct NoConflictingViews {
     cursor: AppliedCursor,
@@ -34,27 +36,53 @@ pub(super) struct NoConflictingViews {
 }
 
 impl NoConflictingViews {
-    fn find_conflict(&self, cx: &CheckContext<'_, RaftLock>, client: NodeId) -> Option<RuleViolation> {
+    fn find_conflict(
+        &self,
+        cx: &CheckContext<'_, RaftLock>,
+        client: NodeId,
+    ) -> Option<RuleViolation> {
         let own_view = self.views.get(&client).filter(|view| !view.paused)?;
         let valid_locks = |view: &ClientLockView| -> Vec<(Rc<str>, HeldLock)> {
-            view.held.iter().filter(|(_, held)| !self.aborted_tokens.contains(&held.token)).cloned().collect()
+            view.held
+                .iter()
+                .filter(|(_, held)| !self.aborted_tokens.contains(&held.token))
+                .cloned()
+                .collect()
         };
         let own_locks = valid_locks(own_view);
-        for (&other, other_view) in self.views.iter().filter(|(other, view)| **other != client && !view.paused) {
+        for (&other, other_view) in self
+            .views
+            .iter()
+            .filter(|(other, view)| **other != client && !view.paused)
+        {
             for (resource, HeldLock { mode, token, .. }) in valid_locks(other_view) {
-                let conflict = own_locks
-                    .iter()
-                    .find(|(own_resource, own)| *own_resource == resource && !own.mode.is_compatible_with(mode));
-                let Some((_, HeldLock { mode: own_mode, token: own_token, .. })) = conflict else { continue };
+                let conflict = own_locks.iter().find(|(own_resource, own)| {
+                    *own_resource == resource && !own.mode.is_compatible_with(mode)
+                });
+                let Some((
+                    _,
+                    HeldLock {
+                        mode: own_mode,
+                        token: own_token,
+                        ..
+                    },
+                )) = conflict
+                else {
+                    continue;
+                };
                 let (client, other) = (cx.ctx.name(client), cx.ctx.name(other));
                 let explain = format!(
-                    "{client} believes it holds {resource} ({}, token {own_token}), but so does {other} ({}, token {token}).",
+                    "{client} believes it holds {resource} ({}, token {own_token}), but so does \
+                     {other} ({}, token {token}).",
                     own_mode.name(),
                     mode.name(),
                     resource = quote_name(&resource)
                 );
                 let events = BTreeSet::from([own_view.changed_at, other_view.changed_at]);
-                return Some(RuleViolation { explain, events: events.into_iter().collect() });
+                return Some(RuleViolation {
+                    explain,
+                    events: events.into_iter().collect(),
+                });
             }
         }
         None
@@ -62,13 +90,22 @@ impl NoConflictingViews {
 }
 
 impl Check<RaftLock> for NoConflictingViews {
-    fn observe(&mut self, cx: &CheckContext<'_, RaftLock>, id: RecordId, record: &Record) -> Option<RuleViolation> {
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, RaftLock>,
+        id: RecordId,
+        record: &Record,
+    ) -> Option<RuleViolation> {
         if let Some(applied) = self.cursor.advance(cx, record) {
-            let aborted = applied.effects.iter().filter(|e| e.kind == LockEffectKind::Aborted && e.token > 0);
+            let aborted = applied
+                .effects
+                .iter()
+                .filter(|e| e.kind == LockEffectKind::Aborted && e.token > 0);
             self.aborted_tokens.extend(aborted.map(|e| e.token));
             return None;
         }
-        let is_client = usize::from(record.node) < cx.ctx.processes() && !cx.ctx.setup.servers.has(record.node);
+        let is_client =
+            usize::from(record.node) < cx.ctx.processes() && !cx.ctx.setup.servers.has(record.node);
         if !is_client {
             return None;
         }
@@ -102,7 +139,12 @@ pub(super) struct ClientsAgree {
 }
 
 impl Check<RaftLock> for ClientsAgree {
-    fn observe(&mut self, cx: &CheckContext<'_, RaftLock>, _: RecordId, record: &Record) -> Option<RuleViolation> {
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, RaftLock>,
+        _: RecordId,
+        record: &Record,
+    ) -> Option<RuleViolation> {
         self.cursor.advance(cx, record);
         None
     }
@@ -113,17 +155,26 @@ impl Check<RaftLock> for ClientsAgree {
         processes: &[ProcessView<'_, RaftLock>],
     ) -> Option<RuleViolation> {
         // Without a no-op, the commit index may still be unknown after all servers have restarted.
-        let machine = &most_applied_server(processes).filter(|server| server.applied >= self.cursor.index)?.machine;
-        for (node, client) in (0..).zip(processes).filter_map(|(node, process)| Some((node, as_client(process)?))) {
+        let machine = &most_applied_server(processes)
+            .filter(|server| server.applied >= self.cursor.index)?
+            .machine;
+        for (node, client) in (0..)
+            .zip(processes)
+            .filter_map(|(node, process)| Some((node, as_client(process)?)))
+        {
             let granted = machine.held_tokens(node, client.session());
             for (resource, HeldLock { mode, token, .. }) in &client.held {
                 if granted.iter().all(|(held, _)| held != token) {
                     let (name, mode) = (cx.ctx.name(node), mode.name());
                     let explain = format!(
-                        "{name} believes it holds {resource} ({mode}, token {token}), but the lock table disagrees.",
+                        "{name} believes it holds {resource} ({mode}, token {token}), but the \
+                         lock table disagrees.",
                         resource = quote_name(resource)
                     );
-                    return Some(RuleViolation { explain, events: Vec::new() });
+                    return Some(RuleViolation {
+                        explain,
+                        events: Vec::new(),
+                    });
                 }
             }
         }

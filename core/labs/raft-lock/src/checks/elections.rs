@@ -11,7 +11,12 @@ use std::collections::BTreeMap;
 pub(super) struct ElectionSafety(BTreeMap<Term, (NodeId, RecordId)>);
 
 impl Check<RaftLock> for ElectionSafety {
-    fn observe(&mut self, cx: &CheckContext<'_, RaftLock>, id: RecordId, record: &Record) -> Option<RuleViolation> {
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, RaftLock>,
+        id: RecordId,
+        record: &Record,
+    ) -> Option<RuleViolation> {
         if record.kind != RecordKind::State {
             return None;
         }
@@ -22,7 +27,10 @@ impl Check<RaftLock> for ElectionSafety {
         }
         let (one, two) = (cx.ctx.name(first), cx.ctx.name(record.node));
         let explain = format!("{one} and {two} are both leaders in term {}.", status.term);
-        Some(RuleViolation { explain, events: vec![record_id, id] })
+        Some(RuleViolation {
+            explain,
+            events: vec![record_id, id],
+        })
     }
 }
 
@@ -31,15 +39,26 @@ impl Check<RaftLock> for ElectionSafety {
 pub(super) struct OneVotePerTerm(BTreeMap<(NodeId, Term), (NodeId, RecordId)>);
 
 impl Check<RaftLock> for OneVotePerTerm {
-    fn observe(&mut self, cx: &CheckContext<'_, RaftLock>, id: RecordId, record: &Record) -> Option<RuleViolation> {
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, RaftLock>,
+        id: RecordId,
+        record: &Record,
+    ) -> Option<RuleViolation> {
         if record.kind != RecordKind::Send {
             return None;
         }
         let voter = record.node;
         let (term, candidate) = match cx.history.messages.at(record.message as usize) {
             // A candidate votes for itself.
-            Message::RequestVote { term, pre: false, .. } => (*term, voter),
-            Message::Vote { term, granted: true, pre: false } => (*term, cx.history.trace.message(record.message).to),
+            Message::RequestVote {
+                term, pre: false, ..
+            } => (*term, voter),
+            Message::Vote {
+                term,
+                granted: true,
+                pre: false,
+            } => (*term, cx.history.trace.message(record.message).to),
             _ => return None,
         };
         let (previous, record_id) = *self.0.entry((voter, term)).or_insert((candidate, id));
@@ -48,8 +67,12 @@ impl Check<RaftLock> for OneVotePerTerm {
         }
         let name = |node| cx.ctx.name(node);
         let (voter, one, two) = (name(voter), name(previous), name(candidate));
-        let explain = format!("{voter} voted twice in term {term}: first for {one}, then for {two}.");
-        Some(RuleViolation { explain, events: vec![record_id, id] })
+        let explain =
+            format!("{voter} voted twice in term {term}: first for {one}, then for {two}.");
+        Some(RuleViolation {
+            explain,
+            events: vec![record_id, id],
+        })
     }
 }
 
@@ -64,16 +87,28 @@ impl TermMonotonic {
 }
 
 impl Check<RaftLock> for TermMonotonic {
-    fn observe(&mut self, cx: &CheckContext<'_, RaftLock>, id: RecordId, record: &Record) -> Option<RuleViolation> {
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, RaftLock>,
+        id: RecordId,
+        record: &Record,
+    ) -> Option<RuleViolation> {
         if record.kind != RecordKind::State {
             return None;
         }
         let term = status_note(cx, record)?.term;
-        let (previous, record_id) = std::mem::replace(&mut self.0[usize::from(record.node)], (term, id));
+        let (previous, record_id) =
+            std::mem::replace(&mut self.0[usize::from(record.node)], (term, id));
         if term >= previous {
             return None;
         }
-        let explain = format!("{}'s term decreased from {previous} to {term}.", cx.ctx.name(record.node));
-        Some(RuleViolation { explain, events: vec![record_id, id] })
+        let explain = format!(
+            "{}'s term decreased from {previous} to {term}.",
+            cx.ctx.name(record.node)
+        );
+        Some(RuleViolation {
+            explain,
+            events: vec![record_id, id],
+        })
     }
 }

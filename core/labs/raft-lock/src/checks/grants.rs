@@ -1,4 +1,5 @@
-//! Checks for locks: mutual exclusion, exactly-once commands, reads, aborts and durability of grants.
+//! Checks for locks: mutual exclusion, exactly-once commands, reads, aborts and durability of
+//! grants.
 
 use super::model::LockModel;
 use super::{AppliedCursor, applied_entry, effect_text};
@@ -20,7 +21,13 @@ pub(super) struct LockExclusion {
 
 impl LockExclusion {
     fn apply(&mut self, ctx: &Ctx, id: RecordId, effect: &LockEffect) -> Option<RuleViolation> {
-        let LockEffect { client: grantee, serial, token, ref resource, .. } = *effect;
+        let LockEffect {
+            client: grantee,
+            serial,
+            token,
+            ref resource,
+            ..
+        } = *effect;
         match effect.kind {
             LockEffectKind::Queued => {}
             // A release ends only grants that were requested before it.
@@ -30,24 +37,42 @@ impl LockExclusion {
             }
             LockEffectKind::Aborted | LockEffectKind::Expired => {}
             LockEffectKind::Granted => {
-                let holder = Holder { who: grantee, shared: effect.mode == Mode::Shared, serial, since: id };
+                let holder = Holder {
+                    who: grantee,
+                    shared: effect.mode == Mode::Shared,
+                    serial,
+                    since: id,
+                };
                 let error = self.locks.grant(Rc::clone(resource), holder, token)?;
                 let grantee = ctx.name(grantee);
                 return Some(match error {
                     GrantError::Clash(other) => {
-                        let other_mode = if other.shared { Mode::Shared } else { Mode::Exclusive };
+                        let other_mode = if other.shared {
+                            Mode::Shared
+                        } else {
+                            Mode::Exclusive
+                        };
                         let (own_mode, other_mode) = (effect.mode.name(), other_mode.name());
                         let other_name = ctx.name(other.who);
                         let explain = format!(
-                            "{grantee} is granted {resource} in {own_mode} mode while {other_name} holds it in {other_mode} mode.",
+                            "{grantee} is granted {resource} in {own_mode} mode while \
+                             {other_name} holds it in {other_mode} mode.",
                             resource = quote_name(resource)
                         );
-                        RuleViolation { explain, events: vec![other.since, id] }
+                        RuleViolation {
+                            explain,
+                            events: vec![other.since, id],
+                        }
                     }
                     GrantError::Token(last) => {
-                        let explain =
-                            format!("{grantee} is given token {token}, but token {last} has already been issued.");
-                        RuleViolation { explain, events: vec![id] }
+                        let explain = format!(
+                            "{grantee} is given token {token}, but token {last} has already been \
+                             issued."
+                        );
+                        RuleViolation {
+                            explain,
+                            events: vec![id],
+                        }
                     }
                 });
             }
@@ -57,9 +82,18 @@ impl LockExclusion {
 }
 
 impl Check<RaftLock> for LockExclusion {
-    fn observe(&mut self, cx: &CheckContext<'_, RaftLock>, id: RecordId, record: &Record) -> Option<RuleViolation> {
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, RaftLock>,
+        id: RecordId,
+        record: &Record,
+    ) -> Option<RuleViolation> {
         let applied = self.cursor.advance(cx, record)?;
-        let violations: Vec<RuleViolation> = applied.effects.iter().filter_map(|e| self.apply(cx.ctx, id, e)).collect();
+        let violations: Vec<RuleViolation> = applied
+            .effects
+            .iter()
+            .filter_map(|e| self.apply(cx.ctx, id, e))
+            .collect();
         violations.into_iter().next()
     }
 }
@@ -73,21 +107,33 @@ pub(super) struct ExactlyOnce {
 }
 
 impl Check<RaftLock> for ExactlyOnce {
-    fn observe(&mut self, cx: &CheckContext<'_, RaftLock>, id: RecordId, record: &Record) -> Option<RuleViolation> {
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, RaftLock>,
+        id: RecordId,
+        record: &Record,
+    ) -> Option<RuleViolation> {
         let applied = self.cursor.advance(cx, record)?;
         let call = match &*applied.entry.command {
             Command::Acquire { call, .. } | Command::Release { call, .. } => *call,
             _ => return None,
         };
-        applied.effects.iter().find(|e| (e.client, e.serial) == (call.client, call.serial))?;
+        applied
+            .effects
+            .iter()
+            .find(|e| (e.client, e.serial) == (call.client, call.serial))?;
         let previous = self.last_executed.insert(call.client, (call.serial, id));
         let (last, record_id) = previous.filter(|(last, _)| *last >= call.serial)?;
         let name = cx.ctx.name(call.client);
         let explain = format!(
-            "{name}'s command {} is executed at index {}, but its command {last} has already been executed.",
+            "{name}'s command {} is executed at index {}, but its command {last} has already been \
+             executed.",
             call.serial, applied.index
         );
-        Some(RuleViolation { explain, events: vec![record_id, id] })
+        Some(RuleViolation {
+            explain,
+            events: vec![record_id, id],
+        })
     }
 }
 
@@ -99,37 +145,55 @@ pub(super) struct ReadLinearizable {
 }
 
 impl Check<RaftLock> for ReadLinearizable {
-    fn observe(&mut self, cx: &CheckContext<'_, RaftLock>, id: RecordId, record: &Record) -> Option<RuleViolation> {
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, RaftLock>,
+        id: RecordId,
+        record: &Record,
+    ) -> Option<RuleViolation> {
         match record.kind {
             RecordKind::Deliver => {
                 let commit = applied_entry(cx, record)?.commit;
-                let last = self.commits.len().checked_sub(1).map_or(0, |last| self.commits.at(last).1);
+                let last = self
+                    .commits
+                    .len()
+                    .checked_sub(1)
+                    .map_or(0, |last| self.commits.at(last).1);
                 if commit > last {
                     self.commits.push((id, commit));
                 }
                 None
             }
             RecordKind::Reply => {
-                let Some(Note::Replied(replied)) = cx.history.note(record) else { return None };
+                let Some(Note::Replied(replied)) = cx.history.note(record) else {
+                    return None;
+                };
                 let table = replied.table.as_ref()?;
-                let before = self.commits.partition_point(|(record_id, _)| *record_id < record.cause);
+                let before = self
+                    .commits
+                    .partition_point(|(record_id, _)| *record_id < record.cause);
                 let (record_id, commit) = *self.commits.get(before.checked_sub(1)?)?;
                 if table.index >= commit {
                     return None;
                 }
                 let name = cx.ctx.name(record.node);
                 let explain = format!(
-                    "Entry {commit} was committed before {name}'s read began, but the reply shows the locks as of entry {}.",
+                    "Entry {commit} was committed before {name}'s read began, but the reply shows \
+                     the locks as of entry {}.",
                     table.index
                 );
-                Some(RuleViolation { explain, events: vec![record_id, record.cause, id] })
+                Some(RuleViolation {
+                    explain,
+                    events: vec![record_id, record.cause, id],
+                })
             }
             _ => None,
         }
     }
 }
 
-/// A client is aborted only if the deadlock policy requires it, for example as the youngest member of a cycle.
+/// A client is aborted only if the deadlock policy requires it, for example as the youngest member
+/// of a cycle.
 #[derive(Clone, Debug)]
 pub(super) struct NoNeedlessAbort {
     cursor: AppliedCursor,
@@ -150,12 +214,31 @@ impl NoNeedlessAbort {
         let model = &self.model;
         match (self.policy, command) {
             (DeadlockPolicy::Detect, _) => model.is_in_cycle(victim, model.age(victim)),
-            (DeadlockPolicy::WaitDie, Command::Acquire { call, resource, mode }) => {
+            (
+                DeadlockPolicy::WaitDie,
+                Command::Acquire {
+                    call,
+                    resource,
+                    mode,
+                },
+            ) => {
                 let blockers = model.blockers(resource, call.client, *mode);
-                victim == call.client && blockers.iter().any(|other| model.age(*other) < model.age(victim))
+                victim == call.client
+                    && blockers
+                        .iter()
+                        .any(|other| model.age(*other) < model.age(victim))
             }
-            (DeadlockPolicy::WoundWait, Command::Acquire { call, resource, mode }) => {
-                let blocks = model.blockers(resource, call.client, *mode).contains(&victim);
+            (
+                DeadlockPolicy::WoundWait,
+                Command::Acquire {
+                    call,
+                    resource,
+                    mode,
+                },
+            ) => {
+                let blocks = model
+                    .blockers(resource, call.client, *mode)
+                    .contains(&victim);
                 blocks && model.age(victim) > model.age(call.client)
             }
             (DeadlockPolicy::Timeout, Command::Withdraw { call }) => call.client == victim,
@@ -165,18 +248,27 @@ impl NoNeedlessAbort {
 }
 
 impl Check<RaftLock> for NoNeedlessAbort {
-    fn observe(&mut self, cx: &CheckContext<'_, RaftLock>, id: RecordId, record: &Record) -> Option<RuleViolation> {
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, RaftLock>,
+        id: RecordId,
+        record: &Record,
+    ) -> Option<RuleViolation> {
         let applied = self.cursor.advance(cx, record)?;
         let command = &*applied.entry.command;
         self.model.begin_transaction(applied.index, command);
         let mut checked: BTreeSet<NodeId> = BTreeSet::new();
         let mut violation = None;
         for effect in applied.effects.iter() {
-            let is_new_abort = effect.kind == LockEffectKind::Aborted && checked.insert(effect.client);
+            let is_new_abort =
+                effect.kind == LockEffectKind::Aborted && checked.insert(effect.client);
             if is_new_abort && !self.is_justified(command, effect.client) && violation.is_none() {
                 let name = cx.ctx.name(effect.client);
                 let explain = format!("{name} is aborted needlessly at index {}.", applied.index);
-                violation = Some(RuleViolation { explain, events: vec![id] });
+                violation = Some(RuleViolation {
+                    explain,
+                    events: vec![id],
+                });
             }
             self.model.apply(effect);
         }
@@ -211,21 +303,36 @@ impl GrantsSurvive {
                 let (client, serial) = (effect.client, effect.serial);
                 let resource = Rc::clone(&effect.resource);
                 // An upgrade replaces the shared grant.
-                self.grants.retain(|_, g| g.client != client || g.resource != resource);
-                self.grants.insert(effect.token, Grant { client, resource, serial, reported_at: None });
+                self.grants
+                    .retain(|_, g| g.client != client || g.resource != resource);
+                self.grants.insert(
+                    effect.token,
+                    Grant {
+                        client,
+                        resource,
+                        serial,
+                        reported_at: None,
+                    },
+                );
                 self.highest_token = self.highest_token.max(effect.token);
                 None
             }
             LockEffectKind::Queued => None,
             LockEffectKind::Released => {
                 let grant = self.grants.remove(&effect.token)?;
-                let reported_at = grant.reported_at.filter(|_| effect.serial <= grant.serial)?;
+                let reported_at = grant
+                    .reported_at
+                    .filter(|_| effect.serial <= grant.serial)?;
                 let explain = format!(
-                    "{} with a stale request: it predates the grant with token {}, which the client knows about and has not given up.",
+                    "{} with a stale request: it predates the grant with token {}, which the \
+                     client knows about and has not given up.",
                     effect_text(ctx, effect),
                     effect.token
                 );
-                Some(RuleViolation { explain, events: vec![reported_at, id] })
+                Some(RuleViolation {
+                    explain,
+                    events: vec![reported_at, id],
+                })
             }
             LockEffectKind::Aborted | LockEffectKind::Expired => {
                 self.grants.remove(&effect.token);
@@ -236,25 +343,41 @@ impl GrantsSurvive {
 }
 
 impl Check<RaftLock> for GrantsSurvive {
-    fn observe(&mut self, cx: &CheckContext<'_, RaftLock>, id: RecordId, record: &Record) -> Option<RuleViolation> {
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, RaftLock>,
+        id: RecordId,
+        record: &Record,
+    ) -> Option<RuleViolation> {
         match record.kind {
             RecordKind::Deliver => {
                 let applied = self.cursor.advance(cx, record)?;
-                let violations: Vec<RuleViolation> =
-                    applied.effects.iter().filter_map(|e| self.apply(cx.ctx, id, e)).collect();
+                let violations: Vec<RuleViolation> = applied
+                    .effects
+                    .iter()
+                    .filter_map(|e| self.apply(cx.ctx, id, e))
+                    .collect();
                 violations.into_iter().next()
             }
             RecordKind::Receive if !cx.ctx.setup.servers.has(record.node) => {
                 let message = cx.history.messages.at(record.message as usize);
-                let Message::Answer { answer: ClientReply::Outcome(Outcome::Granted(token)), .. } = message else {
+                let Message::Answer {
+                    answer: ClientReply::Outcome(Outcome::Granted(token)),
+                    ..
+                } = message
+                else {
                     return None;
                 };
                 if let Some(grant) = self.grants.get_mut(token) {
                     grant.reported_at.get_or_insert(id);
                 }
                 let name = cx.ctx.name(record.node);
-                let explain = format!("{name} receives token {token}, which no applied entry has granted.");
-                (*token > self.highest_token).then(|| RuleViolation { explain, events: vec![id] })
+                let explain =
+                    format!("{name} receives token {token}, which no applied entry has granted.");
+                (*token > self.highest_token).then(|| RuleViolation {
+                    explain,
+                    events: vec![id],
+                })
             }
             _ => None,
         }
@@ -270,15 +393,24 @@ impl Check<RaftLock> for GrantsSurvive {
             .filter(|server| server.applied >= self.cursor.index)?
             .machine;
         let is_still_held = |token: &u32, grant: &Grant| {
-            machine.resources.get(&grant.resource).is_some_and(|l| l.holders.iter().any(|h| h.token == *token))
+            machine
+                .resources
+                .get(&grant.resource)
+                .is_some_and(|l| l.holders.iter().any(|h| h.token == *token))
         };
-        let (token, grant) =
-            self.grants.iter().find(|(token, grant)| grant.reported_at.is_some() && !is_still_held(token, grant))?;
+        let (token, grant) = self
+            .grants
+            .iter()
+            .find(|(token, grant)| grant.reported_at.is_some() && !is_still_held(token, grant))?;
         let explain = format!(
-            "{} was granted {} with token {token}. The grant is missing from the lock table, although no entry released or revoked it.",
+            "{} was granted {} with token {token}. The grant is missing from the lock table, \
+             although no entry released or revoked it.",
             cx.ctx.name(grant.client),
             quote_name(&grant.resource)
         );
-        Some(RuleViolation { explain, events: grant.reported_at.into_iter().collect() })
+        Some(RuleViolation {
+            explain,
+            events: grant.reported_at.into_iter().collect(),
+        })
     }
 }

@@ -10,16 +10,26 @@ use lightcone_trace::{NodeId, Record, RecordId};
 use std::collections::BTreeSet;
 
 /// The server with the highest applied index.
-pub(super) fn most_applied_server<'a>(processes: &[ProcessView<'a, RaftLock>]) -> Option<&'a Server> {
-    processes.iter().filter_map(as_server).max_by_key(|server| server.applied)
+pub(super) fn most_applied_server<'a>(
+    processes: &[ProcessView<'a, RaftLock>],
+) -> Option<&'a Server> {
+    processes
+        .iter()
+        .filter_map(as_server)
+        .max_by_key(|server| server.applied)
 }
 
 /// The leader with the highest term.
 fn current_leader<'a>(processes: &[ProcessView<'a, RaftLock>]) -> Option<&'a Server> {
-    processes.iter().filter_map(as_server).filter(|s| s.role == Role::Leader).max_by_key(|s| s.term)
+    processes
+        .iter()
+        .filter_map(as_server)
+        .filter(|s| s.role == Role::Leader)
+        .max_by_key(|s| s.term)
 }
 
-/// In the end every holder in the lock table knows about its lock. Otherwise nobody would ever release it.
+/// In the end every holder in the lock table knows about its lock. Otherwise nobody would ever
+/// release it.
 #[derive(Clone, Debug)]
 pub(super) struct NoOrphanLock;
 
@@ -29,11 +39,16 @@ impl Check<RaftLock> for NoOrphanLock {
         cx: &CheckContext<'_, RaftLock>,
         processes: &[ProcessView<'_, RaftLock>],
     ) -> Option<RuleViolation> {
-        let locks = &current_leader(processes).filter(|leader| knows_commit_index(cx.ctx, leader))?.machine.resources;
+        let locks = &current_leader(processes)
+            .filter(|leader| knows_commit_index(cx.ctx, leader))?
+            .machine
+            .resources;
         (0..).zip(processes).find_map(|(me, process)| {
-            // A client that still expects an answer may yet be told; `stuck` reports it if it never is.
-            let client = as_client(process)
-                .filter(|c| c.is_registered() && c.active_job.as_ref().is_none_or(|job| job.queued))?;
+            // A client that still expects an answer may yet be told; `stuck` reports it if it never
+            // is.
+            let client = as_client(process).filter(|c| {
+                c.is_registered() && c.active_job.as_ref().is_none_or(|job| job.queued)
+            })?;
             let (resource, holder) = locks
                 .iter()
                 .filter(|(resource, _)| !client.held.contains_key(*resource))
@@ -44,7 +59,10 @@ impl Check<RaftLock> for NoOrphanLock {
                 quoted(resource),
                 holder.token
             );
-            Some(RuleViolation { explain, events: Vec::new() })
+            Some(RuleViolation {
+                explain,
+                events: Vec::new(),
+            })
         })
     }
 }
@@ -59,13 +77,20 @@ pub(super) struct NoDeadlock {
 }
 
 impl Check<RaftLock> for NoDeadlock {
-    fn observe(&mut self, cx: &CheckContext<'_, RaftLock>, id: RecordId, record: &Record) -> Option<RuleViolation> {
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, RaftLock>,
+        id: RecordId,
+        record: &Record,
+    ) -> Option<RuleViolation> {
         let applied = self.cursor.advance(cx, record)?;
-        self.model.begin_transaction(applied.index, &applied.entry.command);
+        self.model
+            .begin_transaction(applied.index, &applied.entry.command);
         for effect in applied.effects.iter() {
             self.model.apply(effect);
             if effect.kind == crate::locks::LockEffectKind::Queued {
-                self.last_waits.retain(|(client, _)| *client != effect.client);
+                self.last_waits
+                    .retain(|(client, _)| *client != effect.client);
                 self.last_waits.push((effect.client, id));
             }
         }
@@ -84,13 +109,22 @@ impl Check<RaftLock> for NoDeadlock {
             return None;
         }
         let names: Vec<&str> = members.iter().map(|c| cx.ctx.name(*c)).collect();
-        let explain = format!("These clients are still deadlocked at the end of the run: {}.", names.join(", "));
-        let events = self.last_waits.iter().filter(|(c, _)| members.contains(c)).map(|(_, id)| *id).collect();
+        let explain = format!(
+            "These clients are still deadlocked at the end of the run: {}.",
+            names.join(", ")
+        );
+        let events = self
+            .last_waits
+            .iter()
+            .filter(|(c, _)| members.contains(c))
+            .map(|(_, id)| *id)
+            .collect();
         Some(RuleViolation { explain, events })
     }
 }
 
-/// Once the run has settled, there is a leader, all members have applied the same entries, and no client is stuck.
+/// Once the run has settled, there is a leader, all members have applied the same entries, and no
+/// client is stuck.
 #[derive(Clone, Debug)]
 pub(super) struct NotStuck;
 
@@ -100,32 +134,50 @@ impl NotStuck {
         let Some(leader) = current_leader(processes) else {
             return Some("There is no leader at the end of the run.".into());
         };
-        // Without a no-op, a leader cannot commit entries from earlier terms until a command arrives.
+        // Without a no-op, a leader cannot commit entries from earlier terms until a command
+        // arrives.
         let knows_commit = knows_commit_index(ctx, leader);
         let has_uncommitted = ctx.setup.noop && leader.commit < leader.log.last_index();
         if has_uncommitted {
-            return Some(format!("The leader never commits the entries after index {}.", leader.commit));
+            return Some(format!(
+                "The leader never commits the entries after index {}.",
+                leader.commit
+            ));
         }
         let config = leader.config(ctx);
         if config.is_joint()
-            || leader.leader_state.as_ref().is_some_and(|leader_state| leader_state.membership_change.is_some())
+            || leader
+                .leader_state
+                .as_ref()
+                .is_some_and(|leader_state| leader_state.membership_change.is_some())
         {
             return Some("A membership change never finishes.".into());
         }
-        for (i, server) in servers.iter().enumerate().filter(|(i, _)| config.is_member(*i as NodeId)) {
+        for (i, server) in servers
+            .iter()
+            .enumerate()
+            .filter(|(i, _)| config.is_member(*i as NodeId))
+        {
             let name = &ctx.names[i];
             if server.applied != leader.applied && knows_commit {
                 let (server_applied, leader_applied) = (server.applied, leader.applied);
                 return Some(format!(
-                    "{name} has applied up to index {server_applied}, but the leader is at {leader_applied}."
+                    "{name} has applied up to index {server_applied}, but the leader is at \
+                     {leader_applied}."
                 ));
             }
-            // A follower's extra entries are removed only when the leader overwrites them with a new entry.
+            // A follower's extra entries are removed only when the leader overwrites them with a
+            // new entry.
             if server.log.last_index() != leader.log.last_index() && knows_commit {
-                return Some(format!("{name}'s log and the leader's log end at different indexes."));
+                return Some(format!(
+                    "{name}'s log and the leader's log end at different indexes."
+                ));
             }
             if server.leader_state.as_ref().is_some_and(|leader_state| {
-                leader_state.unconfirmed.iter().any(read_index::UnconfirmedRequest::is_read)
+                leader_state
+                    .unconfirmed
+                    .iter()
+                    .any(read_index::UnconfirmedRequest::is_read)
             }) {
                 return Some(format!("{name} still has an unanswered read."));
             }
@@ -136,9 +188,12 @@ impl NotStuck {
     fn check_clients(ctx: &Ctx, processes: &[ProcessView<'_, RaftLock>]) -> Option<String> {
         let leader = current_leader(processes)?;
         if !knows_commit_index(ctx, leader) {
-            // The leader's lock table may be stale, but any pending request should have made it commit an entry.
+            // The leader's lock table may be stale, but any pending request should have made it
+            // commit an entry.
             let has_request = |(i, processes): (usize, &ProcessView<'_, RaftLock>)| {
-                as_client(processes).filter(|c| c.active_job.is_some()).map(|_| i as NodeId)
+                as_client(processes)
+                    .filter(|c| c.active_job.is_some())
+                    .map(|_| i as NodeId)
             };
             let requester = processes.iter().enumerate().find_map(has_request)?;
             return Some(format!(
@@ -149,7 +204,9 @@ impl NotStuck {
         let machine = &leader.machine;
         let graph = crate::locks::deadlock::wait_for_graph(machine, false);
         for (i, process) in processes.iter().enumerate() {
-            let (Some(client), me) = (as_client(process), i as NodeId) else { continue };
+            let (Some(client), me) = (as_client(process), i as NodeId) else {
+                continue;
+            };
             let name = ctx.name(me);
             if !client.is_registered() {
                 return Some(format!("{name} could not open its session."));
@@ -157,20 +214,25 @@ impl NotStuck {
             let is_queued = graph.contains_key(&me);
             let has_request = client.active_job.is_some();
             if has_request && !is_queued {
-                return Some(format!("{name} is still waiting for a reply but is not in any queue."));
+                return Some(format!(
+                    "{name} is still waiting for a reply but is not in any queue."
+                ));
             }
             if is_queued && !has_request {
                 return Some(format!("{name} is queued for a lock without knowing it."));
             }
             if is_queued && !reaches_unblocked_client(&graph, me) {
-                return Some(format!("{name} is waiting only for clients that are themselves blocked."));
+                return Some(format!(
+                    "{name} is waiting only for clients that are themselves blocked."
+                ));
             }
         }
         None
     }
 }
 
-/// Whether a leader knows the commit index. Without a no-op, it must first commit a command in its own term.
+/// Whether a leader knows the commit index. Without a no-op, it must first commit a command in its
+/// own term.
 fn knows_commit_index(ctx: &Ctx, leader: &Server) -> bool {
     ctx.setup.noop || leader.log.term_at(leader.commit) == Some(leader.term)
 }
@@ -180,7 +242,9 @@ fn reaches_unblocked_client(graph: &crate::locks::deadlock::WaitForGraph, client
     let mut visited = BTreeSet::from([client]);
     let mut stack = vec![client];
     while let Some(from) = stack.pop() {
-        let Some(to) = graph.get(&from) else { return true };
+        let Some(to) = graph.get(&from) else {
+            return true;
+        };
         stack.extend(to.iter().copied().filter(|other| visited.insert(*other)));
     }
     false
@@ -192,8 +256,11 @@ impl Check<RaftLock> for NotStuck {
         cx: &CheckContext<'_, RaftLock>,
         processes: &[ProcessView<'_, RaftLock>],
     ) -> Option<RuleViolation> {
-        let explain =
-            NotStuck::check_servers(cx.ctx, processes).or_else(|| NotStuck::check_clients(cx.ctx, processes))?;
-        Some(RuleViolation { explain, events: Vec::new() })
+        let explain = NotStuck::check_servers(cx.ctx, processes)
+            .or_else(|| NotStuck::check_clients(cx.ctx, processes))?;
+        Some(RuleViolation {
+            explain,
+            events: Vec::new(),
+        })
     }
 }

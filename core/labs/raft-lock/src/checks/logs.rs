@@ -20,11 +20,20 @@ impl DiskLogs {
         let log = |terms: &Vec<Term>| {
             let mut log = Log::default();
             for &term in terms {
-                log.push(Entry { term, command: Rc::new(Command::Noop) });
+                log.push(Entry {
+                    term,
+                    command: Rc::new(Command::Noop),
+                });
             }
             log
         };
-        DiskLogs(ctx.setup.initial_states.iter().map(|start| log(&start.log)).collect())
+        DiskLogs(
+            ctx.setup
+                .initial_states
+                .iter()
+                .map(|start| log(&start.log))
+                .collect(),
+        )
     }
 
     fn log_of(&self, node: NodeId) -> &Log {
@@ -34,9 +43,15 @@ impl DiskLogs {
     fn write(&mut self, node: NodeId, saved: &PersistNote) {
         let log = &mut self.0[usize::from(node)];
         match saved.snapshot {
-            Some(SavedSnapshot { index, term, installed: true }) => log.install(index, term, None),
+            Some(SavedSnapshot {
+                index,
+                term,
+                installed: true,
+            }) => log.install(index, term, None),
             // The check keeps entries that the server compacts into its own snapshot.
-            Some(SavedSnapshot { installed: false, .. }) => return,
+            Some(SavedSnapshot {
+                installed: false, ..
+            }) => return,
             None => {}
         }
         log.truncate_from(saved.from);
@@ -58,14 +73,23 @@ struct ReportedRole {
 
 impl ReportedRoles {
     fn new(ctx: &Ctx) -> ReportedRoles {
-        ReportedRoles(vec![ReportedRole { role: Role::Follower, term: 0 }; ctx.setup.servers.count()])
+        ReportedRoles(vec![
+            ReportedRole {
+                role: Role::Follower,
+                term: 0
+            };
+            ctx.setup.servers.count()
+        ])
     }
 
     fn observe(&mut self, cx: &CheckContext<'_, RaftLock>, record: &Record) {
         match record.kind {
             RecordKind::State => {
                 if let Some(status) = status_note(cx, record) {
-                    self.0[usize::from(record.node)] = ReportedRole { role: status.role, term: status.term };
+                    self.0[usize::from(record.node)] = ReportedRole {
+                        role: status.role,
+                        term: status.term,
+                    };
                 }
             }
             RecordKind::Crash if cx.ctx.setup.servers.has(record.node) => {
@@ -91,12 +115,20 @@ pub(super) struct LeaderAppendOnly {
 
 impl LeaderAppendOnly {
     pub(super) fn new(ctx: &Ctx) -> LeaderAppendOnly {
-        LeaderAppendOnly { logs: DiskLogs::new(ctx), roles: ReportedRoles::new(ctx) }
+        LeaderAppendOnly {
+            logs: DiskLogs::new(ctx),
+            roles: ReportedRoles::new(ctx),
+        }
     }
 }
 
 impl Check<RaftLock> for LeaderAppendOnly {
-    fn observe(&mut self, cx: &CheckContext<'_, RaftLock>, id: RecordId, record: &Record) -> Option<RuleViolation> {
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, RaftLock>,
+        id: RecordId,
+        record: &Record,
+    ) -> Option<RuleViolation> {
         self.roles.observe(cx, record);
         if record.kind != RecordKind::Persist {
             return None;
@@ -111,10 +143,14 @@ impl Check<RaftLock> for LeaderAppendOnly {
         }
         let name = cx.ctx.name(record.node);
         let explain = format!(
-            "{name}, leader of term {term}, overwrites its own log from index {} (last index: {last}).",
+            "{name}, leader of term {term}, overwrites its own log from index {} (last index: \
+             {last}).",
             saved.from
         );
-        Some(RuleViolation { explain, events: vec![id] })
+        Some(RuleViolation {
+            explain,
+            events: vec![id],
+        })
     }
 }
 
@@ -127,15 +163,25 @@ pub(super) struct LogMatching {
 
 impl LogMatching {
     pub(super) fn new(ctx: &Ctx) -> LogMatching {
-        LogMatching { logs: DiskLogs::new(ctx), last_write: vec![0; ctx.setup.servers.count()] }
+        LogMatching {
+            logs: DiskLogs::new(ctx),
+            last_write: vec![0; ctx.setup.servers.count()],
+        }
     }
 
-    /// Compares two logs starting at `from`: entries with the same term must have the same command and the same
-    /// preceding term. Returns `other` and the index of the first mismatch.
-    fn find_pair_mismatch(&self, node: NodeId, other: NodeId, from: Index) -> Option<(NodeId, Index)> {
+    /// Compares two logs starting at `from`: entries with the same term must have the same command
+    /// and the same preceding term. Returns `other` and the index of the first mismatch.
+    fn find_pair_mismatch(
+        &self,
+        node: NodeId,
+        other: NodeId,
+        from: Index,
+    ) -> Option<(NodeId, Index)> {
         let (own_log, other_log) = (self.logs.log_of(node), self.logs.log_of(other));
         for index in from.max(1)..=own_log.last_index().min(other_log.last_index()) {
-            let (Some(a), Some(b)) = (own_log.entry(index), other_log.entry(index)) else { continue };
+            let (Some(a), Some(b)) = (own_log.entry(index), other_log.entry(index)) else {
+                continue;
+            };
             if a.term != b.term {
                 continue;
             }
@@ -154,16 +200,27 @@ impl LogMatching {
     /// Compares a server's log with all others, starting at `from`.
     fn find_mismatch(&self, node: NodeId, from: Index) -> Option<(NodeId, Index)> {
         let others = (0..self.logs.0.len() as NodeId).filter(|other| *other != node);
-        others.into_iter().find_map(|other| self.find_pair_mismatch(node, other, from))
+        others
+            .into_iter()
+            .find_map(|other| self.find_pair_mismatch(node, other, from))
     }
 
-    fn violation(&self, cx: &CheckContext<'_, RaftLock>, node: NodeId, mismatch: (NodeId, Index)) -> RuleViolation {
+    fn violation(
+        &self,
+        cx: &CheckContext<'_, RaftLock>,
+        node: NodeId,
+        mismatch: (NodeId, Index),
+    ) -> RuleViolation {
         let (other, index) = mismatch;
         let (one, two) = (cx.ctx.name(node), cx.ctx.name(other));
         let explain = format!(
-            "{one} and {two} have an entry with the same index and term, but their logs differ at index {index}."
+            "{one} and {two} have an entry with the same index and term, but their logs differ at \
+             index {index}."
         );
-        let mut events = vec![self.last_write[usize::from(node)], self.last_write[usize::from(other)]];
+        let mut events = vec![
+            self.last_write[usize::from(node)],
+            self.last_write[usize::from(other)],
+        ];
         events.sort_unstable();
         events.dedup();
         RuleViolation { explain, events }
@@ -174,7 +231,10 @@ impl LogMatching {
         let servers = self.logs.0.len() as NodeId;
         let pairs = (0..servers).flat_map(|one| (one + 1..servers).map(move |two| (one, two)));
         pairs.into_iter().find_map(|(one, two)| {
-            let common_prefix = self.logs.log_of(one).common_prefix_end(self.logs.log_of(two));
+            let common_prefix = self
+                .logs
+                .log_of(one)
+                .common_prefix_end(self.logs.log_of(two));
             let mismatch = self.find_pair_mismatch(one, two, common_prefix + 1)?;
             Some(self.violation(cx, one, mismatch))
         })
@@ -182,7 +242,12 @@ impl LogMatching {
 }
 
 impl Check<RaftLock> for LogMatching {
-    fn observe(&mut self, cx: &CheckContext<'_, RaftLock>, id: RecordId, record: &Record) -> Option<RuleViolation> {
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, RaftLock>,
+        id: RecordId,
+        record: &Record,
+    ) -> Option<RuleViolation> {
         if is_full_check_due(id)
             && let Some(violation) = self.check_all_pairs(cx)
         {
@@ -209,8 +274,8 @@ impl Check<RaftLock> for LogMatching {
 
 /// Every later leader has all committed entries and never removes one from any log.
 ///
-/// A delayed message from an earlier leader may still remove one, but only on a server that was not part of the
-/// majority.
+/// A delayed message from an earlier leader may still remove one, but only on a server that was not
+/// part of the majority.
 #[derive(Clone, Debug)]
 pub(super) struct LeaderCompleteness {
     logs: DiskLogs,
@@ -239,62 +304,119 @@ struct VerifiedPrefix {
 
 impl LeaderCompleteness {
     pub(super) fn new(ctx: &Ctx) -> LeaderCompleteness {
-        let (committed, verified) = (SharedVec::default(), vec![VerifiedPrefix::default(); ctx.setup.servers.count()]);
-        LeaderCompleteness { logs: DiskLogs::new(ctx), roles: ReportedRoles::new(ctx), committed, verified }
+        let (committed, verified) = (
+            SharedVec::default(),
+            vec![VerifiedPrefix::default(); ctx.setup.servers.count()],
+        );
+        LeaderCompleteness {
+            logs: DiskLogs::new(ctx),
+            roles: ReportedRoles::new(ctx),
+            committed,
+            verified,
+        }
     }
 
     /// The first entry after `from` that was committed before `term` and is missing from `log`.
     fn first_missing_entry(&self, log: &Log, term: Term, from: Index) -> Option<(Index, RecordId)> {
         let from = from.max(log.base());
-        self.committed.iter_from(from as usize).zip(from + 1..).find_map(|(entry, index)| {
-            (entry.commit_term < term && log.term_at(index) != Some(entry.term)).then_some((index, entry.record_id))
-        })
+        self.committed
+            .iter_from(from as usize)
+            .zip(from + 1..)
+            .find_map(|(entry, index)| {
+                (entry.commit_term < term && log.term_at(index) != Some(entry.term))
+                    .then_some((index, entry.record_id))
+            })
     }
 
     /// If `node` is a leader, checks the part of its log that is not verified yet.
-    fn check_leader(&mut self, cx: &CheckContext<'_, RaftLock>, id: RecordId, node: NodeId) -> Option<RuleViolation> {
+    fn check_leader(
+        &mut self,
+        cx: &CheckContext<'_, RaftLock>,
+        id: RecordId,
+        node: NodeId,
+    ) -> Option<RuleViolation> {
         let term = self.roles.leader_term(node)?;
-        let VerifiedPrefix { term: verified_term, until } = self.verified[usize::from(node)];
-        let missing =
-            self.first_missing_entry(self.logs.log_of(node), term, if verified_term == term { until } else { 0 });
+        let VerifiedPrefix {
+            term: verified_term,
+            until,
+        } = self.verified[usize::from(node)];
+        let missing = self.first_missing_entry(
+            self.logs.log_of(node),
+            term,
+            if verified_term == term { until } else { 0 },
+        );
         if missing.is_none() {
-            self.verified[usize::from(node)] = VerifiedPrefix { term, until: self.committed.len() as Index };
+            self.verified[usize::from(node)] = VerifiedPrefix {
+                term,
+                until: self.committed.len() as Index,
+            };
         }
         let (index, record_id) = missing?;
         let explain = format!(
-            "{} is the leader of term {term} but is missing entry {index}, which was committed in an earlier term.",
+            "{} is the leader of term {term} but is missing entry {index}, which was committed in \
+             an earlier term.",
             cx.ctx.name(node)
         );
-        Some(RuleViolation { explain, events: vec![record_id, id] })
+        Some(RuleViolation {
+            explain,
+            events: vec![record_id, id],
+        })
     }
 
-    fn check_all_leaders(&mut self, cx: &CheckContext<'_, RaftLock>, id: RecordId) -> Option<RuleViolation> {
+    fn check_all_leaders(
+        &mut self,
+        cx: &CheckContext<'_, RaftLock>,
+        id: RecordId,
+    ) -> Option<RuleViolation> {
         self.verified.fill(VerifiedPrefix::default());
         (0..self.logs.0.len() as NodeId).find_map(|node| self.check_leader(cx, id, node))
     }
 
-    /// Applies a write. Returns the first entry it removes that was committed in the server's term or earlier.
-    fn write_and_find_erased(&mut self, node: NodeId, saved: &PersistNote) -> Option<(Index, RecordId)> {
-        let last = self.logs.log_of(node).last_index().min(self.committed.len() as Index);
+    /// Applies a write. Returns the first entry it removes that was committed in the server's term
+    /// or earlier.
+    fn write_and_find_erased(
+        &mut self,
+        node: NodeId,
+        saved: &PersistNote,
+    ) -> Option<(Index, RecordId)> {
+        let last = self
+            .logs
+            .log_of(node)
+            .last_index()
+            .min(self.committed.len() as Index);
         let current_term = saved.term.unwrap_or(self.roles.0[usize::from(node)].term);
         let committed_entry = |logs: &DiskLogs, index: Index| {
-            let CommittedEntry { term, commit_term, record_id } = *self.committed.at(index as usize - 1);
+            let CommittedEntry {
+                term,
+                commit_term,
+                record_id,
+            } = *self.committed.at(index as usize - 1);
             (commit_term <= current_term && logs.log_of(node).term_at(index) == Some(term))
                 .then_some((index, record_id))
         };
-        let before: Vec<(Index, RecordId)> =
-            (saved.from..=last).filter_map(|index| committed_entry(&self.logs, index)).collect();
+        let before: Vec<(Index, RecordId)> = (saved.from..=last)
+            .filter_map(|index| committed_entry(&self.logs, index))
+            .collect();
         self.logs.write(node, saved);
         let verified = &mut self.verified[usize::from(node)].until;
-        *verified = if saved.snapshot.is_some() { 0 } else { (*verified).min(saved.from.saturating_sub(1)) };
-        before
-            .into_iter()
-            .find(|(index, _)| *index > self.logs.log_of(node).base() && committed_entry(&self.logs, *index).is_none())
+        *verified = if saved.snapshot.is_some() {
+            0
+        } else {
+            (*verified).min(saved.from.saturating_sub(1))
+        };
+        before.into_iter().find(|(index, _)| {
+            *index > self.logs.log_of(node).base() && committed_entry(&self.logs, *index).is_none()
+        })
     }
 }
 
 impl Check<RaftLock> for LeaderCompleteness {
-    fn observe(&mut self, cx: &CheckContext<'_, RaftLock>, id: RecordId, record: &Record) -> Option<RuleViolation> {
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, RaftLock>,
+        id: RecordId,
+        record: &Record,
+    ) -> Option<RuleViolation> {
         self.roles.observe(cx, record);
         if is_full_check_due(id)
             && let Some(violation) = self.check_all_leaders(cx, id)
@@ -307,15 +429,25 @@ impl Check<RaftLock> for LeaderCompleteness {
                 let applied = applied_entry(cx, record)?;
                 if applied.index as usize == self.committed.len() + 1 {
                     let term = self.roles.0[usize::from(record.node)].term;
-                    self.committed.push(CommittedEntry { term: applied.entry.term, commit_term: term, record_id: id });
+                    self.committed.push(CommittedEntry {
+                        term: applied.entry.term,
+                        commit_term: term,
+                        record_id: id,
+                    });
                 }
                 None
             }
             RecordKind::Persist => {
-                let (index, record_id) = self.write_and_find_erased(record.node, persist_note(cx, record)?)?;
-                let explain =
-                    format!("{} deletes entry {index}, which is already committed.", cx.ctx.name(record.node));
-                Some(RuleViolation { explain, events: vec![record_id, id] })
+                let (index, record_id) =
+                    self.write_and_find_erased(record.node, persist_note(cx, record)?)?;
+                let explain = format!(
+                    "{} deletes entry {index}, which is already committed.",
+                    cx.ctx.name(record.node)
+                );
+                Some(RuleViolation {
+                    explain,
+                    events: vec![record_id, id],
+                })
             }
             _ => None,
         }
@@ -344,7 +476,10 @@ pub(super) fn applied_effects(
     let applied = applied_entry(cx, record)?;
     Some((
         SequencePosition::At(applied.index as usize - 1),
-        AppliedEffects { entry: applied.entry.clone(), effects: Rc::clone(&applied.effects) },
+        AppliedEffects {
+            entry: applied.entry.clone(),
+            effects: Rc::clone(&applied.effects),
+        },
     ))
 }
 
@@ -358,7 +493,8 @@ pub(super) fn describe_mismatch(
     let (index, one, two) = (position + 1, cx.ctx.name(node), cx.ctx.name(first));
     let (own_term, other_term) = (own_applied.entry.term, other_applied.entry.term);
     format!(
-        "At index {index}, {one} applies an entry from term {own_term}, but {two} applied a different one from term {other_term}."
+        "At index {index}, {one} applies an entry from term {own_term}, but {two} applied a \
+         different one from term {other_term}."
     )
 }
 
@@ -381,21 +517,31 @@ impl CommitCurrentTerm {
 }
 
 impl Check<RaftLock> for CommitCurrentTerm {
-    fn observe(&mut self, cx: &CheckContext<'_, RaftLock>, id: RecordId, record: &Record) -> Option<RuleViolation> {
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, RaftLock>,
+        id: RecordId,
+        record: &Record,
+    ) -> Option<RuleViolation> {
         self.roles.observe(cx, record);
         match record.kind {
             RecordKind::Persist => self.logs.write(record.node, persist_note(cx, record)?),
             RecordKind::Deliver => {
                 let commit = applied_entry(cx, record)?.commit;
-                let previous = std::mem::replace(&mut self.commits[usize::from(record.node)], commit);
+                let previous =
+                    std::mem::replace(&mut self.commits[usize::from(record.node)], commit);
                 let term = self.roles.leader_term(record.node)?;
                 let entry_term = self.logs.log_of(record.node).term_at(commit)?;
                 if commit > previous && entry_term != term {
                     let name = cx.ctx.name(record.node);
                     let explain = format!(
-                        "{name}, leader of term {term}, commits up to entry {commit}, which is from term {entry_term}."
+                        "{name}, leader of term {term}, commits up to entry {commit}, which is \
+                         from term {entry_term}."
                     );
-                    return Some(RuleViolation { explain, events: vec![id] });
+                    return Some(RuleViolation {
+                        explain,
+                        events: vec![id],
+                    });
                 }
             }
             _ => {}
@@ -420,21 +566,39 @@ struct ServerIndices {
 
 impl CommitMonotonic {
     pub(super) fn new(servers: usize) -> CommitMonotonic {
-        CommitMonotonic { indices: vec![ServerIndices::default(); servers] }
+        CommitMonotonic {
+            indices: vec![ServerIndices::default(); servers],
+        }
     }
 
-    /// The commit index and applied index that a record reports. Boots and installed snapshots reset the baseline.
-    fn reported_indices(&mut self, cx: &CheckContext<'_, RaftLock>, record: &Record) -> Option<(Index, Option<Index>)> {
+    /// The commit index and applied index that a record reports. Boots and installed snapshots
+    /// reset the baseline.
+    fn reported_indices(
+        &mut self,
+        cx: &CheckContext<'_, RaftLock>,
+        record: &Record,
+    ) -> Option<(Index, Option<Index>)> {
         let previous = self.indices.get_mut(usize::from(record.node))?;
         match (record.kind, cx.history.note(record)?) {
             (RecordKind::Boot | RecordKind::Restart, Note::Booted(booted)) => {
                 let index = booted.snapshot.map_or(0, |(index, _)| index);
-                *previous = ServerIndices { commit: index, applied: index };
+                *previous = ServerIndices {
+                    commit: index,
+                    applied: index,
+                };
                 None
             }
             (RecordKind::Persist, Note::Saved(saved)) => {
-                if let Some(SavedSnapshot { index, installed: true, .. }) = saved.snapshot {
-                    *previous = ServerIndices { commit: index, applied: index };
+                if let Some(SavedSnapshot {
+                    index,
+                    installed: true,
+                    ..
+                }) = saved.snapshot
+                {
+                    *previous = ServerIndices {
+                        commit: index,
+                        applied: index,
+                    };
                 }
                 None
             }
@@ -442,17 +606,28 @@ impl CommitMonotonic {
                 AppendResult::Accepted { commit, .. } => Some((commit, None)),
                 _ => None,
             },
-            (RecordKind::Deliver, Note::Applied(applied)) => Some((applied.commit, Some(applied.index))),
+            (RecordKind::Deliver, Note::Applied(applied)) => {
+                Some((applied.commit, Some(applied.index)))
+            }
             _ => None,
         }
     }
 }
 
 impl Check<RaftLock> for CommitMonotonic {
-    fn observe(&mut self, cx: &CheckContext<'_, RaftLock>, id: RecordId, record: &Record) -> Option<RuleViolation> {
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, RaftLock>,
+        id: RecordId,
+        record: &Record,
+    ) -> Option<RuleViolation> {
         if !matches!(
             record.kind,
-            RecordKind::Boot | RecordKind::Restart | RecordKind::Persist | RecordKind::Receive | RecordKind::Deliver
+            RecordKind::Boot
+                | RecordKind::Restart
+                | RecordKind::Persist
+                | RecordKind::Receive
+                | RecordKind::Deliver
         ) {
             return None;
         }
@@ -460,13 +635,28 @@ impl Check<RaftLock> for CommitMonotonic {
         let previous = &mut self.indices[usize::from(record.node)];
         let name = cx.ctx.name(record.node);
         let before = *previous;
-        *previous = ServerIndices { commit, applied: index.unwrap_or(before.applied) };
+        *previous = ServerIndices {
+            commit,
+            applied: index.unwrap_or(before.applied),
+        };
         if commit < before.commit {
-            let explain = format!("{name}'s commit index decreased from {} to {commit}.", before.commit);
-            return Some(RuleViolation { explain, events: vec![id] });
+            let explain = format!(
+                "{name}'s commit index decreased from {} to {commit}.",
+                before.commit
+            );
+            return Some(RuleViolation {
+                explain,
+                events: vec![id],
+            });
         }
         let index = index.filter(|index| *index != before.applied + 1)?;
-        let explain = format!("{name} applies entry {index} directly after entry {}.", before.applied);
-        Some(RuleViolation { explain, events: vec![id] })
+        let explain = format!(
+            "{name} applies entry {index} directly after entry {}.",
+            before.applied
+        );
+        Some(RuleViolation {
+            explain,
+            events: vec![id],
+        })
     }
 }

@@ -1,4 +1,5 @@
-//! Checks for membership changes. They reconstruct configurations from disk writes and applied entries.
+//! Checks for membership changes. They reconstruct configurations from disk writes and applied
+//! entries.
 
 use super::{applied_entry, persist_note};
 use crate::log::config::{Config, format_servers, servers_in};
@@ -35,7 +36,14 @@ pub(super) struct MembershipCheck {
 impl MembershipCheck {
     pub(super) fn new(rule: MembershipRule) -> MembershipCheck {
         let (configs, committed_configs, applied_terms, stored) = Default::default();
-        MembershipCheck { rule, configs, committed_configs, commit: 0, applied_terms, stored }
+        MembershipCheck {
+            rule,
+            configs,
+            committed_configs,
+            commit: 0,
+            applied_terms,
+            stored,
+        }
     }
 
     /// Records a stored entry. Returns true for its first copy, which is the leader's.
@@ -48,7 +56,12 @@ impl MembershipCheck {
 
     fn on_write(&mut self, ctx: &Ctx, node: NodeId, saved: &PersistNote) -> Option<String> {
         let me = usize::from(node);
-        if let Some(SavedSnapshot { index, term, installed: true }) = saved.snapshot {
+        if let Some(SavedSnapshot {
+            index,
+            term,
+            installed: true,
+        }) = saved.snapshot
+        {
             self.configs[me] = self.committed_configs.clone();
             self.record_stored(node, index, term);
         }
@@ -75,25 +88,42 @@ impl MembershipCheck {
             MembershipRule::MajoritiesOverlap => {
                 let old_quorum = (0..1 << SERVERS_MAX)
                     .find(|old_quorum| old.is_quorum(*old_quorum) && new.is_quorum(!old_quorum))?;
-                let (one, two) = (format_servers(ctx, old_quorum), format_servers(ctx, new.all_voters() & !old_quorum));
+                let (one, two) = (
+                    format_servers(ctx, old_quorum),
+                    format_servers(ctx, new.all_voters() & !old_quorum),
+                );
                 format!("so that an old majority ({one}) and a new one ({two}) share no server")
             }
-            MembershipRule::OneChange if index > 0 && !self.committed_configs.contains(&(index, old)) => {
+            MembershipRule::OneChange
+                if index > 0 && !self.committed_configs.contains(&(index, old)) =>
+            {
                 format!("before the previous change, entry {index}, is committed")
             }
-            MembershipRule::ChangeInCurrentTerm if self.applied_terms[usize::from(leader)] != term => {
+            MembershipRule::ChangeInCurrentTerm
+                if self.applied_terms[usize::from(leader)] != term =>
+            {
                 format!("before it has committed an entry from its own term ({term})")
             }
             MembershipRule::VoterCaughtUp => {
                 let lagging = servers_in(new.voters & !old.all_voters()).find(|&server| {
-                    let joined = configs.iter().rev().take_while(|(_, config)| config.is_member(server)).last();
+                    let joined = configs
+                        .iter()
+                        .rev()
+                        .take_while(|(_, config)| config.is_member(server))
+                        .last();
                     joined.is_none_or(|entry| !self.configs[usize::from(server)].contains(entry))
                 })?;
-                format!("and makes {} a voter before it has caught up as a learner", ctx.name(lagging))
+                format!(
+                    "and makes {} a voter before it has caught up as a learner",
+                    ctx.name(lagging)
+                )
             }
             _ => return None,
         };
-        Some(format!("{} changes the configuration {problem}.", ctx.name(leader)))
+        Some(format!(
+            "{} changes the configuration {problem}.",
+            ctx.name(leader)
+        ))
     }
 
     fn on_apply(&mut self, ctx: &Ctx, node: NodeId, applied: &AppliedEntry) -> Option<String> {
@@ -106,25 +136,49 @@ impl MembershipCheck {
         if let Command::Configure(config) = *applied.entry.command {
             self.committed_configs.push((index, config));
         }
-        // The first server to apply an entry is the leader. It counted the replicas of the entry at its commit index.
+        // The first server to apply an entry is the leader. It counted the replicas of the entry at
+        // its commit index.
         let &(config_index, config) = self.configs[usize::from(node)].last()?;
-        if self.rule != MembershipRule::CommitQuorum || index != applied.commit || index < config_index {
+        if self.rule != MembershipRule::CommitQuorum
+            || index != applied.commit
+            || index < config_index
+        {
             return None;
         }
-        let replicas = self.stored.get(&term)?.iter().rev().fold(0, |mask, last| mask << 1 | u16::from(*last >= index));
+        let replicas = self
+            .stored
+            .get(&term)?
+            .iter()
+            .rev()
+            .fold(0, |mask, last| mask << 1 | u16::from(*last >= index));
         (!config.is_quorum(replicas)).then(|| {
-            let (name, replicas, config) = (ctx.name(node), format_servers(ctx, replicas), config.describe(ctx));
-            format!("{name} commits entry {index}, which is only on {replicas}. That is not a majority of its configuration ({config}).")
+            let (name, replicas, config) = (
+                ctx.name(node),
+                format_servers(ctx, replicas),
+                config.describe(ctx),
+            );
+            format!(
+                "{name} commits entry {index}, which is only on {replicas}. That is not a \
+                 majority of its configuration ({config})."
+            )
         })
     }
 }
 
 impl Check<RaftLock> for MembershipCheck {
-    fn observe(&mut self, cx: &CheckContext<'_, RaftLock>, id: RecordId, record: &Record) -> Option<RuleViolation> {
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, RaftLock>,
+        id: RecordId,
+        record: &Record,
+    ) -> Option<RuleViolation> {
         let explain = match record.kind {
             RecordKind::Persist => self.on_write(cx.ctx, record.node, persist_note(cx, record)?),
             _ => self.on_apply(cx.ctx, record.node, applied_entry(cx, record)?),
         }?;
-        Some(RuleViolation { explain, events: vec![id] })
+        Some(RuleViolation {
+            explain,
+            events: vec![id],
+        })
     }
 }

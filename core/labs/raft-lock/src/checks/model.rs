@@ -1,4 +1,5 @@
-//! An independent model of the lock table and the wait-for graph, built from the effects of applied entries.
+//! An independent model of the lock table and the wait-for graph, built from the effects of applied
+//! entries.
 
 use crate::locks::{LockEffect, LockEffectKind, Mode};
 use crate::{Command, Index};
@@ -31,10 +32,16 @@ fn modes_conflict(one: Mode, two: Mode) -> bool {
 }
 
 impl LockModel {
-    /// Call before applying an entry's effects. An acquire starts a transaction if its client has no claims.
+    /// Call before applying an entry's effects. An acquire starts a transaction if its client has
+    /// no claims.
     pub(super) fn begin_transaction(&mut self, index: Index, command: &Command) {
         if let Command::Acquire { call, .. } = command
-            && !self.locks.values().any(|l| l.holders.iter().chain(&l.queue).any(|c| c.client == call.client))
+            && !self.locks.values().any(|l| {
+                l.holders
+                    .iter()
+                    .chain(&l.queue)
+                    .any(|c| c.client == call.client)
+            })
         {
             self.ages.insert(call.client, index);
         }
@@ -46,7 +53,12 @@ impl LockModel {
 
     pub(super) fn apply(&mut self, effect: &LockEffect) {
         let lock = self.locks.entry(Rc::clone(&effect.resource)).or_default();
-        let LockEffect { client, mode, token, .. } = *effect;
+        let LockEffect {
+            client,
+            mode,
+            token,
+            ..
+        } = *effect;
         let claim = Claim { client, mode };
         let remove_client = |claims: &mut Vec<Claim>| claims.retain(|c| c.client != client);
         match effect.kind {
@@ -58,11 +70,17 @@ impl LockModel {
             LockEffectKind::Queued => {
                 let holds = |client| lock.holders.iter().any(|h| h.client == client);
                 let upgrades = lock.queue.iter().take_while(|w| holds(w.client)).count();
-                let position = if holds(client) { upgrades } else { lock.queue.len() };
+                let position = if holds(client) {
+                    upgrades
+                } else {
+                    lock.queue.len()
+                };
                 lock.queue.insert(position, claim);
             }
             LockEffectKind::Released => remove_client(&mut lock.holders),
-            LockEffectKind::Aborted | LockEffectKind::Expired if token > 0 => remove_client(&mut lock.holders),
+            LockEffectKind::Aborted | LockEffectKind::Expired if token > 0 => {
+                remove_client(&mut lock.holders)
+            }
             LockEffectKind::Aborted | LockEffectKind::Expired => remove_client(&mut lock.queue),
         }
         if lock.holders.is_empty() && lock.queue.is_empty() {
@@ -70,15 +88,27 @@ impl LockModel {
         }
     }
 
-    /// The clients that block a request. A request not yet queued is treated as the last in the queue.
+    /// The clients that block a request. A request not yet queued is treated as the last in the
+    /// queue.
     pub(super) fn blockers(&self, resource: &str, client: NodeId, mode: Mode) -> BTreeSet<NodeId> {
-        let Some(lock) = self.locks.get(resource) else { return BTreeSet::new() };
-        let position = lock.queue.iter().position(|w| w.client == client).unwrap_or(lock.queue.len());
+        let Some(lock) = self.locks.get(resource) else {
+            return BTreeSet::new();
+        };
+        let position = lock
+            .queue
+            .iter()
+            .position(|w| w.client == client)
+            .unwrap_or(lock.queue.len());
         // Upgrades go ahead of all other waiters.
         let holds = |client| lock.holders.iter().any(|h| h.client == client);
-        let before = lock.queue[..position].iter().filter(|w| !holds(client) || holds(w.client));
+        let before = lock.queue[..position]
+            .iter()
+            .filter(|w| !holds(client) || holds(w.client));
         let claims = lock.holders.iter().chain(before);
-        claims.filter(|c| c.client != client && modes_conflict(c.mode, mode)).map(|c| c.client).collect()
+        claims
+            .filter(|c| c.client != client && modes_conflict(c.mode, mode))
+            .map(|c| c.client)
+            .collect()
     }
 
     /// The wait-for graph.
@@ -86,13 +116,17 @@ impl LockModel {
         let mut graph: BTreeMap<NodeId, BTreeSet<NodeId>> = BTreeMap::new();
         for (resource, lock) in &self.locks {
             for waiter in &lock.queue {
-                graph.entry(waiter.client).or_default().extend(self.blockers(resource, waiter.client, waiter.mode));
+                graph
+                    .entry(waiter.client)
+                    .or_default()
+                    .extend(self.blockers(resource, waiter.client, waiter.mode));
             }
         }
         graph
     }
 
-    /// Whether `client` is in a cycle whose other transactions all started at or before index `youngest`.
+    /// Whether `client` is in a cycle whose other transactions all started at or before index
+    /// `youngest`.
     pub(super) fn is_in_cycle(&self, client: NodeId, youngest: Index) -> bool {
         let graph = self.wait_for_graph();
         let mut reached = BTreeSet::new();

@@ -1,20 +1,32 @@
-//! Clients' commands, expired leases and wait timeouts. A job with several locks has an episode for each command.
+//! Clients' commands, expired leases and wait timeouts. A job with several locks has an episode for
+//! each command.
 
 use super::Observer;
 use crate::locks::{LockEffectKind, Outcome};
 use crate::note::{HeldLocksNote, LockChange};
-use crate::{AppliedEntry, ClientReply, ClientReplyNote, ClientRequest, Command, Message, Note, Role};
+use crate::{
+    AppliedEntry, ClientReply, ClientReplyNote, ClientRequest, Command, Message, Note, Role,
+};
 use lightcone_protocol::episodes::{EpisodeId, EpisodeKind};
 use lightcone_trace::frame::Status;
 use lightcone_trace::{DropReason, NodeId, RecordId, RecordKind, drop_reason};
 use std::collections::VecDeque;
 
 static REQUEST: EpisodeKind = EpisodeKind::new("request", "requests").folded_after(4);
-static DEADLOCK: EpisodeKind = EpisodeKind::new("deadlock", "deadlocks").folded_after(1).headline();
-static ABORT: EpisodeKind = EpisodeKind::new("lock conflict", "lock conflicts").folded_after(1).headline();
-static EXPIRY: EpisodeKind = EpisodeKind::new("expired lease", "expired leases").folded_after(2).headline();
-static SESSION_END: EpisodeKind = EpisodeKind::new("ended session", "ended sessions").folded_after(2);
-static WAIT_TIMEOUT: EpisodeKind = EpisodeKind::new("wait timeout", "wait timeouts").folded_after(2).headline();
+static DEADLOCK: EpisodeKind = EpisodeKind::new("deadlock", "deadlocks")
+    .folded_after(1)
+    .headline();
+static ABORT: EpisodeKind = EpisodeKind::new("lock conflict", "lock conflicts")
+    .folded_after(1)
+    .headline();
+static EXPIRY: EpisodeKind = EpisodeKind::new("expired lease", "expired leases")
+    .folded_after(2)
+    .headline();
+static SESSION_END: EpisodeKind =
+    EpisodeKind::new("ended session", "ended sessions").folded_after(2);
+static WAIT_TIMEOUT: EpisodeKind = EpisodeKind::new("wait timeout", "wait timeouts")
+    .folded_after(2)
+    .headline();
 static LATE_ANSWER: EpisodeKind = EpisodeKind::new("late answer", "late answers");
 
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
@@ -93,7 +105,10 @@ pub(super) struct ClientState {
 
 impl ClientState {
     fn position(&self, serial: u32) -> Option<usize> {
-        self.commands.iter().rposition(|(known, _)| *known <= serial).filter(|&i| self.commands[i].0 == serial)
+        self.commands
+            .iter()
+            .rposition(|(known, _)| *known <= serial)
+            .filter(|&i| self.commands[i].0 == serial)
     }
 
     pub(super) fn command(&self, serial: u32) -> Option<EpisodeId> {
@@ -120,7 +135,10 @@ impl Observer<'_, '_> {
     }
 
     fn operation(&mut self, episode: EpisodeId) -> &mut Operation {
-        self.state.operations.get_mut(episode).expect("a client refers only to operations")
+        self.state
+            .operations
+            .get_mut(episode)
+            .expect("a client refers only to operations")
     }
 
     fn begin_operation(&mut self, topic: Topic, client: NodeId) -> EpisodeId {
@@ -131,7 +149,14 @@ impl Observer<'_, '_> {
             Topic::WaitTimeout => &WAIT_TIMEOUT,
             Topic::LateAnswer => &LATE_ANSWER,
         });
-        self.state.operations.insert(episode, Operation { topic, client, ..Operation::default() });
+        self.state.operations.insert(
+            episode,
+            Operation {
+                topic,
+                client,
+                ..Operation::default()
+            },
+        );
         episode
     }
 
@@ -140,16 +165,23 @@ impl Observer<'_, '_> {
         self.first_of(episode) < self.state.last_fault || Some(episode) < self.state.last_win
     }
 
-    /// The episode of a command that is not committed yet. Opening a session counts towards the job that waits for it.
+    /// The episode of a command that is not committed yet. Opening a session counts towards the job
+    /// that waits for it.
     fn open_command(&mut self, client: NodeId, serial: u32) -> Option<EpisodeId> {
         let client = self.client(client);
-        let episode = if serial == 0 { client.current_command() } else { client.command(serial) };
+        let episode = if serial == 0 {
+            client.current_command()
+        } else {
+            client.command(serial)
+        };
         episode.filter(|&episode| self.operation(episode).commit.is_none())
     }
 
     fn note_delay(&mut self, episode: EpisodeId, delay: Delay) {
         // Otherwise a request that reaches no leader would have no arrow.
-        if self.operation(episode).delay.is_none() && matches!(delay, Delay::Lost(_) | Delay::Unavailable(..)) {
+        if self.operation(episode).delay.is_none()
+            && matches!(delay, Delay::Lost(_) | Delay::Unavailable(..))
+        {
             self.log.feature(self.id);
         }
         let is_overtaken = self.is_overtaken(episode);
@@ -177,15 +209,20 @@ impl Observer<'_, '_> {
 
     fn begin_command(&mut self, serial: u32, ask: &ClientRequest) {
         let node = self.record.node;
-        let Some(mut episode) = self.client(node).current_command() else { return };
+        let Some(mut episode) = self.client(node).current_command() else {
+            return;
+        };
         let is_latest = episode as usize + 1 == self.log.episodes().len();
         if self.client(node).has_started_job || !is_latest {
-            let previous = std::mem::replace(&mut episode, self.begin_operation(Topic::NextCommand, node));
+            let previous =
+                std::mem::replace(&mut episode, self.begin_operation(Topic::NextCommand, node));
             self.log.join(episode, previous);
         }
         let operation = self.operation(episode);
         operation.ask = Some(ask.clone());
-        operation.delay.take_if(|delay| *delay == Delay::EarlierRequest);
+        operation
+            .delay
+            .take_if(|delay| *delay == Delay::EarlierRequest);
         let client = self.client(node);
         client.commands.push((serial, episode));
         (client.has_started_job, client.awaited) = (true, None);
@@ -197,7 +234,9 @@ impl Observer<'_, '_> {
         if is_new {
             self.begin_command(serial, ask);
         }
-        let Some(episode) = self.open_command(client, serial) else { return };
+        let Some(episode) = self.open_command(client, serial) else {
+            return;
+        };
         self.assign(self.id, Some(episode));
         if !is_new && self.at(input).kind == RecordKind::Timeout {
             self.assign(input, Some(episode));
@@ -208,7 +247,8 @@ impl Observer<'_, '_> {
         }
     }
 
-    /// The episode in which a command makes progress at this leader. If it was stuck in an earlier step, that is a new one.
+    /// The episode in which a command makes progress at this leader. If it was stuck in an earlier
+    /// step, that is a new one.
     fn continue_command(&mut self, client: NodeId, serial: u32) -> Option<EpisodeId> {
         let (node, position) = (self.record.node, self.client(client).position(serial)?);
         let earlier = self.client(client).commands[position].1;
@@ -221,16 +261,25 @@ impl Observer<'_, '_> {
             return Some(earlier);
         }
         let ask = operation.ask.clone();
-        let topic = if operation.commit.is_some() { Topic::Duplicate } else { Topic::Retry };
+        let topic = if operation.commit.is_some() {
+            Topic::Duplicate
+        } else {
+            Topic::Retry
+        };
         let episode = self.begin_operation(topic, client);
         self.operation(episode).ask = ask;
-        self.log.episode_mut(episode).joined_to = self.log.current_action().filter(|&action| action + 1 == episode);
+        self.log.episode_mut(episode).joined_to = self
+            .log
+            .current_action()
+            .filter(|&action| action + 1 == episode);
         self.client(client).commands[position].1 = episode;
         Some(episode)
     }
 
     pub(super) fn on_ask(&mut self, client: NodeId, server: NodeId, serial: u32) {
-        let Some(mut episode) = self.open_command(client, serial) else { return };
+        let Some(mut episode) = self.open_command(client, serial) else {
+            return;
+        };
         if self.record.kind == RecordKind::Drop {
             return self.on_lost_try(episode);
         }
@@ -258,8 +307,13 @@ impl Observer<'_, '_> {
 
     /// Handles an acknowledgement, or a loss on the way to or from a follower.
     pub(super) fn on_replication(&mut self) {
-        let operation = self.log.owner(self.id).and_then(|episode| self.state.operations.get_mut(episode));
-        let Some(operation) = operation.filter(|operation| operation.commit.is_none()) else { return };
+        let operation = self
+            .log
+            .owner(self.id)
+            .and_then(|episode| self.state.operations.get_mut(episode));
+        let Some(operation) = operation.filter(|operation| operation.commit.is_none()) else {
+            return;
+        };
         if self.record.kind == RecordKind::Receive {
             self.log.cite(self.id);
         } else {
@@ -274,14 +328,22 @@ impl Observer<'_, '_> {
         }
     }
 
-    pub(super) fn on_answer(&mut self, client: NodeId, serial: u32, answer: &ClientReply, note: Option<&Note>) {
+    pub(super) fn on_answer(
+        &mut self,
+        client: NodeId,
+        serial: u32,
+        answer: &ClientReply,
+        note: Option<&Note>,
+    ) {
         let kind = self.record.kind;
         let open = self
             .open_command(client, serial)
             .filter(|&open| serial > 0 || self.log.owner(self.record.cause) == Some(open));
         match (answer, open) {
             (ClientReply::Table(_), Some(_)) if kind == RecordKind::Send => {
-                let Some(episode) = self.continue_command(client, serial) else { return };
+                let Some(episode) = self.continue_command(client, serial) else {
+                    return;
+                };
                 self.operation(episode).commit = Some(self.id);
                 self.client(client).awaited = Some(episode);
                 if !self.cx.ctx.setup.broken.stale_reads {
@@ -293,11 +355,18 @@ impl Observer<'_, '_> {
                 self.client(client).lost_keep_alive = None;
                 self.on_keep_alive(client);
             }
-            (ClientReply::NotLeader(_) | ClientReply::NotVoter(_), Some(open)) if kind == RecordKind::Drop => {
+            (ClientReply::NotLeader(_) | ClientReply::NotVoter(_), Some(open))
+                if kind == RecordKind::Drop =>
+            {
                 self.on_lost_try(open)
             }
             (ClientReply::NotLeader(None), Some(open)) => self.note_delay(open, Delay::NoLeader),
-            (ClientReply::NotLeader(_) | ClientReply::NotVoter(_) | ClientReply::Outcome(Outcome::Registered), _) => {}
+            (
+                ClientReply::NotLeader(_)
+                | ClientReply::NotVoter(_)
+                | ClientReply::Outcome(Outcome::Registered),
+                _,
+            ) => {}
             (ClientReply::Outcome(Outcome::Queued), _) => {
                 let send = self.cx.history.trace.message(self.record.message).send;
                 let command = self.client(client).command(serial);
@@ -308,7 +377,8 @@ impl Observer<'_, '_> {
             _ => {
                 // One `send` record may answer several reads.
                 if let (ClientReply::Table(_), Some(read)) = (answer, open) {
-                    self.operation(read).commit = Some(self.cx.history.trace.message(self.record.message).send);
+                    self.operation(read).commit =
+                        Some(self.cx.history.trace.message(self.record.message).send);
                     self.client(client).awaited = open;
                 }
                 self.on_result(client, serial, answer, note);
@@ -319,12 +389,17 @@ impl Observer<'_, '_> {
     /// Handles the receipt or loss of a final answer.
     fn on_result(&mut self, node: NodeId, serial: u32, answer: &ClientReply, note: Option<&Note>) {
         let (id, client) = (self.id, self.client(node));
-        let is_current = serial == 0 || client.commands.last().is_some_and(|(last, _)| *last == serial);
+        let is_current = serial == 0
+            || client
+                .commands
+                .last()
+                .is_some_and(|(last, _)| *last == serial);
         let awaited = client.awaited.filter(|_| is_current);
         self.assign(id, awaited);
         let Some(mut episode) = awaited else { return };
         let last_fault = self.state.last_fault;
-        let has_resumed = self.at(last_fault).kind == RecordKind::Resume && self.at(last_fault).node == node;
+        let has_resumed =
+            self.at(last_fault).kind == RecordKind::Resume && self.at(last_fault).node == node;
         let is_loss = self.record.kind == RecordKind::Drop;
         let operation = self.operation(episode);
         if is_loss {
@@ -342,14 +417,17 @@ impl Observer<'_, '_> {
             self.join_latest_cause(episode);
         }
         let lost_answer = self.operation(episode).lost_answer;
-        if lost_answer.is_none_or(|loss| self.cx.history.trace.message(self.at(loss).message).to == node) {
+        if lost_answer
+            .is_none_or(|loss| self.cx.history.trace.message(self.at(loss).message).to == node)
+        {
             self.operation(episode).answer = Some(id);
         }
         self.log.feature(id);
         self.client(node).awaited = None;
     }
 
-    /// The episode in which a client's session ends. The client and the leader each notice that on their own.
+    /// The episode in which a client's session ends. The client and the leader each notice that on
+    /// their own.
     fn session_end(&mut self, client: NodeId, topic: Topic) -> EpisodeId {
         let known = self.client(client).expiry;
         if let Some(episode) = known.filter(|&episode| !self.is_overtaken(episode)) {
@@ -360,15 +438,20 @@ impl Observer<'_, '_> {
         let leader = self.state.leader();
         let obstacle = self.log.faults().obstacle(client, leader.unwrap_or(client));
         let last_loss = self.client(client).lost_keep_alive;
-        let recent_loss =
-            last_loss.filter(|&loss| self.at(loss).at_us + self.cx.ctx.setup.lease_us > self.record.at_us);
+        let recent_loss = last_loss
+            .filter(|&loss| self.at(loss).at_us + self.cx.ctx.setup.lease_us > self.record.at_us);
         self.operation(episode).delay = match (obstacle, leader) {
             (Some(obstacle), _) => Some(Delay::Unavailable(client, obstacle)),
             (_, None) => Some(Delay::NoLeader),
-            (_, Some(leader)) if !self.state.reaches_majority(self.log, leader) => Some(Delay::NoMajority(leader)),
+            (_, Some(leader)) if !self.state.reaches_majority(self.log, leader) => {
+                Some(Delay::NoMajority(leader))
+            }
             _ => recent_loss.map(Delay::Lost),
         };
-        let cause = self.log.current_action().filter(|_| is_told || topic == Topic::SessionEnd);
+        let cause = self
+            .log
+            .current_action()
+            .filter(|_| is_told || topic == Topic::SessionEnd);
         let begun = self.log.episode_mut(episode);
         (begun.is_trivial, begun.joined_to) = (true, cause);
         self.client(client).expiry = Some(episode);
@@ -378,7 +461,11 @@ impl Observer<'_, '_> {
     /// Tells that the client knows of the end of its session.
     fn notice_session_end(&mut self, topic: Topic) -> Option<&mut Operation> {
         // The record of a timer that the user fires stays in its action.
-        if self.log.current_action().is_some_and(|action| self.first_of(action) == self.id) {
+        if self
+            .log
+            .current_action()
+            .is_some_and(|action| self.first_of(action) == self.id)
+        {
             return None;
         }
         let episode = self.session_end(self.record.node, topic);
@@ -397,7 +484,10 @@ impl Observer<'_, '_> {
             LockChange::Revoked { .. } => {
                 matches!(
                     self.cx.history.message(self.record),
-                    Some(Message::Answer { answer: ClientReply::Outcome(Outcome::Expired), .. })
+                    Some(Message::Answer {
+                        answer: ClientReply::Outcome(Outcome::Expired),
+                        ..
+                    })
                 )
             }
             LockChange::Granted { .. } | LockChange::Released => false,
@@ -432,8 +522,10 @@ impl Observer<'_, '_> {
             Command::Register { client, .. } => Some(self.session_end(client, Topic::SessionEnd)),
             Command::Withdraw { call } => {
                 let open = self.client(call.client).wait_timeout;
-                let open = open.filter(|&open| self.log.episode(open).is_trivial && !self.is_overtaken(open));
-                let episode = open.unwrap_or_else(|| self.begin_operation(Topic::WaitTimeout, call.client));
+                let open = open
+                    .filter(|&open| self.log.episode(open).is_trivial && !self.is_overtaken(open));
+                let episode =
+                    open.unwrap_or_else(|| self.begin_operation(Topic::WaitTimeout, call.client));
                 self.log.episode_mut(episode).is_trivial = true;
                 self.client(call.client).wait_timeout = Some(episode);
                 Some(episode)
@@ -464,8 +556,10 @@ impl Observer<'_, '_> {
     /// Whether the current step handles the answer to entries that a heartbeat sent again.
     fn follows_retransmission(&self) -> bool {
         let input = self.at(self.state.input);
-        matches!(self.cx.history.message(input), Some(Message::AppendReply { .. }))
-            && self.at(self.at(self.answered_send(input)).cause).kind == RecordKind::Timeout
+        matches!(
+            self.cx.history.message(input),
+            Some(Message::AppendReply { .. })
+        ) && self.at(self.at(self.answered_send(input)).cause).kind == RecordKind::Timeout
     }
 
     fn commit_operation(&mut self, episode: EpisodeId, applied: &AppliedEntry) {
@@ -474,26 +568,40 @@ impl Observer<'_, '_> {
         if !applied.cycles.is_empty() {
             self.log.episode_mut(episode).kind = &DEADLOCK;
         } else if matches!(*applied.entry.command, Command::Acquire { .. })
-            && applied.effects.iter().any(|effect| effect.kind == LockEffectKind::Aborted)
+            && applied
+                .effects
+                .iter()
+                .any(|effect| effect.kind == LockEffectKind::Aborted)
         {
             self.log.episode_mut(episode).kind = &ABORT;
         }
         self.operation(episode).commit = Some(self.id);
-        if let Command::Acquire { call, resource, .. } | Command::Release { call, resource } = &*applied.entry.command {
+        if let Command::Acquire { call, resource, .. } | Command::Release { call, resource } =
+            &*applied.entry.command
+        {
             let operation = self.operation(episode);
             // The loss of one copy delays nothing if another arrives.
-            operation.delay.take_if(|delay| matches!(delay, Delay::Lost(_)) && !operation.has_timed_out);
-            self.operation(episode).blockers = self.state.locks.blockers(call.client, resource).unwrap_or_default();
+            operation
+                .delay
+                .take_if(|delay| matches!(delay, Delay::Lost(_)) && !operation.has_timed_out);
+            self.operation(episode).blockers = self
+                .state
+                .locks
+                .blockers(call.client, resource)
+                .unwrap_or_default();
             self.client(call.client).awaited = Some(episode);
             if self.operation(episode).has_lost_replication && self.follows_retransmission() {
                 self.note_delay(episode, Delay::Replication);
             }
         }
         for effect in applied.effects.iter() {
-            if effect.kind == LockEffectKind::Granted && self.log.faults().status(effect.client) == Status::Paused {
+            if effect.kind == LockEffectKind::Granted
+                && self.log.faults().status(effect.client) == Status::Paused
+            {
                 self.operation(episode).paused_holder = Some(effect.client);
             }
-            self.client(effect.client).awaited = (effect.kind != LockEffectKind::Expired).then_some(episode);
+            self.client(effect.client).awaited =
+                (effect.kind != LockEffectKind::Expired).then_some(episode);
         }
     }
 }

@@ -12,19 +12,38 @@ use std::rc::Rc;
 /// The clients' full names and their letters, or only their number if there are many.
 fn client_names(ctx: &Ctx, clients: impl Iterator<Item = NodeId>) -> [String; 2] {
     let names: Vec<&str> = clients.map(|client| ctx.name(client)).collect();
-    let full = if names.len() > 2 { format!("{} clients", names.len()) } else { names.join(" and ") };
-    let letters = names.iter().map(|name| name.strip_prefix("client_").filter(|rest| rest.len() == 1).unwrap_or(name));
-    let short = if names.len() > 2 { full.clone() } else { Vec::from_iter(letters).join(" and ") };
+    let full = if names.len() > 2 {
+        format!("{} clients", names.len())
+    } else {
+        names.join(" and ")
+    };
+    let letters = names.iter().map(|name| {
+        name.strip_prefix("client_")
+            .filter(|rest| rest.len() == 1)
+            .unwrap_or(name)
+    });
+    let short = if names.len() > 2 {
+        full.clone()
+    } else {
+        Vec::from_iter(letters).join(" and ")
+    };
     [full, short]
 }
 
 fn track_band(ctx: &Ctx, lock: Option<&Resource>) -> BandHint {
-    let Some(lock) = lock else { return BandHint::new(Hue::Grey, &["free"]) };
-    let [holders, short_holders] = client_names(ctx, lock.holders.iter().map(|holder| holder.client));
+    let Some(lock) = lock else {
+        return BandHint::new(Hue::Grey, &["free"]);
+    };
+    let [holders, short_holders] =
+        client_names(ctx, lock.holders.iter().map(|holder| holder.client));
     if lock.queue.is_empty() {
         return BandHint::new(Hue::Blue, &[&holders, &short_holders]);
     }
-    let verb = if lock.queue.len() == 1 { "waits" } else { "wait" };
+    let verb = if lock.queue.len() == 1 {
+        "waits"
+    } else {
+        "wait"
+    };
     let [waiters, short_waiters] = client_names(ctx, lock.queue.iter().map(|waiter| waiter.client));
     // With a comma, "A, B and C wait" would include the holder.
     let separator = if lock.queue.len() == 1 { ',' } else { ';' };
@@ -47,23 +66,44 @@ fn subject(lock: &str) -> Rc<str> {
 impl Hints {
     pub(super) fn add_lock_tracks(&mut self, cx: &Cx<'_>, hints: &mut Vec<TrackHint>) {
         if let Some(Message::Ask {
-            serial, ask: ClientRequest::Acquire(lock, _) | ClientRequest::Release(lock), ..
+            serial,
+            ask: ClientRequest::Acquire(lock, _) | ClientRequest::Release(lock),
+            ..
         }) = cx.received()
         {
-            let (client, subject) = (cx.history.trace.message(cx.record.message).from, subject(lock));
-            hints.push(TrackHint::Declare(TrackOwner::Group, Rc::clone(&subject), Some(track_band(cx.ctx, None))));
+            let (client, subject) = (
+                cx.history.trace.message(cx.record.message).from,
+                subject(lock),
+            );
+            hints.push(TrackHint::Declare(
+                TrackOwner::Group,
+                Rc::clone(&subject),
+                Some(track_band(cx.ctx, None)),
+            ));
             hints.push(TrackHint::Subject(Rc::clone(&subject)));
             self.subjects.insert(client, (*serial, subject));
         }
         let answered = cx.sent().find_map(|(id, message)| {
-            let Message::Answer { serial, .. } = message else { return None };
-            self.subjects.get(&cx.history.trace.message(id).to).filter(|(asked, _)| asked == serial)
+            let Message::Answer { serial, .. } = message else {
+                return None;
+            };
+            self.subjects
+                .get(&cx.history.trace.message(id).to)
+                .filter(|(asked, _)| asked == serial)
         });
         hints.extend(answered.map(|(_, subject)| TrackHint::Subject(Rc::clone(subject))));
-        hints.extend(self.changed_locks.first().map(|lock| TrackHint::Subject(subject(lock))));
+        hints.extend(
+            self.changed_locks
+                .first()
+                .map(|lock| TrackHint::Subject(subject(lock))),
+        );
         for lock in &self.changed_locks {
             let band = track_band(cx.ctx, self.locks.table.resources.get(lock));
-            hints.push(TrackHint::Band(TrackOwner::Group, subject(lock), Some(band)));
+            hints.push(TrackHint::Band(
+                TrackOwner::Group,
+                subject(lock),
+                Some(band),
+            ));
         }
     }
 }

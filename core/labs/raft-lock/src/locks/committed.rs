@@ -25,7 +25,8 @@ impl CommittedLocks {
             if !is_leader || *known == applied.entry {
                 return false;
             }
-            // A broken protocol has replaced a committed entry. Clients get their answers from the new history.
+            // A broken protocol has replaced a committed entry. Clients get their answers from the
+            // new history.
             self.entries.truncate(position);
             self.table = LockTable::default();
             for (index, entry) in (1..).zip(&self.entries) {
@@ -35,20 +36,29 @@ impl CommittedLocks {
             // This server continues the history that was replaced.
             return applied.metrics.is_some();
         }
-        self.table.apply(rules, applied.index, &applied.entry.command);
+        self.table
+            .apply(rules, applied.index, &applied.entry.command);
         self.entries.push(applied.entry.clone());
         true
     }
 
     pub(crate) fn holds(&self, client: NodeId, lock: &str) -> bool {
-        self.table.resources.get(lock).is_some_and(|lock| lock.holder(client).is_some())
+        self.table
+            .resources
+            .get(lock)
+            .is_some_and(|lock| lock.holder(client).is_some())
     }
 
     /// The clients that a client waits for in a lock's queue.
     pub(crate) fn blockers(&self, client: NodeId, lock: &str) -> Option<Vec<NodeId>> {
         let lock = self.table.resources.get(lock)?;
-        let position = lock.queue.iter().position(|waiter| waiter.client == client)?;
-        let mut blockers: Vec<NodeId> = lock.blockers(position, client, lock.queue[position].mode).collect();
+        let position = lock
+            .queue
+            .iter()
+            .position(|waiter| waiter.client == client)?;
+        let mut blockers: Vec<NodeId> = lock
+            .blockers(position, client, lock.queue[position].mode)
+            .collect();
         blockers.sort_unstable();
         blockers.dedup();
         Some(blockers)

@@ -1,7 +1,8 @@
 //! The wait-for graph: who waits for whom, and the cycles in it.
 //!
-//! An edge goes from a waiter to each incompatible holder and to each incompatible waiter before it in the queue: the
-//! queue is FIFO, so it waits for those too, and some deadlocks exist through queue order alone.
+//! An edge goes from a waiter to each incompatible holder and to each incompatible waiter before it
+//! in the queue: the queue is FIFO, so it waits for those too, and some deadlocks exist through
+//! queue order alone.
 
 use super::LockTable;
 use borsh::BorshSerialize;
@@ -38,7 +39,9 @@ pub(crate) fn wait_edges(locks: &LockTable) -> Vec<WaitEdge> {
     let mut all_edges = Vec::new();
     for (name, lock) in &locks.resources {
         for (position, waiter) in lock.queue.iter().enumerate() {
-            let to: BTreeSet<NodeId> = lock.blockers(position, waiter.client, waiter.mode).collect();
+            let to: BTreeSet<NodeId> = lock
+                .blockers(position, waiter.client, waiter.mode)
+                .collect();
             all_edges.extend(to.into_iter().map(|blocker| WaitEdge {
                 waiter: waiter.client,
                 blocker,
@@ -52,7 +55,9 @@ pub(crate) fn wait_edges(locks: &LockTable) -> Vec<WaitEdge> {
 /// Finds a cycle, preferably one through `newest_waiter`.
 pub(crate) fn find_cycle(graph: &WaitForGraph, newest_waiter: NodeId) -> Option<Vec<NodeId>> {
     let others = graph.keys().copied().filter(|c| *c != newest_waiter);
-    std::iter::once(newest_waiter).chain(others).find_map(|start| find_cycle_through(graph, start))
+    std::iter::once(newest_waiter)
+        .chain(others)
+        .find_map(|start| find_cycle_through(graph, start))
 }
 
 /// Finds a path from `start` back to itself by depth-first search.
@@ -71,7 +76,12 @@ fn find_cycle_through(graph: &WaitForGraph, start: NodeId) -> Option<Vec<NodeId>
         }
         if visited.insert(to) {
             path.push(to);
-            stack.push(graph.get(&to).map(|t| t.iter().rev().copied().collect()).unwrap_or_default());
+            stack.push(
+                graph
+                    .get(&to)
+                    .map(|t| t.iter().rev().copied().collect())
+                    .unwrap_or_default(),
+            );
         }
     }
     None

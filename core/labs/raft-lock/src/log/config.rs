@@ -22,13 +22,20 @@ pub(crate) fn servers_in(mask: u16) -> impl Iterator<Item = NodeId> {
 
 /// The servers in a bit mask as `S1, S2`.
 pub(crate) fn format_servers(ctx: &Ctx, mask: u16) -> String {
-    servers_in(mask).map(|server| ctx.name(server)).collect::<Vec<_>>().join(", ")
+    servers_in(mask)
+        .map(|server| ctx.name(server))
+        .collect::<Vec<_>>()
+        .join(", ")
 }
 
 impl Config {
     /// The configuration in which the first `count` servers vote.
     pub(crate) fn with_first_voters(count: usize) -> Config {
-        Config { voters: (1 << count) - 1, old_voters: 0, learners: 0 }
+        Config {
+            voters: (1 << count) - 1,
+            old_voters: 0,
+            learners: 0,
+        }
     }
 
     pub(crate) fn is_joint(self) -> bool {
@@ -58,12 +65,15 @@ impl Config {
 
     /// The sets of voters that must each provide a majority.
     fn voter_sets(self) -> impl Iterator<Item = u16> {
-        [self.voters, self.old_voters].into_iter().filter(|group| *group != 0)
+        [self.voters, self.old_voters]
+            .into_iter()
+            .filter(|group| *group != 0)
     }
 
     /// For each set of voters, whether `mask` contains a majority of it.
     pub(crate) fn majorities(self, mask: u16) -> impl Iterator<Item = bool> {
-        self.voter_sets().map(move |group| 2 * (group & mask).count_ones() > group.count_ones())
+        self.voter_sets()
+            .map(move |group| 2 * (group & mask).count_ones() > group.count_ones())
     }
 
     pub(crate) fn is_quorum(self, mask: u16) -> bool {
@@ -72,8 +82,19 @@ impl Config {
 
     /// The highest value that a quorum has reached, given one value per server.
     pub(crate) fn quorum_value<T: Copy + Ord + Default>(self, values: &[T]) -> T {
-        let reached = |min: T| values.iter().rev().fold(0, |mask, value| mask << 1 | u16::from(*value >= min));
-        let higher = |best: T, &value: &T| if value > best && self.is_quorum(reached(value)) { value } else { best };
+        let reached = |min: T| {
+            values
+                .iter()
+                .rev()
+                .fold(0, |mask, value| mask << 1 | u16::from(*value >= min))
+        };
+        let higher = |best: T, &value: &T| {
+            if value > best && self.is_quorum(reached(value)) {
+                value
+            } else {
+                best
+            }
+        };
         values.iter().fold(T::default(), higher)
     }
 
@@ -81,7 +102,10 @@ impl Config {
         let voters = format_servers(ctx, self.voters);
         let text = match self.old_voters {
             0 => format!("voters {voters}"),
-            old => format!("old voters {}; new voters {voters}", format_servers(ctx, old)),
+            old => format!(
+                "old voters {}; new voters {voters}",
+                format_servers(ctx, old)
+            ),
         };
         match self.learners & !self.old_voters {
             0 => text,

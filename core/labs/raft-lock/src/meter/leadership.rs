@@ -8,7 +8,8 @@ use lightcone_protocol::CheckContext;
 use lightcone_spec::Sample;
 use lightcone_trace::{NodeId, Record, RecordKind};
 
-/// The time since a majority's last answer counts while it is within this many heartbeats, which allows for jitter.
+/// The time since a majority's last answer counts while it is within this many heartbeats, which
+/// allows for jitter.
 const FRESH_HEARTBEATS: u64 = 2;
 
 #[derive(Clone)]
@@ -17,7 +18,8 @@ struct Leader {
     term: Term,
     config: Config,
     answered_us: [u64; SERVERS_MAX],
-    /// A majority has answered since this time. It starts at the election, and again when a pause ends.
+    /// A majority has answered since this time. It starts at the election, and again when a pause
+    /// ends.
     confirmed_us: u64,
     /// Whether it was paused and no majority has answered since.
     is_interrupted: bool,
@@ -37,14 +39,22 @@ pub(super) struct Leadership {
 impl Leadership {
     pub(super) fn new(setup: &Setup) -> Leadership {
         let fresh_us = FRESH_HEARTBEATS * setup.heartbeat_us;
-        Leadership { fresh_us, gap_us_max: setup.election_max_us.max(fresh_us), ..Leadership::default() }
+        Leadership {
+            fresh_us,
+            gap_us_max: setup.election_max_us.max(fresh_us),
+            ..Leadership::default()
+        }
     }
 
     /// Returns how long the cluster has been unavailable before this election.
     pub(super) fn elect(&mut self, record: &Record, status: &StatusNote) -> u64 {
         let outage_us = record.at_us - self.available_until_us;
         // Late votes can elect a server whose term is already over.
-        if self.leader.as_ref().is_none_or(|leader| leader.term <= status.term) {
+        if self
+            .leader
+            .as_ref()
+            .is_none_or(|leader| leader.term <= status.term)
+        {
             self.available_until_us = record.at_us;
             self.leader = Some(Leader {
                 node: record.node,
@@ -59,9 +69,16 @@ impl Leadership {
     }
 
     /// Returns the interval of availability that a record completes.
-    pub(super) fn observe(&mut self, cx: &CheckContext<'_, RaftLock>, record: &Record) -> Option<Sample> {
+    pub(super) fn observe(
+        &mut self,
+        cx: &CheckContext<'_, RaftLock>,
+        record: &Record,
+    ) -> Option<Sample> {
         let (now_us, open_since_us) = (record.at_us, self.open_since_us(record.at_us));
-        let leader = self.leader.as_mut().filter(|leader| leader.node == record.node)?;
+        let leader = self
+            .leader
+            .as_mut()
+            .filter(|leader| leader.node == record.node)?;
         match (record.kind, cx.history.note(record)) {
             (RecordKind::Crash, _) => self.leader = None,
             (_, Some(Note::Stands(status))) if status.role != Role::Leader => self.leader = None,
@@ -91,26 +108,42 @@ impl Leadership {
         let leader = self.leader.as_mut()?;
         leader.answered_us[usize::from(server)] = now_us;
         leader.answered_us[usize::from(leader.node)] = now_us;
-        let (from_us, to_us) = (leader.confirmed_us, leader.config.quorum_value(&leader.answered_us));
+        let (from_us, to_us) = (
+            leader.confirmed_us,
+            leader.config.quorum_value(&leader.answered_us),
+        );
         if to_us <= from_us {
             return None;
         }
         (leader.confirmed_us, leader.is_interrupted) = (to_us, false);
-        if to_us - from_us > self.gap_us_max { None } else { self.close(from_us, to_us) }
+        if to_us - from_us > self.gap_us_max {
+            None
+        } else {
+            self.close(from_us, to_us)
+        }
     }
 
     fn close(&mut self, from_us: u64, to_us: u64) -> Option<Sample> {
         (from_us < to_us).then(|| {
             self.closed_us += to_us - from_us;
             self.available_until_us = to_us;
-            Sample { series: AVAILABILITY, value: to_us, of: from_us }
+            Sample {
+                series: AVAILABILITY,
+                value: to_us,
+                of: from_us,
+            }
         })
     }
 
     /// The start of the interval that no answer has completed yet; `now_us` if there is none.
     pub(super) fn open_since_us(&self, now_us: u64) -> u64 {
-        let is_fresh = |leader: &&Leader| !leader.is_interrupted && now_us <= leader.confirmed_us + self.fresh_us;
-        self.leader.as_ref().filter(is_fresh).map_or(now_us, |leader| leader.confirmed_us)
+        let is_fresh = |leader: &&Leader| {
+            !leader.is_interrupted && now_us <= leader.confirmed_us + self.fresh_us
+        };
+        self.leader
+            .as_ref()
+            .filter(is_fresh)
+            .map_or(now_us, |leader| leader.confirmed_us)
     }
 
     pub(super) fn available_us(&self, now_us: u64) -> u64 {

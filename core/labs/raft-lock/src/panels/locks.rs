@@ -18,27 +18,57 @@ const LOCKS_MAX: usize = 60;
 const SEARCHED_RECORDS_MAX: usize = 5_000;
 
 pub(super) fn lock_table_panel(ctx: &Ctx, servers: &[ProcessView<'_, RaftLock>]) -> Panel {
-    let rows =
-        most_applied_server(servers).into_iter().flat_map(|server| server.machine.resources.iter()).take(LOCKS_MAX);
+    let rows = most_applied_server(servers)
+        .into_iter()
+        .flat_map(|server| server.machine.resources.iter())
+        .take(LOCKS_MAX);
     let row = |(name, lock): (&Rc<str>, &Resource)| {
         let holders: Vec<String> = lock.holders.iter().map(|h| holder_text(ctx, h)).collect();
         let queue: Vec<String> = lock
             .queue
             .iter()
-            .map(|w| format!("{} {}{}", ctx.name(w.client), w.mode.name(), if w.upgrade { " upgrade" } else { "" }))
+            .map(|w| {
+                format!(
+                    "{} {}{}",
+                    ctx.name(w.client),
+                    w.mode.name(),
+                    if w.upgrade { " upgrade" } else { "" }
+                )
+            })
             .collect();
-        let queue_cell =
-            Cell::marked(queue.join(" → "), if queue.is_empty() { Highlight::Plain } else { Highlight::Held });
-        let why = lock.queue.front().map(|first| Topic::Waiting.about(first.client, 0));
-        (shorten(name), vec![Cell::marked(holders.join(", "), Highlight::Own), queue_cell.with_question(why)])
+        let queue_cell = Cell::marked(
+            queue.join(" → "),
+            if queue.is_empty() {
+                Highlight::Plain
+            } else {
+                Highlight::Held
+            },
+        );
+        let why = lock
+            .queue
+            .front()
+            .map(|first| Topic::Waiting.about(first.client, 0));
+        (
+            shorten(name),
+            vec![
+                Cell::marked(holders.join(", "), Highlight::Own),
+                queue_cell.with_question(why),
+            ],
+        )
     };
     let rows: Vec<_> = rows.map(row).collect();
     if rows.is_empty() {
-        return Panel::Table { title: "Locks".into(), says: "Nobody holds a lock.".into(), columns: Vec::new(), rows };
+        return Panel::Table {
+            title: "Locks".into(),
+            says: "Nobody holds a lock.".into(),
+            columns: Vec::new(),
+            rows,
+        };
     }
     Panel::Table {
         title: "Locks".into(),
-        says: "The lock table on the most up-to-date server. Holders are shown with their fencing token and any repeat acquisitions. Waiting clients are listed in queue order."
+        says: "The lock table on the most up-to-date server. Holders are shown with their fencing \
+               token and any repeat acquisitions. Waiting clients are listed in queue order."
             .into(),
         columns: vec!["Held by".into(), "Waiting".into()],
         rows,
@@ -46,22 +76,41 @@ pub(super) fn lock_table_panel(ctx: &Ctx, servers: &[ProcessView<'_, RaftLock>])
 }
 
 fn holder_text(ctx: &Ctx, holder: &Holder) -> String {
-    format!("{} {} ({}){}", ctx.name(holder.client), holder.mode.name(), holder.token, hold_count_suffix(holder.count))
+    format!(
+        "{} {} ({}){}",
+        ctx.name(holder.client),
+        holder.mode.name(),
+        holder.token,
+        hold_count_suffix(holder.count)
+    )
 }
 
-/// The current wait-for graph or, if the last applied entry closed a cycle, the graph just before it was broken.
+/// The current wait-for graph or, if the last applied entry closed a cycle, the graph just before
+/// it was broken.
 pub(super) fn wait_for_panel(ctx: &Ctx, servers: &[ProcessView<'_, RaftLock>]) -> Panel {
-    let Some(server) = most_applied_server(servers) else { return graph_panel(ctx, &WaitGraphData::default()) };
+    let Some(server) = most_applied_server(servers) else {
+        return graph_panel(ctx, &WaitGraphData::default());
+    };
     let locks = &server.machine;
-    let data = match locks.last_deadlock.as_ref().filter(|cycle| cycle.index == server.applied) {
+    let data = match locks
+        .last_deadlock
+        .as_ref()
+        .filter(|cycle| cycle.index == server.applied)
+    {
         Some(cycle) => WaitGraphData::from_deadlock(ctx, cycle),
         None => {
             let graph = deadlock::wait_for_graph(locks, false);
-            let cycle = graph.keys().next().and_then(|first| deadlock::find_cycle(&graph, *first));
+            let cycle = graph
+                .keys()
+                .next()
+                .and_then(|first| deadlock::find_cycle(&graph, *first));
             let description = match cycle {
                 Some(_) => "Deadlock: no client in this cycle will ever get its lock.",
                 None if graph.is_empty() => "No client is waiting.",
-                None => "Arrows point from each waiting client to the holders and earlier waiters that block it.",
+                None => {
+                    "Arrows point from each waiting client to the holders and earlier waiters that \
+                     block it."
+                }
             };
             let members = cycle.unwrap_or_default();
             WaitGraphData {
@@ -77,12 +126,22 @@ pub(super) fn wait_for_panel(ctx: &Ctx, servers: &[ProcessView<'_, RaftLock>]) -
     graph_panel(ctx, &data)
 }
 
-/// The entries that leaders have recently committed in their own terms, newest first, with the time in milliseconds.
-fn recent_commits<'a>(prefix: &TracePrefix<'a, RaftLock>) -> impl Iterator<Item = (u64, &'a AppliedEntry)> {
-    prefix.records().rev().take(SEARCHED_RECORDS_MAX).filter_map(|(_, record, note)| match note? {
-        Note::Applied(applied) => applied.metrics?.commit_latency_us.map(|_| (record.at_us / 1000, &**applied)),
-        _ => None,
-    })
+/// The entries that leaders have recently committed in their own terms, newest first, with the time
+/// in milliseconds.
+fn recent_commits<'a>(
+    prefix: &TracePrefix<'a, RaftLock>,
+) -> impl Iterator<Item = (u64, &'a AppliedEntry)> {
+    prefix
+        .records()
+        .rev()
+        .take(SEARCHED_RECORDS_MAX)
+        .filter_map(|(_, record, note)| match note? {
+            Note::Applied(applied) => applied
+                .metrics?
+                .commit_latency_us
+                .map(|_| (record.at_us / 1000, &**applied)),
+            _ => None,
+        })
 }
 
 fn ends_grant(effect: &LockEffect) -> bool {
@@ -96,18 +155,27 @@ pub(super) fn last_holder_panel(
 ) -> Option<Panel> {
     let server = most_applied_server(servers)
         .filter(|server| server.machine.resources.is_empty() && server.machine.last_token > 0)?;
-    let (at_ms, applied) =
-        recent_commits(prefix).find(|(_, applied)| applied.index <= server.applied && !applied.effects.is_empty())?;
+    let (at_ms, applied) = recent_commits(prefix)
+        .find(|(_, applied)| applied.index <= server.applied && !applied.effects.is_empty())?;
     let row = |effect: &LockEffect| {
-        let holder = format!("{} {} ({})", prefix.ctx.name(effect.client), effect.mode.name(), effect.token);
+        let holder = format!(
+            "{} {} ({})",
+            prefix.ctx.name(effect.client),
+            effect.mode.name(),
+            effect.token
+        );
         (shorten(&effect.resource), vec![Cell::plain(holder)])
     };
-    applied.effects.iter().all(ends_grant).then(|| Panel::Table {
-        title: "Locks".into(),
-        says: format!("Nobody holds a lock. This was the last holder, until {at_ms} ms."),
-        columns: vec!["Was held by".into()],
-        rows: applied.effects.iter().take(LOCKS_MAX).map(row).collect(),
-    })
+    applied
+        .effects
+        .iter()
+        .all(ends_grant)
+        .then(|| Panel::Table {
+            title: "Locks".into(),
+            says: format!("Nobody holds a lock. This was the last holder, until {at_ms} ms."),
+            columns: vec!["Was held by".into()],
+            rows: applied.effects.iter().take(LOCKS_MAX).map(row).collect(),
+        })
 }
 
 /// The last deadlock or else the last wait for a lock, if nobody waits now.
@@ -120,11 +188,14 @@ pub(super) fn last_wait_panel(
         return None;
     }
     let Some(deadlock) = &locks.last_deadlock else {
-        let data = recent_commits(prefix).find_map(|(at_ms, applied)| WaitGraphData::from_handover(at_ms, applied))?;
+        let data = recent_commits(prefix)
+            .find_map(|(at_ms, applied)| WaitGraphData::from_handover(at_ms, applied))?;
         return Some(graph_panel(prefix.ctx, &data));
     };
     let commit = recent_commits(prefix).find(|(_, applied)| applied.index == deadlock.index);
-    let time = commit.map(|(at_ms, _)| format!(", at {at_ms} ms")).unwrap_or_default();
+    let time = commit
+        .map(|(at_ms, _)| format!(", at {at_ms} ms"))
+        .unwrap_or_default();
     let mut data = WaitGraphData::from_deadlock(prefix.ctx, deadlock);
     data.description = format!("The last deadlock{time}. {}", data.description);
     data.is_past = deadlock.index < most_applied_server(servers)?.applied;
@@ -145,44 +216,92 @@ struct WaitGraphData {
 
 impl WaitGraphData {
     fn from_deadlock(ctx: &Ctx, last_deadlock: &Deadlock) -> WaitGraphData {
-        let Deadlock { index, victim, members, edges: waits, ages } = last_deadlock.clone();
+        let Deadlock {
+            index,
+            victim,
+            members,
+            edges: waits,
+            ages,
+        } = last_deadlock.clone();
         let reason = if members.contains(&victim) {
             "as it is the youngest in the cycle: its transaction started last"
         } else {
             "although it is not in the cycle"
         };
-        let description = format!("Entry {index} closed a cycle: {} was aborted, {reason}.", ctx.name(victim));
-        WaitGraphData { description, edges: waits, cycle: members, victim: Some(victim), ages, is_past: false }
+        let description = format!(
+            "Entry {index} closed a cycle: {} was aborted, {reason}.",
+            ctx.name(victim)
+        );
+        WaitGraphData {
+            description,
+            edges: waits,
+            cycle: members,
+            victim: Some(victim),
+            ages,
+            is_past: false,
+        }
     }
 
     /// The waits that an entry ends by passing on a lock.
     fn from_handover(at_ms: u64, applied: &AppliedEntry) -> Option<WaitGraphData> {
         let edge = |grant: &LockEffect| {
-            let previous =
-                applied.effects.iter().find(|effect| ends_grant(effect) && effect.resource == grant.resource)?;
-            Some(WaitEdge { waiter: grant.client, blocker: previous.client, lock: Rc::clone(&grant.resource) })
+            let previous = applied
+                .effects
+                .iter()
+                .find(|effect| ends_grant(effect) && effect.resource == grant.resource)?;
+            Some(WaitEdge {
+                waiter: grant.client,
+                blocker: previous.client,
+                lock: Rc::clone(&grant.resource),
+            })
         };
-        let grants = applied.effects.iter().filter(|effect| effect.kind == LockEffectKind::Granted);
+        let grants = applied
+            .effects
+            .iter()
+            .filter(|effect| effect.kind == LockEffectKind::Granted);
         let edges: Vec<WaitEdge> = grants.filter_map(edge).collect();
         edges.first()?;
-        let description = format!("The last wait that ended with a grant, at {at_ms} ms. No client is waiting now.");
-        Some(WaitGraphData { description, edges, is_past: true, ..WaitGraphData::default() })
+        let description = format!(
+            "The last wait that ended with a grant, at {at_ms} ms. No client is waiting now."
+        );
+        Some(WaitGraphData {
+            description,
+            edges,
+            is_past: true,
+            ..WaitGraphData::default()
+        })
     }
 
     fn is_in_cycle(&self, edge: &WaitEdge) -> bool {
         let next = |i: usize| self.cycle[(i + 1) % self.cycle.len()];
-        self.cycle.iter().enumerate().any(|(i, member)| *member == edge.waiter && next(i) == edge.blocker)
+        self.cycle
+            .iter()
+            .enumerate()
+            .any(|(i, member)| *member == edge.waiter && next(i) == edge.blocker)
     }
 }
 
 fn graph_panel(ctx: &Ctx, data: &WaitGraphData) -> Panel {
     // Draw no nodes if no client is waiting.
-    let mut clients: BTreeSet<NodeId> = data.ages.keys().copied().filter(|_| !data.edges.is_empty()).collect();
+    let mut clients: BTreeSet<NodeId> = data
+        .ages
+        .keys()
+        .copied()
+        .filter(|_| !data.edges.is_empty())
+        .collect();
     if data.is_past {
-        clients.extend(data.edges.iter().flat_map(|wait| [wait.waiter, wait.blocker]));
+        clients.extend(
+            data.edges
+                .iter()
+                .flat_map(|wait| [wait.waiter, wait.blocker]),
+        );
     }
     let node = |client: &NodeId| {
-        let start = data.ages.get(client).map(|age| format!("since entry {age}")).unwrap_or_default();
+        let start = data
+            .ages
+            .get(client)
+            .map(|age| format!("since entry {age}"))
+            .unwrap_or_default();
         let (mark, description) = match data.victim {
             Some(victim) if victim == *client => (Highlight::Bad, format!("{start}, victim")),
             _ if data.cycle.contains(client) => (Highlight::Held, start),
@@ -191,13 +310,29 @@ fn graph_panel(ctx: &Ctx, data: &WaitGraphData) -> Panel {
         let tone = Some((client % 7) as u8);
         let is_waiting = !data.is_past && data.edges.iter().any(|wait| wait.waiter == *client);
         let why = is_waiting.then_some(Topic::Waiting.about(*client, 0));
-        GraphNode { label: ctx.name(*client).into(), says: description, tone, mark, at: None, why }
+        GraphNode {
+            label: ctx.name(*client).into(),
+            says: description,
+            tone,
+            mark,
+            at: None,
+            why,
+        }
     };
     let position = |client: NodeId| clients.iter().position(|c| *c == client);
     let edge = |wait: &WaitEdge| {
         let (from, to) = (position(wait.waiter)?, position(wait.blocker)?);
-        let mark = if data.is_in_cycle(wait) { Highlight::Bad } else { Highlight::Plain };
-        Some(GraphEdge { from: from as u16, to: to as u16, label: shorten(&wait.lock), mark })
+        let mark = if data.is_in_cycle(wait) {
+            Highlight::Bad
+        } else {
+            Highlight::Plain
+        };
+        Some(GraphEdge {
+            from: from as u16,
+            to: to as u16,
+            label: shorten(&wait.lock),
+            mark,
+        })
     };
     Panel::Graph {
         title: "Who waits for whom".into(),

@@ -26,8 +26,16 @@ struct IndexRange {
 
 impl IndexRange {
     fn from_logs(logs: &[&Log]) -> IndexRange {
-        let last = logs.iter().map(|log| log.last_index()).max().unwrap_or(0).max(COLUMNS_MIN);
-        IndexRange { first: last.saturating_sub(COLUMNS_MAX - 1).max(1), last }
+        let last = logs
+            .iter()
+            .map(|log| log.last_index())
+            .max()
+            .unwrap_or(0)
+            .max(COLUMNS_MIN);
+        IndexRange {
+            first: last.saturating_sub(COLUMNS_MAX - 1).max(1),
+            last,
+        }
     }
 
     /// The column boundary to the left of an index, clamped to the visible range.
@@ -49,12 +57,22 @@ fn term_tone(term: Term) -> u8 {
 pub(super) fn view(ctx: &Ctx, servers: &[ProcessView<'_, RaftLock>]) -> Panel {
     let mut panel = panel(ctx, servers);
     if let Panel::Matrix { says, rows, .. } = &mut panel {
-        *says = "Each box is an entry and shows its term. A solid box is known to be committed.".into();
+        *says =
+            "Each box is an entry and shows its term. A solid box is known to be committed.".into();
         for (node, (row, server)) in (0..).zip(rows.iter_mut().zip(servers)) {
-            if let Some(Band { word, number: Some(term), .. }) = band(ctx, node, server) {
-                let is_pre_candidate = as_server(server).is_some_and(|server| server.role == Role::PreCandidate);
-                let (word, tone) =
-                    if is_pre_candidate { ("pre-candidate", Some(PURPLE_TONE)) } else { (word, row.tone) };
+            if let Some(Band {
+                word,
+                number: Some(term),
+                ..
+            }) = band(ctx, node, server)
+            {
+                let is_pre_candidate =
+                    as_server(server).is_some_and(|server| server.role == Role::PreCandidate);
+                let (word, tone) = if is_pre_candidate {
+                    ("pre-candidate", Some(PURPLE_TONE))
+                } else {
+                    (word, row.tone)
+                };
                 (row.says, row.tone) = (format!("{word}, term {term}"), tone);
             }
         }
@@ -63,29 +81,45 @@ pub(super) fn view(ctx: &Ctx, servers: &[ProcessView<'_, RaftLock>]) -> Panel {
 }
 
 pub(super) fn panel(ctx: &Ctx, servers: &[ProcessView<'_, RaftLock>]) -> Panel {
-    let logs: Vec<&Log> =
-        servers.iter().map(|process| as_server(process).map_or(&process.durable.log, |s| &s.log)).collect();
+    let logs: Vec<&Log> = servers
+        .iter()
+        .map(|process| as_server(process).map_or(&process.durable.log, |s| &s.log))
+        .collect();
     let range = IndexRange::from_logs(&logs);
-    let leader = servers.iter().filter_map(as_server).filter(|s| s.leader_state.is_some()).max_by_key(|s| s.term);
+    let leader = servers
+        .iter()
+        .filter_map(as_server)
+        .filter(|s| s.leader_state.is_some())
+        .max_by_key(|s| s.term);
     let row = |(i, process): (usize, &ProcessView<'_, RaftLock>)| {
         let server = as_server(process);
         let role_band = server.and_then(|_| band(ctx, i as NodeId, process));
         MatrixRow {
             head: ctx.names[i].clone(),
-            says: role_band.map_or_else(|| "down".into(), |band| band.text_with_counter_name("term")),
+            says: role_band
+                .map_or_else(|| "down".into(), |band| band.text_with_counter_name("term")),
             tone: role_band.map(|band| band.tone),
             why: server
                 .filter(|s| matches!(s.role, Role::Leader | Role::Candidate))
                 .map(|_| Topic::Elected.about(i as NodeId, 0)),
             cells: row_cells(ctx, server, logs[i], leader, range),
-            pins: row_pins(i, server, leader.filter(|leader| leader.config(ctx).is_member(i as NodeId)), range),
+            pins: row_pins(
+                i,
+                server,
+                leader.filter(|leader| leader.config(ctx).is_member(i as NodeId)),
+                range,
+            ),
         }
     };
     Panel::Matrix {
         title: "Logs".into(),
-        says: "Each box shows an entry's term. Filled: known to be committed; outlined: not yet; struck out: conflicts with the leader. Line: commitIndex; wedges: matchIndex, nextIndex."
+        says: "Each box shows an entry's term. Filled: known to be committed; outlined: not yet; \
+               struck out: conflicts with the leader. Line: commitIndex; wedges: matchIndex, \
+               nextIndex."
             .into(),
-        columns: (range.first..=range.last).map(|index| index.to_string()).collect(),
+        columns: (range.first..=range.last)
+            .map(|index| index.to_string())
+            .collect(),
         rows: servers.iter().enumerate().map(row).collect(),
     }
 }
@@ -108,20 +142,35 @@ fn row_cells(
             ..MatrixCell::default()
         });
     }
-    cells.extend((range.first.max(base + 1)..=range.last).map(|index| entry_cell(ctx, server, log, leader, index)));
+    cells.extend(
+        (range.first.max(base + 1)..=range.last)
+            .map(|index| entry_cell(ctx, server, log, leader, index)),
+    );
     cells
 }
 
-fn entry_cell(ctx: &Ctx, server: Option<&Server>, log: &Log, leader: Option<&Server>, index: Index) -> MatrixCell {
-    let overwritten_term =
-        server.and_then(|s| s.overwritten.iter().rev().find(|(i, _)| *i == index)).map(|(_, term)| *term);
+fn entry_cell(
+    ctx: &Ctx,
+    server: Option<&Server>,
+    log: &Log,
+    leader: Option<&Server>,
+    index: Index,
+) -> MatrixCell {
+    let overwritten_term = server
+        .and_then(|s| s.overwritten.iter().rev().find(|(i, _)| *i == index))
+        .map(|(_, term)| *term);
     let Some(entry) = log.entry(index) else {
         let overwritten = overwritten_term.map(|term| term.to_string());
-        return MatrixCell { span: 1, was: overwritten, ..MatrixCell::default() };
+        return MatrixCell {
+            span: 1,
+            was: overwritten,
+            ..MatrixCell::default()
+        };
     };
     let (commit, applied) = server.map_or((0, 0), |s| (s.commit, s.applied));
-    let leader_entry_term =
-        leader.filter(|l| server.is_none_or(|s| l.term >= s.term)).and_then(|l| l.log.term_at(index));
+    let leader_entry_term = leader
+        .filter(|l| server.is_none_or(|s| l.term >= s.term))
+        .and_then(|l| l.log.term_at(index));
     let (style, status) = match leader_entry_term {
         _ if index <= applied => (CellStyle::Solid, "applied"),
         _ if index <= commit => (CellStyle::Solid, "committed"),
@@ -129,28 +178,55 @@ fn entry_cell(ctx: &Ctx, server: Option<&Server>, log: &Log, leader: Option<&Ser
         _ => (CellStyle::Open, "not known to be committed"),
     };
     MatrixCell {
-        text: entry.term.to_string() + if matches!(*entry.command, Command::Configure(_)) { "c" } else { "" },
+        text: entry.term.to_string()
+            + if matches!(*entry.command, Command::Configure(_)) {
+                "c"
+            } else {
+                ""
+            },
         span: 1,
         tone: Some(term_tone(entry.term)),
         look: style,
         why: None,
         word: format!("{status}: {}", command_text(ctx, &entry.command)),
-        was: overwritten_term.filter(|term| *term != entry.term).map(|term| term.to_string()),
+        was: overwritten_term
+            .filter(|term| *term != entry.term)
+            .map(|term| term.to_string()),
     }
 }
 
-fn row_pins(i: usize, server: Option<&Server>, leader: Option<&Server>, range: IndexRange) -> Vec<Pin> {
+fn row_pins(
+    i: usize,
+    server: Option<&Server>,
+    leader: Option<&Server>,
+    range: IndexRange,
+) -> Vec<Pin> {
     let mut pins = Vec::new();
     if let Some(server) = server {
         let description = format!("commitIndex {}", server.commit);
-        pins.push(Pin { before: range.column_before(server.commit + 1), says: description, look: PinStyle::Line });
+        pins.push(Pin {
+            before: range.column_before(server.commit + 1),
+            says: description,
+            look: PinStyle::Line,
+        });
     }
     let is_leader = server.is_some_and(|s| s.role == Role::Leader);
-    if let Some(leader_state) = leader.and_then(|l| l.leader_state.as_ref()).filter(|_| !is_leader) {
+    if let Some(leader_state) = leader
+        .and_then(|l| l.leader_state.as_ref())
+        .filter(|_| !is_leader)
+    {
         let (next, matched) = (leader_state.next_index[i], leader_state.match_index[i]);
         let description = format!("matchIndex {matched}");
-        pins.push(Pin { before: range.column_before(matched + 1), says: description, look: PinStyle::Filled });
-        pins.push(Pin { before: range.column_before(next), says: format!("nextIndex {next}"), look: PinStyle::Open });
+        pins.push(Pin {
+            before: range.column_before(matched + 1),
+            says: description,
+            look: PinStyle::Filled,
+        });
+        pins.push(Pin {
+            before: range.column_before(next),
+            says: format!("nextIndex {next}"),
+            look: PinStyle::Open,
+        });
     }
     pins
 }

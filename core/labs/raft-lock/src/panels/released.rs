@@ -1,5 +1,6 @@
-//! The panels in their released form. The page shows the lab's views instead, but scripts read these through
-//! `Run::panels` and `frame().panels`, so their titles, order, kinds, columns and rows must not change.
+//! The panels in their released form. The page shows the lab's views instead, but scripts read
+//! these through `Run::panels` and `frame().panels`, so their titles, order, kinds, columns and
+//! rows must not change.
 
 use super::{configs, failure_detector_panel, locks, logs, votes_panel};
 use crate::{Ctx, RaftLock};
@@ -12,12 +13,21 @@ pub(crate) fn panels(ctx: &Ctx, processes: &[ProcessView<'_, RaftLock>]) -> Vec<
     let mut panels = vec![
         logs::panel(ctx, servers),
         locks::wait_for_panel(ctx, servers),
-        with_former_headings(locks::lock_table_panel(ctx, servers), &["held by", "waiting"]),
-        with_former_headings(votes_panel(ctx, servers), &["term", "votedFor", "yes", "no"]),
+        with_former_headings(
+            locks::lock_table_panel(ctx, servers),
+            &["held by", "waiting"],
+        ),
+        with_former_headings(
+            votes_panel(ctx, servers),
+            &["term", "votedFor", "yes", "no"],
+        ),
         failure_detector_panel(ctx, servers),
     ];
     if let Some(panel) = configs::panel(ctx, servers) {
-        panels.push(with_former_headings(panel, &["entry", "old voters", "voters", "learners"]));
+        panels.push(with_former_headings(
+            panel,
+            &["entry", "old voters", "voters", "learners"],
+        ));
     }
     panels
 }

@@ -14,7 +14,10 @@ use lightcone_trace::hints::Hue;
 /// The length of the longest log in Figure 7. In longer logs, the entries of a term share a chip.
 const SEPARATE_ENTRIES_MAX: Index = 12;
 
-pub(super) fn panel(prefix: &TracePrefix<'_, RaftLock>, servers: &[ProcessView<'_, RaftLock>]) -> Panel {
+pub(super) fn panel(
+    prefix: &TracePrefix<'_, RaftLock>,
+    servers: &[ProcessView<'_, RaftLock>],
+) -> Panel {
     let ctx = prefix.ctx;
     let is_long = |process: &ProcessView<'_, RaftLock>| {
         let log = as_server(process).map_or(&process.durable.log, |server| &server.log);
@@ -23,17 +26,29 @@ pub(super) fn panel(prefix: &TracePrefix<'_, RaftLock>, servers: &[ProcessView<'
     let groups_entries = servers.iter().any(is_long);
     let row = |(me, process): (NodeId, &ProcessView<'_, RaftLock>)| {
         let (server, disk) = (as_server(process), process.durable);
-        let (term, vote, log) =
-            server.map_or((disk.term, disk.voted_for, &disk.log), |s| (s.term, s.voted_for, &s.log));
+        let (term, vote, log) = server.map_or((disk.term, disk.voted_for, &disk.log), |s| {
+            (s.term, s.voted_for, &s.log)
+        });
         ChipRow::new(vec![
             vec![Chip::bold(ctx.name(me))],
             vec![role_chip(ctx, me, process)],
             vec![Chip::text(term.to_string())],
             vote.map_or_else(dash, |candidate| vec![Chip::text(ctx.name(candidate))]),
-            log_cell(log, server.map(|server| server.commit), groups_entries, prefix.row_limit(ROWS_MAX)),
+            log_cell(
+                log,
+                server.map(|server| server.commit),
+                groups_entries,
+                prefix.row_limit(ROWS_MAX),
+            ),
         ])
     };
-    let columns = ["Server", "Role", "Term", "Voted for", "Log (term of each entry)"];
+    let columns = [
+        "Server",
+        "Role",
+        "Term",
+        "Voted for",
+        "Log (term of each entry)",
+    ];
     Panel::chips(
         "Votes and logs",
         "Filled: known to be committed.",
@@ -45,18 +60,29 @@ pub(super) fn panel(prefix: &TracePrefix<'_, RaftLock>, servers: &[ProcessView<'
 
 /// Who has the newest entry that ends a log and that no server knows to be committed.
 fn describe_uncommitted_entry(ctx: &Ctx, servers: &[ProcessView<'_, RaftLock>]) -> Option<String> {
-    let logs: Vec<(&Log, Index)> =
-        servers.iter().map(|p| as_server(p).map_or((&p.durable.log, 0), |s| (&s.log, s.commit))).collect();
+    let logs: Vec<(&Log, Index)> = servers
+        .iter()
+        .map(|p| as_server(p).map_or((&p.durable.log, 0), |s| (&s.log, s.commit)))
+        .collect();
     let ends = logs.iter().filter(|(log, _)| log.last_index() > log.base());
     let ends = ends.filter_map(|(log, _)| Some((log.term_at(log.last_index())?, log.last_index())));
     let is_committed = |&(term, index): &(Term, Index)| {
-        logs.iter()
-            .any(|(log, commit)| *commit >= index && log.term_at(index).is_none_or(|stored_term| stored_term == term))
+        logs.iter().any(|(log, commit)| {
+            *commit >= index
+                && log
+                    .term_at(index)
+                    .is_none_or(|stored_term| stored_term == term)
+        })
     };
     let (term, index) = ends.filter(|end| !is_committed(end)).max()?;
-    let holders = (0..).zip(&logs).filter(|(_, (log, _))| log.term_at(index) == Some(term)).map(|(node, _)| node);
+    let holders = (0..)
+        .zip(&logs)
+        .filter(|(_, (log, _))| log.term_at(index) == Some(term))
+        .map(|(node, _)| node);
     let holders = join_names(ctx, &holders.collect::<Vec<NodeId>>(), "and");
-    Some(format!("Entry {index} of term {term} is on {holders}. A commit needs answers from a majority."))
+    Some(format!(
+        "Entry {index} of term {term} is on {holders}. A commit needs answers from a majority."
+    ))
 }
 
 fn role_chip(ctx: &Ctx, me: NodeId, process: &ProcessView<'_, RaftLock>) -> Chip {
@@ -64,10 +90,10 @@ fn role_chip(ctx: &Ctx, me: NodeId, process: &ProcessView<'_, RaftLock>) -> Chip
         return Chip::new("Crashed", ChipStyle::Text, Hue::Red);
     };
     match server.role {
-        Role::Leader => Chip::new("Leader", ChipStyle::Bold, Hue::Green).with_question(Topic::Elected.about(me, 0)),
-        Role::Candidate => {
-            Chip::new("Candidate", ChipStyle::Bold, Hue::Amber).with_question(Topic::Elected.about(me, 0))
-        }
+        Role::Leader => Chip::new("Leader", ChipStyle::Bold, Hue::Green)
+            .with_question(Topic::Elected.about(me, 0)),
+        Role::Candidate => Chip::new("Candidate", ChipStyle::Bold, Hue::Amber)
+            .with_question(Topic::Elected.about(me, 0)),
         Role::PreCandidate => Chip::new("Pre-candidate", ChipStyle::Bold, Hue::Purple),
         Role::Follower => Chip::text(capitalised(band.word)),
     }
@@ -87,13 +113,26 @@ fn log_cell(log: &Log, commit: Option<Index>, groups_entries: bool, chips_max: u
         }
     }
     let mut chips = Vec::new();
-    chips
-        .extend((log.base() > 0).then(|| Chip::new(format!("Snapshot to {}", log.base()), ChipStyle::Soft, Hue::Grey)));
+    chips.extend((log.base() > 0).then(|| {
+        Chip::new(
+            format!("Snapshot to {}", log.base()),
+            ChipStyle::Soft,
+            Hue::Grey,
+        )
+    }));
     let omitted = groups.len().saturating_sub(chips_max);
     chips.extend((omitted > 0).then(|| Chip::muted("…")));
     for &((term, is_committed), count) in &groups[omitted..] {
-        let text = if count == 1 { term.to_string() } else { format!("{term} ×{count}") };
-        let style = if is_committed { ChipStyle::Filled } else { ChipStyle::Dashed };
+        let text = if count == 1 {
+            term.to_string()
+        } else {
+            format!("{term} ×{count}")
+        };
+        let style = if is_committed {
+            ChipStyle::Filled
+        } else {
+            ChipStyle::Dashed
+        };
         chips.push(Chip::new(text, style, super::logs::term_hue(term)));
     }
     chips.push(Chip::muted(match commit {

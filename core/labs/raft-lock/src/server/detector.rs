@@ -1,7 +1,8 @@
 //! The failure detector. It uses existing traffic and sends no messages of its own.
 //!
-//! The leader suspects followers that stop replying. A follower suspects the leader when its election timer expires.
-//! Followers do not hear from each other, so they copy the leader's suspects from its appends.
+//! The leader suspects followers that stop replying. A follower suspects the leader when its
+//! election timer expires. Followers do not hear from each other, so they copy the leader's
+//! suspects from its appends.
 
 use lightcone_trace::NodeId;
 
@@ -16,7 +17,10 @@ pub(crate) struct FailureDetector {
 
 impl FailureDetector {
     pub(crate) fn new(servers: usize, now_us: u64) -> FailureDetector {
-        FailureDetector { heard_us: vec![now_us; servers], suspected_since_us: vec![None; servers] }
+        FailureDetector {
+            heard_us: vec![now_us; servers],
+            suspected_since_us: vec![None; servers],
+        }
     }
 
     /// Records a message from a server and clears any suspicion. Ignores clients.
@@ -54,14 +58,20 @@ impl FailureDetector {
 
     /// The suspects as a bit mask.
     pub(crate) fn suspect_mask(&self) -> u16 {
-        let bits = self.suspected_since_us.iter().enumerate().filter(|(_, since)| since.is_some());
+        let bits = self
+            .suspected_since_us
+            .iter()
+            .enumerate()
+            .filter(|(_, since)| since.is_some());
         bits.fold(0, |mask, (node, _)| mask | 1 << node)
     }
 
     /// The suspects, each with the time when the suspicion began.
     pub(crate) fn suspects(&self) -> Vec<(NodeId, u64)> {
         let suspects = self.suspected_since_us.iter().enumerate();
-        suspects.filter_map(|(node, since)| since.map(|us| (node as NodeId, us))).collect()
+        suspects
+            .filter_map(|(node, since)| since.map(|us| (node as NodeId, us)))
+            .collect()
     }
 
     pub(crate) fn heard_us(&self, node: NodeId) -> u64 {

@@ -1,5 +1,6 @@
-//! Requests that need confirmed leadership but no log entry (§8, thesis 6.4): linearizable reads, status queries for
-//! applied commands, and lease renewals. A leader that was deposed without noticing must not answer them.
+//! Requests that need confirmed leadership but no log entry (§8, thesis 6.4): linearizable reads,
+//! status queries for applied commands, and lease renewals. A leader that was deposed without
+//! noticing must not answer them.
 
 use super::Server;
 use super::replication::{self, LeaderState, SessionTime};
@@ -30,9 +31,11 @@ pub(crate) struct UnconfirmedRequest {
     reply: PendingReply,
     /// Send time on the client's clock.
     sent_us: u64,
-    /// The index to apply first. It covers all entries committed on arrival, and any pending expiry of the session.
+    /// The index to apply first. It covers all entries committed on arrival, and any pending expiry
+    /// of the session.
     index: Index,
-    /// The round that a majority must acknowledge, to prove that no newer leader existed when the message arrived.
+    /// The round that a majority must acknowledge, to prove that no newer leader existed when the
+    /// message arrived.
     round: u32,
 }
 
@@ -50,20 +53,43 @@ pub(crate) fn await_confirmation(
     sent_us: u64,
     reply: PendingReply,
 ) {
-    // Without an entry of its own term a leader does not know what is committed: it needs a no-op first.
+    // Without an entry of its own term a leader does not know what is committed: it needs a no-op
+    // first.
     if reply != PendingReply::NoReply && server.log.last_term() != server.term {
         replication::append(cx, server, Command::Noop);
     }
     let (commit, last) = (server.commit, server.log.last_index());
-    let Some(leader_state) = &mut server.leader_state else { return };
+    let Some(leader_state) = &mut server.leader_state else {
+        return;
+    };
     leader_state.round += 1;
-    let session_expiring = leader_state.expiring_sessions.contains(&(call.client, call.session));
-    let index = if session_expiring { last } else { commit.max(leader_state.term_start_index) };
-    // Per client and kind of reply, keep only the oldest message, which is confirmed first, and the newest.
-    let is_same_kind = |request: &UnconfirmedRequest| request.call.client == call.client && request.reply == reply;
-    let oldest = leader_state.unconfirmed.iter().find(|request| is_same_kind(request)).map(|request| request.round);
-    leader_state.unconfirmed.retain(|request| !is_same_kind(request) || Some(request.round) == oldest);
-    leader_state.unconfirmed.push(UnconfirmedRequest { call, reply, sent_us, index, round: leader_state.round });
+    let session_expiring = leader_state
+        .expiring_sessions
+        .contains(&(call.client, call.session));
+    let index = if session_expiring {
+        last
+    } else {
+        commit.max(leader_state.term_start_index)
+    };
+    // Per client and kind of reply, keep only the oldest message, which is confirmed first, and the
+    // newest.
+    let is_same_kind =
+        |request: &UnconfirmedRequest| request.call.client == call.client && request.reply == reply;
+    let oldest = leader_state
+        .unconfirmed
+        .iter()
+        .find(|request| is_same_kind(request))
+        .map(|request| request.round);
+    leader_state
+        .unconfirmed
+        .retain(|request| !is_same_kind(request) || Some(request.round) == oldest);
+    leader_state.unconfirmed.push(UnconfirmedRequest {
+        call,
+        reply,
+        sent_us,
+        index,
+        round: leader_state.round,
+    });
 }
 
 /// Handles a request to read the lock table.
@@ -82,15 +108,26 @@ pub(crate) fn on_read(
 }
 
 /// The last round that a majority has answered.
-fn confirmed_round(cx: StepContext<'_, RaftLock>, config: Config, leader_state: &mut LeaderState) -> u32 {
+fn confirmed_round(
+    cx: StepContext<'_, RaftLock>,
+    config: Config,
+    leader_state: &mut LeaderState,
+) -> u32 {
     leader_state.acked_rounds[usize::from(cx.me)] = leader_state.round;
     config.quorum_value(&leader_state.acked_rounds)
 }
 
-/// Removes and returns the messages whose round is confirmed and whose index is applied. Renews their leases.
-pub(crate) fn take_confirmed(cx: StepContext<'_, RaftLock>, server: &mut Server) -> Vec<UnconfirmedRequest> {
+/// Removes and returns the messages whose round is confirmed and whose index is applied. Renews
+/// their leases.
+pub(crate) fn take_confirmed(
+    cx: StepContext<'_, RaftLock>,
+    server: &mut Server,
+) -> Vec<UnconfirmedRequest> {
     let config = server.config(cx.ctx);
-    let Some(leader_state) = server.leader_state.as_mut().filter(|leader_state| !leader_state.unconfirmed.is_empty())
+    let Some(leader_state) = server
+        .leader_state
+        .as_mut()
+        .filter(|leader_state| !leader_state.unconfirmed.is_empty())
     else {
         return Vec::new();
     };
@@ -98,13 +135,22 @@ pub(crate) fn take_confirmed(cx: StepContext<'_, RaftLock>, server: &mut Server)
         return Vec::new();
     }
     let (confirmed, applied) = (confirmed_round(cx, config, leader_state), server.applied);
-    let ready = |request: &UnconfirmedRequest| request.round <= confirmed && request.index <= applied;
-    let (ready, unconfirmed): (Vec<UnconfirmedRequest>, Vec<UnconfirmedRequest>) =
-        leader_state.unconfirmed.iter().partition(|request| ready(request));
+    let ready =
+        |request: &UnconfirmedRequest| request.round <= confirmed && request.index <= applied;
+    let (ready, unconfirmed): (Vec<UnconfirmedRequest>, Vec<UnconfirmedRequest>) = leader_state
+        .unconfirmed
+        .iter()
+        .partition(|request| ready(request));
     leader_state.unconfirmed = unconfirmed;
     for UnconfirmedRequest { call, sent_us, .. } in &ready {
-        let renewal = SessionTime { session: call.session, at_us: *sent_us };
-        let latest = leader_state.lease_renewals.entry(call.client).or_insert(renewal);
+        let renewal = SessionTime {
+            session: call.session,
+            at_us: *sent_us,
+        };
+        let latest = leader_state
+            .lease_renewals
+            .entry(call.client)
+            .or_insert(renewal);
         *latest = renewal.max(*latest);
     }
     ready
@@ -131,22 +177,48 @@ pub(crate) fn reply_to_confirmed(
             PendingReply::KeepAliveAck => {
                 let supersedes = |(j, w): (usize, &UnconfirmedRequest)| {
                     w.call.client == client
-                        && (matches!(w.reply, PendingReply::LockTable | PendingReply::CommandStatus)
-                            || j > i && w.reply == *reply)
+                        && (matches!(
+                            w.reply,
+                            PendingReply::LockTable | PendingReply::CommandStatus
+                        ) || j > i && w.reply == *reply)
                 };
                 if replied_clients.contains(&client) || ready.iter().enumerate().any(supersedes) {
                     continue;
                 }
                 let ended = requests::has_session_ended(server, client, session);
-                let body = if ended { ClientReply::Outcome(Outcome::Expired) } else { ClientReply::Alive };
-                requests::send_reply(cx, server, CommandId { client, session, serial: 0 }, body, out);
+                let body = if ended {
+                    ClientReply::Outcome(Outcome::Expired)
+                } else {
+                    ClientReply::Alive
+                };
+                requests::send_reply(
+                    cx,
+                    server,
+                    CommandId {
+                        client,
+                        session,
+                        serial: 0,
+                    },
+                    body,
+                    out,
+                );
             }
         }
     }
 }
 
-fn send_lock_table(cx: StepContext<'_, RaftLock>, server: &mut Server, call: CommandId, out: &mut Effects) {
+fn send_lock_table(
+    cx: StepContext<'_, RaftLock>,
+    server: &mut Server,
+    call: CommandId,
+    out: &mut Effects,
+) {
     let machine: LockTable = server.machine.clone();
-    let table = Rc::new(Snapshot { index: server.applied, term: server.term, machine, config: None });
+    let table = Rc::new(Snapshot {
+        index: server.applied,
+        term: server.term,
+        machine,
+        config: None,
+    });
     requests::send_reply(cx, server, call, ClientReply::Table(table), out);
 }

@@ -1,7 +1,8 @@
 //! When a server that is not a voter stops starting elections (thesis 4.2.2, 4.2.3).
 //!
-//! The leader sends a removed server nothing, so that server times out. In the thesis it requests votes until it is
-//! shut down. Here the servers that it asks tell it about its removal, so that a run can become idle.
+//! The leader sends a removed server nothing, so that server times out. In the thesis it requests
+//! votes until it is shut down. Here the servers that it asks tell it about its removal, so that a
+//! run can become idle.
 
 use super::Server;
 use crate::log::LogEnd;
@@ -19,9 +20,15 @@ pub struct RemovalNotice {
 }
 
 impl RemovalNotice {
-    /// Whether a server whose log ends at `last_entry` is out. With a later entry, it may have been added again.
+    /// Whether a server whose log ends at `last_entry` is out. With a later entry, it may have been
+    /// added again.
     fn excludes(self, server: NodeId, last_entry: LogEnd) -> bool {
-        self.voters & (1 << server) == 0 && last_entry <= LogEnd { term: self.term, index: self.index }
+        self.voters & (1 << server) == 0
+            && last_entry
+                <= LogEnd {
+                    term: self.term,
+                    index: self.index,
+                }
     }
 }
 
@@ -29,15 +36,23 @@ impl Server {
     /// Whether a notice overrides the configuration in this server's log.
     pub(crate) fn is_retired(&self, me: NodeId) -> bool {
         self.removal_notice.is_some_and(|notice| {
-            notice.excludes(me, LogEnd { term: self.log.last_term(), index: self.log.last_index() })
+            notice.excludes(
+                me,
+                LogEnd {
+                    term: self.log.last_term(),
+                    index: self.log.last_index(),
+                },
+            )
         })
     }
 
     pub(crate) fn may_campaign(&self, ctx: &Ctx, me: NodeId) -> bool {
-        // Until its removal is committed, this may be the only server that can win (thesis Figure 4.6).
+        // Until its removal is committed, this may be the only server that can win (thesis Figure
+        // 4.6).
         let index = self.log.config_index();
         let leaving = index > self.commit && self.log.config_at(ctx, index - 1).is_voter(me);
-        !self.is_retired(me) && (self.config(ctx).is_voter(me) || leaving && !ctx.setup.broken.retire_before_commit)
+        !self.is_retired(me)
+            && (self.config(ctx).is_voter(me) || leaving && !ctx.setup.broken.retire_before_commit)
     }
 }
 
@@ -51,15 +66,26 @@ pub(crate) fn notify_if_removed(
 ) {
     let index = server.commit;
     let voters = server.log.config_at(cx.ctx, index).all_voters();
-    let own_notice = server.log.term_at(index).map(|term| RemovalNotice { term, index, voters });
+    let own_notice = server.log.term_at(index).map(|term| RemovalNotice {
+        term,
+        index,
+        voters,
+    });
     // Notices are passed on, because the candidate may know only servers that were removed too.
-    if let Some(notice) = own_notice.max(server.removal_notice).filter(|notice| notice.excludes(candidate, last_entry))
+    if let Some(notice) = own_notice
+        .max(server.removal_notice)
+        .filter(|notice| notice.excludes(candidate, last_entry))
     {
         server.send(cx, candidate, Message::Removed(notice), out);
     }
 }
 
-pub(crate) fn on_notice(cx: StepContext<'_, RaftLock>, server: &mut Server, notice: RemovalNotice, out: &mut Effects) {
+pub(crate) fn on_notice(
+    cx: StepContext<'_, RaftLock>,
+    server: &mut Server,
+    notice: RemovalNotice,
+    out: &mut Effects,
+) {
     server.removal_notice = server.removal_notice.max(Some(notice));
     if server.role != Role::Leader && server.is_retired(cx.me) {
         out.annotate_input(Some(Note::Retired), None);

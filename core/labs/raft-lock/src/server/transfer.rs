@@ -1,5 +1,5 @@
-//! Leadership transfer (thesis 3.10): the leader stops accepting commands, brings the target up to date, and tells it
-//! to start an election immediately.
+//! Leadership transfer (thesis 3.10): the leader stops accepting commands, brings the target up to
+//! date, and tells it to start an election immediately.
 
 use super::Server;
 use super::election;
@@ -18,7 +18,10 @@ pub(crate) struct Transfer {
 }
 
 fn reply(out: &mut Effects, request: RecordId, to: NodeId, result: &'static str) {
-    out.reply(request, Note::Served(Box::new(ServerReplyNote::Transfer { to, result })));
+    out.reply(
+        request,
+        Note::Served(Box::new(ServerReplyNote::Transfer { to, result })),
+    );
 }
 
 pub(crate) fn on_request(
@@ -37,7 +40,11 @@ pub(crate) fn on_request(
             reply(out, request, to, "another transfer is under way")
         }
         Some(leader_state) => {
-            leader_state.transfer = Some(Transfer { to, request, timeout_now_sent: false });
+            leader_state.transfer = Some(Transfer {
+                to,
+                request,
+                timeout_now_sent: false,
+            });
             let timeout_us = cx.ctx.setup.election_max_us;
             out.arm(Timer::Transfer, timeout_us, timeout_us);
             advance_transfer(cx, server, out);
@@ -46,11 +53,20 @@ pub(crate) fn on_request(
 }
 
 /// Sends `TimeoutNow` once the target's log matches the leader's.
-pub(crate) fn advance_transfer(cx: StepContext<'_, RaftLock>, server: &mut Server, out: &mut Effects) {
+pub(crate) fn advance_transfer(
+    cx: StepContext<'_, RaftLock>,
+    server: &mut Server,
+    out: &mut Effects,
+) {
     let last_index = server.log.last_index();
-    let Some(leader_state) = &mut server.leader_state else { return };
-    let Some(transfer) = &mut leader_state.transfer else { return };
-    if transfer.timeout_now_sent || leader_state.match_index[usize::from(transfer.to)] < last_index {
+    let Some(leader_state) = &mut server.leader_state else {
+        return;
+    };
+    let Some(transfer) = &mut leader_state.transfer else {
+        return;
+    };
+    if transfer.timeout_now_sent || leader_state.match_index[usize::from(transfer.to)] < last_index
+    {
         return;
     }
     transfer.timeout_now_sent = true;
@@ -59,7 +75,12 @@ pub(crate) fn advance_transfer(cx: StepContext<'_, RaftLock>, server: &mut Serve
 }
 
 /// Starts an election immediately, skipping PreVote.
-pub(crate) fn on_timeout_now(cx: StepContext<'_, RaftLock>, server: &mut Server, term: Term, out: &mut Effects) {
+pub(crate) fn on_timeout_now(
+    cx: StepContext<'_, RaftLock>,
+    server: &mut Server,
+    term: Term,
+    out: &mut Effects,
+) {
     if term == server.term && server.leader_state.is_none() && server.may_campaign(cx.ctx, cx.me) {
         election::reset_timer(cx, out);
         election::become_candidate(cx, server, true, out);
@@ -68,16 +89,25 @@ pub(crate) fn on_timeout_now(cx: StepContext<'_, RaftLock>, server: &mut Server,
 
 /// Abandons a transfer that has not completed within an election timeout.
 pub(crate) fn on_timeout(server: &mut Server, out: &mut Effects) {
-    if let Some(transfer) = server.leader_state.as_mut().and_then(|leader_state| leader_state.transfer.take()) {
+    if let Some(transfer) = server
+        .leader_state
+        .as_mut()
+        .and_then(|leader_state| leader_state.transfer.take())
+    {
         reply(out, transfer.request, transfer.to, "timed out");
     }
 }
 
-/// Reports the result of a pending transfer when the leader steps down. The target may not have won yet.
+/// Reports the result of a pending transfer when the leader steps down. The target may not have won
+/// yet.
 pub(crate) fn on_step_down(leader_state: &LeaderState, out: &mut Effects) {
     if let Some(transfer) = &leader_state.transfer {
         out.disarm(Timer::Transfer);
-        let result = if transfer.timeout_now_sent { "stepped down" } else { "stepped down too early" };
+        let result = if transfer.timeout_now_sent {
+            "stepped down"
+        } else {
+            "stepped down too early"
+        };
         reply(out, transfer.request, transfer.to, result);
     }
 }

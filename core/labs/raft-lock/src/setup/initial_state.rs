@@ -1,7 +1,7 @@
 //! Initial terms, votes, logs and commit indices, for exercises such as Figures 7 and 8.
 //!
-//! States that would violate the rules before the run starts are rejected. An impossible election only gets a warning,
-//! because exercises ask about such logs.
+//! States that would violate the rules before the run starts are rejected. An impossible election
+//! only gets a warning, because exercises ask about such logs.
 
 use lightcone_base::json::{InputError, JsonValue, Payload};
 use lightcone_protocol::InvalidValue;
@@ -40,14 +40,22 @@ fn log_end(log: &[u32]) -> (u32, usize) {
     (log.last().copied().unwrap_or(0), log.len())
 }
 
-/// Reads the settings `logs`, `terms`, `votes` and `commits` of the initial voters. Other servers start empty.
+/// Reads the settings `logs`, `terms`, `votes` and `commits` of the initial voters. Other servers
+/// start empty.
 pub(super) fn parse(given: Values<'_>, voters: usize) -> Result<Vec<InitialState>, InvalidValue> {
     let mut states = vec![InitialState::default(); voters];
-    let error_in = |setting: &'static str| move |e: InputError| InvalidValue::from_input_error(setting, e);
+    let error_in =
+        |setting: &'static str| move |e: InputError| InvalidValue::from_input_error(setting, e);
     parse_per_server(&given.json("logs"), &mut states, parse_log).map_err(error_in("logs"))?;
     check_log_matching(&states).map_err(|message| ("logs", message))?;
-    // A majority voted in the highest term of any log, so by default all servers start in that term.
-    let highest = states.iter().flat_map(|state| &state.log).copied().max().unwrap_or(0);
+    // A majority voted in the highest term of any log, so by default all servers start in that
+    // term.
+    let highest = states
+        .iter()
+        .flat_map(|state| &state.log)
+        .copied()
+        .max()
+        .unwrap_or(0);
     states.iter_mut().for_each(|state| state.term = highest);
     let parse_term = |state: &mut InitialState, given: &JsonValue<'_>| {
         state.term = given.int(u64::from(state.last_term_and_index().0), TERM_MAX)? as u32;
@@ -58,7 +66,9 @@ pub(super) fn parse(given: Values<'_>, voters: usize) -> Result<Vec<InitialState
     let parse_vote = |state: &mut InitialState, given: &JsonValue<'_>| {
         let name = given.string()?;
         let server = (0..servers).find(|i| name == format!("S{}", i + 1));
-        state.voted_for = Some(server.map_or_else(|| given.error(format!("there is no server {name}")), Ok)? as NodeId);
+        state.voted_for = Some(
+            server.map_or_else(|| given.error(format!("there is no server {name}")), Ok)? as NodeId,
+        );
         Ok(())
     };
     parse_per_server(&given.json("votes"), &mut states, parse_vote).map_err(error_in("votes"))?;
@@ -67,7 +77,8 @@ pub(super) fn parse(given: Values<'_>, voters: usize) -> Result<Vec<InitialState
         state.commit = given.int(0, state.log.len() as u64)? as u32;
         Ok(())
     };
-    parse_per_server(&given.json("commits"), &mut states, parse_commit).map_err(error_in("commits"))?;
+    parse_per_server(&given.json("commits"), &mut states, parse_commit)
+        .map_err(error_in("commits"))?;
     check_commits(&states)?;
     states.resize(given.count("servers"), InitialState::default());
     Ok(states)
@@ -107,18 +118,29 @@ fn parse_log(state: &mut InitialState, value: &JsonValue<'_>) -> Result<(), Inpu
 fn check_log_matching(states: &[InitialState]) -> Result<(), String> {
     for (i, one) in states.iter().enumerate() {
         for (j, two) in states.iter().enumerate().skip(i + 1) {
-            let last_match = one.log.iter().zip(&two.log).rposition(|(x, y)| x == y).map_or(0, |last| last + 1);
+            let last_match = one
+                .log
+                .iter()
+                .zip(&two.log)
+                .rposition(|(x, y)| x == y)
+                .map_or(0, |last| last + 1);
             let (i, j) = (i + 1, j + 1);
             if one.log[..last_match] != two.log[..last_match] {
-                return Err(format!("S{i} and S{j} have the same term at index {last_match} but differ before it"));
+                return Err(format!(
+                    "S{i} and S{j} have the same term at index {last_match} but differ before it"
+                ));
             }
             // A single leader wrote all entries of a term, at consecutive indices.
-            let first_position = |log: &[u32], term: u32| log.iter().position(|other| *other == term);
+            let first_position =
+                |log: &[u32], term: u32| log.iter().position(|other| *other == term);
             let misaligned = one.log.iter().find(|term| {
-                first_position(&two.log, **term).is_some_and(|at| first_position(&one.log, **term) != Some(at))
+                first_position(&two.log, **term)
+                    .is_some_and(|at| first_position(&one.log, **term) != Some(at))
             });
             if let Some(term) = misaligned {
-                return Err(format!("term {term} must start at the same index in S{i} and S{j}"));
+                return Err(format!(
+                    "term {term} must start at the same index in S{i} and S{j}"
+                ));
             }
         }
     }
@@ -128,38 +150,59 @@ fn check_log_matching(states: &[InitialState]) -> Result<(), String> {
 /// Checks that no second leader can be elected in a term that already has entries (§5.2).
 fn check_one_leader_per_term(states: &[InitialState]) -> Result<(), String> {
     for &term in states.iter().flat_map(|state| &state.log) {
-        let can_vote = |state: &&InitialState| state.term < term || state.term == term && state.voted_for.is_none();
+        let can_vote = |state: &&InitialState| {
+            state.term < term || state.term == term && state.voted_for.is_none()
+        };
         let has_candidate = states.iter().any(|state| state.term < term);
         let votes = states.iter().filter(can_vote).count();
         if has_candidate && votes > states.len() / 2 {
             return Err(format!(
-                "term {term} has entries, so it already had a leader, but {votes} servers could still elect another"
+                "term {term} has entries, so it already had a leader, but {votes} servers could \
+                 still elect another"
             ));
         }
     }
     Ok(())
 }
 
-/// Checks that a majority has each committed entry and that no server without it can be elected (§5.4).
+/// Checks that a majority has each committed entry and that no server without it can be elected
+/// (§5.4).
 fn check_commits(states: &[InitialState]) -> Result<(), InvalidValue> {
     let majority = states.len() / 2 + 1;
-    for (i, state) in states.iter().enumerate().filter(|(_, state)| state.commit > 0) {
+    for (i, state) in states
+        .iter()
+        .enumerate()
+        .filter(|(_, state)| state.commit > 0)
+    {
         let (server, commit) = (i + 1, state.commit as usize);
-        let has_entries = |other: &InitialState| other.log.get(..commit) == Some(&state.log[..commit]);
+        let has_entries =
+            |other: &InitialState| other.log.get(..commit) == Some(&state.log[..commit]);
         let count = states.iter().filter(|other| has_entries(other)).count();
-        let error = |what: String| InvalidValue { name: "commits", path: format!(".S{server}"), what };
+        let error = |what: String| InvalidValue {
+            name: "commits",
+            path: format!(".S{server}"),
+            what,
+        };
         if count < majority {
             return Err(error(format!(
                 "entry {commit} cannot be committed: it is on only {count} of {} servers",
                 states.len()
             )));
         }
-        for (k, other) in states.iter().enumerate().filter(|(_, other)| !has_entries(other)) {
-            let votes =
-                states.iter().filter(|voter| voter.last_term_and_index() <= other.last_term_and_index()).count();
+        for (k, other) in states
+            .iter()
+            .enumerate()
+            .filter(|(_, other)| !has_entries(other))
+        {
+            let votes = states
+                .iter()
+                .filter(|voter| voter.last_term_and_index() <= other.last_term_and_index())
+                .count();
             if votes >= majority {
                 let k = k + 1;
-                return Err(error(format!("entry {commit} cannot be committed: S{k} could be elected without it")));
+                return Err(error(format!(
+                    "entry {commit} cannot be committed: S{k} could be elected without it"
+                )));
             }
         }
     }
@@ -169,23 +212,44 @@ fn check_commits(states: &[InitialState]) -> Result<(), InvalidValue> {
 /// Describes the first term whose leader no majority can have voted for (§5.4.1).
 pub(crate) fn impossible_election(states: &[InitialState]) -> Option<String> {
     // A term's first entry follows the log with which its leader was elected.
-    let leader_logs: BTreeMap<u32, &[u32]> =
-        states.iter().flat_map(|state| state.log.iter().map(|term| (*term, state.log_before(*term)))).collect();
+    let leader_logs: BTreeMap<u32, &[u32]> = states
+        .iter()
+        .flat_map(|state| {
+            state
+                .log
+                .iter()
+                .map(|term| (*term, state.log_before(*term)))
+        })
+        .collect();
     leader_logs.iter().find_map(|(&term, leader_log)| {
         let may_have_voted = |voter: &InitialState| {
             let log = voter.log_before(term);
             // A later leader may have sent the newer entries after the vote, as in Figure 8.
-            let may_have_sent = |later| leader_logs.get(&later).is_none_or(|later_log| later_log.starts_with(log));
-            voter.term >= term && (log_end(log) <= log_end(leader_log) || (term + 1..=voter.term).any(may_have_sent))
+            let may_have_sent = |later| {
+                leader_logs
+                    .get(&later)
+                    .is_none_or(|later_log| later_log.starts_with(log))
+            };
+            voter.term >= term
+                && (log_end(log) <= log_end(leader_log)
+                    || (term + 1..=voter.term).any(may_have_sent))
         };
-        let others = (1..).zip(states).filter(|(_, voter)| !may_have_voted(voter));
+        let others = (1..)
+            .zip(states)
+            .filter(|(_, voter)| !may_have_voted(voter));
         let others: Vec<String> = others.map(|(number, _)| format!("S{number}")).collect();
-        let (last, rest) = others.split_last().filter(|_| 2 * others.len() >= states.len())?;
-        let names = if rest.is_empty() { last.clone() } else { format!("{} and {last}", rest.join(", ")) };
+        let (last, rest) = others
+            .split_last()
+            .filter(|_| 2 * others.len() >= states.len())?;
+        let names = if rest.is_empty() {
+            last.clone()
+        } else {
+            format!("{} and {last}", rest.join(", "))
+        };
         let holder = states.iter().position(|state| state.log.contains(&term))? + 1;
         Some(format!(
-            "in setup.logs, no majority could have elected a leader of term {term} with the log that S{holder} has before \
-             entry {}, because {names} cannot have voted for it",
+            "in setup.logs, no majority could have elected a leader of term {term} with the log \
+             that S{holder} has before entry {}, because {names} cannot have voted for it",
             leader_log.len() + 1
         ))
     })

@@ -1,7 +1,8 @@
-//! Golden tests: each runs a scenario for one behaviour and compares the dialogue with a file in `golden/`. Routine
-//! heartbeats are omitted.
+//! Golden tests: each runs a scenario for one behaviour and compares the dialogue with a file in
+//! `golden/`. Routine heartbeats are omitted.
 //!
-//! `UPDATE_EXPECT=1 cargo test` rewrites the files. Check any changes against the crate documentation.
+//! `UPDATE_EXPECT=1 cargo test` rewrites the files. Check any changes against the crate
+//! documentation.
 
 use super::{play, trace_lines};
 use lightcone_engine::Run;
@@ -13,18 +14,25 @@ fn transcript(run: &Run) -> String {
     let mut routine_records: BTreeSet<u64> = BTreeSet::new();
     let mut routine_messages: BTreeSet<u64> = BTreeSet::new();
     lightcone_test_support::transcript(run, |line| {
-        let TraceLine { node, label, data, .. } = line;
+        let TraceLine {
+            node, label, data, ..
+        } = line;
         let message_id = line.json["message"].as_u64();
         // Omit routine timers, accepted heartbeats and their replies.
         let is_routine = match line.kind.as_str() {
             "timeout" => data["timer"] != "election" && data["timer"] != "lease",
             "send" => {
-                let is_routine_reply =
-                    line.json["cause"].as_u64().is_some_and(|cause| routine_records.contains(&cause));
+                let is_routine_reply = line.json["cause"]
+                    .as_u64()
+                    .is_some_and(|cause| routine_records.contains(&cause));
                 if is_routine_reply {
                     routine_messages.extend(line.messages.iter().filter_map(|m| m["id"].as_u64()));
                 }
-                is_routine_reply || line.messages.iter().all(|m| json_string(&m["label"]).starts_with("heartbeat"))
+                is_routine_reply
+                    || line
+                        .messages
+                        .iter()
+                        .all(|m| json_string(&m["label"]).starts_with("heartbeat"))
             }
             "receive" if label.starts_with("heartbeat") => {
                 if data["accepted"] == true && data["new"] == 0 {
@@ -33,7 +41,8 @@ fn transcript(run: &Run) -> String {
                 data["accepted"] == true
             }
             "receive" | "drop" => {
-                label.contains("heartbeat") || message_id.is_some_and(|message| routine_messages.contains(&message))
+                label.contains("heartbeat")
+                    || message_id.is_some_and(|message| routine_messages.contains(&message))
             }
             "state" => data["term"] == 0,
             _ => false,
@@ -51,13 +60,28 @@ fn transcript(run: &Run) -> String {
                         json_string(&e["resource_id"])
                     )
                 };
-                Some(format!("{node} ◆ {label}{}", json_items(&data["effects"]).map(format_effect).collect::<String>()))
+                Some(format!(
+                    "{node} ◆ {label}{}",
+                    json_items(&data["effects"])
+                        .map(format_effect)
+                        .collect::<String>()
+                ))
             }
             _ => {
-                let held = |held: &Value| format!("{} ({})", json_string(&held["resource_id"]), held["token"]);
-                let held = data.get("believes").map(|all| json_items(all).map(held).collect::<Vec<_>>().join(", "));
-                let held = held.map(|held| format!(" | holds {}", if held.is_empty() { "nothing" } else { &held }));
-                line.default_text().map(|text| text + &held.unwrap_or_default())
+                let held = |held: &Value| {
+                    format!("{} ({})", json_string(&held["resource_id"]), held["token"])
+                };
+                let held = data
+                    .get("believes")
+                    .map(|all| json_items(all).map(held).collect::<Vec<_>>().join(", "));
+                let held = held.map(|held| {
+                    format!(
+                        " | holds {}",
+                        if held.is_empty() { "nothing" } else { &held }
+                    )
+                });
+                line.default_text()
+                    .map(|text| text + &held.unwrap_or_default())
             }
         }
     })
@@ -89,7 +113,11 @@ fn client_request(client: &str, op: &str, args: &str) -> String {
 }
 
 fn acquire(client: &str, resource: &str) -> String {
-    client_request(client, "acquire", &format!("\"resource_id\":\"{resource}\",\"via\":\"S1\""))
+    client_request(
+        client,
+        "acquire",
+        &format!("\"resource_id\":\"{resource}\",\"via\":\"S1\""),
+    )
 }
 
 fn acquire_shared(client: &str, resource: &str) -> String {
@@ -101,7 +129,11 @@ fn acquire_shared(client: &str, resource: &str) -> String {
 }
 
 fn release(client: &str, resource: &str) -> String {
-    client_request(client, "release", &format!("\"resource_id\":\"{resource}\""))
+    client_request(
+        client,
+        "release",
+        &format!("\"resource_id\":\"{resource}\""),
+    )
 }
 
 fn partition(side: &[&str]) -> String {
@@ -114,15 +146,20 @@ fn heal() -> String {
 }
 
 fn results(run: &Run) -> Vec<(String, String)> {
-    let replies = trace_lines(run).into_iter().filter(|l| l["kind"] == "reply");
-    replies.map(|l| (json_string(&l["node"]), json_string(&l["data"]["result"]))).collect()
+    let replies = trace_lines(run)
+        .into_iter()
+        .filter(|l| l["kind"] == "reply");
+    replies
+        .map(|l| (json_string(&l["node"]), json_string(&l["data"]["result"])))
+        .collect()
 }
 
 const BASIC_RAFT_SETUP: &str = ",\"servers\":3,\"prevote\":false,\"check_quorum\":false";
 
 #[test]
 fn dueling_candidates() {
-    // S3 cannot reach the leader S1 and starts an election. Its higher term disrupts the cluster (thesis 9.6).
+    // S3 cannot reach the leader S1 and starts an election. Its higher term disrupts the cluster
+    // (thesis 9.6).
     let link = |blocked: bool| {
         let one = |from: &str, to: &str| {
             format!("{{\"link\":{{\"from\":\"{from}\",\"to\":\"{to}\",\"blocked\":{blocked}}}}}")
@@ -138,27 +175,50 @@ fn dueling_candidates() {
 
 #[test]
 fn an_old_term_entry_commits_only_with_a_current_term_entry() {
-    // S1 and S2 have an uncommitted entry of term 1. They are a majority, but the new leader S2 commits the entry only
-    // together with its own no-op (§5.4.2).
+    // S1 and S2 have an uncommitted entry of term 1. They are a majority, but the new leader S2
+    // commits the entry only together with its own no-op (§5.4.2).
     let setup = format!("{BASIC_RAFT_SETUP},\"logs\":{{\"S1\":[1],\"S2\":[1]}}");
     let run = run_golden("old-term", &setup, &[(10, elect("S2"))], 110);
-    let first = trace_lines(&run).into_iter().find(|l| l["kind"] == "deliver").expect("both are applied");
-    assert_eq!((first["data"]["index"].as_u64(), first["data"]["commit"].as_u64()), (Some(1), Some(2)));
+    let first = trace_lines(&run)
+        .into_iter()
+        .find(|l| l["kind"] == "deliver")
+        .expect("both are applied");
+    assert_eq!(
+        (
+            first["data"]["index"].as_u64(),
+            first["data"]["commit"].as_u64()
+        ),
+        (Some(1), Some(2))
+    );
     let setup = format!("{setup},\"noop\":false");
     let run = run_golden("old-term-alone", &setup, &[(10, elect("S2"))], 200);
-    assert!(!trace_lines(&run).iter().any(|l| l["kind"] == "deliver"), "an entry of an old term is never counted");
+    assert!(
+        !trace_lines(&run).iter().any(|l| l["kind"] == "deliver"),
+        "an entry of an old term is never counted"
+    );
 }
 
 #[test]
 fn a_stale_append_does_not_truncate_the_log() {
     // The append with entry 2 is delayed and arrives after entry 3. It must not remove entry 3.
-    let slow = |ms: u64| format!("{{\"link\":{{\"from\":\"S1\",\"to\":\"S2\",\"delay_ms\":{ms}}}}}");
-    let actions =
-        [(10, elect("S1")), (60, slow(150)), (65, acquire("A", "a")), (85, slow(10)), (130, acquire("B", "b"))];
+    let slow =
+        |ms: u64| format!("{{\"link\":{{\"from\":\"S1\",\"to\":\"S2\",\"delay_ms\":{ms}}}}}");
+    let actions = [
+        (10, elect("S1")),
+        (60, slow(150)),
+        (65, acquire("A", "a")),
+        (85, slow(10)),
+        (130, acquire("B", "b")),
+    ];
     let run = run_golden("stale-append", BASIC_RAFT_SETUP, &actions, 300);
-    let writes = trace_lines(&run).into_iter().filter(|l| l["kind"] == "persist" && l["node"] == "S2");
+    let writes = trace_lines(&run)
+        .into_iter()
+        .filter(|l| l["kind"] == "persist" && l["node"] == "S2");
     let from: Vec<u64> = writes.filter_map(|l| l["data"]["from"].as_u64()).collect();
-    assert!(from.windows(2).all(|w| w[0] <= w[1]), "S2's log is never written backwards: {from:?}");
+    assert!(
+        from.windows(2).all(|w| w[0] <= w[1]),
+        "S2's log is never written backwards: {from:?}"
+    );
 }
 
 #[test]
@@ -187,17 +247,33 @@ fn entries_of_an_isolated_leader_are_discarded() {
         (200, heal()),
     ];
     let run = run_golden("discarded", BASIC_RAFT_SETUP, &actions, 330);
-    assert!(trace_lines(&run).iter().any(|l| l["data"]["dropped"].as_u64() == Some(3)), "three entries go");
+    assert!(
+        trace_lines(&run)
+            .iter()
+            .any(|l| l["data"]["dropped"].as_u64() == Some(3)),
+        "three entries go"
+    );
 }
 
 #[test]
 fn a_duplicate_command_takes_effect_once() {
-    let copy = "{\"message\":{\"from\":\"client_A\",\"to\":\"S1\",\"n\":1,\"duplicate\":true}}".to_string();
-    let late = "{\"message\":{\"from\":\"client_A\",\"to\":\"S1\",\"n\":1,\"deliver_in_ms\":90}}".to_string();
-    let actions = [(10, elect("S1")), (80, acquire("A", "a")), (81, copy), (82, late), (120, release("A", "a"))];
+    let copy = "{\"message\":{\"from\":\"client_A\",\"to\":\"S1\",\"n\":1,\"duplicate\":true}}"
+        .to_string();
+    let late = "{\"message\":{\"from\":\"client_A\",\"to\":\"S1\",\"n\":1,\"deliver_in_ms\":90}}"
+        .to_string();
+    let actions = [
+        (10, elect("S1")),
+        (80, acquire("A", "a")),
+        (81, copy),
+        (82, late),
+        (120, release("A", "a")),
+    ];
     let run = run_golden("duplicate-command", ",\"servers\":3", &actions, 300);
-    let granted =
-        |l: &Value| l["node"] == "S1" && l["kind"] == "deliver" && l["data"]["effects"][0]["result"] == "granted";
+    let granted = |l: &Value| {
+        l["node"] == "S1"
+            && l["kind"] == "deliver"
+            && l["data"]["effects"][0]["result"] == "granted"
+    };
     assert_eq!(trace_lines(&run).iter().filter(|l| granted(l)).count(), 1);
 }
 
@@ -233,7 +309,8 @@ fn a_deadlock_through_queue_order_alone_is_found() {
     run_golden("queue-order", ",\"servers\":3", &actions, 550);
 }
 
-/// `n` clients each hold a lock and request the next client's. Exactly one is aborted; the others finish.
+/// `n` clients each hold a lock and request the next client's. Exactly one is aborted; the others
+/// finish.
 fn assert_cycle_aborts_one(n: u8) {
     let client = |i: u8| char::from(b'A' + i % n).to_string();
     let mut actions = vec![(10, elect("S1"))];
@@ -252,10 +329,22 @@ fn assert_cycle_aborts_one(n: u8) {
     ));
     assert_eq!(run.violations(), [], "{n}");
     let results = results(&run);
-    let aborted: Vec<&String> = results.iter().filter(|(_, r)| r == "aborted").map(|(who, _)| who).collect();
-    assert_eq!(aborted, [&format!("client_{}", client(n - 1))], "the youngest of {n}, and nobody else");
+    let aborted: Vec<&String> = results
+        .iter()
+        .filter(|(_, r)| r == "aborted")
+        .map(|(who, _)| who)
+        .collect();
+    assert_eq!(
+        aborted,
+        [&format!("client_{}", client(n - 1))],
+        "the youngest of {n}, and nobody else"
+    );
     let granted = results.iter().filter(|(_, r)| r == "granted").count();
-    assert_eq!(granted, 2 * usize::from(n) - 1, "all others get both of their locks");
+    assert_eq!(
+        granted,
+        2 * usize::from(n) - 1,
+        "all others get both of their locks"
+    );
     assert_eq!(results.len(), 4 * usize::from(n), "every request ends");
 }
 

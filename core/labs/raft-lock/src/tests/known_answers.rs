@@ -12,7 +12,10 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 
 fn entry(term: u32) -> Entry {
-    Entry { term, command: Rc::new(Command::Noop) }
+    Entry {
+        term,
+        command: Rc::new(Command::Noop),
+    }
 }
 
 fn log_with_terms(terms: &[u32]) -> Log {
@@ -36,21 +39,33 @@ fn elections_are_counted() {
     let bits = |voters: &[u32]| voters.iter().map(|voter| 1u16 << (voter - 1)).sum::<u16>();
     for row @ (servers, yes, no, expected) in cases::VOTE_COUNTS {
         // The candidate is number 1 and votes for itself.
-        assert_eq!(count_votes(Config::with_first_voters(servers), 1 | bits(yes), bits(no)), expected, "{row:?}");
+        assert_eq!(
+            count_votes(Config::with_first_voters(servers), 1 | bits(yes), bits(no)),
+            expected,
+            "{row:?}"
+        );
     }
 }
 
 #[test]
 fn votes_go_only_to_up_to_date_candidates() {
     for row @ (voted, candidate, granted) in cases::REPEATED_VOTES {
-        assert_eq!(can_vote_for(voted_for(voted), candidate), granted, "{row:?}");
+        assert_eq!(
+            can_vote_for(voted_for(voted), candidate),
+            granted,
+            "{row:?}"
+        );
     }
     for row @ (voter, last_term, last_index, allowed) in cases::LOG_COMPARISONS {
-        assert_eq!(log_with_terms(voter).is_candidate_up_to_date(last_term, last_index), allowed, "{row:?}");
+        assert_eq!(
+            log_with_terms(voter).is_candidate_up_to_date(last_term, last_index),
+            allowed,
+            "{row:?}"
+        );
     }
     for row @ (last_term, last_index, voted, granted) in cases::VOTE_REQUESTS {
-        let gets_vote =
-            can_vote_for(voted_for(voted), 2) && log_with_terms(&[2, 2]).is_candidate_up_to_date(last_term, last_index);
+        let gets_vote = can_vote_for(voted_for(voted), 2)
+            && log_with_terms(&[2, 2]).is_candidate_up_to_date(last_term, last_index);
         assert_eq!(gets_vote, granted, "{row:?}");
     }
 }
@@ -67,7 +82,11 @@ fn appends_are_accepted_or_rejected() {
     }
     for row @ ((prev, prev_term), new, after) in cases::LOGS_AFTER_APPEND {
         let mut log = log_with_terms(&[1, 2]);
-        assert!(log.append_entries(prev, prev_term, &entries(new), SkippedChecks::default()).is_ok(), "{row:?}");
+        assert!(
+            log.append_entries(prev, prev_term, &entries(new), SkippedChecks::default())
+                .is_ok(),
+            "{row:?}"
+        );
         assert_eq!(terms_of(&log), after, "{row:?}");
     }
 }
@@ -77,14 +96,28 @@ fn only_current_term_entries_on_a_majority_are_committed() {
     for row @ (servers, acknowledged, commit) in cases::ACK_COUNTS {
         let matched: Vec<u32> = (0..servers).map(|i| u32::from(i <= acknowledged)).collect();
         assert_eq!(
-            commit_index(Config::with_first_voters(matched.len()), &matched, &log_with_terms(&[1]), 1, 0, false),
+            commit_index(
+                Config::with_first_voters(matched.len()),
+                &matched,
+                &log_with_terms(&[1]),
+                1,
+                0,
+                false
+            ),
             commit,
             "{row:?}"
         );
     }
     for row @ (matched, terms, term, commit) in cases::COMMITS {
         assert_eq!(
-            commit_index(Config::with_first_voters(matched.len()), matched, &log_with_terms(terms), term, 0, false),
+            commit_index(
+                Config::with_first_voters(matched.len()),
+                matched,
+                &log_with_terms(terms),
+                term,
+                0,
+                false
+            ),
             commit,
             "{row:?}"
         );
@@ -105,16 +138,28 @@ fn only_current_term_entries_on_a_majority_are_committed() {
     }
 }
 
-/// Sends appends until the follower's log matches the leader's, and returns their number. It is bounded by the number
-/// of terms, not of entries (end of §5.3).
+/// Sends appends until the follower's log matches the leader's, and returns their number. It is
+/// bounded by the number of terms, not of entries (end of §5.3).
 fn synchronise(leader: &Log, follower: &mut Log) -> u32 {
     let mut next = leader.last_index() + 1;
     for messages in 1..100 {
         let prev = next - 1;
-        let prev_term = leader.term_at(prev).expect("the leader's log has the previous entry");
-        match follower.append_entries(prev, prev_term, &leader.slice(next, 0), SkippedChecks::default()) {
+        let prev_term = leader
+            .term_at(prev)
+            .expect("the leader's log has the previous entry");
+        match follower.append_entries(
+            prev,
+            prev_term,
+            &leader.slice(next, 0),
+            SkippedChecks::default(),
+        ) {
             Ok(_) => return messages,
-            Err(conflict) => next = leader.next_index_after_conflict(conflict).min(next - 1).max(1),
+            Err(conflict) => {
+                next = leader
+                    .next_index_after_conflict(conflict)
+                    .min(next - 1)
+                    .max(1)
+            }
         }
     }
     panic!("the logs never agree");
@@ -143,23 +188,44 @@ struct LockHarness {
 
 impl LockHarness {
     fn new() -> LockHarness {
-        LockHarness { locks: LockTable::default(), index: 0, names: Vec::new() }
+        LockHarness {
+            locks: LockTable::default(),
+            index: 0,
+            names: Vec::new(),
+        }
     }
 
     fn client_id(&mut self, name: &str) -> NodeId {
-        let position = self.names.iter().position(|n| n == name).unwrap_or_else(|| {
-            self.names.push(name.into());
-            self.names.len() - 1
-        });
+        let position = self
+            .names
+            .iter()
+            .position(|n| n == name)
+            .unwrap_or_else(|| {
+                self.names.push(name.into());
+                self.names.len() - 1
+            });
         position as NodeId
     }
 
     /// Requests a lock and returns the resulting changes, each with its transaction's name.
-    fn acquire(&mut self, transaction: &str, mode: Mode, resource: &str) -> Vec<(String, LockEffectKind)> {
+    fn acquire(
+        &mut self,
+        transaction: &str,
+        mode: Mode,
+        resource: &str,
+    ) -> Vec<(String, LockEffectKind)> {
         let client = self.client_id(transaction);
         self.index += 1;
-        let call = CommandId { client, session: 1, serial: self.index };
-        let command = Command::Acquire { call, resource: resource.into(), mode };
+        let call = CommandId {
+            client,
+            session: 1,
+            serial: self.index,
+        };
+        let command = Command::Acquire {
+            call,
+            resource: resource.into(),
+            mode,
+        };
         let rules = LockSettings {
             policy: DeadlockPolicy::Detect,
             no_dedupe: false,
@@ -168,7 +234,11 @@ impl LockHarness {
             victim_outside_cycle: false,
         };
         let result = self.locks.apply(&rules, self.index, &command);
-        result.effects.iter().map(|e| (self.names[usize::from(e.client)].clone(), e.kind)).collect()
+        result
+            .effects
+            .iter()
+            .map(|e| (self.names[usize::from(e.client)].clone(), e.kind))
+            .collect()
     }
 
     /// Adds a wait-for edge: `from` requests the lock that `to` owns.
@@ -182,7 +252,11 @@ impl LockHarness {
 }
 
 fn aborted_transactions(effects: &[(String, LockEffectKind)]) -> BTreeSet<&str> {
-    effects.iter().filter(|(_, c)| *c == LockEffectKind::Aborted).map(|(transaction, _)| transaction.as_str()).collect()
+    effects
+        .iter()
+        .filter(|(_, c)| *c == LockEffectKind::Aborted)
+        .map(|(transaction, _)| transaction.as_str())
+        .collect()
 }
 
 fn assert_no_cycle(harness: &LockHarness, case: &str) {
@@ -198,13 +272,26 @@ fn a_cycle_aborts_the_youngest_and_unblocks_the_other() {
         let (mut harness, mut last) = (LockHarness::new(), Vec::new());
         for step in steps {
             let words: Vec<&str> = step.split(' ').collect();
-            let mode = if words[1] == "S" { Mode::Shared } else { Mode::Exclusive };
+            let mode = if words[1] == "S" {
+                Mode::Shared
+            } else {
+                Mode::Exclusive
+            };
             last = harness.acquire(words[0], mode, words[2]);
-            let waits = last.iter().any(|(transaction, c)| transaction == words[0] && *c == LockEffectKind::Queued);
+            let waits = last
+                .iter()
+                .any(|(transaction, c)| transaction == words[0] && *c == LockEffectKind::Queued);
             assert!(!words.contains(&"waits") || waits, "{case}: {step}");
         }
-        assert_eq!(aborted_transactions(&last), BTreeSet::from([victim]), "{case}");
-        assert!(last.contains(&(other.to_string(), LockEffectKind::Granted)), "{case}: the other goes on");
+        assert_eq!(
+            aborted_transactions(&last),
+            BTreeSet::from([victim]),
+            "{case}"
+        );
+        assert!(
+            last.contains(&(other.to_string(), LockEffectKind::Granted)),
+            "{case}: the other goes on"
+        );
         assert_no_cycle(&harness, case);
     }
 }
@@ -213,8 +300,12 @@ fn a_cycle_aborts_the_youngest_and_unblocks_the_other() {
 fn a_cycle_is_detected_when_its_last_edge_is_added() {
     for (case, edges) in cases::WAIT_FOR_GRAPHS {
         let mut harness = LockHarness::new();
-        let all: BTreeSet<&str> = edges.iter().flat_map(|(from, to, _)| [*from, *to]).collect();
-        all.iter().for_each(|transaction| harness.acquire_own_lock(transaction));
+        let all: BTreeSet<&str> = edges
+            .iter()
+            .flat_map(|(from, to, _)| [*from, *to])
+            .collect();
+        all.iter()
+            .for_each(|transaction| harness.acquire_own_lock(transaction));
         for (from, to, closes) in edges {
             assert_eq!(
                 !aborted_transactions(&harness.add_wait_edge(from, to)).is_empty(),
@@ -229,7 +320,12 @@ fn a_cycle_is_detected_when_its_last_edge_is_added() {
 #[test]
 fn shared_holders_never_abort_each_other() {
     let mut harness = LockHarness::new();
-    let all: Vec<_> = (0..20).flat_map(|i| harness.acquire(&format!("t{i}"), Mode::Shared, "r")).collect();
-    assert!(all.iter().all(|(_, change)| *change == LockEffectKind::Granted));
+    let all: Vec<_> = (0..20)
+        .flat_map(|i| harness.acquire(&format!("t{i}"), Mode::Shared, "r"))
+        .collect();
+    assert!(
+        all.iter()
+            .all(|(_, change)| *change == LockEffectKind::Granted)
+    );
     assert_no_cycle(&harness, "TUM: twenty share one lock");
 }

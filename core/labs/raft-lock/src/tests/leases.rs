@@ -4,7 +4,8 @@ use super::{play, trace_lines};
 use lightcone_engine::Run;
 use serde_json::Value;
 
-/// Runs for 8 s: client_A gets lock `a` from leader S1, `fault` occurs, and client_B requests the lock.
+/// Runs for 8 s: client_A gets lock `a` from leader S1, `fault` occurs, and client_B requests the
+/// lock.
 fn run_with_fault(fault: &str) -> Run {
     play(&format!(
         r#"{{"format":"lightcone/1","lab":"raft-lock","until_ms":8000,"acts":[
@@ -17,9 +18,16 @@ fn run_with_fault(fault: &str) -> Run {
 
 /// Client and token of each reported grant, in order.
 fn reported_grants(lines: &[Value]) -> Vec<(&str, u64)> {
-    let replies = lines.iter().filter(|line| line["kind"] == "reply" && line["data"]["result"] == "granted");
+    let replies = lines
+        .iter()
+        .filter(|line| line["kind"] == "reply" && line["data"]["result"] == "granted");
     replies
-        .map(|line| (line["node"].as_str().expect("a client"), line["data"]["token"].as_u64().unwrap_or(0)))
+        .map(|line| {
+            (
+                line["node"].as_str().expect("a client"),
+                line["data"]["token"].as_u64().unwrap_or(0),
+            )
+        })
         .collect()
 }
 
@@ -32,20 +40,42 @@ fn a_client_renews_its_lease_elsewhere_after_the_leader_crashes() {
         [("client_A", 1)],
         "client_A lives and is connected: it keeps token 1, and client_B waits"
     );
-    let fields = |node: usize| run.frame().processes[node].fields.iter().map(|f| f.value.clone()).collect::<Vec<_>>();
-    assert!(fields(5).iter().any(|value| value.starts_with("a exclusive")), "{:?}", fields(5));
+    let fields = |node: usize| {
+        run.frame().processes[node]
+            .fields
+            .iter()
+            .map(|f| f.value.clone())
+            .collect::<Vec<_>>()
+    };
+    assert!(
+        fields(5)
+            .iter()
+            .any(|value| value.starts_with("a exclusive")),
+        "{:?}",
+        fields(5)
+    );
     assert!(run.violations().is_empty(), "{:?}", run.violations());
     // The client moves on from the crashed leader, so most of its keep-alives are answered.
     let count_events = |kind: &str, label: &str| {
-        lines.iter().filter(|l| l["kind"] == kind && l["node"] == "client_A" && l["label"] == label).count()
+        lines
+            .iter()
+            .filter(|l| l["kind"] == kind && l["node"] == "client_A" && l["label"] == label)
+            .count()
     };
-    assert!(count_events("receive", "lease renewed") > 10, "{}", count_events("receive", "lease renewed"));
+    assert!(
+        count_events("receive", "lease renewed") > 10,
+        "{}",
+        count_events("receive", "lease renewed")
+    );
 }
 
 #[test]
 fn an_isolated_client_loses_its_lock_to_the_next_waiter() {
     let run = run_with_fault(r#"{"partition":{"groups":[["client_A"]]}}"#);
-    assert_eq!(reported_grants(&trace_lines(&run)), [("client_A", 1), ("client_B", 2)]);
+    assert_eq!(
+        reported_grants(&trace_lines(&run)),
+        [("client_A", 1), ("client_B", 2)]
+    );
     assert!(run.violations().is_empty(), "{:?}", run.violations());
 }
 
@@ -60,10 +90,16 @@ fn a_leader_without_a_majority_renews_no_lease() {
     );
     let lines = trace_lines(&run);
     assert_eq!(reported_grants(&lines), [("client_A", 1), ("client_B", 2)]);
-    let renewed =
-        lines.iter().filter(|l| l["kind"] == "send" && l["node"] == "S1" && l["at_us"].as_u64() > Some(500_000));
-    let renewed = renewed.filter(|l| l["messages"][0]["label"] == "lease renewed").count();
-    assert_eq!(renewed, 0, "S1 is alone, and does not know whether it still leads");
+    let renewed = lines.iter().filter(|l| {
+        l["kind"] == "send" && l["node"] == "S1" && l["at_us"].as_u64() > Some(500_000)
+    });
+    let renewed = renewed
+        .filter(|l| l["messages"][0]["label"] == "lease renewed")
+        .count();
+    assert_eq!(
+        renewed, 0,
+        "S1 is alone, and does not know whether it still leads"
+    );
     assert!(run.violations().is_empty(), "{:?}", run.violations());
 }
 
@@ -93,8 +129,19 @@ fn an_upgraded_lock_is_held_until_every_acquisition_is_released() {
     let run = run_until_settled(r#""release":"one""#, &actions.join(","));
     assert_eq!(run.violations(), []);
     let frame = run.frame();
-    let client = frame.processes.iter().find(|process| process.name == "client_A").expect("client_A is a process");
-    assert!(client.fields.iter().any(|field| field.value.contains("b exclusive")), "{:?}", client.fields);
+    let client = frame
+        .processes
+        .iter()
+        .find(|process| process.name == "client_A")
+        .expect("client_A is a process");
+    assert!(
+        client
+            .fields
+            .iter()
+            .any(|field| field.value.contains("b exclusive")),
+        "{:?}",
+        client.fields
+    );
 }
 
 #[test]

@@ -1,5 +1,5 @@
-//! Message counts with three servers, no faults, no PreVote and a heartbeat every 50 ms. Only requests between servers
-//! are counted.
+//! Message counts with three servers, no faults, no PreVote and a heartbeat every 50 ms. Only
+//! requests between servers are counted.
 
 use super::{play, trace_lines};
 use lightcone_engine::Run;
@@ -28,7 +28,10 @@ fn count_requests(run: &Run, from_us: u64, until_us: u64) -> usize {
 }
 
 fn last_match_us(run: &Run, predicate: impl Fn(&serde_json::Value) -> bool) -> u64 {
-    trace_lines(run).iter().rfind(|l| predicate(l)).expect("it happens")["at_us"]
+    trace_lines(run)
+        .iter()
+        .rfind(|l| predicate(l))
+        .expect("it happens")["at_us"]
         .as_u64()
         .expect("the field is a number")
 }
@@ -54,7 +57,10 @@ fn eleven_commands_take_at_most_42_requests() {
         })
         .collect();
     let run = run_scenario(&actions.join(","), 2_000);
-    let replies = trace_lines(&run).iter().filter(|l| l["kind"] == "reply").count();
+    let replies = trace_lines(&run)
+        .iter()
+        .filter(|l| l["kind"] == "reply")
+        .count();
     assert_eq!(replies, 11, "all are answered");
     let done_us = last_match_us(&run, |l| l["kind"] == "reply");
     let count = count_requests(&run, 1_000_000, done_us + 1);

@@ -22,7 +22,11 @@ pub(super) fn random_membership_scenario(seed: u64) -> Scenario {
         rng.range(0, 2),
         3 * rng.range(0, 2),
     );
-    let mut scenario = random_scenario(&LAB, &parse(&text).expect("the scenario is valid").setup, seed);
+    let mut scenario = random_scenario(
+        &LAB,
+        &parse(&text).expect("the scenario is valid").setup,
+        seed,
+    );
     // Stretch the run, or most faults would end before there is a leader.
     scenario.until_us *= 4;
     for PlannedAction { when, act } in &mut scenario.acts {
@@ -54,12 +58,17 @@ fn random_changes_with_faults_violate_no_rule() {
             run.violations(),
             random_membership_scenario(seed).to_json()
         );
-        let applied = (0..run.trace().len()).filter(|&id| run.trace().record(id).kind == RecordKind::Deliver);
-        let configs = applied.map(|id| run.label(id)).filter(|label| label.contains("voters"));
+        let applied =
+            (0..run.trace().len()).filter(|&id| run.trace().record(id).kind == RecordKind::Deliver);
+        let configs = applied
+            .map(|id| run.label(id))
+            .filter(|label| label.contains("voters"));
         changes += configs.collect::<std::collections::BTreeSet<_>>().len() as u64;
         never_idle += u64::from(run.now_us() > 100_000_000);
     }
-    println!("{runs} runs, {changes} configurations committed, {never_idle} runs never became idle");
+    println!(
+        "{runs} runs, {changes} configurations committed, {never_idle} runs never became idle"
+    );
     assert!(changes > runs);
 }
 
@@ -67,13 +76,20 @@ fn random_changes_with_faults_violate_no_rule() {
 #[ignore = "slow"]
 fn the_search_finds_each_membership_switch_within_200_runs() {
     let mut missed = Vec::new();
-    for switch in SPEC.switches.iter().skip_while(|switch| switch.name != "no-joint-consensus") {
+    for switch in SPEC
+        .switches
+        .iter()
+        .skip_while(|switch| switch.name != "no-joint-consensus")
+    {
         let mut base = Scenario::empty(&LAB);
         base.setup.toggle_switch(switch.name);
         let (mut search, mut batch) = (Search::new(base), Vec::new());
         let found = (0..200).find_map(|number| {
             let result = search.attempt(number);
-            let found = result.found.as_ref().map(|found| (number + 1, found.violation.rule));
+            let found = result
+                .found
+                .as_ref()
+                .map(|found| (number + 1, found.violation.rule));
             batch.push(result);
             if batch.len() as u64 == BATCH_SIZE {
                 search.merge_batch(std::mem::take(&mut batch));

@@ -1,5 +1,6 @@
-//! The panels in their released form. The page shows the lab's views instead, but scripts read these through
-//! `Run::panels` and `frame().panels`, so their titles, order, kinds, columns and rows must not change.
+//! The panels in their released form. The page shows the lab's views instead, but scripts read
+//! these through `Run::panels` and `frame().panels`, so their titles, order, kinds, columns and
+//! rows must not change.
 
 use super::{accounts_panel, message_counts_panel, process_title, queue_head};
 use crate::{BlockedHead, Durable, TotalOrder, labels, sequencer};
@@ -12,14 +13,23 @@ use lightcone_trace::frame::{Cell, Highlight, Panel};
 /// Maximum number of messages listed per queue. The rest are shown as a count.
 const LISTED_MAX: usize = 24;
 
-pub(crate) fn panels(ctx: &Context<TotalOrder>, processes: &[ProcessView<'_, TotalOrder>]) -> Vec<Panel> {
+pub(crate) fn panels(
+    ctx: &Context<TotalOrder>,
+    processes: &[ProcessView<'_, TotalOrder>],
+) -> Vec<Panel> {
     let mut panels = vec![
         queues_panel(ctx, processes),
         deliveries_panel(ctx, processes),
-        with_former_headings(accounts_panel(ctx, processes), &["balance", "delivered", "held", "clock"]),
+        with_former_headings(
+            accounts_panel(ctx, processes),
+            &["balance", "delivered", "held", "clock"],
+        ),
     ];
     if ctx.setup.sequencer {
-        panels.push(with_former_headings(message_counts_panel(processes), &["content", "ordering", "total"]));
+        panels.push(with_former_headings(
+            message_counts_panel(processes),
+            &["content", "ordering", "total"],
+        ));
     }
     panels
 }
@@ -33,7 +43,11 @@ fn queues_panel(ctx: &Context<TotalOrder>, processes: &[ProcessView<'_, TotalOrd
             let key = match s.durable.order_number(*key) {
                 Some(number) => format!("{name}: number {number}"),
                 None if ctx.setup.sequencer => format!("{name}: no number yet"),
-                None => format!("{name} at ({}, {})", message.timestamp, ctx.name(message.origin)),
+                None => format!(
+                    "{name} at ({}, {})",
+                    message.timestamp,
+                    ctx.name(message.origin)
+                ),
             };
             cells.push(Cell::marked(key, Highlight::Held).with_question(question(i)));
         }
@@ -41,13 +55,18 @@ fn queues_panel(ctx: &Context<TotalOrder>, processes: &[ProcessView<'_, TotalOrd
             if let Some(blocker) = sequencer::describe_blocker(ctx, s.durable) {
                 cells.insert(
                     0,
-                    Cell::marked(format!("waiting for {blocker}"), Highlight::Missing).with_question(question(0)),
+                    Cell::marked(format!("waiting for {blocker}"), Highlight::Missing)
+                        .with_question(question(0)),
                 );
             }
-        } else if let Some(BlockedHead { awaited: missing, .. }) = queue_head(ctx, me as NodeId, s.durable) {
+        } else if let Some(BlockedHead {
+            awaited: missing, ..
+        }) = queue_head(ctx, me as NodeId, s.durable)
+        {
             cells.insert(
                 1,
-                awaited_cell(ctx, processes, &missing).with_question((!missing.is_empty()).then_some(question(0))),
+                awaited_cell(ctx, processes, &missing)
+                    .with_question((!missing.is_empty()).then_some(question(0))),
             );
         }
         let more = s.durable.queue.len().saturating_sub(LISTED_MAX);
@@ -61,32 +80,48 @@ fn queues_panel(ctx: &Context<TotalOrder>, processes: &[ProcessView<'_, TotalOrd
         says: if ctx.setup.sequencer {
             "Messages received but not yet delivered, with their sequence numbers."
         } else {
-            "Messages received but not yet delivered, sorted by (timestamp, process). Below the first message: the \
-             processes it is waiting to hear from. They might still send an earlier one."
+            "Messages received but not yet delivered, sorted by (timestamp, process). Below the \
+             first message: the processes it is waiting to hear from. They might still send an \
+             earlier one."
         }
         .into(),
         lists: processes.iter().enumerate().map(list).collect(),
     }
 }
 
-fn awaited_cell(ctx: &Context<TotalOrder>, processes: &[ProcessView<'_, TotalOrder>], missing: &[NodeId]) -> Cell {
+fn awaited_cell(
+    ctx: &Context<TotalOrder>,
+    processes: &[ProcessView<'_, TotalOrder>],
+    missing: &[NodeId],
+) -> Cell {
     if missing.is_empty() {
         return Cell::plain("ready to deliver");
     }
-    let names: Vec<String> =
-        missing.iter().map(|&q| process_title(ctx, usize::from(q), &processes[usize::from(q)])).collect();
-    Cell::marked(format!("waiting for {}", names.join(", ")), Highlight::Missing)
+    let names: Vec<String> = missing
+        .iter()
+        .map(|&q| process_title(ctx, usize::from(q), &processes[usize::from(q)]))
+        .collect();
+    Cell::marked(
+        format!("waiting for {}", names.join(", ")),
+        Highlight::Missing,
+    )
 }
 
 /// The message delivered at `position` (from 0), if it is still in `recent`.
 fn nth_delivery(durable: &Durable, position: usize) -> Option<(NodeId, u32)> {
     let skipped = durable.delivered_count as usize - durable.recent_deliveries.len();
-    position.checked_sub(skipped).and_then(|i| durable.recent_deliveries.get(i)).copied()
+    position
+        .checked_sub(skipped)
+        .and_then(|i| durable.recent_deliveries.get(i))
+        .copied()
 }
 
 fn deliveries_panel(ctx: &Context<TotalOrder>, processes: &[ProcessView<'_, TotalOrder>]) -> Panel {
     let differs = |position, own_entry| {
-        processes.iter().filter_map(|s| nth_delivery(s.durable, position)).any(|other_entry| other_entry != own_entry)
+        processes
+            .iter()
+            .filter_map(|s| nth_delivery(s.durable, position))
+            .any(|other_entry| other_entry != own_entry)
     };
     let list = |(me, s): (usize, &ProcessView<'_, TotalOrder>)| {
         let mut cells = Vec::new();
@@ -96,11 +131,23 @@ fn deliveries_panel(ctx: &Context<TotalOrder>, processes: &[ProcessView<'_, Tota
         }
         for (i, &(origin, seq)) in s.durable.recent_deliveries.iter().enumerate() {
             let position = skipped + i;
-            let is_duplicate = s.durable.recent_deliveries.iter().take(i).any(|earlier| *earlier == (origin, seq));
-            let highlight =
-                if is_duplicate || differs(position, (origin, seq)) { Highlight::Bad } else { Highlight::Plain };
+            let is_duplicate = s
+                .durable
+                .recent_deliveries
+                .iter()
+                .take(i)
+                .any(|earlier| *earlier == (origin, seq));
+            let highlight = if is_duplicate || differs(position, (origin, seq)) {
+                Highlight::Bad
+            } else {
+                Highlight::Plain
+            };
             cells.push(Cell::marked(
-                format!("{}. {}", position + 1, labels::multicast_name(ctx, origin, seq)),
+                format!(
+                    "{}. {}",
+                    position + 1,
+                    labels::multicast_name(ctx, origin, seq)
+                ),
                 highlight,
             ));
         }

@@ -11,7 +11,10 @@ use lightcone_trace::{NodeId, Record, RecordId, RecordKind};
 pub(super) fn committed_agree() -> SamePrefix<ZkLock, Entry> {
     let extract = |cx: &CheckContext<'_, ZkLock>, record: &Record| {
         let entry = applied_entry(cx, record)?;
-        Some((SequencePosition::At(entry.index as usize - 1), entry.clone()))
+        Some((
+            SequencePosition::At(entry.index as usize - 1),
+            entry.clone(),
+        ))
     };
     SamePrefix::new(extract, |cx, position, (one, first), (two, other)| {
         format!(
@@ -53,8 +56,13 @@ struct Mismatch {
 
 impl AcknowledgedSurvives {
     fn violation(&self, cx: &CheckContext<'_, ZkLock>) -> Option<RuleViolation> {
-        let Mismatch { position, record_id, node } =
-            self.first_mismatch.filter(|mismatch| mismatch.position < self.acknowledged.length)?;
+        let Mismatch {
+            position,
+            record_id,
+            node,
+        } = self
+            .first_mismatch
+            .filter(|mismatch| mismatch.position < self.acknowledged.length)?;
         let explain = format!(
             "A client has seen transaction {}, but {} applied a different one in its place.",
             self.first_applied.at(position),
@@ -67,15 +75,30 @@ impl AcknowledgedSurvives {
 }
 
 impl Check<ZkLock> for AcknowledgedSurvives {
-    fn observe(&mut self, cx: &CheckContext<'_, ZkLock>, id: RecordId, record: &Record) -> Option<RuleViolation> {
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, ZkLock>,
+        id: RecordId,
+        record: &Record,
+    ) -> Option<RuleViolation> {
         if let Some(entry) = applied_entry(cx, record) {
             let position = entry.index as usize - 1;
             if position == self.first_applied.len() {
                 self.first_applied.push(entry.zxid);
-            } else if self.first_applied.get(position).is_some_and(|zxid| *zxid != entry.zxid) {
-                let is_earliest = self.first_mismatch.is_none_or(|earlier| position < earlier.position);
+            } else if self
+                .first_applied
+                .get(position)
+                .is_some_and(|zxid| *zxid != entry.zxid)
+            {
+                let is_earliest = self
+                    .first_mismatch
+                    .is_none_or(|earlier| position < earlier.position);
                 if is_earliest {
-                    self.first_mismatch = Some(Mismatch { position, record_id: id, node: record.node });
+                    self.first_mismatch = Some(Mismatch {
+                        position,
+                        record_id: id,
+                        node: record.node,
+                    });
                     return self.violation(cx);
                 }
             }
@@ -85,13 +108,33 @@ impl Check<ZkLock> for AcknowledgedSurvives {
             return None;
         }
         let message = cx.history.messages.at(record.message as usize);
-        let Message::ToClient { says: ToClient::Push { zxid, .. }, .. } = message else { return None };
-        let count = self.first_applied.partition_point(|earlier| earlier <= zxid);
-        if count <= self.acknowledged.length || self.first_applied.get(count.checked_sub(1)?) != Some(zxid) {
+        let Message::ToClient {
+            says: ToClient::Push { zxid, .. },
+            ..
+        } = message
+        else {
+            return None;
+        };
+        let count = self
+            .first_applied
+            .partition_point(|earlier| earlier <= zxid);
+        if count <= self.acknowledged.length
+            || self.first_applied.get(count.checked_sub(1)?) != Some(zxid)
+        {
             return None;
         }
-        let before = std::mem::replace(&mut self.acknowledged, SeenPrefix { length: count, record_id: id }).length;
-        self.violation(cx).filter(|_| self.first_mismatch.is_some_and(|mismatch| mismatch.position >= before))
+        let before = std::mem::replace(
+            &mut self.acknowledged,
+            SeenPrefix {
+                length: count,
+                record_id: id,
+            },
+        )
+        .length;
+        self.violation(cx).filter(|_| {
+            self.first_mismatch
+                .is_some_and(|mismatch| mismatch.position >= before)
+        })
     }
 
     fn settled(
@@ -99,14 +142,22 @@ impl Check<ZkLock> for AcknowledgedSurvives {
         _: &CheckContext<'_, ZkLock>,
         processes: &[ProcessView<'_, ZkLock>],
     ) -> Option<RuleViolation> {
-        let highest_applied = processes.iter().filter_map(as_server).map(|s| s.applied.index).max()?;
+        let highest_applied = processes
+            .iter()
+            .filter_map(as_server)
+            .map(|s| s.applied.index)
+            .max()?;
         if highest_applied as usize >= self.acknowledged.length {
             return None;
         }
         let explain = format!(
-            "A client has seen transaction {}, but at the end of the run no server has applied anything beyond log position {highest_applied}.",
+            "A client has seen transaction {}, but at the end of the run no server has applied \
+             anything beyond log position {highest_applied}.",
             self.first_applied.at(self.acknowledged.length - 1)
         );
-        Some(RuleViolation { explain, events: vec![self.acknowledged.record_id] })
+        Some(RuleViolation {
+            explain,
+            events: vec![self.acknowledged.record_id],
+        })
     }
 }

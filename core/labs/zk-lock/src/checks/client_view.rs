@@ -1,8 +1,8 @@
-//! The lab's metrics, including two that only an observer can measure: how long two clients both thought they held a
-//! lock, and how many late accesses were accepted.
+//! The lab's metrics, including two that only an observer can measure: how long two clients both
+//! thought they held a lock, and how many late accesses were accepted.
 //!
-//! Neither is a violation. A paused holder cannot know that its session has expired, and the file cannot reject a late
-//! append until it has seen the new holder's token.
+//! Neither is a violation. A paused holder cannot know that its session has expired, and the file
+//! cannot reject a late append until it has seen the new holder's token.
 
 use super::locks::LiveLockNodes;
 use crate::note::{ConnectionStatus, LockNote, LockStatus, SessionEvent};
@@ -27,7 +27,8 @@ struct PresumedHolder {
 pub(crate) struct ClientViewMetrics {
     lock_nodes: LiveLockNodes,
     holders: BTreeMap<Path, Vec<PresumedHolder>>,
-    /// Locks that two clients think they hold in conflicting modes, with the start time in microseconds.
+    /// Locks that two clients think they hold in conflicting modes, with the start time in
+    /// microseconds.
     conflict_since_us: BTreeMap<Path, u64>,
     expired: BTreeSet<SessionId>,
     metrics: Metrics,
@@ -64,14 +65,20 @@ impl ClientViewMetrics {
                 metrics.handover_us += us;
             }
             let shared = state.mode == LockMode::Shared;
-            self.holders.entry(Rc::clone(&state.path)).or_default().push(PresumedHolder { client, shared });
-        } else if matches!(state.status, LockStatus::Released | LockStatus::Lost) && state.was_granted {
+            self.holders
+                .entry(Rc::clone(&state.path))
+                .or_default()
+                .push(PresumedHolder { client, shared });
+        } else if matches!(state.status, LockStatus::Released | LockStatus::Lost)
+            && state.was_granted
+        {
             metrics.holds_ended += 1;
             metrics.held_us += state.held_us.unwrap_or(0);
             if let Some(holders) = self.holders.get_mut(&state.path)
-                && let Some(position) = holders
-                    .iter()
-                    .position(|b| b.client == client && (!reentrant || b.shared == (state.mode == LockMode::Shared)))
+                && let Some(position) = holders.iter().position(|b| {
+                    b.client == client
+                        && (!reentrant || b.shared == (state.mode == LockMode::Shared))
+                })
             {
                 holders.remove(position);
             }
@@ -82,7 +89,9 @@ impl ClientViewMetrics {
     fn update_conflicts(&mut self, now_us: u64) {
         for (path, holders) in &self.holders {
             let has_conflict = holders.iter().enumerate().any(|(i, one)| {
-                holders[i + 1..].iter().any(|other| other.client != one.client && !(one.shared && other.shared))
+                holders[i + 1..]
+                    .iter()
+                    .any(|other| other.client != one.client && !(one.shared && other.shared))
             });
             match (has_conflict, self.conflict_since_us.get(path).copied()) {
                 (true, None) => {
@@ -100,15 +109,25 @@ impl ClientViewMetrics {
 }
 
 impl Meter<ZkLock> for ClientViewMetrics {
-    fn observe(&mut self, cx: &CheckContext<'_, ZkLock>, id: RecordId, record: &Record, _samples: &mut Vec<Sample>) {
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, ZkLock>,
+        id: RecordId,
+        record: &Record,
+        _samples: &mut Vec<Sample>,
+    ) {
         self.lock_nodes.observe(cx, id, record);
         if record.kind == RecordKind::Crash {
-            self.holders.values_mut().for_each(|holders| holders.retain(|b| b.client != record.node));
+            self.holders
+                .values_mut()
+                .for_each(|holders| holders.retain(|b| b.client != record.node));
             self.update_conflicts(record.at_us);
             return;
         }
         let metrics = &mut self.metrics;
-        let Some(note) = cx.history.note(record) else { return };
+        let Some(note) = cx.history.note(record) else {
+            return;
+        };
         match note {
             Note::Lock(state) => {
                 self.apply_lock_note(record.node, state, cx.ctx.setup.reentrant);
@@ -116,20 +135,30 @@ impl Meter<ZkLock> for ClientViewMetrics {
             }
             Note::Accessed(access) if access.accepted => {
                 metrics.accesses_accepted += 1;
-                metrics.late_accesses +=
-                    u64::from(self.lock_nodes.nodes.values().all(|node| node.token != access.request.token));
+                metrics.late_accesses += u64::from(
+                    self.lock_nodes
+                        .nodes
+                        .values()
+                        .all(|node| node.token != access.request.token),
+                );
             }
             Note::Accessed(_) => metrics.accesses_rejected += 1,
             Note::Notified { count, .. } => metrics.notifications += u64::from(*count),
-            Note::Session { session, event: SessionEvent::Expired, .. } => {
+            Note::Session {
+                session,
+                event: SessionEvent::Expired,
+                ..
+            } => {
                 metrics.expiries += u64::from(self.expired.insert(*session));
             }
             Note::Connection(connection) => {
-                metrics.connections_lost += u64::from(connection.status == ConnectionStatus::Suspended);
+                metrics.connections_lost +=
+                    u64::from(connection.status == ConnectionStatus::Suspended);
             }
             Note::Ruled(_, SessionVerdict::Moved) => metrics.moved_session_requests += 1,
             Note::Stands(status) => {
-                metrics.elections += u64::from(status.state == ServerState::Leading && status.serving);
+                metrics.elections +=
+                    u64::from(status.state == ServerState::Leading && status.serving);
             }
             _ => {}
         }
@@ -138,12 +167,22 @@ impl Meter<ZkLock> for ClientViewMetrics {
     fn metrics(&self, now_us: u64) -> Vec<(&'static str, u64)> {
         let metrics = &self.metrics;
         let mean = |total: u64, count: u64| total.checked_div(count).unwrap_or(0);
-        let open_conflict_us: u64 = self.conflict_since_us.values().map(|since_us| now_us - since_us).sum();
+        let open_conflict_us: u64 = self
+            .conflict_since_us
+            .values()
+            .map(|since_us| now_us - since_us)
+            .sum();
         vec![
             ("grants", metrics.grants),
             ("waiting_us_mean", mean(metrics.waited_us, metrics.grants)),
-            ("holding_us_mean", mean(metrics.held_us, metrics.holds_ended)),
-            ("handover_us_mean", mean(metrics.handover_us, metrics.handovers)),
+            (
+                "holding_us_mean",
+                mean(metrics.held_us, metrics.holds_ended),
+            ),
+            (
+                "handover_us_mean",
+                mean(metrics.handover_us, metrics.handovers),
+            ),
             ("watch_notifications", metrics.notifications),
             ("session_expiries", metrics.expiries),
             ("connections_lost", metrics.connections_lost),

@@ -7,7 +7,10 @@ use lightcone_protocol::{Check, CheckContext, RuleViolation};
 use lightcone_trace::{Record, RecordId, RecordKind};
 
 /// The file access that a record describes.
-pub(super) fn access_note<'a>(cx: &CheckContext<'a, ZkLock>, record: &Record) -> Option<&'a AccessNote> {
+pub(super) fn access_note<'a>(
+    cx: &CheckContext<'a, ZkLock>,
+    record: &Record,
+) -> Option<&'a AccessNote> {
     if record.kind != RecordKind::State {
         return None;
     }
@@ -25,7 +28,12 @@ pub(super) struct NoStaleAccess {
 }
 
 impl Check<ZkLock> for NoStaleAccess {
-    fn observe(&mut self, cx: &CheckContext<'_, ZkLock>, id: RecordId, record: &Record) -> Option<RuleViolation> {
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, ZkLock>,
+        id: RecordId,
+        record: &Record,
+    ) -> Option<RuleViolation> {
         let access = access_note(cx, record).filter(|access| access.accepted)?;
         let token = access.request.token;
         if token >= self.highest_token {
@@ -33,11 +41,15 @@ impl Check<ZkLock> for NoStaleAccess {
             return None;
         }
         let explain = format!(
-            "The file accepts {}'s access with token {token}, although it has already seen token {}.",
+            "The file accepts {}'s access with token {token}, although it has already seen token \
+             {}.",
             cx.ctx.name(access.client),
             self.highest_token
         );
-        Some(RuleViolation { explain, events: vec![self.highest_record, id] })
+        Some(RuleViolation {
+            explain,
+            events: vec![self.highest_record, id],
+        })
     }
 }
 
@@ -50,16 +62,28 @@ pub(super) struct NoLostIncrement {
 
 impl NoLostIncrement {
     pub(super) fn new(ctx: &Ctx) -> NoLostIncrement {
-        NoLostIncrement { expected: ctx.setup.initial_counter, last_increment: None }
+        NoLostIncrement {
+            expected: ctx.setup.initial_counter,
+            last_increment: None,
+        }
     }
 }
 
 impl Check<ZkLock> for NoLostIncrement {
-    fn observe(&mut self, cx: &CheckContext<'_, ZkLock>, id: RecordId, record: &Record) -> Option<RuleViolation> {
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, ZkLock>,
+        id: RecordId,
+        record: &Record,
+    ) -> Option<RuleViolation> {
         let access = access_note(cx, record).filter(|access| access.accepted)?;
         let is_increment = matches!(access.request.op, FileOp::SetCounter(_));
         self.expected += u64::from(is_increment);
-        let before = if is_increment { self.last_increment.replace(id) } else { self.last_increment };
+        let before = if is_increment {
+            self.last_increment.replace(id)
+        } else {
+            self.last_increment
+        };
         if access.counter == self.expected {
             return None;
         }
@@ -69,6 +93,9 @@ impl Check<ZkLock> for NoLostIncrement {
         );
         // Resynchronise, so that each lost increment is reported only once.
         self.expected = access.counter;
-        Some(RuleViolation { explain, events: before.into_iter().chain([id]).collect() })
+        Some(RuleViolation {
+            explain,
+            events: before.into_iter().chain([id]).collect(),
+        })
     }
 }

@@ -23,8 +23,8 @@ pub(super) struct LockNode {
     created_at: RecordId,
 }
 
-/// All live lock nodes by zxid, built from the transactions. `MutualExclusion` also removes a node as soon as its
-/// client sends the delete.
+/// All live lock nodes by zxid, built from the transactions. `MutualExclusion` also removes a node
+/// as soon as its client sends the delete.
 #[derive(Clone, Debug, Default)]
 pub(super) struct LiveLockNodes {
     cursor: AppliedCursor,
@@ -36,10 +36,15 @@ impl LiveLockNodes {
         if let Some(entry) = self.cursor.advance(cx, record) {
             self.apply(id, entry);
         }
-        // The read lock of a downgrade takes over the write lock's position, whatever its node is called.
+        // The read lock of a downgrade takes over the write lock's position, whatever its node is
+        // called.
         if cx.ctx.setup.reentrant
-            && let Some(state) = lock_note(cx, record).filter(|state| state.status == LockStatus::Granted)
-            && let Some(lock_node) = self.nodes.values_mut().find(|lock_node| lock_node.path == state.node)
+            && let Some(state) =
+                lock_note(cx, record).filter(|state| state.status == LockStatus::Granted)
+            && let Some(lock_node) = self
+                .nodes
+                .values_mut()
+                .find(|lock_node| lock_node.path == state.node)
         {
             lock_node.token = state.token;
         }
@@ -48,34 +53,51 @@ impl LiveLockNodes {
     fn apply(&mut self, id: RecordId, entry: &Entry) {
         match &entry.txn.change {
             TreeChange::Create { path, .. } => {
-                let (Some(lock_node), Some(lock), Some(origin)) =
-                    (parse_queue_position(node_name(path)), parent(path), entry.txn.origin)
-                else {
+                let (Some(lock_node), Some(lock), Some(origin)) = (
+                    parse_queue_position(node_name(path)),
+                    parent(path),
+                    entry.txn.origin,
+                ) else {
                     return;
                 };
                 let (lock, path, client) = (lock.into(), Rc::clone(path), origin.client);
                 self.nodes.insert(
                     entry.zxid,
-                    LockNode { lock, path, shared: lock_node.shared, client, token: entry.zxid, created_at: id },
+                    LockNode {
+                        lock,
+                        path,
+                        shared: lock_node.shared,
+                        client,
+                        token: entry.zxid,
+                        created_at: id,
+                    },
                 );
             }
-            TreeChange::Delete { path } => self.nodes.retain(|_, lock_node| lock_node.path != *path),
-            TreeChange::Close { deleted, .. } => self.nodes.retain(|_, lock_node| !deleted.contains(&lock_node.path)),
+            TreeChange::Delete { path } => {
+                self.nodes.retain(|_, lock_node| lock_node.path != *path)
+            }
+            TreeChange::Close { deleted, .. } => self
+                .nodes
+                .retain(|_, lock_node| !deleted.contains(&lock_node.path)),
             _ => {}
         }
     }
 
     /// The first conflicting node with a lower token.
     fn first_blocker(&self, state: &LockNote) -> Option<&LockNode> {
-        let conflicts = |lock_node: &LockNode| state.mode == LockMode::Exclusive || !lock_node.shared;
-        self.nodes
-            .values()
-            .find(|lock_node| lock_node.token < state.token && lock_node.lock == state.path && conflicts(lock_node))
+        let conflicts =
+            |lock_node: &LockNode| state.mode == LockMode::Exclusive || !lock_node.shared;
+        self.nodes.values().find(|lock_node| {
+            lock_node.token < state.token && lock_node.lock == state.path && conflicts(lock_node)
+        })
     }
 }
 
 /// The lock state that a client reports in a record.
-pub(super) fn lock_note<'a>(cx: &CheckContext<'a, ZkLock>, record: &Record) -> Option<&'a LockNote> {
+pub(super) fn lock_note<'a>(
+    cx: &CheckContext<'a, ZkLock>,
+    record: &Record,
+) -> Option<&'a LockNote> {
     if record.kind != RecordKind::State {
         return None;
     }
@@ -92,13 +114,20 @@ pub(super) struct MutualExclusion {
 }
 
 impl Check<ZkLock> for MutualExclusion {
-    fn observe(&mut self, cx: &CheckContext<'_, ZkLock>, id: RecordId, record: &Record) -> Option<RuleViolation> {
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, ZkLock>,
+        id: RecordId,
+        record: &Record,
+    ) -> Option<RuleViolation> {
         self.lock_nodes.observe(cx, id, record);
         let state = lock_note(cx, record)?;
         if state.status != LockStatus::Granted {
             if state.status == LockStatus::Released && cx.ctx.setup.reentrant {
                 // Two nodes may share the token.
-                self.lock_nodes.nodes.retain(|_, lock_node| lock_node.path != state.node);
+                self.lock_nodes
+                    .nodes
+                    .retain(|_, lock_node| lock_node.path != state.node);
             } else if state.status == LockStatus::Released {
                 self.lock_nodes.nodes.remove(&state.token);
             }
@@ -107,15 +136,20 @@ impl Check<ZkLock> for MutualExclusion {
         let lock_node @ LockNode { token, .. } = self.lock_nodes.first_blocker(state)?;
         let (me, other) = (cx.ctx.name(record.node), cx.ctx.name(lock_node.client));
         let explain = format!(
-            "{me} is granted {} with token {}, but {other}'s node with token {token} is still ahead of it.",
+            "{me} is granted {} with token {}, but {other}'s node with token {token} is still \
+             ahead of it.",
             quote_name(&state.path),
             state.token
         );
-        Some(RuleViolation { explain, events: vec![lock_node.created_at, id] })
+        Some(RuleViolation {
+            explain,
+            events: vec![lock_node.created_at, id],
+        })
     }
 }
 
-/// A lock's exclusive grants have increasing tokens. A grant is ignored if its node was already deleted.
+/// A lock's exclusive grants have increasing tokens. A grant is ignored if its node was already
+/// deleted.
 #[derive(Clone, Debug, Default)]
 pub(super) struct FifoGrants {
     lock_nodes: LiveLockNodes,
@@ -123,14 +157,21 @@ pub(super) struct FifoGrants {
 }
 
 impl Check<ZkLock> for FifoGrants {
-    fn observe(&mut self, cx: &CheckContext<'_, ZkLock>, id: RecordId, record: &Record) -> Option<RuleViolation> {
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, ZkLock>,
+        id: RecordId,
+        record: &Record,
+    ) -> Option<RuleViolation> {
         self.lock_nodes.observe(cx, id, record);
         let state = lock_note(cx, record)?;
         let exclusive = state.status == LockStatus::Granted && state.mode == LockMode::Exclusive;
         if !exclusive || !self.lock_nodes.nodes.contains_key(&state.token) {
             return None;
         }
-        let previous = self.last_grants.insert(Rc::clone(&state.path), (state.token, id));
+        let previous = self
+            .last_grants
+            .insert(Rc::clone(&state.path), (state.token, id));
         let (last, record_id) = previous.filter(|(last, _)| *last >= state.token)?;
         let me = cx.ctx.name(record.node);
         let explain = format!(
@@ -138,7 +179,10 @@ impl Check<ZkLock> for FifoGrants {
             quote_name(&state.path),
             state.token
         );
-        Some(RuleViolation { explain, events: vec![record_id, id] })
+        Some(RuleViolation {
+            explain,
+            events: vec![record_id, id],
+        })
     }
 }
 
@@ -158,24 +202,39 @@ struct NestedGrant {
 }
 
 impl Check<ZkLock> for BalancedUnlock {
-    fn observe(&mut self, cx: &CheckContext<'_, ZkLock>, id: RecordId, record: &Record) -> Option<RuleViolation> {
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, ZkLock>,
+        id: RecordId,
+        record: &Record,
+    ) -> Option<RuleViolation> {
         let mut pop_grant = |token, mode| {
-            let position = self.nested.iter().rposition(|grant| grant.token == token && grant.mode == mode)?;
+            let position = self
+                .nested
+                .iter()
+                .rposition(|grant| grant.token == token && grant.mode == mode)?;
             Some(self.nested.remove(position).record_id)
         };
         match cx.history.note(record)? {
-            Note::Nested(nested) if nested.acquired => {
-                self.nested.push(NestedGrant { token: nested.token, mode: nested.mode, record_id: id })
-            }
+            Note::Nested(nested) if nested.acquired => self.nested.push(NestedGrant {
+                token: nested.token,
+                mode: nested.mode,
+                record_id: id,
+            }),
             Note::Nested(nested) => {
                 pop_grant(nested.token, nested.mode);
             }
             Note::Lock(state) if state.status == LockStatus::Released && state.was_granted => {
                 let grant = pop_grant(state.token, state.mode)?;
                 let (me, lock) = (cx.ctx.name(record.node), quote_name(&state.path));
-                let explain =
-                    format!("{me} releases {lock}, although it has locked it more times than it has unlocked it.");
-                return Some(RuleViolation { explain, events: vec![grant, id] });
+                let explain = format!(
+                    "{me} releases {lock}, although it has locked it more times than it has \
+                     unlocked it."
+                );
+                return Some(RuleViolation {
+                    explain,
+                    events: vec![grant, id],
+                });
             }
             _ => {}
         }

@@ -10,7 +10,8 @@ use lightcone_trace::{NodeId, Record, RecordId};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-/// No request is granted after its client was closed, and no live session holds a lock that its client is unaware of.
+/// No request is granted after its client was closed, and no live session holds a lock that its
+/// client is unaware of.
 #[derive(Clone, Debug, Default)]
 pub(super) struct NoOrphanLock {
     /// Each client's last completed `close` request.
@@ -19,16 +20,29 @@ pub(super) struct NoOrphanLock {
     created_by_hand: BTreeSet<(NodeId, Path)>,
 }
 
-/// The lock that the node at `path` holds, if it is a lock node and no conflicting node comes before it.
+/// The lock that the node at `path` holds, if it is a lock node and no conflicting node comes
+/// before it.
 fn lock_held_by<'a>(tree: &Tree, path: &'a str) -> Option<&'a str> {
     let (lock, own) = (parent(path)?, parse_queue_position(node_name(path))?);
-    let mut queue = tree.children(lock)?.into_iter().filter_map(parse_queue_position);
-    queue.all(|other| other.seq >= own.seq || other.shared && own.shared).then_some(lock)
+    let mut queue = tree
+        .children(lock)?
+        .into_iter()
+        .filter_map(parse_queue_position);
+    queue
+        .all(|other| other.seq >= own.seq || other.shared && own.shared)
+        .then_some(lock)
 }
 
 impl Check<ZkLock> for NoOrphanLock {
-    fn observe(&mut self, cx: &CheckContext<'_, ZkLock>, id: RecordId, record: &Record) -> Option<RuleViolation> {
-        let Note::Replied(replied) = cx.history.note(record)? else { return None };
+    fn observe(
+        &mut self,
+        cx: &CheckContext<'_, ZkLock>,
+        id: RecordId,
+        record: &Record,
+    ) -> Option<RuleViolation> {
+        let Note::Replied(replied) = cx.history.note(record)? else {
+            return None;
+        };
         let (client, request) = (record.node, record.cause);
         match &replied.job {
             Job::Tree(Op::Close) => {
@@ -40,39 +54,56 @@ impl Check<ZkLock> for NoOrphanLock {
             Job::Lock { path, .. } if replied.ok => {
                 let close = *self.closed.get(&client).filter(|close| request < **close)?;
                 let explain = format!(
-                    "{} is granted {} for a request made before the client was closed, so the lock will never be released.",
+                    "{} is granted {} for a request made before the client was closed, so the \
+                     lock will never be released.",
                     cx.ctx.name(client),
                     labels::quote_name(path)
                 );
-                return Some(RuleViolation { explain, events: vec![request, close, id] });
+                return Some(RuleViolation {
+                    explain,
+                    events: vec![request, close, id],
+                });
             }
             _ => {}
         }
         None
     }
 
-    /// Unknown nodes are checked only after the run settles. Before that, the reply to `create` may be in transit.
+    /// Unknown nodes are checked only after the run settles. Before that, the reply to `create` may
+    /// be in transit.
     fn settled(
         &mut self,
         cx: &CheckContext<'_, ZkLock>,
         processes: &[ProcessView<'_, ZkLock>],
     ) -> Option<RuleViolation> {
         let tree = &current_leader(processes)?.tree;
-        running_clients(processes).filter(|(_, client)| !client.is_awaiting_reply()).find_map(|(me, client)| {
-            let is_known = |path: &Path| {
-                let unnumbered = path.trim_end_matches(|c: char| c.is_ascii_digit() || c == '-');
-                client.locks.values().any(|attempt| attempt.node.as_ref().is_some_and(|node| node.path == *path))
-                    || self
-                        .created_by_hand
-                        .iter()
-                        .any(|(creator, created_path)| *creator == me && created_path.starts_with(unnumbered))
-            };
-            let mut unknown = tree.ephemeral_nodes(client.session).filter(|(path, _)| !is_known(path));
-            let (path, lock) = unknown.find_map(|(path, _)| Some((path, lock_held_by(tree, path)?)))?;
-            let (holder, lock) = (cx.ctx.name(me), labels::quote_name(lock));
-            let explain =
-                format!("{holder} holds {lock} through node {}, but was never told about it.", node_name(path));
-            Some(RuleViolation { explain, events: Vec::new() })
-        })
+        running_clients(processes)
+            .filter(|(_, client)| !client.is_awaiting_reply())
+            .find_map(|(me, client)| {
+                let is_known =
+                    |path: &Path| {
+                        let unnumbered =
+                            path.trim_end_matches(|c: char| c.is_ascii_digit() || c == '-');
+                        client.locks.values().any(|attempt| {
+                            attempt.node.as_ref().is_some_and(|node| node.path == *path)
+                        }) || self.created_by_hand.iter().any(|(creator, created_path)| {
+                            *creator == me && created_path.starts_with(unnumbered)
+                        })
+                    };
+                let mut unknown = tree
+                    .ephemeral_nodes(client.session)
+                    .filter(|(path, _)| !is_known(path));
+                let (path, lock) =
+                    unknown.find_map(|(path, _)| Some((path, lock_held_by(tree, path)?)))?;
+                let (holder, lock) = (cx.ctx.name(me), labels::quote_name(lock));
+                let explain = format!(
+                    "{holder} holds {lock} through node {}, but was never told about it.",
+                    node_name(path)
+                );
+                Some(RuleViolation {
+                    explain,
+                    events: Vec::new(),
+                })
+            })
     }
 }

@@ -1,6 +1,8 @@
 //! A client's connection and session: connecting, failover and expiry.
 
-use super::{Client, ConnectionState, Job, JobResult, Op, RequestSource, recipe, reply_to_user, send_request};
+use super::{
+    Client, ConnectionState, Job, JobResult, Op, RequestSource, recipe, reply_to_user, send_request,
+};
 use crate::note::{ConnectionNote, ConnectionStatus};
 use crate::tree::SessionId;
 use crate::{Ctx, Effects, Message, Note, Timer, ToServer, Write};
@@ -20,19 +22,33 @@ pub(super) fn connect(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
 
 fn send_connect(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     let watches = client.watches.iter().cloned().collect();
-    let body = ToServer::Connect { session: client.session, zxid: client.last_zxid, watches };
-    let message = Message::ToServer { conn: client.conn, says: body };
+    let body = ToServer::Connect {
+        session: client.session,
+        zxid: client.last_zxid,
+        watches,
+    };
+    let message = Message::ToServer {
+        conn: client.conn,
+        says: body,
+    };
     out.send_with_write(client.picker.server, message, Write::Serial(client.serial));
-    out.arm(Timer::Retry, ctx.setup.retry_us, ctx.setup.retry_us + ctx.setup.retry_us / 2);
+    out.arm(
+        Timer::Retry,
+        ctx.setup.retry_us,
+        ctx.setup.retry_us + ctx.setup.retry_us / 2,
+    );
 }
 
-/// Resends the pending request or connection attempt. Tries the next server if connecting takes too long.
+/// Resends the pending request or connection attempt. Tries the next server if connecting takes too
+/// long.
 pub(super) fn on_retry(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     match client.state {
         ConnectionState::Closed => {}
         ConnectionState::Disconnected => connect(ctx, client, out),
         ConnectionState::Connecting
-            if out.now_us() < client.connect_started_us + client.setup.connect_timeout_us(ctx.setup.servers) =>
+            if out.now_us()
+                < client.connect_started_us
+                    + client.setup.connect_timeout_us(ctx.setup.servers) =>
         {
             send_connect(ctx, client, out);
         }
@@ -44,12 +60,12 @@ pub(super) fn on_retry(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     }
 }
 
-/// Handles an accepted connection. The client does not adopt the server's zxid yet, because the watch events it missed
-/// are still to come and could be lost again.
+/// Handles an accepted connection. The client does not adopt the server's zxid yet, because the
+/// watch events it missed are still to come and could be lost again.
 pub(super) fn on_connected(ctx: &Ctx, client: &mut Client, session: SessionId, out: &mut Effects) {
     if client.state == ConnectionState::Connected {
-        // A delayed duplicate of `Connect` can reach a restarted server, which then opens a second session. Pings on
-        // this connection would keep that session alive instead of the client's.
+        // A delayed duplicate of `Connect` can reach a restarted server, which then opens a second
+        // session. Pings on this connection would keep that session alive instead of the client's.
         if session != client.session {
             disconnect(ctx, client, "the server takes it for another session", out);
         }
@@ -58,14 +74,24 @@ pub(super) fn on_connected(ctx: &Ctx, client: &mut Client, session: SessionId, o
     client.state = ConnectionState::Connected;
     client.session = session;
     out.disarm(Timer::Retry);
-    record_connection_status(client, ConnectionStatus::Connected, "a server has taken it in", out);
-    out.arm(Timer::Ping, client.setup.ping_interval_us(), client.setup.ping_interval_us());
+    record_connection_status(
+        client,
+        ConnectionStatus::Connected,
+        "a server has taken it in",
+        out,
+    );
+    out.arm(
+        Timer::Ping,
+        client.setup.ping_interval_us(),
+        client.setup.ping_interval_us(),
+    );
     reset_silence_timer(client, out);
     let since_us = client.connect_started_us;
     on_pong(ctx, client, since_us, out);
 }
 
-/// Tries the next server after a delay. A client with no session at risk first retries the same server a few times.
+/// Tries the next server after a delay. A client with no session at risk first retries the same
+/// server a few times.
 pub(super) fn on_refused(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
     if client.state == ConnectionState::Connecting {
         client.state = ConnectionState::Disconnected;
@@ -74,7 +100,11 @@ pub(super) fn on_refused(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
             client.refusals = 0;
             client.picker.try_next_server(ctx.setup.servers);
         }
-        out.arm(Timer::Retry, ctx.setup.retry_us, ctx.setup.retry_us + ctx.setup.retry_us / 2);
+        out.arm(
+            Timer::Retry,
+            ctx.setup.retry_us,
+            ctx.setup.retry_us + ctx.setup.retry_us / 2,
+        );
     }
 }
 
@@ -82,15 +112,32 @@ pub(super) fn on_refused(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
 pub(super) fn reset_silence_timer(client: &mut Client, out: &mut Effects) {
     client.heard_us = out.now_us();
     if client.state == ConnectionState::Connected {
-        out.arm(Timer::Silence, client.setup.read_timeout_us(), client.setup.read_timeout_us());
+        out.arm(
+            Timer::Silence,
+            client.setup.read_timeout_us(),
+            client.setup.read_timeout_us(),
+        );
     }
 }
 
 pub(super) fn on_ping_timer(client: &mut Client, out: &mut Effects) {
     if client.state == ConnectionState::Connected {
-        let body = ToServer::Ping { seen: client.pushes_handled, at_us: out.now_us() };
-        out.send(client.picker.server, Message::ToServer { conn: client.conn, says: body });
-        out.arm(Timer::Ping, client.setup.ping_interval_us(), client.setup.ping_interval_us());
+        let body = ToServer::Ping {
+            seen: client.pushes_handled,
+            at_us: out.now_us(),
+        };
+        out.send(
+            client.picker.server,
+            Message::ToServer {
+                conn: client.conn,
+                says: body,
+            },
+        );
+        out.arm(
+            Timer::Ping,
+            client.setup.ping_interval_us(),
+            client.setup.ping_interval_us(),
+        );
     }
 }
 
@@ -105,7 +152,9 @@ pub(super) fn on_silence(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
 pub(super) fn on_pong(ctx: &Ctx, client: &mut Client, sent_us: u64, out: &mut Effects) {
     client.renewed_us = client.renewed_us.max(sent_us);
     if ctx.setup.local_expiry && client.session != 0 {
-        let remaining_us = (client.renewed_us + client.setup.session_us).saturating_sub(out.now_us()).max(1);
+        let remaining_us = (client.renewed_us + client.setup.session_us)
+            .saturating_sub(out.now_us())
+            .max(1);
         out.arm(Timer::Session, remaining_us, remaining_us);
     }
 }
@@ -117,7 +166,8 @@ pub(super) fn on_session_timer(ctx: &Ctx, client: &mut Client, out: &mut Effects
     }
 }
 
-/// Drops the connection and tries the next server immediately. The outcome of a pending write is unknown.
+/// Drops the connection and tries the next server immediately. The outcome of a pending write is
+/// unknown.
 pub(super) fn disconnect(ctx: &Ctx, client: &mut Client, reason: &'static str, out: &mut Effects) {
     if client.state == ConnectionState::Connected {
         record_connection_status(client, ConnectionStatus::Suspended, reason, out);
@@ -129,46 +179,77 @@ pub(super) fn disconnect(ctx: &Ctx, client: &mut Client, reason: &'static str, o
     connect(ctx, client, out);
 }
 
-/// Requeues or fails the pending request, whose reply will never arrive. `session_ended` is true if the session has ended.
+/// Requeues or fails the pending request, whose reply will never arrive. `session_ended` is true if
+/// the session has ended.
 fn abandon_request(ctx: &Ctx, client: &mut Client, session_ended: bool, out: &mut Effects) {
-    let Some(pending) = client.pending.take() else { return };
+    let Some(pending) = client.pending.take() else {
+        return;
+    };
     match pending.source {
         RequestSource::Lock(id) => recipe::on_connection_loss(ctx, client, id, &pending.op),
         // Reads, syncs and closes are safe to repeat.
         RequestSource::TreeOp(request)
-            if (pending.op.is_read() || matches!(pending.op, Op::Sync | Op::Close)) && !session_ended =>
+            if (pending.op.is_read() || matches!(pending.op, Op::Sync | Op::Close))
+                && !session_ended =>
         {
             client.tree_ops.push_front((request, pending.op));
         }
-        RequestSource::TreeOp(request) if session_ended => reply_at_session_end(request, pending.op, out),
-        RequestSource::TreeOp(request) => {
-            reply_to_user(request, Job::Tree(pending.op), JobResult::failure("ConnectionLoss"), None, out)
+        RequestSource::TreeOp(request) if session_ended => {
+            reply_at_session_end(request, pending.op, out)
         }
+        RequestSource::TreeOp(request) => reply_to_user(
+            request,
+            Job::Tree(pending.op),
+            JobResult::failure("ConnectionLoss"),
+            None,
+            out,
+        ),
     }
 }
 
 /// The end of the session completes a request to close it, and fails any other.
 fn reply_at_session_end(request: RecordId, op: Op, out: &mut Effects) {
-    let result = if op == Op::Close { JobResult::success("ok") } else { JobResult::failure("SessionExpired") };
+    let result = if op == Op::Close {
+        JobResult::success("ok")
+    } else {
+        JobResult::failure("SessionExpired")
+    };
     reply_to_user(request, Job::Tree(op), result, None, out);
 }
 
 /// Handles the end of the session and the loss of its ephemeral nodes.
-pub(super) fn on_session_end(ctx: &Ctx, client: &mut Client, reason: &'static str, out: &mut Effects) {
+pub(super) fn on_session_end(
+    ctx: &Ctx,
+    client: &mut Client,
+    reason: &'static str,
+    out: &mut Effects,
+) {
     if client.session == 0 {
         return;
     }
     let is_closing = client.is_closing();
     if is_closing {
-        record_connection_status(client, ConnectionStatus::Closed, "the client has closed its session", out);
+        record_connection_status(
+            client,
+            ConnectionStatus::Closed,
+            "the client has closed its session",
+            out,
+        );
     } else {
         record_connection_status(client, ConnectionStatus::Lost, reason, out);
     }
-    let close_was_sent = client.pending.as_ref().is_some_and(|pending| pending.op == Op::Close);
+    let close_was_sent = client
+        .pending
+        .as_ref()
+        .is_some_and(|pending| pending.op == Op::Close);
     abandon_request(ctx, client, true, out);
-    // Requests queued before the close belong to this session, and repeating the close needs no new one.
+    // Requests queued before the close belong to this session, and repeating the close needs no new
+    // one.
     let mut before_close = is_closing && !close_was_sent;
-    while let Some((request, op)) = client.tree_ops.pop_front_if(|(_, op)| before_close || *op == Op::Close) {
+    while let Some((request, op)) = client
+        .tree_ops
+        .pop_front_if(|(_, op)| before_close || *op == Op::Close)
+    {
         before_close &= op != Op::Close;
         reply_at_session_end(request, op, out);
     }
@@ -187,7 +268,17 @@ pub(super) fn on_session_end(ctx: &Ctx, client: &mut Client, reason: &'static st
     }
 }
 
-fn record_connection_status(client: &Client, status: ConnectionStatus, reason: &'static str, out: &mut Effects) {
-    let connection = ConnectionNote { status, server: client.picker.server, session: client.session, reason };
+fn record_connection_status(
+    client: &Client,
+    status: ConnectionStatus,
+    reason: &'static str,
+    out: &mut Effects,
+) {
+    let connection = ConnectionNote {
+        status,
+        server: client.picker.server,
+        session: client.session,
+        reason,
+    };
     out.state(Note::Connection(Box::new(connection)));
 }

@@ -16,8 +16,11 @@ fn plural(predicate: &str) -> String {
         "has" => "have",
         _ => verb.trim_end_matches('s'),
     };
-    let each =
-        if rest.starts_with(" for ") && rest.trim_end_matches('s').ends_with(" increment") { " each" } else { "" };
+    let each = if rest.starts_with(" for ") && rest.trim_end_matches('s').ends_with(" increment") {
+        " each"
+    } else {
+        ""
+    };
     // A quotation is the user's text.
     if rest.contains('"') {
         format!("{verb}{rest}")
@@ -29,7 +32,11 @@ fn plural(predicate: &str) -> String {
 impl<'a> Clauses<'a> {
     pub(super) fn add(&mut self, subject: &'a str, predicate: impl Into<String>) {
         let predicate = predicate.into();
-        match self.0.last_mut().filter(|(subjects, last)| *last == predicate && !subjects.contains(&subject)) {
+        match self
+            .0
+            .last_mut()
+            .filter(|(subjects, last)| *last == predicate && !subjects.contains(&subject))
+        {
             Some((subjects, _)) => {
                 subjects.push(subject);
                 subjects.sort_by_key(|name| (name.len(), *name));
@@ -54,12 +61,22 @@ impl<'a> Clauses<'a> {
             self.0.splice(middle, [(Vec::new(), count)]);
         }
         // A predicate with a comma ends its sentence, or a list would run into it.
-        let sentences = self.0.chunk_by(|a, b| !a.0.is_empty() && a.0 == b.0 && !a.1.contains(", ")).map(|clauses| {
-            let subjects = &clauses[0].0;
-            let predicates =
-                clauses.iter().map(|(_, text)| if subjects.len() > 1 { plural(text) } else { text.clone() });
-            format!("{} {}", join_with_and(subjects), join_with_and(predicates)).trim_start().to_string()
-        });
+        let sentences = self
+            .0
+            .chunk_by(|a, b| !a.0.is_empty() && a.0 == b.0 && !a.1.contains(", "))
+            .map(|clauses| {
+                let subjects = &clauses[0].0;
+                let predicates = clauses.iter().map(|(_, text)| {
+                    if subjects.len() > 1 {
+                        plural(text)
+                    } else {
+                        text.clone()
+                    }
+                });
+                format!("{} {}", join_with_and(subjects), join_with_and(predicates))
+                    .trim_start()
+                    .to_string()
+            });
         sentences.collect::<Vec<_>>().join(separator) + if self.0.is_empty() { "" } else { "." }
     }
 }

@@ -1,44 +1,78 @@
 //! The sentences about repetitions, the effects of actions, and the end of a run.
 
 use super::clauses::Clauses;
-use super::wording::{Facts, LISTED_MAX, add_losses, counter_at, list_values, lock_name, name_at, note_at};
+use super::wording::{
+    Facts, LISTED_MAX, add_losses, counter_at, list_values, lock_name, name_at, note_at,
+};
 use super::{Cx, Episodes, Fact, REQUEST, Standing, is_turn};
 use crate::note::LockStatus;
 use crate::setup::{DEFAULT_LOCK_PATH, LockMode};
 use crate::{Message, Note, ToClient, ToServer, Zab};
 use lightcone_base::format::capitalised;
-use lightcone_protocol::episodes::{EpisodeKind, EpisodeLog, Wording, count_in_words, join_with_and};
+use lightcone_protocol::episodes::{
+    EpisodeKind, EpisodeLog, Wording, count_in_words, join_with_and,
+};
 use lightcone_trace::frame::Status;
 use lightcone_trace::{NodeId, Record, RecordId, RecordKind};
 use std::collections::BTreeSet;
 
-pub(super) fn describe_repetition(cx: &Cx<'_>, kind: &EpisodeKind, episode_count: usize, facts: &Facts) -> Wording {
-    let count_of = |test: &dyn Fn(RecordId, Fact) -> bool| facts.iter().filter(|(id, fact)| test(*id, *fact)).count();
+pub(super) fn describe_repetition(
+    cx: &Cx<'_>,
+    kind: &EpisodeKind,
+    episode_count: usize,
+    facts: &Facts,
+) -> Wording {
+    let count_of = |test: &dyn Fn(RecordId, Fact) -> bool| {
+        facts.iter().filter(|(id, fact)| test(*id, *fact)).count()
+    };
     let count = match kind {
         _ if is_turn(kind) => count_of(&|_, fact| matches!(fact, Fact::Granted { .. })),
         _ if *kind == REQUEST => count_of(&|_, fact| fact == Fact::Requested),
         _ => episode_count,
     };
     let more = count_in_words(count, "", &format!("more {}", kind.plural));
-    let actors = facts.iter().filter_map(|&(id, fact)| match (fact, note_at(cx, id)) {
-        (Fact::Granted { .. }, _) => Some(name_at(cx, id)),
-        _ if is_turn(kind) => None,
-        (Fact::Expired { client, .. } | Fact::Queued { client, .. }, _) => Some(cx.ctx.name(client)),
-        (_, Some(Note::Accessed(access))) => Some(cx.ctx.name(access.client)),
-        (Fact::MessageLost | Fact::Stalled(_) | Fact::NodeDeleted { .. } | Fact::NodeStays(_), _) => None,
-        _ => Some(name_at(cx, id)),
-    });
+    let actors = facts
+        .iter()
+        .filter_map(|&(id, fact)| match (fact, note_at(cx, id)) {
+            (Fact::Granted { .. }, _) => Some(name_at(cx, id)),
+            _ if is_turn(kind) => None,
+            (Fact::Expired { client, .. } | Fact::Queued { client, .. }, _) => {
+                Some(cx.ctx.name(client))
+            }
+            (_, Some(Note::Accessed(access))) => Some(cx.ctx.name(access.client)),
+            (
+                Fact::MessageLost
+                | Fact::Stalled(_)
+                | Fact::NodeDeleted { .. }
+                | Fact::NodeStays(_),
+                _,
+            ) => None,
+            _ => Some(name_at(cx, id)),
+        });
     let (actors, mut clauses) = (actors.collect::<BTreeSet<_>>(), Clauses::default());
-    let values: Vec<u64> = facts.iter().filter_map(|(id, _)| counter_at(cx, *id)).collect();
+    let values: Vec<u64> = facts
+        .iter()
+        .filter_map(|(id, _)| counter_at(cx, *id))
+        .collect();
     if is_turn(kind) || *kind == REQUEST {
         let verb = if is_turn(kind) { "takes" } else { "makes" };
-        actors.iter().for_each(|actor| clauses.add(actor, format!("{verb} {more}")));
+        actors
+            .iter()
+            .for_each(|actor| clauses.add(actor, format!("{verb} {more}")));
     } else {
-        let actors = if actors.is_empty() { String::new() } else { format!(" ({})", join_with_and(&actors)) };
+        let actors = if actors.is_empty() {
+            String::new()
+        } else {
+            format!(" ({})", join_with_and(&actors))
+        };
         clauses.add_sentence(capitalised(&format!("{more} follow{actors}")));
     }
     if !values.is_empty() {
-        let subject = if actors.len() == 1 { "It writes" } else { "They write" };
+        let subject = if actors.len() == 1 {
+            "It writes"
+        } else {
+            "They write"
+        };
         clauses.add_sentence(format!("{subject} {}", list_values(&values)));
     }
     if is_turn(kind) && count_of(&|_, fact| fact == Fact::Left) + 1 == count {
@@ -58,7 +92,15 @@ pub(super) fn describe_repetition(cx: &Cx<'_>, kind: &EpisodeKind, episode_count
             "turns overlap with others",
         ),
         (
-            count_of(&|_, fact| matches!(fact, Fact::Accessed { loses_increment: true, .. })),
+            count_of(&|_, fact| {
+                matches!(
+                    fact,
+                    Fact::Accessed {
+                        loses_increment: true,
+                        ..
+                    }
+                )
+            }),
             "write loses an increment",
             "writes lose increments",
         ),
@@ -79,7 +121,10 @@ pub(super) fn describe_repetition(cx: &Cx<'_>, kind: &EpisodeKind, episode_count
     if let Some(&(id, _)) = facts.iter().rfind(|(_, fact)| *fact == Fact::Leading)
         && let Some(Note::Stands(status)) = note_at(cx, id)
     {
-        clauses.add(name_at(cx, id), format!("wins the last, for epoch {}", status.epoch));
+        clauses.add(
+            name_at(cx, id),
+            format!("wins the last, for epoch {}", status.epoch),
+        );
     }
     add_losses(cx, facts, &mut clauses);
     Wording::new(capitalised(&more), clauses.finish())
@@ -94,12 +139,32 @@ pub(super) fn describe_effect(
     use RecordKind::{Crash, Drop, Partition, Pause, Restart, Resume};
     let mut clauses = Clauses::default();
     for &(node, standing) in standings {
-        let subject = if action.kind == Partition { cx.ctx.name(node) } else { "It" };
+        let subject = if action.kind == Partition {
+            cx.ctx.name(node)
+        } else {
+            "It"
+        };
         let predicate = match (standing, action.kind) {
-            (Standing::Server { has_majority: true, .. }, Partition) => "still leads a majority",
+            (
+                Standing::Server {
+                    has_majority: true, ..
+                },
+                Partition,
+            ) => "still leads a majority",
             (Standing::Server { .. }, Partition) => "is the leader, but has no majority",
-            (Standing::Server { is_leader: true, has_majority: true }, _) => "was the leader",
-            (Standing::Server { is_leader: true, .. }, _) => "was the leader, and no majority is left",
+            (
+                Standing::Server {
+                    is_leader: true,
+                    has_majority: true,
+                },
+                _,
+            ) => "was the leader",
+            (
+                Standing::Server {
+                    is_leader: true, ..
+                },
+                _,
+            ) => "was the leader, and no majority is left",
             (Standing::Server { has_majority, .. }, _) => {
                 clauses.add_sentence(if has_majority {
                     "The remaining servers are still a majority"
@@ -123,19 +188,30 @@ pub(super) fn describe_effect(
         (Crash | Pause, _) if action.node == cx.ctx.setup.file_node() => {
             clauses.add_sentence("Reads and writes have to wait")
         }
-        (Restart, _) if action.node == cx.ctx.setup.file_node() => clauses.add_sentence("Its contents are intact"),
+        (Restart, _) if action.node == cx.ctx.setup.file_node() => {
+            clauses.add_sentence("Its contents are intact")
+        }
         (
             Drop,
             Some(
-                Message::ToServer { says: ToServer::Request { .. }, .. }
+                Message::ToServer {
+                    says: ToServer::Request { .. },
+                    ..
+                }
                 | Message::Access(_)
                 | Message::Accessed { .. },
             ),
         ) => clauses.add_sentence("A client that gets no reply asks again"),
         (Drop, Some(message)) if !has_sequel => clauses.add_sentence(match message {
             Message::Zab(Zab::Ping { .. } | Zab::Pong { .. })
-            | Message::ToServer { says: ToServer::Ping { .. }, .. }
-            | Message::ToClient { says: ToClient::Pong { .. }, .. } => "It is only one of the regular heartbeats",
+            | Message::ToServer {
+                says: ToServer::Ping { .. },
+                ..
+            }
+            | Message::ToClient {
+                says: ToClient::Pong { .. },
+                ..
+            } => "It is only one of the regular heartbeats",
             _ => "A later message has to make up for it",
         }),
         _ => {}
@@ -152,11 +228,18 @@ impl Episodes {
                 let (lock, queued) = (lock_name(&claim.path), self.queues.find(&claim.node));
                 let is_waiting = claim.status == LockStatus::Waiting;
                 let predicate = match queued.and_then(|queued| self.queues.predecessor(queued)) {
-                    Some(ahead) if is_waiting && ahead.client == node => "waits behind its own node".into(),
-                    Some(ahead) if is_waiting && self.clients[usize::from(ahead.client)].session != ahead.session => {
+                    Some(ahead) if is_waiting && ahead.client == node => {
+                        "waits behind its own node".into()
+                    }
+                    Some(ahead)
+                        if is_waiting
+                            && self.clients[usize::from(ahead.client)].session != ahead.session =>
+                    {
                         format!("waits behind {}'s leftover node", cx.ctx.name(ahead.client))
                     }
-                    Some(ahead) if is_waiting => format!("waits behind {}", cx.ctx.name(ahead.client)),
+                    Some(ahead) if is_waiting => {
+                        format!("waits behind {}", cx.ctx.name(ahead.client))
+                    }
                     _ if is_waiting && queued.is_none() => "has lost its place in the queue".into(),
                     _ if is_waiting => format!("waits for {lock}"),
                     _ if queued.is_none() => format!("believes wrongly that {lock} is its own"),
@@ -169,7 +252,12 @@ impl Episodes {
             if client.claims.is_empty() && !(client.jobs.is_empty() && client.tree_ops.is_empty()) {
                 states.push((
                     true,
-                    if client.is_connected { "has unfinished work" } else { "waits for a connection" }.into(),
+                    if client.is_connected {
+                        "has unfinished work"
+                    } else {
+                        "waits for a connection"
+                    }
+                    .into(),
                     name,
                 ));
             }
@@ -180,23 +268,42 @@ impl Episodes {
         if self.has_locks && states.iter().all(|(is_waiting, ..)| *is_waiting) {
             clauses.add_sentence("Nobody holds a lock");
         }
-        let has_many_waiters = states.iter().filter(|(is_waiting, ..)| *is_waiting).count() > LISTED_MAX;
+        let has_many_waiters =
+            states.iter().filter(|(is_waiting, ..)| *is_waiting).count() > LISTED_MAX;
         for (is_waiting, predicate, name) in states {
-            clauses.add(name, if is_waiting && has_many_waiters { "waits".into() } else { predicate });
+            clauses.add(
+                name,
+                if is_waiting && has_many_waiters {
+                    "waits".into()
+                } else {
+                    predicate
+                },
+            );
         }
         clauses.join("; ")
     }
 
     pub(super) fn describe_file_and_leader(&self, cx: &Cx<'_>, log: &EpisodeLog) -> String {
-        let lost = (cx.ctx.setup.initial_counter + self.increment_count).saturating_sub(self.counter);
+        let lost =
+            (cx.ctx.setup.initial_counter + self.increment_count).saturating_sub(self.counter);
         let lost = count_in_words(lost as usize, "lost update", "lost updates");
-        let leader = self.leader().filter(|&leader| log.faults().status(leader) == Status::Up);
+        let leader = self
+            .leader()
+            .filter(|&leader| log.faults().status(leader) == Status::Up);
         let clauses = [
-            Some(leader.map_or("There is no working leader".into(), |leader| {
-                format!("{} leads in epoch {}", cx.ctx.name(leader), self.epoch)
-            })),
-            self.line_count.map(|count| format!("the file has {}", count_in_words(count as usize, "line", "lines"))),
-            (self.increment_count > 0).then(|| format!("the counter is {}, with {lost}", self.counter)),
+            Some(
+                leader.map_or("There is no working leader".into(), |leader| {
+                    format!("{} leads in epoch {}", cx.ctx.name(leader), self.epoch)
+                }),
+            ),
+            self.line_count.map(|count| {
+                format!(
+                    "the file has {}",
+                    count_in_words(count as usize, "line", "lines")
+                )
+            }),
+            (self.increment_count > 0)
+                .then(|| format!("the counter is {}, with {lost}", self.counter)),
         ];
         join_with_and(clauses.into_iter().flatten()) + "."
     }

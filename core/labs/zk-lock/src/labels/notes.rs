@@ -1,8 +1,8 @@
 //! Labels and `data` of events.
 
 use super::{
-    change_text, describe_file_op_with_quoting, describe_op_result, server_state_name, txn_json, verdict_name,
-    vote_json, zxid_json, zxids_json,
+    change_text, describe_file_op_with_quoting, describe_op_result, server_state_name, txn_json,
+    verdict_name, vote_json, zxid_json, zxids_json,
 };
 use crate::file::AccessResult;
 use crate::note::{AccessNote, ClientReplyNote, LockNote, PersistNote, RejectReason, StatusNote};
@@ -13,12 +13,21 @@ use lightcone_base::json::{JsonObject, quote};
 use lightcone_lab_common::labels::{Quoting, short_name, shorten};
 
 /// Writes a note's fields to `data`. Returns a label if the default one should be replaced.
-pub(crate) fn describe_note(ctx: &Ctx, note: &Note, data: &mut JsonObject, quoting: Quoting) -> Option<String> {
+pub(crate) fn describe_note(
+    ctx: &Ctx,
+    note: &Note,
+    data: &mut JsonObject,
+    quoting: Quoting,
+) -> Option<String> {
     match note {
         Note::Outdone { .. } => None,
         Note::Notified { path, count } => {
             data.text("changed", path).int("notifies", *count);
-            Some(if *count == 1 { "a watch fires".into() } else { format!("{count} watches fire") })
+            Some(if *count == 1 {
+                "a watch fires".into()
+            } else {
+                format!("{count} watches fire")
+            })
         }
         Note::Stands(status) => Some(self::describe_status(ctx, status, data)),
         Note::Heard(vote_note) => {
@@ -28,12 +37,28 @@ pub(crate) fn describe_note(ctx: &Ctx, note: &Note, data: &mut JsonObject, quoti
         }
         Note::Saved(saved) => Some(self::describe_persist(saved, data)),
         Note::Applied(entry) => {
-            data.raw("zxid", &zxid_json(entry.zxid)).int("index", entry.index).raw("txn", &txn_json(ctx, entry));
-            Some(format!("{} {}", entry.zxid, shorten(&change_text(ctx, &entry.txn.change))))
+            data.raw("zxid", &zxid_json(entry.zxid))
+                .int("index", entry.index)
+                .raw("txn", &txn_json(ctx, entry));
+            Some(format!(
+                "{} {}",
+                entry.zxid,
+                shorten(&change_text(ctx, &entry.txn.change))
+            ))
         }
-        Note::Session { session, client, event } => {
-            data.int("session", *session).text("client", ctx.name(*client)).text("event", event.name());
-            Some(format!("session {session} of {} {}", ctx.name(*client), event.name()))
+        Note::Session {
+            session,
+            client,
+            event,
+        } => {
+            data.int("session", *session)
+                .text("client", ctx.name(*client))
+                .text("event", event.name());
+            Some(format!(
+                "session {session} of {} {}",
+                ctx.name(*client),
+                event.name()
+            ))
         }
         Note::Ruled(_, verdict) => {
             data.text("word", verdict_name(*verdict));
@@ -51,14 +76,27 @@ pub(crate) fn describe_note(ctx: &Ctx, note: &Note, data: &mut JsonObject, quoti
             None
         }
         Note::Connection(connection) => {
-            data.text("connection", connection.status.name()).text("server", ctx.name(connection.server));
-            data.int("session", connection.session).text("because", connection.reason);
-            Some(format!("{}: session {}", connection.status.name(), connection.session))
+            data.text("connection", connection.status.name())
+                .text("server", ctx.name(connection.server));
+            data.int("session", connection.session)
+                .text("because", connection.reason);
+            Some(format!(
+                "{}: session {}",
+                connection.status.name(),
+                connection.session
+            ))
         }
         Note::Nested(nested) => {
-            data.bool("ok", true).text("result", nested.result).text("path", &nested.path);
-            data.text("mode", nested.mode.name()).raw("token", &zxid_json(nested.token));
-            let (op, count) = if nested.acquired { ("lock", "holds") } else { ("unlock", "left") };
+            data.bool("ok", true)
+                .text("result", nested.result)
+                .text("path", &nested.path);
+            data.text("mode", nested.mode.name())
+                .raw("token", &zxid_json(nested.token));
+            let (op, count) = if nested.acquired {
+                ("lock", "holds")
+            } else {
+                ("unlock", "left")
+            };
             data.int(count, nested.hold_count);
             Some(format!("{op}: hold count {}", nested.hold_count))
         }
@@ -70,11 +108,20 @@ pub(crate) fn describe_note(ctx: &Ctx, note: &Note, data: &mut JsonObject, quoti
 
 fn describe_status(ctx: &Ctx, status: &StatusNote, data: &mut JsonObject) -> String {
     let role = server_state_name(status.state);
-    data.text("role", role).int("epoch", status.epoch).raw("last", &zxid_json(status.last_zxid));
-    data.raw("leader", &status.leader.map_or_else(|| "null".into(), |leader| quote(ctx.name(leader))));
+    data.text("role", role)
+        .int("epoch", status.epoch)
+        .raw("last", &zxid_json(status.last_zxid));
+    data.raw(
+        "leader",
+        &status
+            .leader
+            .map_or_else(|| "null".into(), |leader| quote(ctx.name(leader))),
+    );
     data.bool("serves", status.serving);
     match (status.state, status.leader) {
-        (ServerState::Following, Some(leader)) if status.serving => format!("follows {}", ctx.name(leader)),
+        (ServerState::Following, Some(leader)) if status.serving => {
+            format!("follows {}", ctx.name(leader))
+        }
         (ServerState::Following, Some(leader)) => format!("joins {}", ctx.name(leader)),
         (ServerState::Leading, _) if status.serving => format!("leads epoch {}", status.epoch),
         (ServerState::Leading, _) => "elected".into(),
@@ -96,7 +143,11 @@ fn describe_persist(saved: &PersistNote, data: &mut JsonObject) -> String {
             data.raw("entries", &zxids_json(entries.iter()));
             match entries.len() {
                 1 => format!("logs {}", entries[0].zxid),
-                _ => format!("logs {}–{}", entries[0].zxid, entries[entries.len() - 1].zxid),
+                _ => format!(
+                    "logs {}–{}",
+                    entries[0].zxid,
+                    entries[entries.len() - 1].zxid
+                ),
             }
         }
         PersistNote::Truncated(zxid) => {
@@ -104,38 +155,77 @@ fn describe_persist(saved: &PersistNote, data: &mut JsonObject) -> String {
             format!("truncates to {zxid}")
         }
         PersistNote::Snapshot(zxid, installed) => {
-            data.raw("snapshot", &zxid_json(*zxid)).bool("installed", *installed);
-            format!("snapshot at {zxid}{}", if *installed { " installed" } else { "" })
+            data.raw("snapshot", &zxid_json(*zxid))
+                .bool("installed", *installed);
+            format!(
+                "snapshot at {zxid}{}",
+                if *installed { " installed" } else { "" }
+            )
         }
     }
 }
 
 fn describe_lock(state: &LockNote, data: &mut JsonObject) -> String {
-    data.text("lock", state.status.name()).text("path", &state.path).text("mode", state.mode.name());
-    data.raw("token", &zxid_json(state.token)).raw("seq", &state.seq.to_string()).int("session", state.session);
+    data.text("lock", state.status.name())
+        .text("path", &state.path)
+        .text("mode", state.mode.name());
+    data.raw("token", &zxid_json(state.token))
+        .raw("seq", &state.seq.to_string())
+        .int("session", state.session);
     data.text("node", &state.node).text("because", state.reason);
-    for (name, us) in [("waited_us", state.waited_us), ("held_us", state.held_us), ("handover_us", state.handover_us)] {
+    for (name, us) in [
+        ("waited_us", state.waited_us),
+        ("held_us", state.held_us),
+        ("handover_us", state.handover_us),
+    ] {
         if let Some(us) = us {
             data.raw(name, &us.to_string());
         }
     }
-    format!("{} {} #{}", state.status.name(), short_name(&state.path), state.seq)
+    format!(
+        "{} {} #{}",
+        state.status.name(),
+        short_name(&state.path),
+        state.seq
+    )
 }
 
-fn describe_access(ctx: &Ctx, access: &AccessNote, data: &mut JsonObject, quoting: Quoting) -> String {
+fn describe_access(
+    ctx: &Ctx,
+    access: &AccessNote,
+    data: &mut JsonObject,
+    quoting: Quoting,
+) -> String {
     let (kind, result) = (
-        if access.request.op.is_read() { "read" } else { "write" },
-        if access.accepted { "accepted" } else { "rejected" },
+        if access.request.op.is_read() {
+            "read"
+        } else {
+            "write"
+        },
+        if access.accepted {
+            "accepted"
+        } else {
+            "rejected"
+        },
     );
-    data.text("access", kind).text("result", result).text("by", ctx.name(access.client));
-    data.raw("token", &zxid_json(access.request.token)).int("n", access.request.seq);
-    data.raw("value", &access.counter.to_string()).int("lines", access.line_count);
-    data.raw("highest", &zxid_json(access.fence)).text("deed", access.request.op.name());
+    data.text("access", kind)
+        .text("result", result)
+        .text("by", ctx.name(access.client));
+    data.raw("token", &zxid_json(access.request.token))
+        .int("n", access.request.seq);
+    data.raw("value", &access.counter.to_string())
+        .int("lines", access.line_count);
+    data.raw("highest", &zxid_json(access.fence))
+        .text("deed", access.request.op.name());
     let file_op = describe_file_op_with_quoting(&access.request.op, data, quoting);
     format!("{result}: {file_op} by {}", ctx.name(access.client))
 }
 
-fn describe_client_reply(replied: &ClientReplyNote, data: &mut JsonObject, quoting: Quoting) -> String {
+fn describe_client_reply(
+    replied: &ClientReplyNote,
+    data: &mut JsonObject,
+    quoting: Quoting,
+) -> String {
     data.bool("ok", replied.ok).text("result", replied.result);
     match &replied.job {
         Job::Lock { path, mode, .. } => {
@@ -164,12 +254,14 @@ fn describe_client_reply(replied: &ClientReplyNote, data: &mut JsonObject, quoti
         Job::Read { .. } | Job::Tree(_) => {}
     }
     if let Some((token, seq)) = replied.lock {
-        data.raw("token", &zxid_json(token)).raw("seq", &seq.to_string());
+        data.raw("token", &zxid_json(token))
+            .raw("seq", &seq.to_string());
     }
     let mut label = format!("{} {}", replied.job.name(), replied.result);
     match &replied.file_result {
         Some(AccessResult::Accepted { counter, lines }) => {
-            data.raw("value", &counter.to_string()).list("lines", lines.iter().map(|line| quote(line)));
+            data.raw("value", &counter.to_string())
+                .list("lines", lines.iter().map(|line| quote(line)));
             label = format!("{label}, counter {counter}");
         }
         Some(AccessResult::Rejected { highest }) => {
@@ -178,7 +270,11 @@ fn describe_client_reply(replied: &ClientReplyNote, data: &mut JsonObject, quoti
         None => {}
     }
     if let Some(answer) = &replied.tree_result {
-        label = format!("{}: {}", replied.job.name(), describe_op_result(answer, data, quoting));
+        label = format!(
+            "{}: {}",
+            replied.job.name(),
+            describe_op_result(answer, data, quoting)
+        );
     }
     label
 }

@@ -5,7 +5,9 @@ use crate::labels::change_text;
 use crate::{Ctx, Disk, TxnLog, ZkLock, Zxid, as_server};
 use lightcone_protocol::ProcessView;
 use lightcone_trace::explanation::Topic;
-use lightcone_trace::frame::{Cell, CellStyle, Highlight, MatrixCell, MatrixRow, Panel, Pin, PinStyle};
+use lightcone_trace::frame::{
+    Cell, CellStyle, Highlight, MatrixCell, MatrixRow, Panel, Pin, PinStyle,
+};
 
 /// Only this many of the latest transactions are shown.
 const COLUMNS_MAX: u32 = 12;
@@ -17,9 +19,16 @@ const TONES: u32 = 7;
 /// The logs, transaction by transaction.
 pub(super) fn logs_panel(ctx: &Ctx, processes: &[ProcessView<'_, ZkLock>]) -> Panel {
     let servers = &processes[..ctx.setup.servers.count()];
-    let logs: Vec<&TxnLog> =
-        servers.iter().map(|process| as_server(process).map_or(&process.durable.log, |s| &s.log)).collect();
-    let last = logs.iter().map(|log| log.last_index()).max().unwrap_or(0).max(COLUMNS_MIN);
+    let logs: Vec<&TxnLog> = servers
+        .iter()
+        .map(|process| as_server(process).map_or(&process.durable.log, |s| &s.log))
+        .collect();
+    let last = logs
+        .iter()
+        .map(|log| log.last_index())
+        .max()
+        .unwrap_or(0)
+        .max(COLUMNS_MIN);
     let first = last.saturating_sub(COLUMNS_MAX - 1).max(1);
     let leader = current_leader(ctx, processes).map(|(_, server)| &server.log);
     let row = |(i, processes): (usize, &ProcessView<'_, ZkLock>)| {
@@ -33,24 +42,46 @@ pub(super) fn logs_panel(ctx: &Ctx, processes: &[ProcessView<'_, ZkLock>]) -> Pa
         if base >= first {
             let word = format!("in the snapshot up to {}", log.base());
             let (text, span) = (format!("to {}", log.base()), (base + 1 - first) as u16);
-            cells.push(MatrixCell { text, span, tone: None, look: CellStyle::Hatched, word, was: None, why: None });
+            cells.push(MatrixCell {
+                text,
+                span,
+                tone: None,
+                look: CellStyle::Hatched,
+                word,
+                was: None,
+                why: None,
+            });
         }
-        cells.extend((first.max(base + 1)..=last).map(|index| entry_cell(ctx, log, leader, index, applied, committed)));
+        cells.extend(
+            (first.max(base + 1)..=last)
+                .map(|index| entry_cell(ctx, log, leader, index, applied, committed)),
+        );
         let count = log.iter().filter(|entry| entry.zxid <= committed).count() as u32 + base;
         let before = (count.clamp(first - 1, last) + 1 - first) as u16;
-        let pins = server.map(|s| Pin { before, says: format!("committed {}", s.committed), look: PinStyle::Line });
+        let pins = server.map(|s| Pin {
+            before,
+            says: format!("committed {}", s.committed),
+            look: PinStyle::Line,
+        });
         MatrixRow {
             head: ctx.names[i].clone(),
-            says: role_band.map_or_else(|| "down".into(), |band| band.text_with_counter_name("epoch")),
+            says: role_band.map_or_else(
+                || "down".into(),
+                |band| band.text_with_counter_name("epoch"),
+            ),
             tone: role_band.map(|band| band.tone),
             cells,
-            why: server.filter(|s| s.leader(i as u16) == Some(i as u16)).map(|_| Topic::Elected.about(i as u16, 0)),
+            why: server
+                .filter(|s| s.leader(i as u16) == Some(i as u16))
+                .map(|_| Topic::Elected.about(i as u16, 0)),
             pins: pins.into_iter().collect(),
         }
     };
     Panel::Matrix {
         title: "Transaction logs".into(),
-        says: "Each box shows a zxid (epoch:counter). Filled: committed; outlined: on disk but not known to be committed; struck out: conflicts with the leader. Line: commit point."
+        says: "Each box shows a zxid (epoch:counter). Filled: committed; outlined: on disk but \
+               not known to be committed; struck out: conflicts with the leader. Line: commit \
+               point."
             .into(),
         columns: (first..=last).map(|index| index.to_string()).collect(),
         rows: servers.iter().enumerate().map(row).collect(),
@@ -65,9 +96,15 @@ fn entry_cell(
     applied: u32,
     committed: Zxid,
 ) -> MatrixCell {
-    let Some(entry) = log.entry(index) else { return MatrixCell { span: 1, ..MatrixCell::default() } };
-    let conflicting =
-        leader.and_then(|leader| leader.entry(index)).filter(|conflicting| conflicting.zxid != entry.zxid);
+    let Some(entry) = log.entry(index) else {
+        return MatrixCell {
+            span: 1,
+            ..MatrixCell::default()
+        };
+    };
+    let conflicting = leader
+        .and_then(|leader| leader.entry(index))
+        .filter(|conflicting| conflicting.zxid != entry.zxid);
     let (style, status) = match conflicting {
         _ if index <= applied => (CellStyle::Solid, "applied"),
         _ if entry.zxid <= committed => (CellStyle::Solid, "committed"),
@@ -88,15 +125,40 @@ fn entry_cell(
 /// Epochs, votes and connections.
 pub(super) fn epochs_panel(ctx: &Ctx, processes: &[ProcessView<'_, ZkLock>]) -> Panel {
     let row = |(i, processes): (usize, &ProcessView<'_, ZkLock>)| {
-        let Disk { accepted_epoch, current_epoch, .. } = processes.durable;
+        let Disk {
+            accepted_epoch,
+            current_epoch,
+            ..
+        } = processes.durable;
         let server = as_server(processes);
-        let vote = server
-            .map_or_else(|| "–".into(), |s| format!("{} ({}, {})", ctx.name(s.vote.leader), s.vote.epoch, s.vote.zxid));
-        let clients =
-            server.map(|s| s.connections.keys().map(|client| ctx.name(*client)).collect::<Vec<_>>().join(", "));
+        let vote = server.map_or_else(
+            || "–".into(),
+            |s| {
+                format!(
+                    "{} ({}, {})",
+                    ctx.name(s.vote.leader),
+                    s.vote.epoch,
+                    s.vote.zxid
+                )
+            },
+        );
+        let clients = server.map(|s| {
+            s.connections
+                .keys()
+                .map(|client| ctx.name(*client))
+                .collect::<Vec<_>>()
+                .join(", ")
+        });
         let differs = accepted_epoch != current_epoch;
         let cells = vec![
-            Cell::marked(accepted_epoch.to_string(), if differs { Highlight::Ahead } else { Highlight::Plain }),
+            Cell::marked(
+                accepted_epoch.to_string(),
+                if differs {
+                    Highlight::Ahead
+                } else {
+                    Highlight::Plain
+                },
+            ),
             Cell::plain(current_epoch.to_string()),
             Cell::plain(server.map_or_else(|| "–".into(), |s| s.round.to_string())),
             Cell::plain(vote),
@@ -107,9 +169,17 @@ pub(super) fn epochs_panel(ctx: &Ctx, processes: &[ProcessView<'_, ZkLock>]) -> 
     };
     Panel::Table {
         title: "Epochs".into(),
-        says: "On disk: the latest epoch each server has accepted, and the latest it has synchronised with. In memory: its election round, vote (epoch, zxid), leader and clients."
+        says: "On disk: the latest epoch each server has accepted, and the latest it has \
+               synchronised with. In memory: its election round, vote (epoch, zxid), leader and \
+               clients."
             .into(),
-        columns: ["accepted", "current", "round", "vote", "leader", "clients"].map(String::from).to_vec(),
-        rows: processes[..ctx.setup.servers.count()].iter().enumerate().map(row).collect(),
+        columns: ["accepted", "current", "round", "vote", "leader", "clients"]
+            .map(String::from)
+            .to_vec(),
+        rows: processes[..ctx.setup.servers.count()]
+            .iter()
+            .enumerate()
+            .map(row)
+            .collect(),
     }
 }

@@ -13,7 +13,10 @@ use lightcone_trace::hints::Hue;
 /// Only this many of the latest lines are shown.
 const LINES_MAX: usize = 20;
 
-pub(crate) fn find_file<'a>(ctx: &Ctx, processes: &'a [ProcessView<'_, ZkLock>]) -> Option<&'a File> {
+pub(crate) fn find_file<'a>(
+    ctx: &Ctx,
+    processes: &'a [ProcessView<'_, ZkLock>],
+) -> Option<&'a File> {
     as_file(processes.get(usize::from(ctx.setup.file_node()))?)
 }
 
@@ -27,26 +30,55 @@ pub(super) fn is_stale(entry: &AccessLogEntry) -> bool {
 }
 
 /// The accesses in order, each with its token and result.
-pub(super) fn access_log_panel(prefix: &TracePrefix<'_, ZkLock>, processes: &[ProcessView<'_, ZkLock>]) -> Panel {
+pub(super) fn access_log_panel(
+    prefix: &TracePrefix<'_, ZkLock>,
+    processes: &[ProcessView<'_, ZkLock>],
+) -> Panel {
     let ctx = prefix.ctx;
-    let (mut rows, mut conclusion) = (Vec::new(), "No client has accessed the file yet.".to_string());
-    // The disk changes with the record of an access, so its log ends with the same access as the records.
-    let on_disk = processes.get(usize::from(ctx.setup.file_node())).and_then(|process| process.durable.file.as_deref());
+    let (mut rows, mut conclusion) = (
+        Vec::new(),
+        "No client has accessed the file yet.".to_string(),
+    );
+    // The disk changes with the record of an access, so its log ends with the same access as the
+    // records.
+    let on_disk = processes
+        .get(usize::from(ctx.setup.file_node()))
+        .and_then(|process| process.durable.file.as_deref());
     if let Some(file) = on_disk.filter(|file| !file.access_log.is_empty()) {
-        let records = prefix.recent().rev().filter_map(|(id, _, note)| match note? {
-            Note::Accessed(access) => Some((id, access.counter)),
-            _ => None,
-        });
-        for (i, (id, counter)) in (0..file.access_log.len()).rev().zip(records).take(prefix.row_limit(ROWS_MAX)) {
+        let records = prefix
+            .recent()
+            .rev()
+            .filter_map(|(id, _, note)| match note? {
+                Note::Accessed(access) => Some((id, access.counter)),
+                _ => None,
+            });
+        for (i, (id, counter)) in (0..file.access_log.len())
+            .rev()
+            .zip(records)
+            .take(prefix.row_limit(ROWS_MAX))
+        {
             let cells = access_cells(ctx, i, file.access_log.at(i), counter);
-            rows.push(ChipRow { cells, is_current: rows.is_empty(), event: Some(id) });
+            rows.push(ChipRow {
+                cells,
+                is_current: rows.is_empty(),
+                event: Some(id),
+            });
         }
         rows.reverse();
         let omission = omission_note(rows.len() < file.access_log.len());
-        conclusion = format!("The counter is {}, and the highest token is {}.{omission}", file.counter, file.fence);
+        conclusion = format!(
+            "The counter is {}, and the highest token is {}.{omission}",
+            file.counter, file.fence
+        );
     }
     let caption = "Fencing: the file rejects any token lower than the highest it has seen.";
-    Panel::chips("File access log", caption, &["Time", "Client", "Access", "Token", "Result"], rows, conclusion)
+    Panel::chips(
+        "File access log",
+        caption,
+        &["Time", "Client", "Access", "Token", "Result"],
+        rows,
+        conclusion,
+    )
 }
 
 fn access_cells(ctx: &Ctx, index: usize, entry: &AccessLogEntry, counter: u64) -> Vec<Vec<Chip>> {
@@ -78,7 +110,11 @@ pub(super) fn contents_panel(ctx: &Ctx, processes: &[ProcessView<'_, ZkLock>]) -
     if let Some(file) = find_file(ctx, processes) {
         counter.push(Cell::marked(file.counter.to_string(), Highlight::Own));
         let skip = file.lines.len().saturating_sub(LINES_MAX);
-        lines.extend(file.lines.iter_from(skip).map(|line| Cell::plain(shorten_message(line))));
+        lines.extend(
+            file.lines
+                .iter_from(skip)
+                .map(|line| Cell::plain(shorten_message(line))),
+        );
     }
     Panel::Lists {
         title: "File".into(),

@@ -20,57 +20,111 @@ pub(crate) fn find_attempt<'a>(
     czxid: Zxid,
 ) -> Option<(NodeId, &'a LockAttempt)> {
     processes.iter().enumerate().find_map(|(i, process)| {
-        let owns_node = |a: &&LockAttempt| a.node.as_ref().is_some_and(|n| n.path == *path && n.czxid == czxid);
-        Some((i as NodeId, as_client(process)?.locks.values().find(owns_node)?))
+        let owns_node = |a: &&LockAttempt| {
+            a.node
+                .as_ref()
+                .is_some_and(|n| n.path == *path && n.czxid == czxid)
+        };
+        Some((
+            i as NodeId,
+            as_client(process)?.locks.values().find(owns_node)?,
+        ))
     })
 }
 
 /// The names of the clients that have a watch on `path` at any server.
-pub(crate) fn watcher_names(ctx: &Ctx, processes: &[ProcessView<'_, ZkLock>], path: &Path) -> String {
-    let servers = processes[..ctx.setup.servers.count()].iter().filter_map(as_server);
+pub(crate) fn watcher_names(
+    ctx: &Ctx,
+    processes: &[ProcessView<'_, ZkLock>],
+    path: &Path,
+) -> String {
+    let servers = processes[..ctx.setup.servers.count()]
+        .iter()
+        .filter_map(as_server);
     let names_at_server = |server: &Server| -> Vec<String> {
-        let watches_path =
-            |watches: &std::collections::BTreeSet<Watch>| watches.iter().any(|watch| watch.path == *path);
-        let clients = server.connections.iter().filter(|(_, conn)| watches_path(&conn.watches));
-        clients.map(|(client, _)| ctx.name(*client).to_string()).collect()
+        let watches_path = |watches: &std::collections::BTreeSet<Watch>| {
+            watches.iter().any(|watch| watch.path == *path)
+        };
+        let clients = server
+            .connections
+            .iter()
+            .filter(|(_, conn)| watches_path(&conn.watches));
+        clients
+            .map(|(client, _)| ctx.name(*client).to_string())
+            .collect()
     };
-    servers.flat_map(names_at_server).collect::<Vec<_>>().join(", ")
+    servers
+        .flat_map(names_at_server)
+        .collect::<Vec<_>>()
+        .join(", ")
 }
 
 /// All nodes: owners, numbers, versions and watches.
 pub(super) fn tree_panel(ctx: &Ctx, processes: &[ProcessView<'_, ZkLock>]) -> Panel {
     let title = "Tree".to_string();
-    let caption =
-        "The tree on the most up-to-date server. For each node: its session, the transaction that created it, its version, its next sequence number, and the clients watching it or its children."
-            .into();
+    let caption = "The tree on the most up-to-date server. For each node: its session, the \
+                   transaction that created it, its version, its next sequence number, and the \
+                   clients watching it or its children."
+        .into();
     let Some(server) = most_applied_server(ctx, processes) else {
         let caption = "No server is running.".into();
-        return Panel::Table { title, says: caption, columns: Vec::new(), rows: Vec::new() };
+        return Panel::Table {
+            title,
+            says: caption,
+            columns: Vec::new(),
+            rows: Vec::new(),
+        };
     };
     let row = |(i, (path, node)): (usize, (&Path, &Znode))| {
         let depth = path.matches('/').count();
-        let head =
-            if depth == 1 { path.to_string() } else { format!("{}/{}", "  ".repeat(depth - 1), node_name(path)) };
+        let head = if depth == 1 {
+            path.to_string()
+        } else {
+            format!("{}/{}", "  ".repeat(depth - 1), node_name(path))
+        };
         let owner = match server.tree.sessions.get(&node.owner) {
             Some(session) => Cell::plain(format!("{} ({})", node.owner, ctx.name(session.client))),
             None if node.owner == 0 => Cell::plain("–"),
             None => Cell::marked(format!("{} (ended)", node.owner), Highlight::Bad),
         };
         let watchers = watcher_names(ctx, processes, path);
-        let mark = if watchers.is_empty() { Highlight::Plain } else { Highlight::Held };
-        let next = if node.owner == 0 { node.next_sequence.to_string() } else { "–".into() };
+        let mark = if watchers.is_empty() {
+            Highlight::Plain
+        } else {
+            Highlight::Held
+        };
+        let next = if node.owner == 0 {
+            node.next_sequence.to_string()
+        } else {
+            "–".into()
+        };
         let cells = vec![
             owner,
             Cell::plain(zxid_text(node.czxid)),
             Cell::plain(node.version.to_string()),
             Cell::plain(next),
-            Cell::marked(watchers, mark).with_question((mark == Highlight::Held).then_some(Topic::Held.about(0, i))),
+            Cell::marked(watchers, mark)
+                .with_question((mark == Highlight::Held).then_some(Topic::Held.about(0, i))),
         ];
         (head, cells)
     };
-    let rows: Vec<_> = server.tree.nodes.iter().take(NODES_MAX).enumerate().map(row).collect();
-    let columns = ["Session", "Created", "Version", "Next number", "Watched by"].map(String::from).to_vec();
-    Panel::Table { title, says: caption, columns, rows }
+    let rows: Vec<_> = server
+        .tree
+        .nodes
+        .iter()
+        .take(NODES_MAX)
+        .enumerate()
+        .map(row)
+        .collect();
+    let columns = ["Session", "Created", "Version", "Next number", "Watched by"]
+        .map(String::from)
+        .to_vec();
+    Panel::Table {
+        title,
+        says: caption,
+        columns,
+        rows,
+    }
 }
 
 fn zxid_text(zxid: Zxid) -> String {

@@ -1,5 +1,6 @@
-//! The panels in their released form. The page shows the lab's views instead, but scripts read these through
-//! `Run::panels` and `frame().panels`, so their titles, order, kinds, columns and rows must not change.
+//! The panels in their released form. The page shows the lab's views instead, but scripts read
+//! these through `Run::panels` and `frame().panels`, so their titles, order, kinds, columns and
+//! rows must not change.
 
 use super::file::{contents_panel, find_file, has_stale_access, is_stale};
 use super::lock_queues::{find_attempt, tree_panel};
@@ -38,7 +39,14 @@ pub(crate) fn panels(ctx: &Ctx, processes: &[ProcessView<'_, ZkLock>]) -> Vec<Pa
         ensemble::logs_panel(ctx, processes),
         ensemble::epochs_panel(ctx, processes),
     ];
-    panels.insert(if has_stale_access(ctx, processes) { 0 } else { 2 }, access_log_panel(ctx, processes));
+    panels.insert(
+        if has_stale_access(ctx, processes) {
+            0
+        } else {
+            2
+        },
+        access_log_panel(ctx, processes),
+    );
     panels
 }
 
@@ -50,7 +58,9 @@ fn queues_by_lock(tree: &Tree) -> Vec<(&Path, Vec<(&Path, &Znode)>)> {
             locks.entry(lock_path).or_default().push((path, node));
         }
     }
-    locks.values_mut().for_each(|nodes| nodes.sort_by_key(|(path, _)| parse_queue_position(node_name(path))));
+    locks
+        .values_mut()
+        .for_each(|nodes| nodes.sort_by_key(|(path, _)| parse_queue_position(node_name(path))));
     let with_tree_path = |(lock_path, nodes)| Some((tree.nodes.get_key_value(lock_path)?.0, nodes));
     locks.into_iter().filter_map(with_tree_path).collect()
 }
@@ -61,17 +71,35 @@ fn queue_panel(ctx: &Ctx, processes: &[ProcessView<'_, ZkLock>]) -> Panel {
     let tree = most_applied_server(ctx, processes).map(|server| &server.tree);
     let queues = tree.map(queues_by_lock).unwrap_or_default();
     let Some(tree) = tree.filter(|_| !queues.is_empty()) else {
-        let has_attempts = processes.iter().filter_map(as_client).any(|client| !client.locks.is_empty());
-        let caption = if has_attempts { "The queue is empty." } else { "No client is holding or waiting for a lock." };
-        return Panel::Graph { title, says: caption.into(), nodes: Vec::new(), edges: Vec::new() };
+        let has_attempts = processes
+            .iter()
+            .filter_map(as_client)
+            .any(|client| !client.locks.is_empty());
+        let caption = if has_attempts {
+            "The queue is empty."
+        } else {
+            "No client is holding or waiting for a lock."
+        };
+        return Panel::Graph {
+            title,
+            says: caption.into(),
+            nodes: Vec::new(),
+            edges: Vec::new(),
+        };
     };
     let mut graph = QueueGraph::default();
     let mut row = 0;
     for (lock, queue) in queues.into_iter().take(LOCKS_MAX) {
         row = draw_queue(ctx, processes, tree, lock, &queue, row, &mut graph);
     }
-    let caption = "Each lock's nodes in sequence order. Arrows show what each waiting client watches.".into();
-    Panel::Graph { title, says: caption, nodes: graph.nodes, edges: graph.edges }
+    let caption =
+        "Each lock's nodes in sequence order. Arrows show what each waiting client watches.".into();
+    Panel::Graph {
+        title,
+        says: caption,
+        nodes: graph.nodes,
+        edges: graph.edges,
+    }
 }
 
 /// The queues drawn so far.
@@ -103,8 +131,12 @@ fn draw_queue(
     });
     let shown = &queue[..queue.len().min(QUEUE_NODES_MAX)];
     for (i, (path, node)) in shown.iter().enumerate() {
-        let position = parse_queue_position(node_name(path)).expect("a queue lists only nodes with a sequence number");
-        let at = Some(((i % NODES_PER_ROW) as u8, row + 1 + (i / NODES_PER_ROW) as u8));
+        let position = parse_queue_position(node_name(path))
+            .expect("a queue lists only nodes with a sequence number");
+        let at = Some((
+            (i % NODES_PER_ROW) as u8,
+            row + 1 + (i / NODES_PER_ROW) as u8,
+        ));
         let (label, caption, mark) = match find_attempt(processes, path, node.czxid) {
             Some((client, attempt)) => {
                 let status = match &attempt.phase {
@@ -114,11 +146,24 @@ fn draw_queue(
                     _ if position.shared => "reader",
                     _ => "waits",
                 };
-                (ctx.name(client).to_string(), status, if attempt.is_held() { Highlight::Own } else { Highlight::Held })
+                (
+                    ctx.name(client).to_string(),
+                    status,
+                    if attempt.is_held() {
+                        Highlight::Own
+                    } else {
+                        Highlight::Held
+                    },
+                )
             }
-            // The node's client is down or has forgotten it. The node remains until its session ends.
+            // The node's client is down or has forgotten it. The node remains until its session
+            // ends.
             None => match tree.sessions.get(&node.owner) {
-                Some(session) => (ctx.name(session.client).to_string(), "left behind", Highlight::Bad),
+                Some(session) => (
+                    ctx.name(session.client).to_string(),
+                    "left behind",
+                    Highlight::Bad,
+                ),
                 None => (node.data.to_string(), "no owner", Highlight::Bad),
             },
         };
@@ -126,7 +171,11 @@ fn draw_queue(
             .map(|(_, attempt)| hold_count_suffix(attempt))
             .unwrap_or_default();
         let caption = format!("{caption} #{}{count}", position.seq);
-        let item = tree.nodes.keys().position(|other| other == *path).filter(|_| mark != Highlight::Own);
+        let item = tree
+            .nodes
+            .keys()
+            .position(|other| other == *path)
+            .filter(|_| mark != Highlight::Own);
         nodes.push(GraphNode {
             label,
             says: caption,
@@ -140,27 +189,42 @@ fn draw_queue(
             _ => None,
         });
         let Some(watched) = watched else { continue };
-        let target = shown.iter().position(|(other, _)| **other == watched).map(|k| k + 1);
+        let target = shown
+            .iter()
+            .position(|(other, _)| **other == watched)
+            .map(|k| k + 1);
         let target = target.or((watched == *lock).then_some(0));
         let from = first + 1 + i as u16;
         // The watched node is gone, so mark the waiter instead of drawing an arrow.
         let Some(target) = target else {
             if let Some(node) = nodes.last_mut() {
-                (node.mark, node.says) = (Highlight::Bad, format!("{}, watched node gone", node.says));
+                (node.mark, node.says) =
+                    (Highlight::Bad, format!("{}, watched node gone", node.says));
             }
             continue;
         };
-        edges.push(GraphEdge { from, to: first + target as u16, label: String::new(), mark: Highlight::Plain });
+        edges.push(GraphEdge {
+            from,
+            to: first + target as u16,
+            label: String::new(),
+            mark: Highlight::Plain,
+        });
     }
     row + 1 + shown.len().div_ceil(NODES_PER_ROW).max(1) as u8
 }
 
-/// The newest accesses. Those with an outdated token come first, because they are what fencing is about.
+/// The newest accesses. Those with an outdated token come first, because they are what fencing is
+/// about.
 fn access_log_panel(ctx: &Ctx, processes: &[ProcessView<'_, ZkLock>]) -> Panel {
     let title = "File access log".to_string();
     let Some(file) = find_file(ctx, processes).filter(|file| !file.access_log.is_empty()) else {
         let caption = "No accesses yet.".into();
-        return Panel::Table { title, says: caption, columns: Vec::new(), rows: Vec::new() };
+        return Panel::Table {
+            title,
+            says: caption,
+            columns: Vec::new(),
+            rows: Vec::new(),
+        };
     };
     let row = |(i, entry): (usize, &AccessLogEntry)| {
         let (result, mark) = match entry.accepted {
@@ -169,23 +233,41 @@ fn access_log_panel(ctx: &Ctx, processes: &[ProcessView<'_, ZkLock>]) -> Panel {
             false => ("rejected", Highlight::Missing),
         };
         let cells = vec![
-            Cell::marked(result, mark).with_question(is_stale(entry).then_some(Topic::Rejected.about(entry.client, i))),
+            Cell::marked(result, mark)
+                .with_question(is_stale(entry).then_some(Topic::Rejected.about(entry.client, i))),
             Cell::plain(ctx.name(entry.client)),
             Cell::marked(
                 entry.access.token.to_string(),
-                if entry.stale { Highlight::Behind } else { Highlight::Plain },
+                if entry.stale {
+                    Highlight::Behind
+                } else {
+                    Highlight::Plain
+                },
             ),
             Cell::plain(describe_file_op(&entry.access.op, &mut JsonObject::new())),
             Cell::plain((entry.at_us / 1000).to_string()),
         ];
         ((i + 1).to_string(), cells)
     };
-    let newest = || (0..file.access_log.len()).rev().map(|i| (i, file.access_log.at(i)));
-    let stale = newest().filter(|(_, entry)| is_stale(entry)).take(ACCESSES_MAX / 2);
+    let newest = || {
+        (0..file.access_log.len())
+            .rev()
+            .map(|i| (i, file.access_log.at(i)))
+    };
+    let stale = newest()
+        .filter(|(_, entry)| is_stale(entry))
+        .take(ACCESSES_MAX / 2);
     Panel::Table {
         title,
-        says: "Accesses with an outdated token are listed first, followed by the most recent ones.".into(),
-        columns: ["result", "client", "token", "access", "ms"].map(String::from).to_vec(),
-        rows: stale.chain(newest().filter(|(_, entry)| !is_stale(entry))).take(ACCESSES_MAX).map(row).collect(),
+        says: "Accesses with an outdated token are listed first, followed by the most recent ones."
+            .into(),
+        columns: ["result", "client", "token", "access", "ms"]
+            .map(String::from)
+            .to_vec(),
+        rows: stale
+            .chain(newest().filter(|(_, entry)| !is_stale(entry)))
+            .take(ACCESSES_MAX)
+            .map(row)
+            .collect(),
     }
 }

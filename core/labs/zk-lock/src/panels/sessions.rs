@@ -16,19 +16,38 @@ pub(super) fn panel(ctx: &Ctx, processes: &[ProcessView<'_, ZkLock>]) -> Panel {
     let title = "Sessions".to_string();
     let Some((me, leader)) = current_leader(ctx, processes) else {
         let caption = "There is no leader, so sessions cannot expire.".into();
-        return Panel::Matrix { title, says: caption, columns: Vec::new(), rows: Vec::new() };
+        return Panel::Matrix {
+            title,
+            says: caption,
+            columns: Vec::new(),
+            rows: Vec::new(),
+        };
     };
     let Role::Leading(leader_state) = &leader.role else {
         unreachable!("current_leader returns only a leading server")
     };
     // All bars share the scale of the longest timeout.
-    let session_us = ctx.setup.per_client.iter().map(|client| client.session_us).max().unwrap_or(1);
-    let all_equal = ctx.setup.per_client.iter().all(|client| client.session_us == session_us);
+    let session_us = ctx
+        .setup
+        .per_client
+        .iter()
+        .map(|client| client.session_us)
+        .max()
+        .unwrap_or(1);
+    let all_equal = ctx
+        .setup
+        .per_client
+        .iter()
+        .all(|client| client.session_us == session_us);
     let row = |(session, tracked): (&u32, &crate::server::sessions::TrackedSession)| {
         let client = leader_state.client_of(*session);
         let remaining_us = tracked.expires_us().saturating_sub(leader.last_step_us);
-        let filled_columns = (remaining_us * BAR_COLUMNS).div_ceil(session_us).min(BAR_COLUMNS);
-        let client_view = client.and_then(|c| as_client(&processes[usize::from(c)])).map(|c| (c.session, c.state));
+        let filled_columns = (remaining_us * BAR_COLUMNS)
+            .div_ceil(session_us)
+            .min(BAR_COLUMNS);
+        let client_view = client
+            .and_then(|c| as_client(&processes[usize::from(c)]))
+            .map(|c| (c.session, c.state));
         let caption = match client_view {
             None => "client is down",
             Some((client_session, _)) if client_session != *session => "client left this session",
@@ -38,11 +57,15 @@ pub(super) fn panel(ctx: &Ctx, processes: &[ProcessView<'_, ZkLock>]) -> Panel {
         let remaining = format!("{} ms", millis_text(remaining_us / 1000 * 1000));
         let mut cells = Vec::new();
         if filled_columns > 0 {
-            let tone = Some(if (remaining_us * BAR_COLUMNS).div_ceil(tracked.setup.session_us) <= BAR_COLUMNS / 3 {
-                1
-            } else {
-                2
-            });
+            let tone = Some(
+                if (remaining_us * BAR_COLUMNS).div_ceil(tracked.setup.session_us)
+                    <= BAR_COLUMNS / 3
+                {
+                    1
+                } else {
+                    2
+                },
+            );
             let word = format!("{remaining} left");
             cells.push(MatrixCell {
                 text: remaining,
@@ -54,25 +77,47 @@ pub(super) fn panel(ctx: &Ctx, processes: &[ProcessView<'_, ZkLock>]) -> Panel {
                 why: None,
             });
         }
-        let head = client.map_or_else(|| session.to_string(), |client| format!("{session} {}", ctx.name(client)));
+        let head = client.map_or_else(
+            || session.to_string(),
+            |client| format!("{session} {}", ctx.name(client)),
+        );
         let caption = if all_equal {
             caption.into()
         } else {
-            format!("{caption}, timeout {} ms", millis_text(tracked.setup.session_us))
+            format!(
+                "{caption}, timeout {} ms",
+                millis_text(tracked.setup.session_us)
+            )
         };
-        MatrixRow { head, says: caption, tone: None, cells, pins: Vec::new(), why: None }
+        MatrixRow {
+            head,
+            says: caption,
+            tone: None,
+            cells,
+            pins: Vec::new(),
+            why: None,
+        }
     };
     let rows: Vec<MatrixRow> = leader_state.sessions.iter().map(row).collect();
     // Label only the middle and last columns; there is no room for more.
     let column = |part: u64| {
         let is_labelled = (part * 2).is_multiple_of(BAR_COLUMNS);
-        if is_labelled { millis_text(session_us * part / BAR_COLUMNS / 1000 * 1000) } else { String::new() }
+        if is_labelled {
+            millis_text(session_us * part / BAR_COLUMNS / 1000 * 1000)
+        } else {
+            String::new()
+        }
     };
     Panel::Matrix {
         title,
         says: format!(
-            "Time remaining on each session's {} timeout, as seen by {}. Any message from the client resets it.",
-            if all_equal { format!("{} ms", millis_text(session_us)) } else { "own".into() },
+            "Time remaining on each session's {} timeout, as seen by {}. Any message from the \
+             client resets it.",
+            if all_equal {
+                format!("{} ms", millis_text(session_us))
+            } else {
+                "own".into()
+            },
             ctx.name(me)
         ),
         columns: (1..=BAR_COLUMNS).map(column).collect(),

@@ -1,14 +1,15 @@
 //! The server side of client connections: reads, watches, pushes and forwarding to the leader.
 //!
-//! Like TCP, a connection delivers in order and without duplicates. Requests and pushes are numbered, a repeated
-//! request gets its reply again, and each ping acknowledges the pushes received.
+//! Like TCP, a connection delivers in order and without duplicates. Requests and pushes are
+//! numbered, a repeated request gets its reply again, and each ping acknowledges the pushes
+//! received.
 
 use super::{Role, Server, ServerState, send_zab, sessions};
 use crate::note::RejectReason;
 use crate::tree::{Op, SessionId, TreeChange, Watch, WatchEvent, WatchKind};
 use crate::{
-    Effects, Entry, Message, Note, OpError, OpResult, Origin, Push, SessionVerdict, ToClient, ToServer, Zab, ZkLock,
-    Zxid,
+    Effects, Entry, Message, Note, OpError, OpResult, Origin, Push, SessionVerdict, ToClient,
+    ToServer, Zab, ZkLock, Zxid,
 };
 use lightcone_lab_common::step::StepContext;
 use lightcone_trace::NodeId;
@@ -54,19 +55,43 @@ pub(super) fn on_client_message(
     body: &ToServer,
     out: &mut Effects,
 ) {
-    if let ToServer::Connect { session, zxid, watches } = body {
+    if let ToServer::Connect {
+        session,
+        zxid,
+        watches,
+    } = body
+    {
         return on_connect(
             cx,
             server,
             from,
-            ConnectRequest { number, session: *session, client_zxid: *zxid, watches },
+            ConnectRequest {
+                number,
+                session: *session,
+                client_zxid: *zxid,
+                watches,
+            },
             out,
         );
     }
-    let Some(conn) = server.connections.get_mut(&from).filter(|conn| conn.number == number && conn.open) else {
-        if server.connections.get(&from).is_none_or(|conn| conn.number <= number && conn.open) {
+    let Some(conn) = server
+        .connections
+        .get_mut(&from)
+        .filter(|conn| conn.number == number && conn.open)
+    else {
+        if server
+            .connections
+            .get(&from)
+            .is_none_or(|conn| conn.number <= number && conn.open)
+        {
             out.annotate_input(Some(Note::TurnedAway(RejectReason::NoConnection)), None);
-            out.send(from, Message::ToClient { conn: number, says: ToClient::Closed });
+            out.send(
+                from,
+                Message::ToClient {
+                    conn: number,
+                    says: ToClient::Closed,
+                },
+            );
         }
         return;
     };
@@ -75,8 +100,19 @@ pub(super) fn on_client_message(
         ToServer::Ping { seen, at_us } => {
             conn.acknowledge_pushes(*seen);
             // Skip pushes younger than one tick, which are probably still in transit.
-            resend_pushes(from, conn, cx.now_us.saturating_sub(cx.ctx.setup.tick_us), out);
-            out.send(from, Message::ToClient { conn: number, says: ToClient::Pong { at_us: *at_us } });
+            resend_pushes(
+                from,
+                conn,
+                cx.now_us.saturating_sub(cx.ctx.setup.tick_us),
+                out,
+            );
+            out.send(
+                from,
+                Message::ToClient {
+                    conn: number,
+                    says: ToClient::Pong { at_us: *at_us },
+                },
+            );
         }
         ToServer::Request { cxid, seen, op } => {
             conn.acknowledge_pushes(*seen);
@@ -87,7 +123,9 @@ pub(super) fn on_client_message(
                 resend_pushes(from, conn, cx.now_us, out);
             }
         }
-        ToServer::Connect { .. } => unreachable!("Connect is handled before the connection is looked up"),
+        ToServer::Connect { .. } => {
+            unreachable!("Connect is handled before the connection is looked up")
+        }
     }
 }
 
@@ -109,21 +147,54 @@ fn on_connect(
     request: ConnectRequest<'_>,
     out: &mut Effects,
 ) {
-    let ConnectRequest { number, session, client_zxid, watches } = request;
+    let ConnectRequest {
+        number,
+        session,
+        client_zxid,
+        watches,
+    } = request;
     let applied = server.applied.zxid;
-    if let Some(conn) = server.connections.get(&from).filter(|conn| conn.number >= number) {
+    if let Some(conn) = server
+        .connections
+        .get(&from)
+        .filter(|conn| conn.number >= number)
+    {
         if conn.number == number && conn.open {
-            let body = ToClient::Connected { session: conn.session, zxid: applied };
-            out.send(from, Message::ToClient { conn: number, says: body });
+            let body = ToClient::Connected {
+                session: conn.session,
+                zxid: applied,
+            };
+            out.send(
+                from,
+                Message::ToClient {
+                    conn: number,
+                    says: body,
+                },
+            );
         }
         return;
     }
     let behind = server.is_serving() && client_zxid > applied;
     if behind || !server.is_serving() {
-        let reason = if behind { RejectReason::Behind { seen: client_zxid, applied } } else { RejectReason::NoLeader };
+        let reason = if behind {
+            RejectReason::Behind {
+                seen: client_zxid,
+                applied,
+            }
+        } else {
+            RejectReason::NoLeader
+        };
         out.annotate_input(Some(Note::TurnedAway(reason)), None);
-        let body = ToClient::Refused { behind: behind.then_some(applied) };
-        return out.send(from, Message::ToClient { conn: number, says: body });
+        let body = ToClient::Refused {
+            behind: behind.then_some(applied),
+        };
+        return out.send(
+            from,
+            Message::ToClient {
+                conn: number,
+                says: body,
+            },
+        );
     }
     let conn = Connection {
         number,
@@ -147,15 +218,29 @@ fn on_connect(
 }
 
 /// Sends a connection's pending write or session validation to the leader.
-fn forward_to_leader(cx: StepContext<'_, ZkLock>, server: &mut Server, client: NodeId, out: &mut Effects) {
-    let Some(conn) = server.connections.get_mut(&client) else { return };
+fn forward_to_leader(
+    cx: StepContext<'_, ZkLock>,
+    server: &mut Server,
+    client: NodeId,
+    out: &mut Effects,
+) {
+    let Some(conn) = server.connections.get_mut(&client) else {
+        return;
+    };
     conn.recently_forwarded = true;
-    let origin = Origin { client, session: conn.session, conn: conn.number, cxid: conn.cxid };
+    let origin = Origin {
+        client,
+        session: conn.session,
+        conn: conn.number,
+        cxid: conn.cxid,
+    };
     let pending = conn.pending.clone();
     match &server.role {
         Role::Looking(_) => {}
         Role::Following(following) => {
-            let epoch = following.epoch.expect("a follower that serves clients knows its leader's epoch");
+            let epoch = following
+                .epoch
+                .expect("a follower that serves clients knows its leader's epoch");
             let zab = match pending {
                 Some(op) => Zab::Forward { epoch, origin, op },
                 None => Zab::Validate { epoch, origin },
@@ -175,22 +260,41 @@ fn forward_to_leader(cx: StepContext<'_, ZkLock>, server: &mut Server, client: N
 }
 
 /// Handles the leader's verdict on a connection's session.
-pub(super) fn on_session_verdict(server: &mut Server, origin: Origin, verdict: SessionVerdict, out: &mut Effects) {
-    let Origin { client, conn: number, .. } = origin;
-    let Some(conn) = server.connections.get(&client).filter(|conn| conn.number == number) else { return };
+pub(super) fn on_session_verdict(
+    server: &mut Server,
+    origin: Origin,
+    verdict: SessionVerdict,
+    out: &mut Effects,
+) {
+    let Origin {
+        client,
+        conn: number,
+        ..
+    } = origin;
+    let Some(conn) = server
+        .connections
+        .get(&client)
+        .filter(|conn| conn.number == number)
+    else {
+        return;
+    };
     let session = conn.session;
     match verdict {
         SessionVerdict::Valid if conn.open => {}
         SessionVerdict::Valid if server.tree.sessions.contains_key(&session) => {
             open_connection(server, client, session, out)
         }
-        // This server has not applied the session's creation yet. It asks the leader again on a later tick.
+        // This server has not applied the session's creation yet. It asks the leader again on a
+        // later tick.
         SessionVerdict::Valid if session > server.tree.sessions_opened => {}
-        // The request to close was forwarded twice, and the first copy has already ended the session.
+        // The request to close was forwarded twice, and the first copy has already ended the
+        // session.
         SessionVerdict::Expired if conn.pending == Some(Op::Close) => {
             close_connection(server, client, ToClient::SessionClosed, out)
         }
-        SessionVerdict::Valid | SessionVerdict::Expired => close_connection(server, client, ToClient::Expired, out),
+        SessionVerdict::Valid | SessionVerdict::Expired => {
+            close_connection(server, client, ToClient::Expired, out)
+        }
         SessionVerdict::Moved => close_connection(server, client, ToClient::Closed, out),
     }
 }
@@ -198,52 +302,109 @@ pub(super) fn on_session_verdict(server: &mut Server, origin: Origin, verdict: S
 /// Opens a connection and restores the client's watches, firing those whose change it missed.
 fn open_connection(server: &mut Server, client: NodeId, session: SessionId, out: &mut Effects) {
     let zxid = server.applied.zxid;
-    let Some(conn) = server.connections.get_mut(&client) else { return };
+    let Some(conn) = server.connections.get_mut(&client) else {
+        return;
+    };
     (conn.open, conn.session) = (true, session);
-    out.send(client, Message::ToClient { conn: conn.number, says: ToClient::Connected { session, zxid } });
+    out.send(
+        client,
+        Message::ToClient {
+            conn: conn.number,
+            says: ToClient::Connected { session, zxid },
+        },
+    );
     let client_zxid = conn.client_zxid;
-    let missed = |watch: &Watch| server.tree.missed_event(watch, client_zxid).map(|happened| (watch.clone(), happened));
+    let missed = |watch: &Watch| {
+        server
+            .tree
+            .missed_event(watch, client_zxid)
+            .map(|happened| (watch.clone(), happened))
+    };
     let missed: Vec<(Watch, WatchEvent)> = conn.watches.iter().filter_map(missed).collect();
     let missed = conn.trigger_watches(&missed);
     if let Some((watch, _)) = missed.first() {
-        out.state(Note::Notified { path: Rc::clone(&watch.path), count: missed.len() as u32 });
+        out.state(Note::Notified {
+            path: Rc::clone(&watch.path),
+            count: missed.len() as u32,
+        });
     }
     for (watch, happened) in missed {
-        send_push(client, conn, zxid, Push::Event { watch, happened, since_us: None }, out);
+        send_push(
+            client,
+            conn,
+            zxid,
+            Push::Event {
+                watch,
+                happened,
+                since_us: None,
+            },
+            out,
+        );
     }
-    conn.watches = std::mem::take(&mut conn.watches).into_iter().map(Watch::normalised).collect();
+    conn.watches = std::mem::take(&mut conn.watches)
+        .into_iter()
+        .map(Watch::normalised)
+        .collect();
 }
 
 fn close_connection(server: &mut Server, client: NodeId, body: ToClient, out: &mut Effects) {
     if let Some(conn) = server.connections.remove(&client) {
-        out.send(client, Message::ToClient { conn: conn.number, says: body });
+        out.send(
+            client,
+            Message::ToClient {
+                conn: conn.number,
+                says: body,
+            },
+        );
     }
 }
 
 /// Closes all client connections, for example after losing the leader.
 pub(super) fn close_all(server: &mut Server, out: &mut Effects) {
     for (client, conn) in std::mem::take(&mut server.connections) {
-        out.send(client, Message::ToClient { conn: conn.number, says: ToClient::Closed });
+        out.send(
+            client,
+            Message::ToClient {
+                conn: conn.number,
+                says: ToClient::Closed,
+            },
+        );
     }
 }
 
-fn on_request(cx: StepContext<'_, ZkLock>, server: &mut Server, client: NodeId, op: &Op, out: &mut Effects) {
+fn on_request(
+    cx: StepContext<'_, ZkLock>,
+    server: &mut Server,
+    client: NodeId,
+    op: &Op,
+    out: &mut Effects,
+) {
     if !op.is_read() {
-        let Some(conn) = server.connections.get_mut(&client) else { return };
+        let Some(conn) = server.connections.get_mut(&client) else {
+            return;
+        };
         conn.pending = Some(op.clone());
         return forward_to_leader(cx, server, client, out);
     }
     let result = execute_read(server, op);
     let zxid = server.applied.zxid;
-    let Some(conn) = server.connections.get_mut(&client) else { return };
+    let Some(conn) = server.connections.get_mut(&client) else {
+        return;
+    };
     match op {
         Op::List { path, watch: true } if !matches!(result, OpResult::Failed(_)) => {
-            conn.watches.insert(Watch { path: Rc::clone(path), kind: WatchKind::Children });
+            conn.watches.insert(Watch {
+                path: Rc::clone(path),
+                kind: WatchKind::Children,
+            });
         }
         // Unlike `exists`, a `get` of a missing node leaves no watch.
         Op::GetAndWatch { .. } if matches!(result, OpResult::Failed(_)) => {}
         Op::Exists { path, watch: true } | Op::GetAndWatch { path } => {
-            conn.watches.insert(Watch { path: Rc::clone(path), kind: WatchKind::Node });
+            conn.watches.insert(Watch {
+                path: Rc::clone(path),
+                kind: WatchKind::Node,
+            });
         }
         _ => {}
     }
@@ -255,63 +416,133 @@ fn on_request(cx: StepContext<'_, ZkLock>, server: &mut Server, client: NodeId, 
 fn execute_read(server: &Server, op: &Op) -> OpResult {
     let tree = &server.tree;
     match op {
-        Op::List { path, .. } => tree.children(path).map_or(OpResult::Failed(OpError::NoNode), |names| {
-            OpResult::Children(names.into_iter().map(Rc::from).collect())
-        }),
+        Op::List { path, .. } => tree
+            .children(path)
+            .map_or(OpResult::Failed(OpError::NoNode), |names| {
+                OpResult::Children(names.into_iter().map(Rc::from).collect())
+            }),
         Op::Exists { path, .. } => OpResult::Stat(tree.nodes.get(path).map(|node| node.czxid)),
         Op::Get { path } | Op::GetAndWatch { path } => tree
             .nodes
             .get(path)
-            .map_or(OpResult::Failed(OpError::NoNode), |node| OpResult::Data(Rc::clone(&node.data), node.version)),
+            .map_or(OpResult::Failed(OpError::NoNode), |node| {
+                OpResult::Data(Rc::clone(&node.data), node.version)
+            }),
         _ => unreachable!("writes go to the leader and are never answered locally"),
     }
 }
 
 /// Sends a push and keeps it until the client acknowledges it.
-fn send_push(client: NodeId, conn: &mut Connection, zxid: Zxid, notification: Push, out: &mut Effects) {
+fn send_push(
+    client: NodeId,
+    conn: &mut Connection,
+    zxid: Zxid,
+    notification: Push,
+    out: &mut Effects,
+) {
     conn.push_count += 1;
     let seq = conn.push_count;
-    conn.unacked.push_back(UnackedPush { seq, zxid, push: notification.clone(), pushed_us: out.now_us() });
-    out.send(client, Message::ToClient { conn: conn.number, says: ToClient::Push { seq, zxid, what: notification } });
+    conn.unacked.push_back(UnackedPush {
+        seq,
+        zxid,
+        push: notification.clone(),
+        pushed_us: out.now_us(),
+    });
+    out.send(
+        client,
+        Message::ToClient {
+            conn: conn.number,
+            says: ToClient::Push {
+                seq,
+                zxid,
+                what: notification,
+            },
+        },
+    );
 }
 
 fn resend_pushes(client: NodeId, conn: &Connection, until_us: u64, out: &mut Effects) {
-    for UnackedPush { seq, zxid, push: notification, .. } in
-        conn.unacked.iter().filter(|unacked| unacked.pushed_us <= until_us)
+    for UnackedPush {
+        seq,
+        zxid,
+        push: notification,
+        ..
+    } in conn
+        .unacked
+        .iter()
+        .filter(|unacked| unacked.pushed_us <= until_us)
     {
-        let body = ToClient::Push { seq: *seq, zxid: *zxid, what: notification.clone() };
-        out.send(client, Message::ToClient { conn: conn.number, says: body });
+        let body = ToClient::Push {
+            seq: *seq,
+            zxid: *zxid,
+            what: notification.clone(),
+        };
+        out.send(
+            client,
+            Message::ToClient {
+                conn: conn.number,
+                says: body,
+            },
+        );
     }
 }
 
 impl Connection {
-    /// Removes the watches that `changes` trigger and returns the events to send. A deletion triggers both the watch on
-    /// a node and the watch on its children, but is one event.
+    /// Removes the watches that `changes` trigger and returns the events to send. A deletion
+    /// triggers both the watch on a node and the watch on its children, but is one event.
     fn trigger_watches(&mut self, changes: &[(Watch, WatchEvent)]) -> Vec<(Watch, WatchEvent)> {
-        let mut events: Vec<_> = changes.iter().filter(|(watch, _)| self.watches.remove(watch)).cloned().collect();
+        let mut events: Vec<_> = changes
+            .iter()
+            .filter(|(watch, _)| self.watches.remove(watch))
+            .cloned()
+            .collect();
         events.dedup_by_key(|(watch, happened)| (Rc::clone(&watch.path), *happened));
         events
     }
 
     fn acknowledge_pushes(&mut self, acked_seq: u32) {
-        while self.unacked.front().is_some_and(|unacked| unacked.seq <= acked_seq) {
+        while self
+            .unacked
+            .front()
+            .is_some_and(|unacked| unacked.seq <= acked_seq)
+        {
             self.unacked.pop_front();
         }
     }
 }
 
 /// Fires the triggered watches, once each. Must run before any reply that reflects the change.
-pub(super) fn fire_watches(server: &mut Server, happened: &[(Watch, WatchEvent)], since_us: u64, out: &mut Effects) {
+pub(super) fn fire_watches(
+    server: &mut Server,
+    happened: &[(Watch, WatchEvent)],
+    since_us: u64,
+    out: &mut Effects,
+) {
     let zxid = server.applied.zxid;
     let open = server.connections.iter_mut().filter(|(_, conn)| conn.open);
-    let triggered: Vec<_> = open.map(|(client, conn)| (conn.trigger_watches(happened), *client, conn)).collect();
+    let triggered: Vec<_> = open
+        .map(|(client, conn)| (conn.trigger_watches(happened), *client, conn))
+        .collect();
     let count: usize = triggered.iter().map(|(events, ..)| events.len()).sum();
     if let (1.., Some((watch, _))) = (count, happened.first()) {
-        out.state(Note::Notified { path: Rc::clone(&watch.path), count: count as u32 });
+        out.state(Note::Notified {
+            path: Rc::clone(&watch.path),
+            count: count as u32,
+        });
     }
     for (events, client, conn) in triggered {
         for (watch, happened) in events {
-            send_push(client, conn, zxid, Push::Event { watch, happened, since_us: Some(since_us) }, out);
+            send_push(
+                client,
+                conn,
+                zxid,
+                Push::Event {
+                    watch,
+                    happened,
+                    since_us: Some(since_us),
+                },
+                out,
+            );
         }
     }
 }
@@ -319,16 +550,37 @@ pub(super) fn fire_watches(server: &mut Server, happened: &[(Watch, WatchEvent)]
 /// Replies to the client that requested an applied transaction, if it is connected to this server.
 pub(super) fn reply_to_applied(server: &mut Server, entry: &Entry, out: &mut Effects) {
     let zxid = entry.zxid;
-    if let TreeChange::Close { session, expired, .. } = &entry.txn.change {
+    if let TreeChange::Close {
+        session, expired, ..
+    } = &entry.txn.change
+    {
         sessions::remove_ended(server, *session);
-        let connection = server.connections.iter().find(|(_, conn)| conn.open && conn.session == *session);
+        let connection = server
+            .connections
+            .iter()
+            .find(|(_, conn)| conn.open && conn.session == *session);
         if let Some(client) = connection.map(|(client, _)| *client) {
-            close_connection(server, client, if *expired { ToClient::Expired } else { ToClient::SessionClosed }, out);
+            close_connection(
+                server,
+                client,
+                if *expired {
+                    ToClient::Expired
+                } else {
+                    ToClient::SessionClosed
+                },
+                out,
+            );
         }
         return;
     }
-    let Some(origin) = entry.txn.origin else { return };
-    let Some(conn) = server.connections.get_mut(&origin.client).filter(|conn| conn.number == origin.conn) else {
+    let Some(origin) = entry.txn.origin else {
+        return;
+    };
+    let Some(conn) = server
+        .connections
+        .get_mut(&origin.client)
+        .filter(|conn| conn.number == origin.conn)
+    else {
         return;
     };
     if let TreeChange::Open { session, .. } = &entry.txn.change {
@@ -343,18 +595,34 @@ pub(super) fn reply_to_applied(server: &mut Server, entry: &Entry, out: &mut Eff
         TreeChange::Failed(fault) => OpResult::Failed(*fault),
         _ => OpResult::Done,
     };
-    send_push(origin.client, conn, zxid, Push::Answer { cxid: origin.cxid, result }, out);
+    send_push(
+        origin.client,
+        conn,
+        zxid,
+        Push::Answer {
+            cxid: origin.cxid,
+            result,
+        },
+        out,
+    );
 }
 
-/// Closes connections that take too long to open, and resends requests that the leader has not answered for a tick.
+/// Closes connections that take too long to open, and resends requests that the leader has not
+/// answered for a tick.
 pub(super) fn on_tick(cx: StepContext<'_, ZkLock>, server: &mut Server, out: &mut Effects) {
     if !server.is_serving() {
         return;
     }
     let timeout_us = cx.ctx.setup.sync_timeout_us().1;
     let is_late = |conn: &Connection| !conn.open && conn.heard_us + timeout_us < cx.now_us;
-    let late: Vec<NodeId> = server.connections.iter().filter(|(_, c)| is_late(c)).map(|(client, _)| *client).collect();
-    late.into_iter().for_each(|client| close_connection(server, client, ToClient::Closed, out));
+    let late: Vec<NodeId> = server
+        .connections
+        .iter()
+        .filter(|(_, c)| is_late(c))
+        .map(|(client, _)| *client)
+        .collect();
+    late.into_iter()
+        .for_each(|client| close_connection(server, client, ToClient::Closed, out));
     if server.state() == ServerState::Leading {
         return;
     }
@@ -376,10 +644,19 @@ pub(super) fn on_tick(cx: StepContext<'_, ZkLock>, server: &mut Server, out: &mu
 
 /// The sessions connected to this server, each with the time of its last message.
 pub(super) fn session_activity(server: &Server) -> impl Iterator<Item = (SessionId, u64)> {
-    server.connections.values().filter(|conn| conn.open).map(|conn| (conn.session, conn.heard_us))
+    server
+        .connections
+        .values()
+        .filter(|conn| conn.open)
+        .map(|conn| (conn.session, conn.heard_us))
 }
 
 /// Like `heard`, but with elapsed times, for reporting to the leader.
-pub(super) fn session_idle_times(cx: StepContext<'_, ZkLock>, server: &Server) -> Rc<[(SessionId, u64)]> {
-    session_activity(server).map(|(session, heard_us)| (session, cx.now_us - heard_us)).collect()
+pub(super) fn session_idle_times(
+    cx: StepContext<'_, ZkLock>,
+    server: &Server,
+) -> Rc<[(SessionId, u64)]> {
+    session_activity(server)
+        .map(|(session, heard_us)| (session, cx.now_us - heard_us))
+        .collect()
 }

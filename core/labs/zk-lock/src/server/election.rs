@@ -39,15 +39,27 @@ pub(super) fn start_election(
 }
 
 fn own_vote(cx: StepContext<'_, ZkLock>, server: &Server) -> Vote {
-    Vote { epoch: server.current_epoch, zxid: server.log.last_zxid(), leader: cx.me }
+    Vote {
+        epoch: server.current_epoch,
+        zxid: server.log.last_zxid(),
+        leader: cx.me,
+    }
 }
 
 fn arm_resend_timer(cx: StepContext<'_, ZkLock>, out: &mut Effects) {
-    out.arm(Timer::Election, 2 * cx.ctx.setup.tick_us, 3 * cx.ctx.setup.tick_us);
+    out.arm(
+        Timer::Election,
+        2 * cx.ctx.setup.tick_us,
+        3 * cx.ctx.setup.tick_us,
+    );
 }
 
 fn vote_notification(server: &Server) -> Message {
-    Message::Notification { round: server.round, vote: server.vote, stands: server.state() }
+    Message::Notification {
+        round: server.round,
+        vote: server.vote,
+        stands: server.state(),
+    }
 }
 
 /// Broadcasts the server's vote.
@@ -56,7 +68,11 @@ fn broadcast_vote(cx: StepContext<'_, ZkLock>, server: &mut Server, out: &mut Ef
     if let Role::Looking(looking) = &mut server.role {
         looking.votes.insert(cx.me, vote);
     }
-    cx.ctx.setup.servers.all_except(cx.me).for_each(|other| out.send(other, message.clone()));
+    cx.ctx
+        .setup
+        .servers
+        .all_except(cx.me)
+        .for_each(|other| out.send(other, message.clone()));
 }
 
 /// Handles a vote from another server, which may already have a leader.
@@ -100,15 +116,28 @@ pub(super) fn on_notification(
         }
         count_votes(cx, server, out);
     }
-    let note = VoteNote { received: vote, before, after: server.vote, sender_round: round, own_round };
+    let note = VoteNote {
+        received: vote,
+        before,
+        after: server.vote,
+        sender_round: round,
+        own_round,
+    };
     out.annotate_input(Some(Note::Heard(note)), None);
 }
 
-/// Decides immediately if the vote is unanimous. With only a majority, waits briefly for a better vote.
+/// Decides immediately if the vote is unanimous. With only a majority, waits briefly for a better
+/// vote.
 fn count_votes(cx: StepContext<'_, ZkLock>, server: &mut Server, out: &mut Effects) {
     let (vote, tick_us) = (server.vote, cx.ctx.setup.tick_us);
-    let Role::Looking(looking) = &mut server.role else { return };
-    let supporters = looking.votes.values().filter(|other| **other == vote).count();
+    let Role::Looking(looking) = &mut server.role else {
+        return;
+    };
+    let supporters = looking
+        .votes
+        .values()
+        .filter(|other| **other == vote)
+        .count();
     let majority = cx.ctx.setup.servers.majority() as usize;
     if supporters == cx.ctx.setup.servers.count() {
         return conclude_election(cx, server, out);
@@ -152,19 +181,28 @@ fn try_join_leader(
     sender_state: ServerState,
     out: &mut Effects,
 ) {
-    let Role::Looking(looking) = &mut server.role else { return };
-    looking.reported_leaders.insert(from, (vote.leader, sender_state));
+    let Role::Looking(looking) = &mut server.role else {
+        return;
+    };
+    looking
+        .reported_leaders
+        .insert(from, (vote.leader, sender_state));
     let leader_confirmed = looking
         .reported_leaders
         .get(&vote.leader)
         .is_some_and(|(_, sender_state)| *sender_state == ServerState::Leading);
-    let supporters = looking.reported_leaders.values().filter(|(leader, _)| *leader == vote.leader).count();
+    let supporters = looking
+        .reported_leaders
+        .values()
+        .filter(|(leader, _)| *leader == vote.leader)
+        .count();
     if leader_confirmed && supporters >= cx.ctx.setup.servers.majority() as usize {
         (server.round, server.vote) = (server.round.max(round), vote);
         cancel_timers(out);
         following::become_follower(cx, server, out);
     } else if leader_confirmed && round == server.round && server.vote.leader == vote.leader {
-        // The sender has already decided on the same candidate in this round, so count it as a vote.
+        // The sender has already decided on the same candidate in this round, so count it as a
+        // vote.
         looking.votes.insert(from, server.vote);
         count_votes(cx, server, out);
     }

@@ -61,12 +61,23 @@ fn reset_sync_timer(cx: StepContext<'_, ZkLock>, out: &mut Effects) {
 
 /// Sends or resends the current phase's message to the leader.
 fn send_phase_message(server: &Server, out: &mut Effects) {
-    let Role::Following(following) = &server.role else { return };
-    let (accepted, current, last) = (server.accepted_epoch, server.current_epoch, server.log.last_zxid());
+    let Role::Following(following) = &server.role else {
+        return;
+    };
+    let (accepted, current, last) = (
+        server.accepted_epoch,
+        server.current_epoch,
+        server.log.last_zxid(),
+    );
     let epoch = following.epoch.unwrap_or(0);
     let zab = match following.phase {
         FollowerPhase::Discovery => Zab::FollowerInfo { accepted },
-        FollowerPhase::Accepted { fresh } => Zab::AckEpoch { epoch, fresh, current, last },
+        FollowerPhase::Accepted { fresh } => Zab::AckEpoch {
+            epoch,
+            fresh,
+            current,
+            last,
+        },
         FollowerPhase::Synced => Zab::AckLeader { epoch, last },
         FollowerPhase::Broadcast => return,
     };
@@ -88,7 +99,9 @@ pub(super) fn on_leader_info(
     out: &mut Effects,
 ) {
     let accepted = server.accepted_epoch;
-    let Role::Following(following) = &mut server.role else { return };
+    let Role::Following(following) = &mut server.role else {
+        return;
+    };
     if following.leader != from || following.phase != FollowerPhase::Discovery {
         return;
     }
@@ -96,7 +109,9 @@ pub(super) fn on_leader_info(
         return election::start_election(cx, server, "its leader's epoch is over", out);
     }
     following.epoch = Some(epoch);
-    following.phase = FollowerPhase::Accepted { fresh: epoch > accepted };
+    following.phase = FollowerPhase::Accepted {
+        fresh: epoch > accepted,
+    };
     if epoch > accepted {
         server.accept_epoch(epoch, out);
     }
@@ -104,7 +119,8 @@ pub(super) fn on_leader_info(
     reset_sync_timer(cx, out);
 }
 
-/// Handles synchronisation and NEWLEADER (Zab §4.2). Ignores a stale message, made for a different end of the log.
+/// Handles synchronisation and NEWLEADER (Zab §4.2). Ignores a stale message, made for a different
+/// end of the log.
 pub(super) fn on_sync(
     cx: StepContext<'_, ZkLock>,
     server: &mut Server,
@@ -115,11 +131,15 @@ pub(super) fn on_sync(
     if !server.is_following(from, sync.epoch) || sync.follower_last != server.log.last_zxid() {
         return;
     }
-    let Role::Following(following) = &server.role else { return };
-    // An already synchronised follower accepts only a newer snapshot, sent when it falls behind the leader's log. A
-    // snapshot cannot fire watches or answer pending requests, so the follower disconnects its clients.
+    let Role::Following(following) = &server.role else {
+        return;
+    };
+    // An already synchronised follower accepts only a newer snapshot, sent when it falls behind the
+    // leader's log. A snapshot cannot fire watches or answer pending requests, so the follower
+    // disconnects its clients.
     if !matches!(following.phase, FollowerPhase::Accepted { .. }) {
-        if !matches!(&sync.mode, SyncMode::Snap(snapshot) if snapshot.zxid > server.log.last_zxid()) {
+        if !matches!(&sync.mode, SyncMode::Snap(snapshot) if snapshot.zxid > server.log.last_zxid())
+        {
             return;
         }
         clients::close_all(server, out);
@@ -131,11 +151,17 @@ pub(super) fn on_sync(
             let floor = server.log.floor(*to);
             match floor {
                 Some(floor) => server.truncate(cx, floor, out),
-                // The follower's snapshot has diverged, which requires a commit without a majority. Start from scratch.
-                None => server.install_snapshot(cx, &Snapshot::initial(cx.ctx.setup.first_sequence), out),
+                // The follower's snapshot has diverged, which requires a commit without a majority.
+                // Start from scratch.
+                None => server.install_snapshot(
+                    cx,
+                    &Snapshot::initial(cx.ctx.setup.first_sequence),
+                    out,
+                ),
             }
             if floor != Some(*to) {
-                // The follower does not have transaction `to`, so it asks again from the new end of its log.
+                // The follower does not have transaction `to`, so it asks again from the new end of
+                // its log.
                 send_phase_message(server, out);
                 return;
             }
@@ -143,7 +169,9 @@ pub(super) fn on_sync(
     }
     server.append(sync.entries.clone(), out);
     server.enter_epoch(sync.epoch, out);
-    let Role::Following(following) = &mut server.role else { return };
+    let Role::Following(following) = &mut server.role else {
+        return;
+    };
     following.phase = FollowerPhase::Synced;
     send_phase_message(server, out);
     reset_sync_timer(cx, out);
@@ -161,7 +189,9 @@ pub(super) fn on_up_to_date(
     if !server.is_following(from, epoch) {
         return;
     }
-    let Role::Following(following) = &mut server.role else { return };
+    let Role::Following(following) = &mut server.role else {
+        return;
+    };
     if following.phase == FollowerPhase::Synced {
         following.phase = FollowerPhase::Broadcast;
         server.record_status(cx, "a majority has what the leader has", out);
@@ -178,7 +208,13 @@ pub(super) fn on_proposal(
     zab: &Zab,
     out: &mut Effects,
 ) {
-    let Zab::Proposal { epoch, prev, ref entries, committed } = *zab else {
+    let Zab::Proposal {
+        epoch,
+        prev,
+        ref entries,
+        committed,
+    } = *zab
+    else {
         unreachable!("on_proposal is called only for PROPOSAL")
     };
     if !server.is_following(from, epoch) {
@@ -186,8 +222,13 @@ pub(super) fn on_proposal(
     }
     reset_sync_timer(cx, out);
     let last = server.log.last_zxid();
-    let Role::Following(following) = &mut server.role else { return };
-    if !matches!(following.phase, FollowerPhase::Synced | FollowerPhase::Broadcast) {
+    let Role::Following(following) = &mut server.role else {
+        return;
+    };
+    if !matches!(
+        following.phase,
+        FollowerPhase::Synced | FollowerPhase::Broadcast
+    ) {
         return;
     }
     let mut predecessor = prev;
@@ -203,7 +244,9 @@ pub(super) fn on_proposal(
         end = entry.zxid;
         in_order.push(entry);
     }
-    following.early_proposals.retain(|predecessor, _| *predecessor > end);
+    following
+        .early_proposals
+        .retain(|predecessor, _| *predecessor > end);
     server.append(in_order, out);
     send_zab(from, Zab::Ack { epoch, last: end }, out);
     advance_commit(cx, server, committed, out);
@@ -225,16 +268,32 @@ pub(super) fn on_commit(
     reset_sync_timer(cx, out);
     advance_commit(cx, server, committed, out);
     if is_ping {
-        let (last, sessions) = (server.log.last_zxid(), clients::session_idle_times(cx, server));
+        let (last, sessions) = (
+            server.log.last_zxid(),
+            clients::session_idle_times(cx, server),
+        );
         // A pong also acknowledges the log, so send it only after synchronisation.
         if matches!(&server.role, Role::Following(f) if matches!(f.phase, FollowerPhase::Synced | FollowerPhase::Broadcast))
         {
-            send_zab(from, Zab::Pong { epoch, last, sessions }, out);
+            send_zab(
+                from,
+                Zab::Pong {
+                    epoch,
+                    last,
+                    sessions,
+                },
+                out,
+            );
         }
     }
 }
 
-fn advance_commit(cx: StepContext<'_, ZkLock>, server: &mut Server, committed: Zxid, out: &mut Effects) {
+fn advance_commit(
+    cx: StepContext<'_, ZkLock>,
+    server: &mut Server,
+    committed: Zxid,
+    out: &mut Effects,
+) {
     if matches!(&server.role, Role::Following(f) if f.is_serving()) {
         server.committed = server.committed.max(committed);
         server.apply_committed(cx, out);

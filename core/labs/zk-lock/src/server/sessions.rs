@@ -32,8 +32,18 @@ struct SessionOwner {
 }
 
 impl TrackedSession {
-    fn new(cx: StepContext<'_, ZkLock>, client: NodeId, owner: Option<SessionOwner>) -> TrackedSession {
-        TrackedSession { owner, cxid: 0, heard_us: cx.now_us, closing: false, setup: cx.ctx.setup.client(client) }
+    fn new(
+        cx: StepContext<'_, ZkLock>,
+        client: NodeId,
+        owner: Option<SessionOwner>,
+    ) -> TrackedSession {
+        TrackedSession {
+            owner,
+            cxid: 0,
+            heard_us: cx.now_us,
+            closing: false,
+            setup: cx.ctx.setup.client(client),
+        }
     }
 
     /// When the session expires, unless its client is heard from again.
@@ -42,8 +52,8 @@ impl TrackedSession {
     }
 }
 
-/// Gives every session a full timeout under a new leader. Also restores `opening_connections`, so that a delayed
-/// duplicate of `Connect` does not open a second session.
+/// Gives every session a full timeout under a new leader. Also restores `opening_connections`, so
+/// that a delayed duplicate of `Connect` does not open a second session.
 pub(super) fn adopt_sessions(cx: StepContext<'_, ZkLock>, leader_state: &mut LeaderState) {
     leader_state.sessions = leader_state
         .proposed_tree
@@ -52,7 +62,10 @@ pub(super) fn adopt_sessions(cx: StepContext<'_, ZkLock>, leader_state: &mut Lea
         .map(|(id, session)| (*id, TrackedSession::new(cx, session.client, None)))
         .collect();
     for session in leader_state.proposed_tree.sessions.values() {
-        let last = leader_state.opening_connections.entry(session.client).or_default();
+        let last = leader_state
+            .opening_connections
+            .entry(session.client)
+            .or_default();
         *last = session.conn.max(*last);
     }
 }
@@ -73,11 +86,21 @@ pub(super) fn on_validate(
     origin: Origin,
     out: &mut Effects,
 ) {
-    if server.leader_state_mut(epoch).is_some_and(|leader_state| leader_state.is_established())
+    if server
+        .leader_state_mut(epoch)
+        .is_some_and(|leader_state| leader_state.is_established())
         && let Some(word) = validate(cx, server, from, origin, out)
     {
         out.annotate_input(Some(Note::Ruled(origin, word)), None);
-        send_zab(from, Zab::Answered { epoch, origin, word }, out);
+        send_zab(
+            from,
+            Zab::Answered {
+                epoch,
+                origin,
+                word,
+            },
+            out,
+        );
     }
 }
 
@@ -89,23 +112,45 @@ pub(super) fn validate(
     origin: Origin,
     out: &mut Effects,
 ) -> Option<SessionVerdict> {
-    let Origin { client, session, conn, .. } = origin;
-    let Role::Leading(leader_state) = &mut server.role else { return None };
+    let Origin {
+        client,
+        session,
+        conn,
+        ..
+    } = origin;
+    let Role::Leading(leader_state) = &mut server.role else {
+        return None;
+    };
     if session == 0 {
         let last = leader_state.opening_connections.entry(client).or_default();
         if conn > *last {
             *last = conn;
             let session = leader_state.proposed_tree.sessions_opened + 1;
-            leader_state
-                .sessions
-                .insert(session, TrackedSession::new(cx, client, Some(SessionOwner { server: from, conn })));
-            leading::propose(cx, server, Some(origin), TreeChange::Open { session, client, conn }, out);
+            leader_state.sessions.insert(
+                session,
+                TrackedSession::new(cx, client, Some(SessionOwner { server: from, conn })),
+            );
+            leading::propose(
+                cx,
+                server,
+                Some(origin),
+                TreeChange::Open {
+                    session,
+                    client,
+                    conn,
+                },
+                out,
+            );
         } else if conn < *last {
             return Some(SessionVerdict::Moved);
         }
         return None;
     }
-    let Some(tracked) = leader_state.sessions.get_mut(&session).filter(|tracked| !tracked.closing) else {
+    let Some(tracked) = leader_state
+        .sessions
+        .get_mut(&session)
+        .filter(|tracked| !tracked.closing)
+    else {
         return Some(SessionVerdict::Expired);
     };
     if tracked.owner.is_some_and(|owner| conn < owner.conn) {
@@ -126,15 +171,26 @@ pub(super) fn on_forward(
     op: &Op,
     out: &mut Effects,
 ) {
-    if server.leader_state_mut(epoch).is_some_and(|leader_state| leader_state.is_established())
+    if server
+        .leader_state_mut(epoch)
+        .is_some_and(|leader_state| leader_state.is_established())
         && let Some(word) = propose_write(cx, server, from, origin, op, out)
     {
         out.annotate_input(Some(Note::Ruled(origin, word)), None);
-        send_zab(from, Zab::Answered { epoch, origin, word }, out);
+        send_zab(
+            from,
+            Zab::Answered {
+                epoch,
+                origin,
+                word,
+            },
+            out,
+        );
     }
 }
 
-/// Proposes a write unless it is a duplicate. Returns a verdict if the session has expired or moved.
+/// Proposes a write unless it is a duplicate. Returns a verdict if the session has expired or
+/// moved.
 pub(super) fn propose_write(
     cx: StepContext<'_, ZkLock>,
     server: &mut Server,
@@ -143,9 +199,18 @@ pub(super) fn propose_write(
     op: &Op,
     out: &mut Effects,
 ) -> Option<SessionVerdict> {
-    let Role::Leading(leader_state) = &mut server.role else { return None };
-    let Some(tracked) = leader_state.sessions.get_mut(&origin.session) else { return Some(SessionVerdict::Expired) };
-    if tracked.owner != Some(SessionOwner { server: from, conn: origin.conn }) {
+    let Role::Leading(leader_state) = &mut server.role else {
+        return None;
+    };
+    let Some(tracked) = leader_state.sessions.get_mut(&origin.session) else {
+        return Some(SessionVerdict::Expired);
+    };
+    if tracked.owner
+        != Some(SessionOwner {
+            server: from,
+            conn: origin.conn,
+        })
+    {
         return Some(SessionVerdict::Moved);
     }
     if origin.cxid <= tracked.cxid {
@@ -157,16 +222,27 @@ pub(super) fn propose_write(
     tracked.cxid = origin.cxid;
     tracked.heard_us = cx.now_us;
     tracked.closing = *op == Op::Close;
-    let change = leader_state.proposed_tree.prepare(origin.session, op, cx.ctx.setup.broken.sequence_wraps);
+    let change =
+        leader_state
+            .proposed_tree
+            .prepare(origin.session, op, cx.ctx.setup.broken.sequence_wraps);
     leading::propose(cx, server, Some(origin), change, out);
     None
 }
 
 /// Proposes the end of each session that has timed out.
-pub(super) fn expire_timed_out(cx: StepContext<'_, ZkLock>, server: &mut Server, out: &mut Effects) {
+pub(super) fn expire_timed_out(
+    cx: StepContext<'_, ZkLock>,
+    server: &mut Server,
+    out: &mut Effects,
+) {
     let local_sessions: Vec<(SessionId, u64)> = clients::session_activity(server).collect();
-    let Role::Leading(leader_state) = &mut server.role else { return };
-    local_sessions.into_iter().for_each(|(session, heard_us)| touch(leader_state, session, heard_us));
+    let Role::Leading(leader_state) = &mut server.role else {
+        return;
+    };
+    local_sessions
+        .into_iter()
+        .for_each(|(session, heard_us)| touch(leader_state, session, heard_us));
     let mut expired = Vec::new();
     for (session, tracked) in &mut leader_state.sessions {
         if !tracked.closing && tracked.expires_us() <= cx.now_us {
@@ -175,19 +251,33 @@ pub(super) fn expire_timed_out(cx: StepContext<'_, ZkLock>, server: &mut Server,
         }
     }
     for session in expired {
-        let Role::Leading(leader_state) = &server.role else { return };
+        let Role::Leading(leader_state) = &server.role else {
+            return;
+        };
         let change = leader_state.proposed_tree.prepare_close(session, true);
         leading::propose(cx, server, None, change, out);
     }
     arm_expiry_timer(cx, server, out);
 }
 
-/// Arms a timer for the next silent session, so that the run does not settle before that session expires.
+/// Arms a timer for the next silent session, so that the run does not settle before that session
+/// expires.
 fn arm_expiry_timer(cx: StepContext<'_, ZkLock>, server: &Server, out: &mut Effects) {
-    let Role::Leading(leader_state) = &server.role else { return };
-    let silent_us = |tracked: &TrackedSession| 2 * tracked.setup.ping_interval_us() + 2 * cx.ctx.setup.tick_us;
-    let silent = |tracked: &&TrackedSession| !tracked.closing && tracked.heard_us + silent_us(tracked) < cx.now_us;
-    match leader_state.sessions.values().filter(silent).map(TrackedSession::expires_us).min() {
+    let Role::Leading(leader_state) = &server.role else {
+        return;
+    };
+    let silent_us =
+        |tracked: &TrackedSession| 2 * tracked.setup.ping_interval_us() + 2 * cx.ctx.setup.tick_us;
+    let silent = |tracked: &&TrackedSession| {
+        !tracked.closing && tracked.heard_us + silent_us(tracked) < cx.now_us
+    };
+    match leader_state
+        .sessions
+        .values()
+        .filter(silent)
+        .map(TrackedSession::expires_us)
+        .min()
+    {
         Some(due_us) => {
             let remaining_us = due_us.saturating_sub(cx.now_us).max(1);
             out.arm(Timer::Expiry, remaining_us, remaining_us);

@@ -1,7 +1,8 @@
 //! Helpers for building acts and comparing dialogues with the files in `golden/`.
 //!
-//! `UPDATE_EXPECT=1 cargo test` rewrites the files. Check any changes against the module documentation. Most dialogues
-//! omit the first 500 ms, in which a leader is elected and sessions are opened.
+//! `UPDATE_EXPECT=1 cargo test` rewrites the files. Check any changes against the module
+//! documentation. Most dialogues omit the first 500 ms, in which a leader is elected and sessions
+//! are opened.
 
 use super::play;
 use lightcone_engine::Run;
@@ -13,7 +14,8 @@ use std::collections::BTreeMap;
 pub(super) enum TranscriptScope {
     /// Messages between servers, starting at this time in milliseconds.
     Servers(u64),
-    /// Messages to and from clients, plus one line per applied transaction with the resulting lock queue.
+    /// Messages to and from clients, plus one line per applied transaction with the resulting lock
+    /// queue.
     Clients,
 }
 
@@ -37,7 +39,11 @@ pub(super) fn run_golden(
     until_ms: u64,
 ) -> Run {
     let run = run_actions(setup, actions, until_ms);
-    lightcone_test_support::assert_golden(env!("CARGO_MANIFEST_DIR"), name, &transcript(&run, scope));
+    lightcone_test_support::assert_golden(
+        env!("CARGO_MANIFEST_DIR"),
+        name,
+        &transcript(&run, scope),
+    );
     run
 }
 
@@ -56,7 +62,11 @@ fn transcript(run: &Run, scope: TranscriptScope) -> String {
             TranscriptScope::Servers(_) => format_server_line(line),
             TranscriptScope::Clients => format_client_line(line, &mut queue),
         };
-        text.filter(|_| line.json["at_us"].as_u64().is_some_and(|at_us| at_us >= begin_us))
+        text.filter(|_| {
+            line.json["at_us"]
+                .as_u64()
+                .is_some_and(|at_us| at_us >= begin_us)
+        })
     })
 }
 
@@ -65,17 +75,27 @@ fn is_ping(label: &str) -> bool {
 }
 
 fn format_server_line(line: &TraceLine) -> Option<String> {
-    let TraceLine { kind, node, label, data, .. } = line;
+    let TraceLine {
+        kind,
+        node,
+        label,
+        data,
+        ..
+    } = line;
     match kind.as_str() {
         "timeout" | "receive" => None,
         "drop" if is_ping(label) => None,
         "send" if !is_server(node) => None,
         "send" => {
-            let is_shown =
-                |m: &serde_json::Value| is_server(&json_string(&m["to"])) && !is_ping(&json_string(&m["label"]));
-            let sent: Vec<&serde_json::Value> = line.messages.iter().filter(|m| is_shown(m)).collect();
-            let labels: Vec<String> =
-                sent.iter().map(|m| format!("{} {}", json_string(&m["to"]), json_string(&m["label"]))).collect();
+            let is_shown = |m: &serde_json::Value| {
+                is_server(&json_string(&m["to"])) && !is_ping(&json_string(&m["label"]))
+            };
+            let sent: Vec<&serde_json::Value> =
+                line.messages.iter().filter(|m| is_shown(m)).collect();
+            let labels: Vec<String> = sent
+                .iter()
+                .map(|m| format!("{} {}", json_string(&m["to"]), json_string(&m["label"])))
+                .collect();
             (!sent.is_empty()).then(|| format!("{node}→{}", labels.join("; ")))
         }
         "persist" => Some(format!("{node} {label}")),
@@ -104,12 +124,20 @@ impl LockQueueModel {
         self.applied = index;
         let txn = &line.data["txn"];
         match json_string(&txn["type"]).as_str() {
-            "create" => drop(self.nodes.insert(json_string(&txn["path"]), json_string(&txn["content"]))),
+            "create" => drop(
+                self.nodes
+                    .insert(json_string(&txn["path"]), json_string(&txn["content"])),
+            ),
             "delete" => drop(self.nodes.remove(&json_string(&txn["path"]))),
-            "closeSession" => json_items(&txn["deleted"]).for_each(|path| drop(self.nodes.remove(&json_string(path)))),
+            "closeSession" => json_items(&txn["deleted"])
+                .for_each(|path| drop(self.nodes.remove(&json_string(path)))),
             _ => return Some(format!("◆ {}", line.label)),
         }
-        let number = |path: &str| path.rsplit(['-']).next().and_then(|n| n.parse::<u64>().ok());
+        let number = |path: &str| {
+            path.rsplit(['-'])
+                .next()
+                .and_then(|n| n.parse::<u64>().ok())
+        };
         let mut queue: Vec<(u64, &String)> = self
             .nodes
             .iter()
@@ -123,20 +151,34 @@ impl LockQueueModel {
 }
 
 fn format_client_line(line: &TraceLine, queue: &mut LockQueueModel) -> Option<String> {
-    let TraceLine { kind, node, label, data, .. } = line;
+    let TraceLine {
+        kind,
+        node,
+        label,
+        data,
+        ..
+    } = line;
     match kind.as_str() {
         "timeout" | "receive" | "persist" => None,
-        "drop" if is_ping(label) || is_server(&json_string(&data["from"])) && is_server(&json_string(&data["to"])) => {
+        "drop"
+            if is_ping(label)
+                || is_server(&json_string(&data["from"]))
+                    && is_server(&json_string(&data["to"])) =>
+        {
             None
         }
         "deliver" => queue.apply(line),
         "send" => {
             let is_shown = |m: &serde_json::Value| {
-                !(is_ping(&json_string(&m["label"])) || is_server(node) && is_server(&json_string(&m["to"])))
+                !(is_ping(&json_string(&m["label"]))
+                    || is_server(node) && is_server(&json_string(&m["to"])))
             };
-            let sent: Vec<&serde_json::Value> = line.messages.iter().filter(|m| is_shown(m)).collect();
-            let labels: Vec<String> =
-                sent.iter().map(|m| format!("{} {}", json_string(&m["to"]), json_string(&m["label"]))).collect();
+            let sent: Vec<&serde_json::Value> =
+                line.messages.iter().filter(|m| is_shown(m)).collect();
+            let labels: Vec<String> = sent
+                .iter()
+                .map(|m| format!("{} {}", json_string(&m["to"]), json_string(&m["label"])))
+                .collect();
             (!sent.is_empty()).then(|| format!("{node}→{}", labels.join("; ")))
         }
         "state" if data.get("role").is_some() || data.get("event").is_some() => None,
@@ -168,7 +210,9 @@ pub(super) fn node_action(action: &str, node: &str) -> String {
 
 /// An act that blocks or unblocks a link and sets its delay.
 pub(super) fn link(from: &str, is_shown: &str, blocked: bool, delay_ms: u64) -> String {
-    format!("{{\"link\":{{\"from\":\"{from}\",\"to\":\"{is_shown}\",\"blocked\":{blocked},\"delay_ms\":{delay_ms}}}}}")
+    format!(
+        "{{\"link\":{{\"from\":\"{from}\",\"to\":\"{is_shown}\",\"blocked\":{blocked},\"delay_ms\":{delay_ms}}}}}"
+    )
 }
 
 /// An act that partitions `side` from all other processes.
@@ -183,16 +227,35 @@ pub(super) fn heal() -> String {
 
 /// All grants in order, formatted as `c1 /lock`.
 pub(super) fn grants(run: &Run) -> Vec<String> {
-    let granted = super::trace_lines(run).into_iter().filter(|l| l["data"]["lock"] == "granted");
-    granted.map(|l| format!("{} {}", json_string(&l["node"]), json_string(&l["data"]["path"]))).collect()
+    let granted = super::trace_lines(run)
+        .into_iter()
+        .filter(|l| l["data"]["lock"] == "granted");
+    granted
+        .map(|l| {
+            format!(
+                "{} {}",
+                json_string(&l["node"]),
+                json_string(&l["data"]["path"])
+            )
+        })
+        .collect()
 }
 
 /// The results of a client's requests for one operation, in order.
 pub(super) fn results(run: &Run, node: &str, op: &str) -> Vec<String> {
-    let replies = super::trace_lines(run).into_iter().filter(|l| l["kind"] == "reply" && l["node"] == node);
-    replies.filter(|l| l["data"]["op"] == op).map(|l| json_string(&l["data"]["result"])).collect()
+    let replies = super::trace_lines(run)
+        .into_iter()
+        .filter(|l| l["kind"] == "reply" && l["node"] == node);
+    replies
+        .filter(|l| l["data"]["op"] == op)
+        .map(|l| json_string(&l["data"]["result"]))
+        .collect()
 }
 
 pub(super) fn metric(run: &Run, name: &str) -> u64 {
-    run.metrics().into_iter().find(|(metric_name, _)| *metric_name == name).unwrap_or_else(|| panic!("no {name}")).1
+    run.metrics()
+        .into_iter()
+        .find(|(metric_name, _)| *metric_name == name)
+        .unwrap_or_else(|| panic!("no {name}"))
+        .1
 }

@@ -28,9 +28,18 @@ fn the_protocol_recovers_from_any_single_lost_message() {
     let baseline = run_with_extra_actions("");
     assert_eq!(baseline.violations(), []);
     let mut messages: Vec<(u64, u64)> = Vec::new();
-    for line in trace_lines(&baseline).iter().filter(|l| l["kind"] == "send" && l["at_us"].as_u64() < Some(1_600_000)) {
+    for line in trace_lines(&baseline)
+        .iter()
+        .filter(|l| l["kind"] == "send" && l["at_us"].as_u64() < Some(1_600_000))
+    {
         let id = |value: &Value| value["id"].as_u64().expect("the id is a number");
-        messages.extend(line["messages"].as_array().into_iter().flatten().map(|m| (id(line), id(m))));
+        messages.extend(
+            line["messages"]
+                .as_array()
+                .into_iter()
+                .flatten()
+                .map(|m| (id(line), id(m))),
+        );
     }
     assert!(messages.len() > 200, "{} messages", messages.len());
     for (record, message) in sampled_cases(messages) {
@@ -43,10 +52,17 @@ fn the_protocol_recovers_from_any_single_lost_message() {
             "message {message}, sent by record {record}: {}",
             baseline.json_line(record as u32)
         );
-        let replies = trace_lines(&run).into_iter().filter(|l| l["kind"] == "reply").count();
+        let replies = trace_lines(&run)
+            .into_iter()
+            .filter(|l| l["kind"] == "reply")
+            .count();
         assert_eq!(replies, 4, "message {message}: every request ends");
-        let dropped = trace_lines(&run).into_iter().any(|l| l["kind"] == "drop" && l["data"]["reason"] == "act");
-        let refused = trace_lines(&run).into_iter().any(|l| l["kind"] == "refused");
+        let dropped = trace_lines(&run)
+            .into_iter()
+            .any(|l| l["kind"] == "drop" && l["data"]["reason"] == "act");
+        let refused = trace_lines(&run)
+            .into_iter()
+            .any(|l| l["kind"] == "refused");
         assert!(dropped && !refused, "message {message} was lost");
     }
 }

@@ -6,15 +6,29 @@ use lightcone_engine::explore::random_scenario;
 use lightcone_engine::{Run, run};
 use lightcone_protocol::erased::HintedRecord;
 use lightcone_test_support::stories::{checked_story, story_text};
-use lightcone_test_support::{assert_golden, json_string, sampled_cases, scaled_cases, timed_actions_json};
+use lightcone_test_support::{
+    assert_golden, json_string, sampled_cases, scaled_cases, timed_actions_json,
+};
 use lightcone_trace::frame::Band;
 use lightcone_trace::hints::Hint;
 use std::collections::BTreeSet;
 
 #[test]
 fn small_runs_are_told_exactly() {
-    let stories = ["counter", "holder-crash", "leader-crash", "sleeper", "broken-fencing", "herd", "data-watch"]
-        .map(|id| story_text(&play(&SPEC.scenario(id).expect("the scenario is built in").json())));
+    let stories = [
+        "counter",
+        "holder-crash",
+        "leader-crash",
+        "sleeper",
+        "broken-fencing",
+        "herd",
+        "data-watch",
+    ]
+    .map(|id| {
+        story_text(&play(
+            &SPEC.scenario(id).expect("the scenario is built in").json(),
+        ))
+    });
     assert_golden(env!("CARGO_MANIFEST_DIR"), "stories", &stories.join("\n"));
 }
 
@@ -24,7 +38,9 @@ fn request(client: &str, operation: &str) -> String {
 
 fn play_actions(actions: &[(u64, String)], until_ms: u64) -> Run {
     let actions = timed_actions_json(actions);
-    play(&format!(r#"{{"format":"lightcone/1","lab":"zk-lock","acts":[{actions}],"until_ms":{until_ms}}}"#))
+    play(&format!(
+        r#"{{"format":"lightcone/1","lab":"zk-lock","acts":[{actions}],"until_ms":{until_ms}}}"#
+    ))
 }
 
 #[test]
@@ -36,7 +52,13 @@ fn overtaken_and_stranded_clients_are_told_exactly() {
             (700, request("c2", "increment")),
         ]
     };
-    let queue = |fault: &str| vec![(600, request("c1", "lock")), (900, request("c2", "lock")), (1200, fault.into())];
+    let queue = |fault: &str| {
+        vec![
+            (600, request("c1", "lock")),
+            (900, request("c2", "lock")),
+            (1200, fault.into()),
+        ]
+    };
     let mut isolated = queue(r#"{"partition":{"groups":[["c1","file"]]}}"#);
     isolated.push((4000, request("c1", "increment")));
     let runs = [
@@ -46,7 +68,11 @@ fn overtaken_and_stranded_clients_are_told_exactly() {
         play_actions(&queue(r#"{"pause":{"node":"c2"}}"#), 4000),
         play_actions(&isolated, 4500),
     ];
-    assert_golden(env!("CARGO_MANIFEST_DIR"), "stories-of-waiters", &runs.map(|run| story_text(&run)).join("\n"));
+    assert_golden(
+        env!("CARGO_MANIFEST_DIR"),
+        "stories-of-waiters",
+        &runs.map(|run| story_text(&run)).join("\n"),
+    );
 }
 
 #[test]
@@ -56,9 +82,21 @@ fn a_band_names_a_leader_only_once_its_epoch_is_established() {
     let (mut hints, mut bands) = (Vec::new(), vec![None::<Band>; run.names().len()]);
     for id in 0..run.trace().len() {
         let band = &mut bands[usize::from(run.trace().record(id).node)];
-        let change = run.trace().bands.iter_from(0).find(|change| change.record == id);
+        let change = run
+            .trace()
+            .bands
+            .iter_from(0)
+            .find(|change| change.record == id);
         *band = change.map_or(*band, |change| change.band);
-        run.collect_hints(&mut source, HintedRecord { id, band: *band, changes_band: change.is_some() }, &mut hints);
+        run.collect_hints(
+            &mut source,
+            HintedRecord {
+                id,
+                band: *band,
+                changes_band: change.is_some(),
+            },
+            &mut hints,
+        );
     }
     let texts = hints.iter().filter_map(|hint| match hint {
         Hint::Band(2, Some(band)) => Some(&band.wordings[0]),
@@ -71,23 +109,43 @@ fn a_band_names_a_leader_only_once_its_epoch_is_established() {
 
 fn check_against_trace(run: &Run) {
     let (story, mut expired, mut has_leader) = (checked_story(run), BTreeSet::new(), false);
-    for (id, line) in (0..).zip(trace_lines(run)).filter(|(_, line)| line["kind"] == "state") {
+    for (id, line) in (0..)
+        .zip(trace_lines(run))
+        .filter(|(_, line)| line["kind"] == "state")
+    {
         let (node, label) = (json_string(&line["node"]), json_string(&line["label"]));
         let expected = match label.split(' ').collect::<Vec<_>>()[..] {
             ["leads", "epoch", epoch] if std::mem::replace(&mut has_leader, true) => {
                 [node, format!("is elected leader for epoch {epoch}")]
             }
             ["granted", ..] => [node, "lock".into()],
-            ["session", session, "of", client, "expired"] if expired.insert(session.to_string()) => {
+            ["session", session, "of", client, "expired"]
+                if expired.insert(session.to_string()) =>
+            {
                 [client.into(), "expires".into()]
             }
-            ["accepted:", "write", _, "by", client, ..] => [client.trim_end_matches(',').into(), "writes".into()],
-            ["rejected:", ..] => [json_string(&line["data"]["client"]), "the file refuses".into()],
+            ["accepted:", "write", _, "by", client, ..] => {
+                [client.trim_end_matches(',').into(), "writes".into()]
+            }
+            ["rejected:", ..] => [
+                json_string(&line["data"]["client"]),
+                "the file refuses".into(),
+            ],
             _ => continue,
         };
-        let step = &story.steps[story.step_of(id).unwrap_or_else(|| panic!("{line} has no step"))];
-        let told = if step.is_folded { &expected[..1] } else { &expected };
-        assert!(told.iter().all(|part| step.text.contains(part)), "{line} is not in {:?}", step.text);
+        let step = &story.steps[story
+            .step_of(id)
+            .unwrap_or_else(|| panic!("{line} has no step"))];
+        let told = if step.is_folded {
+            &expected[..1]
+        } else {
+            &expected
+        };
+        assert!(
+            told.iter().all(|part| step.text.contains(part)),
+            "{line} is not in {:?}",
+            step.text
+        );
     }
 }
 

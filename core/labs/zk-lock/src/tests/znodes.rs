@@ -27,9 +27,15 @@ fn the_root_is_a_node_like_any_other_and_names_are_shown_whole() {
         ("set", "/", r#","data":"top""#, "ok"),
         ("get", "/", "", "top (version 1)"),
     ];
-    let run =
-        run_actions("", &steps.map(|(op, path, extra_args, _)| (500, path_request(1, op, path, extra_args))), 1_500);
-    assert_eq!(labels(&run, "c1", "reply"), steps.map(|(op, .., answer)| format!("{op}: {answer}")));
+    let run = run_actions(
+        "",
+        &steps.map(|(op, path, extra_args, _)| (500, path_request(1, op, path, extra_args))),
+        1_500,
+    );
+    assert_eq!(
+        labels(&run, "c1", "reply"),
+        steps.map(|(op, .., answer)| format!("{op}: {answer}"))
+    );
     let mut events = labels(&run, "c1", "receive");
     events.retain(|label| label.ends_with(" /"));
     assert_eq!(events, ["NodeChildrenChanged /", "NodeDataChanged /"]);
@@ -45,7 +51,10 @@ fn the_root_keeps_its_counter_through_a_snapshot_and_a_restart() {
         (1_500, create),
     ];
     let run = run_actions(r#""servers":1,"snapshot_every":1"#, &actions, 1_800);
-    assert_eq!(labels(&run, "c1", "reply"), ["create: created n0000000000", "create: created n0000000001"]);
+    assert_eq!(
+        labels(&run, "c1", "reply"),
+        ["create: created n0000000000", "create: created n0000000001"]
+    );
 }
 
 #[test]
@@ -63,7 +72,10 @@ fn the_root_can_be_a_lock() {
 
 #[test]
 fn a_deletion_notifies_a_client_with_two_watches_once() {
-    for end in [client_request(2, "delete", ""), client_request(2, "close", "")] {
+    for end in [
+        client_request(2, "delete", ""),
+        client_request(2, "close", ""),
+    ] {
         // c1 reconnects with its watches, either before or after it has heard of the deletion.
         for crash_ms in [790, 1_000] {
             let actions = [
@@ -74,8 +86,14 @@ fn a_deletion_notifies_a_client_with_two_watches_once() {
                 (crash_ms, node_action("crash", "zk1")),
             ];
             let run = run_actions("", &actions, 3_000);
-            let events = labels(&run, "c1", "receive").into_iter().filter(|label| label == "NodeDeleted node");
-            assert_eq!((events.count(), metric(&run, "watch_notifications")), (1, 1), "{end} {crash_ms}");
+            let events = labels(&run, "c1", "receive")
+                .into_iter()
+                .filter(|label| label == "NodeDeleted node");
+            assert_eq!(
+                (events.count(), metric(&run, "watch_notifications")),
+                (1, 1),
+                "{end} {crash_ms}"
+            );
         }
     }
 }
@@ -84,7 +102,10 @@ fn a_deletion_notifies_a_client_with_two_watches_once() {
 fn a_watch_set_by_get_fires_once_and_only_for_the_data_of_an_existing_node() {
     let [create, set, delete] = ["create", "set", "delete"].map(|op| client_request(2, op, ""));
     let get = path_request(1, "get", "/node", WATCH);
-    let (child, crash) = (path_request(2, "create", "/node/a", ""), node_action("crash", "zk1"));
+    let (child, crash) = (
+        path_request(2, "create", "/node/a", ""),
+        node_action("crash", "zk1"),
+    );
     for (steps, expected) in [
         ([&create, &get, &set, &set], &["NodeDataChanged node"][..]),
         ([&create, &get, &delete, &create], &["NodeDeleted node"]),

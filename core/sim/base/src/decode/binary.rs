@@ -15,12 +15,27 @@ struct Signature {
     advice: &'static str,
 }
 
-const fn at(offset: usize, magic: &'static [u8], name: &'static str, advice: &'static str) -> Signature {
-    Signature { offset: Some(offset), magic, name, advice }
+const fn at(
+    offset: usize,
+    magic: &'static [u8],
+    name: &'static str,
+    advice: &'static str,
+) -> Signature {
+    Signature {
+        offset: Some(offset),
+        magic,
+        name,
+        advice,
+    }
 }
 
 const fn anywhere(magic: &'static [u8], name: &'static str, advice: &'static str) -> Signature {
-    Signature { offset: None, magic, name, advice }
+    Signature {
+        offset: None,
+        magic,
+        name,
+        advice,
+    }
 }
 
 /// Where a zip archive has the name of its first member.
@@ -29,14 +44,25 @@ const OFFICE: &str = "a Word, Excel or other office document";
 const PCAP: &str = "a packet capture (pcap)";
 const OTLP: &str = "OpenTelemetry data in binary form (protobuf)";
 
-/// The first match counts. Office documents are zip archives, and are recognised by the name of their first member.
+/// The first match counts. Office documents are zip archives, and are recognised by the name of
+/// their first member.
 const SIGNATURES: &[Signature] = &[
-    at(ZIP_NAME_OFFSET, b"[Content_Types].xml", OFFICE, SAVE_AS_UTF8),
+    at(
+        ZIP_NAME_OFFSET,
+        b"[Content_Types].xml",
+        OFFICE,
+        SAVE_AS_UTF8,
+    ),
     at(ZIP_NAME_OFFSET, b"_rels/", OFFICE, SAVE_AS_UTF8),
     at(ZIP_NAME_OFFSET, b"docProps/", OFFICE, SAVE_AS_UTF8),
     at(ZIP_NAME_OFFSET, b"word/", OFFICE, SAVE_AS_UTF8),
     at(ZIP_NAME_OFFSET, b"xl/", OFFICE, SAVE_AS_UTF8),
-    at(ZIP_NAME_OFFSET, b"mimetypeapplication/vnd.oasis", OFFICE, SAVE_AS_UTF8),
+    at(
+        ZIP_NAME_OFFSET,
+        b"mimetypeapplication/vnd.oasis",
+        OFFICE,
+        SAVE_AS_UTF8,
+    ),
     at(0, b"\xd0\xcf\x11\xe0", OFFICE, SAVE_AS_UTF8),
     at(0, b"PK\x03\x04", "a zip archive", UNPACK),
     at(0, b"PK\x05\x06", "a zip archive", UNPACK),
@@ -66,17 +92,50 @@ const SIGNATURES: &[Signature] = &[
     at(8, b"\x4d\x3c\x2b\x1a", PCAP, USE_LOG),
     at(8, b"\x1a\x2b\x3c\x4d", PCAP, USE_LOG),
     at(0, b"\x7fELF", "a compiled program (binary)", USE_LOG),
-    at(0, b"\xcf\xfa\xed\xfe", "a compiled program (binary)", USE_LOG),
-    at(0, b"\xca\xfe\xba\xbe", "a compiled program (binary)", USE_LOG),
+    at(
+        0,
+        b"\xcf\xfa\xed\xfe",
+        "a compiled program (binary)",
+        USE_LOG,
+    ),
+    at(
+        0,
+        b"\xca\xfe\xba\xbe",
+        "a compiled program (binary)",
+        USE_LOG,
+    ),
     at(0, b"MZ\x90\0", "a compiled program (binary)", USE_LOG),
-    at(0, b"SQLite format 3\0", "an SQLite database", "export its rows as text, with one event on each line"),
-    at(0, b"JEPSEN\0", "Jepsen's binary record of a test", USE_TEXT_RESULTS),
-    at(0, b"\xef\xdcev", "Maelstrom's binary network journal (Fressian)", USE_TEXT_RESULTS),
+    at(
+        0,
+        b"SQLite format 3\0",
+        "an SQLite database",
+        "export its rows as text, with one event on each line",
+    ),
+    at(
+        0,
+        b"JEPSEN\0",
+        "Jepsen's binary record of a test",
+        USE_TEXT_RESULTS,
+    ),
+    at(
+        0,
+        b"\xef\xdcev",
+        "Maelstrom's binary network journal (Fressian)",
+        USE_TEXT_RESULTS,
+    ),
     // Fressian's code for a cached value, then a keyword.
-    anywhere(b"\xcd\xca\xf7\xcd", "a binary Fressian file from Jepsen or Maelstrom", USE_TEXT_RESULTS),
+    anywhere(
+        b"\xcd\xca\xf7\xcd",
+        "a binary Fressian file from Jepsen or Maelstrom",
+        USE_TEXT_RESULTS,
+    ),
     // An attribute's key, then the tag of its value.
     anywhere(b"service.name\x12", OTLP, "export it as OTLP JSON"),
-    anywhere(b"telemetry.sdk.language\x12", OTLP, "export it as OTLP JSON"),
+    anywhere(
+        b"telemetry.sdk.language\x12",
+        OTLP,
+        "export it as OTLP JSON",
+    ),
 ];
 
 /// Fails if a file starts like a known format that is not plain text.
@@ -84,23 +143,33 @@ pub(super) fn check_signature(head: &[u8]) -> Result<(), String> {
     let is_zip = head.starts_with(b"PK\x03\x04");
     let matches = |signature: &&Signature| match signature.offset {
         Some(ZIP_NAME_OFFSET) if !is_zip => false,
-        Some(offset) => head.get(offset..).is_some_and(|rest| rest.starts_with(signature.magic)),
-        None => head.windows(signature.magic.len()).any(|window| window == signature.magic),
+        Some(offset) => head
+            .get(offset..)
+            .is_some_and(|rest| rest.starts_with(signature.magic)),
+        None => head
+            .windows(signature.magic.len())
+            .any(|window| window == signature.magic),
     };
     SIGNATURES
         .iter()
         .find(matches)
-        .map_or(Ok(()), |Signature { name, advice, .. }| Err(format!("this is {name}: {advice}")))
+        .map_or(Ok(()), |Signature { name, advice, .. }| {
+            Err(format!("this is {name}: {advice}"))
+        })
 }
 
 /// Fails if the start of a file that is not UTF-16 has control characters that text would not have.
 pub(super) fn check_control_bytes(head: &[u8]) -> Result<(), String> {
     let is_invalid = std::str::from_utf8(head).is_err_and(|e| e.error_len().is_some());
-    // A log may print a few raw bytes, and terminals use those from bell to carriage return, and escape.
+    // A log may print a few raw bytes, and terminals use those from bell to carriage return, and
+    // escape.
     let is_unusual = |byte: &&u8| matches!(byte, 1..=6 | 14..=26 | 28..=31);
     let is_dense = 8 * head.iter().filter(is_unusual).count() > head.len() + 64;
     if is_dense || is_invalid && head.iter().any(|byte| *byte < 7) {
-        return Err("this is a binary file: only text files can be read, so export it as text or JSON".into());
+        return Err(
+            "this is a binary file: only text files can be read, so export it as text or JSON"
+                .into(),
+        );
     }
     Ok(())
 }

@@ -1,7 +1,8 @@
 //! Detects a text's encoding and converts it to UTF-8.
 //!
-//! The standard library decodes UTF-8 and UTF-16. `encoding_rs` cannot read text that mixes UTF-8 and Windows-1252, and
-//! would tie its East Asian tables to every kind of input. Only class lists and ZIP archives use it.
+//! The standard library decodes UTF-8 and UTF-16. `encoding_rs` cannot read text that mixes UTF-8
+//! and Windows-1252, and would tie its East Asian tables to every kind of input. Only class lists
+//! and ZIP archives use it.
 
 use super::binary::{check_control_bytes, check_signature};
 
@@ -13,7 +14,8 @@ const WINDOWS_1252: &str = "€\u{81}‚ƒ„…†‡ˆ‰Š‹Œ\u{8d}Ž\u{8f}
 
 #[derive(Clone, Copy, Debug)]
 enum Encoding {
-    /// Bytes that are not valid UTF-8 are read as Windows-1252, since concatenated logs can mix the two.
+    /// Bytes that are not valid UTF-8 are read as Windows-1252, since concatenated logs can mix the
+    /// two.
     Utf8,
     Utf16(fn([u8; 2]) -> u16),
 }
@@ -28,10 +30,16 @@ pub(super) struct Transcoder {
 }
 
 impl Transcoder {
-    pub(super) fn push(&mut self, bytes: &[u8], is_last: bool, out: &mut String) -> Result<(), String> {
+    pub(super) fn push(
+        &mut self,
+        bytes: &[u8],
+        is_last: bool,
+        out: &mut String,
+    ) -> Result<(), String> {
         self.pending.extend_from_slice(bytes);
         if self.encoding.is_none() && (is_last || self.pending.len() >= HEAD_BYTES) {
-            let (encoding, bom_bytes) = detect_encoding(&self.pending[..self.pending.len().min(HEAD_BYTES)])?;
+            let (encoding, bom_bytes) =
+                detect_encoding(&self.pending[..self.pending.len().min(HEAD_BYTES)])?;
             self.encoding = Some(encoding);
             self.pending.drain(..bom_bytes);
         }
@@ -57,19 +65,36 @@ impl Transcoder {
                 break;
             }
             for &byte in chunk.invalid() {
-                let character = WINDOWS_1252.chars().nth(usize::from(byte - 0x80)).unwrap_or(char::from(byte));
+                let character = WINDOWS_1252
+                    .chars()
+                    .nth(usize::from(byte - 0x80))
+                    .unwrap_or(char::from(byte));
                 out.push(character);
                 consumed += 1;
                 self.warning.get_or_insert_with(|| {
-                    format!("this file is not UTF-8 and was read as Windows-1252 (byte {byte:#x} as {character:?})")
+                    format!(
+                        "this file is not UTF-8 and was read as Windows-1252 (byte {byte:#x} as \
+                         {character:?})"
+                    )
                 });
             }
         }
         consumed
     }
 
-    fn decode_utf16(&self, read_unit: fn([u8; 2]) -> u16, is_last: bool, out: &mut String) -> Result<usize, String> {
-        let units = self.pending.as_chunks::<2>().0.iter().copied().map(read_unit);
+    fn decode_utf16(
+        &self,
+        read_unit: fn([u8; 2]) -> u16,
+        is_last: bool,
+        out: &mut String,
+    ) -> Result<usize, String> {
+        let units = self
+            .pending
+            .as_chunks::<2>()
+            .0
+            .iter()
+            .copied()
+            .map(read_unit);
         let mut consumed = 0;
         for character in char::decode_utf16(units).map_while(Result::ok) {
             out.push(character);
@@ -86,10 +111,18 @@ impl Transcoder {
 /// The encoding of a file, and the length of its byte order mark.
 fn detect_encoding(head: &[u8]) -> Result<(Encoding, usize), String> {
     check_signature(head)?;
-    let (little, big) = (Encoding::Utf16(u16::from_le_bytes), Encoding::Utf16(u16::from_be_bytes));
+    let (little, big) = (
+        Encoding::Utf16(u16::from_le_bytes),
+        Encoding::Utf16(u16::from_be_bytes),
+    );
     let pairs = head.as_chunks::<2>().0;
-    let mostly_latin =
-        |high: usize| 2 * pairs.iter().filter(|p| p[high] == 0 && p[1 - high] != 0).count() > pairs.len();
+    let mostly_latin = |high: usize| {
+        2 * pairs
+            .iter()
+            .filter(|p| p[high] == 0 && p[1 - high] != 0)
+            .count()
+            > pairs.len()
+    };
     match head {
         [0xef, 0xbb, 0xbf, ..] => Ok((Encoding::Utf8, 3)),
         [0xff, 0xfe, ..] => Ok((little, 2)),

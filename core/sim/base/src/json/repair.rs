@@ -1,4 +1,5 @@
-//! Repairs JSON that was pasted from a word processor, a chat or source code. Line numbers stay the same.
+//! Repairs JSON that was pasted from a word processor, a chat or source code. Line numbers stay the
+//! same.
 
 use crate::decode::DecodedText;
 use serde::de::IgnoredAny;
@@ -6,8 +7,8 @@ use serde::de::IgnoredAny;
 const DOUBLE_QUOTES: [char; 6] = ['"', '“', '”', '„', '«', '»'];
 const CURLY_QUOTES_REPAIR: &str = "curly quotes";
 
-/// Removes a Markdown fence, comments and trailing commas, and straightens curly quotes. Valid JSON is returned
-/// unchanged. Other syntax errors are left for the strict reader to report.
+/// Removes a Markdown fence, comments and trailing commas, and straightens curly quotes. Valid JSON
+/// is returned unchanged. Other syntax errors are left for the strict reader to report.
 ///
 /// # Errors
 /// If the text is empty or the repair would be a guess.
@@ -21,15 +22,27 @@ pub fn repair(text: &str) -> Result<DecodedText, String> {
     while let Some(first) = rest.chars().next() {
         rest = &rest[repairer.copy_token(first, rest)?..];
     }
-    if let Some((_, line)) = repairer.repairs.iter().find(|(kind, _)| *kind == CURLY_QUOTES_REPAIR)
+    if let Some((_, line)) = repairer
+        .repairs
+        .iter()
+        .find(|(kind, _)| *kind == CURLY_QUOTES_REPAIR)
         && let Err(e) = serde_json::from_str::<IgnoredAny>(&repairer.out)
     {
-        return Err(format!("line {line} has curly quotes, and the JSON is invalid even with straight quotes: {e}"));
+        return Err(format!(
+            "line {line} has curly quotes, and the JSON is invalid even with straight quotes: {e}"
+        ));
     }
-    let descriptions: Vec<String> =
-        repairer.repairs.iter().map(|(kind, line)| format!("{kind} (line {line})")).collect();
-    let note = (!descriptions.is_empty()).then(|| format!("this was read as JSON despite {}", descriptions.join(", ")));
-    Ok(DecodedText { text: repairer.out, notes: note.into_iter().collect() })
+    let descriptions: Vec<String> = repairer
+        .repairs
+        .iter()
+        .map(|(kind, line)| format!("{kind} (line {line})"))
+        .collect();
+    let note = (!descriptions.is_empty())
+        .then(|| format!("this was read as JSON despite {}", descriptions.join(", ")));
+    Ok(DecodedText {
+        text: repairer.out,
+        notes: note.into_iter().collect(),
+    })
 }
 
 #[derive(Default)]
@@ -52,11 +65,16 @@ impl Repairer {
         }
     }
 
-    /// The contents of the fenced block that holds an object, or the whole text if there is no fence.
+    /// The contents of the fenced block that holds an object, or the whole text if there is no
+    /// fence.
     fn strip_markdown_fence(&mut self, text: &str) -> Result<String, String> {
-        let is_fence = |line: &&str| line.trim_start().starts_with("```") || line.trim_start().starts_with("~~~");
+        let is_fence = |line: &&str| {
+            line.trim_start().starts_with("```") || line.trim_start().starts_with("~~~")
+        };
         let lines: Vec<&str> = text.split('\n').collect();
-        let Some(first) = lines.iter().position(is_fence) else { return Ok(text.into()) };
+        let Some(first) = lines.iter().position(is_fence) else {
+            return Ok(text.into());
+        };
         self.repairs.push(("a Markdown fence", first + 1));
         let mut blocks = Vec::new();
         let mut lines_before = 0;
@@ -68,9 +86,11 @@ impl Repairer {
         }
         match blocks[..] {
             [(lines_before, block)] => Ok("\n".repeat(lines_before) + &block.join("\n")),
-            _ => {
-                Err(format!("line {}: expected one JSON object in a Markdown fence, found {}", first + 1, blocks.len()))
-            }
+            _ => Err(format!(
+                "line {}: expected one JSON object in a Markdown fence, found {}",
+                first + 1,
+                blocks.len()
+            )),
         }
     }
 
@@ -83,23 +103,39 @@ impl Repairer {
         }
         if let Some(inside) = rest.strip_prefix("/*") {
             self.record_repair("a comment", offset);
-            let end = inside
-                .find("*/")
-                .ok_or_else(|| format!("line {}: this comment is not closed", self.line_number(offset)))?;
-            self.out.extend(rest[..end + 4].chars().map(|c| if c == '\n' { c } else { ' ' }));
+            let end = inside.find("*/").ok_or_else(|| {
+                format!(
+                    "line {}: this comment is not closed",
+                    self.line_number(offset)
+                )
+            })?;
+            self.out.extend(
+                rest[..end + 4]
+                    .chars()
+                    .map(|c| if c == '\n' { c } else { ' ' }),
+            );
             return Ok(end + 4);
         }
         match first {
             _ if DOUBLE_QUOTES.contains(&first) => return Ok(self.copy_string(first, rest)),
-            '\'' | '‘' | '’' if self.out[self.last_token_offset..].starts_with(['{', '[', ',', ':']) => {
-                return Err(format!("line {}: JSON needs double quotes, not single quotes", self.line_number(offset)));
+            '\'' | '‘' | '’'
+                if self.out[self.last_token_offset..].starts_with(['{', '[', ',', ':']) =>
+            {
+                return Err(format!(
+                    "line {}: JSON needs double quotes, not single quotes",
+                    self.line_number(offset)
+                ));
             }
             _ if first.is_ascii_whitespace() => self.out.push(first),
-            _ if first.is_whitespace() || matches!(first, '\u{200b}' | '\u{feff}') => self.out.push(' '),
+            _ if first.is_whitespace() || matches!(first, '\u{200b}' | '\u{feff}') => {
+                self.out.push(' ')
+            }
             _ => {
-                if matches!(first, '}' | ']') && self.out[self.last_token_offset..].starts_with(',') {
+                if matches!(first, '}' | ']') && self.out[self.last_token_offset..].starts_with(',')
+                {
                     self.record_repair("a trailing comma", self.last_token_offset);
-                    self.out.replace_range(self.last_token_offset..=self.last_token_offset, " ");
+                    self.out
+                        .replace_range(self.last_token_offset..=self.last_token_offset, " ");
                 }
                 self.last_token_offset = offset;
                 self.out.push(first);
@@ -125,8 +161,12 @@ impl Repairer {
             curly_inside |= is_quote && c != '"';
             escaped = !escaped && c == '\\';
         }
-        // A string wrongly closed with a curly quote runs on, and ends where JSON does not allow it to.
-        let overran = curly_inside && !rest[length..].trim_start().starts_with([',', ':', '}', ']', '/', '#']);
+        // A string wrongly closed with a curly quote runs on, and ends where JSON does not allow it
+        // to.
+        let overran = curly_inside
+            && !rest[length..]
+                .trim_start()
+                .starts_with([',', ':', '}', ']', '/', '#']);
         if quote != '"' || overran {
             self.record_repair(CURLY_QUOTES_REPAIR, self.last_token_offset);
         }

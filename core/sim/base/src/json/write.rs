@@ -81,7 +81,8 @@ pub fn pretty(json: &str) -> String {
     out
 }
 
-/// Initial capacity, so that short objects need one allocation. Cuts writing two million records from 13 s to 11 s.
+/// Initial capacity, so that short objects need one allocation. Cuts writing two million records
+/// from 13 s to 11 s.
 const INITIAL_CAPACITY_BYTES: usize = 120;
 
 /// Builds one JSON object as text, fields in the order in which they are given.
@@ -134,7 +135,11 @@ impl JsonObject {
     }
 
     /// A list of values that are JSON already.
-    pub fn list<S: AsRef<str>>(&mut self, key: &str, items: impl IntoIterator<Item = S>) -> &mut Self {
+    pub fn list<S: AsRef<str>>(
+        &mut self,
+        key: &str,
+        items: impl IntoIterator<Item = S>,
+    ) -> &mut Self {
         self.raw(key, &list(items))
     }
 

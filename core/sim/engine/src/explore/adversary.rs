@@ -1,8 +1,9 @@
 //! An adversary that watches a run and injects faults at critical moments.
 //!
-//! It works for any protocol: a `persist` record shows that a process has written and may not have sent yet, bands show
-//! the leader, and messages in transit can be delayed. Each run draws its own fault probabilities, so some runs get
-//! many faults of one kind. The result is an ordinary scenario.
+//! It works for any protocol: a `persist` record shows that a process has written and may not have
+//! sent yet, bands show the leader, and messages in transit can be delayed. Each run draws its own
+//! fault probabilities, so some runs get many faults of one kind. The result is an ordinary
+//! scenario.
 //!
 //! A program gets the same faults whatever it draws or prints, because its mark depends on them.
 
@@ -13,7 +14,9 @@ use lightcone_base::random::Rng;
 use lightcone_protocol::SituationSetup;
 use lightcone_scenario::Scenario;
 use lightcone_spec::LinkSettings;
-use lightcone_trace::{Action, MessageChange, MessageSelector, NO_NODE, NodeId, PlannedAction, Record, RecordKind};
+use lightcone_trace::{
+    Action, MessageChange, MessageSelector, NO_NODE, NodeId, PlannedAction, Record, RecordKind,
+};
 use std::ops::RangeInclusive;
 
 /// Maximum number of faults that the adversary starts in a run.
@@ -63,7 +66,9 @@ const FAULT_KIND_COUNT: u64 = 8;
 impl FaultRates {
     fn random(rng: &mut Rng) -> FaultRates {
         let quick_restart_percent = [20, 50, 80, 95][rng.range(0, 3) as usize];
-        let only_kind = rng.percent(SINGLE_FAULT_KIND_PERCENT).then(|| rng.range(0, FAULT_KIND_COUNT - 1));
+        let only_kind = rng
+            .percent(SINGLE_FAULT_KIND_PERCENT)
+            .then(|| rng.range(0, FAULT_KIND_COUNT - 1));
         let mut kinds = 0..FAULT_KIND_COUNT;
         // The choices go from never to often. The order of the calls decides what a seed finds.
         let mut next_rate = |choices: [u64; 4]| {
@@ -103,7 +108,8 @@ struct Adversary<'a> {
     scheduled: Vec<ScheduledAction>,
     /// True while a leader is isolated and has no successor yet.
     is_leader_isolated: bool,
-    /// When to trigger one of the lab's situations, so that others take over from an attacked leader.
+    /// When to trigger one of the lab's situations, so that others take over from an attacked
+    /// leader.
     next_situation_us: Option<u64>,
     /// Maximum duration of a fault.
     max_duration_us: u64,
@@ -126,14 +132,27 @@ pub(super) enum StartingPoint<'a> {
     Saved(&'a Scenario),
 }
 
-/// Plays a run against the adversary. Unless it continues a saved run, it is at least as long as `base`.
-pub(super) fn run_with_adversary(base: &Scenario, seed: u64, start: &StartingPoint<'_>, limits: &Limits) -> Run {
+/// Plays a run against the adversary. Unless it continues a saved run, it is at least as long as
+/// `base`.
+pub(super) fn run_with_adversary(
+    base: &Scenario,
+    seed: u64,
+    start: &StartingPoint<'_>,
+    limits: &Limits,
+) -> Run {
     let mut rng = Rng::new(seed ^ SEED_SALT);
     let mut scenario = match start {
         StartingPoint::Saved(saved) => with_random_action_prefix(saved, &mut rng),
         _ => {
-            let span_us = if rng.percent(LONG_RUN_PERCENT) { LONG_SPAN_US } else { SPAN_US };
-            without_faults(random_scenario_with_span(base.lab, &base.setup, seed, span_us), &mut rng)
+            let span_us = if rng.percent(LONG_RUN_PERCENT) {
+                LONG_SPAN_US
+            } else {
+                SPAN_US
+            };
+            without_faults(
+                random_scenario_with_span(base.lab, &base.setup, seed, span_us),
+                &mut rng,
+            )
         }
     };
     if !matches!(start, StartingPoint::Saved(_)) {
@@ -153,7 +172,11 @@ pub(super) fn attack(scenario: Scenario, until_us: u64, mut rng: Rng, limits: &L
     let rates = FaultRates::random(&mut rng);
     let leader_band = scenario.lab.spec().phases.map(|p| p.leads);
     let final_crashes_left = scenario.lab.spec().is_crash_stop().then(|| {
-        let planned = scenario.acts.iter().filter(|planned| matches!(planned.act, Action::Crash(_))).count();
+        let planned = scenario
+            .acts
+            .iter()
+            .filter(|planned| matches!(planned.act, Action::Crash(_)))
+            .count();
         random_final_crash_count(&mut rng, scenario.names().len()).saturating_sub(planned)
     });
     let mut run = Run::new(scenario);
@@ -178,15 +201,27 @@ pub(super) fn attack(scenario: Scenario, until_us: u64, mut rng: Rng, limits: &L
 
 /// Removes the faults from a random scenario, and usually makes its network lossless.
 fn without_faults(mut scenario: Scenario, rng: &mut Rng) -> Scenario {
-    scenario.acts.retain(|a| matches!(a.act, Action::Workload(_)));
+    scenario
+        .acts
+        .retain(|a| matches!(a.act, Action::Workload(_)));
     if rng.percent(60) {
-        scenario.network = LinkSettings { loss_ppm: 0, duplicate_ppm: 0, ..LinkSettings::default() };
+        scenario.network = LinkSettings {
+            loss_ppm: 0,
+            duplicate_ppm: 0,
+            ..LinkSettings::default()
+        };
     }
-    // A blocked client makes no other requests, so sometimes give each process only a few operations.
+    // A blocked client makes no other requests, so sometimes give each process only a few
+    // operations.
     if rng.percent(FEW_OPERATIONS_PERCENT) {
         for action in &mut scenario.acts {
             if let Action::Workload(workload) = &mut action.act {
-                let subset: Vec<NodeId> = workload.nodes.iter().copied().filter(|_| rng.percent(50)).collect();
+                let subset: Vec<NodeId> = workload
+                    .nodes
+                    .iter()
+                    .copied()
+                    .filter(|_| rng.percent(50))
+                    .collect();
                 if !subset.is_empty() {
                     workload.nodes = subset;
                 }
@@ -198,16 +233,25 @@ fn without_faults(mut scenario: Scenario, rng: &mut Rng) -> Scenario {
     scenario
 }
 
-/// Drops a random number of a saved scenario's last actions, for the adversary to continue from there.
+/// Drops a random number of a saved scenario's last actions, for the adversary to continue from
+/// there.
 fn with_random_action_prefix(saved: &Scenario, rng: &mut Rng) -> Scenario {
     let mut scenario = saved.clone();
-    let workload_count = scenario.acts.iter().filter(|a| matches!(a.act, Action::Workload(_))).count();
-    let keep = rng.range(workload_count as u64, scenario.acts.len().max(workload_count) as u64) as usize;
+    let workload_count = scenario
+        .acts
+        .iter()
+        .filter(|a| matches!(a.act, Action::Workload(_)))
+        .count();
+    let keep = rng.range(
+        workload_count as u64,
+        scenario.acts.len().max(workload_count) as u64,
+    ) as usize;
     scenario.acts.truncate(keep);
     scenario
 }
 
-/// Other faults wait until a program's handlers of this instant have ended and its rules have been checked.
+/// Other faults wait until a program's handlers of this instant have ended and its rules have been
+/// checked.
 fn can_inject_now(run: &Run, fault: &Action) -> bool {
     match fault {
         _ if !run.is_program() => true,
@@ -221,7 +265,12 @@ impl Adversary<'_> {
     fn run_until(&mut self, run: &mut Run, until_us: u64) {
         let mut next_record = 0;
         loop {
-            let due = self.scheduled.iter().enumerate().map(|(i, s)| (i, s.at_us)).min_by_key(|(_, us)| *us);
+            let due = self
+                .scheduled
+                .iter()
+                .enumerate()
+                .map(|(i, s)| (i, s.at_us))
+                .min_by_key(|(_, us)| *us);
             let limit_us = due.map_or(until_us, |(_, us)| us.min(until_us));
             let complete = run.seek_time(limit_us, 1);
             if complete {
@@ -257,15 +306,23 @@ impl Adversary<'_> {
         if is_annotation(record.kind) || record.node == NO_NODE {
             return;
         }
-        if let Some(earlier) = self.unfinished_send.take().filter(|_| record.kind == RecordKind::Send) {
-            record = Record { count: earlier.count + record.count, ..earlier };
+        if let Some(earlier) = self
+            .unfinished_send
+            .take()
+            .filter(|_| record.kind == RecordKind::Send)
+        {
+            record = Record {
+                count: earlier.count + record.count,
+                ..earlier
+            };
         }
         match (record.kind, run.next_output(record.node)) {
             (RecordKind::Send, Some(RecordKind::Send)) => self.unfinished_send = Some(record),
             // Programs have no `persist` records. Their disk is written with the input.
-            (RecordKind::Boot | RecordKind::Receive | RecordKind::Timeout | RecordKind::Request, Some(_))
-                if self.chance_per_mille(self.rates.crash_at_persist) =>
-            {
+            (
+                RecordKind::Boot | RecordKind::Receive | RecordKind::Timeout | RecordKind::Request,
+                Some(_),
+            ) if self.chance_per_mille(self.rates.crash_at_persist) => {
                 self.crash_and_restart(run, record.node);
             }
             _ => self.maybe_inject_fault(run, record),
@@ -328,7 +385,11 @@ impl Adversary<'_> {
                 if self.chance_per_mille(self.rates.fault_on_random_node) =>
             {
                 let n = run.names().len() as u64;
-                let node = if self.rng.percent(40) { record.node } else { self.rng.range(0, n - 1) as NodeId };
+                let node = if self.rng.percent(40) {
+                    record.node
+                } else {
+                    self.rng.range(0, n - 1) as NodeId
+                };
                 self.inject_node_fault(run, node);
             }
             _ => {}
@@ -342,7 +403,10 @@ impl Adversary<'_> {
         while self.next_band_change < bands.len() {
             let change = bands.at(self.next_band_change);
             self.next_band_change += 1;
-            if change.band.is_some_and(|b| Some(b.word) == self.leader_band) {
+            if change
+                .band
+                .is_some_and(|b| Some(b.word) == self.leader_band)
+            {
                 leader = Some(change.node);
             }
         }
@@ -380,7 +444,10 @@ impl Adversary<'_> {
     /// A random duration of random magnitude.
     fn random_duration_us(&mut self) -> u64 {
         let index = self.rng.range(0, DURATION_BOUNDS_US.len() as u64) as usize;
-        let max_us = DURATION_BOUNDS_US.get(index).copied().unwrap_or(self.max_duration_us);
+        let max_us = DURATION_BOUNDS_US
+            .get(index)
+            .copied()
+            .unwrap_or(self.max_duration_us);
         self.rng.range(1, max_us)
     }
 
@@ -408,10 +475,11 @@ impl Adversary<'_> {
         }
     }
 
-    /// Isolates a leader from its peers, together with some processes of other roles, which keep trusting it. The
-    /// partition heals some time after a new leader is elected.
+    /// Isolates a leader from its peers, together with some processes of other roles, which keep
+    /// trusting it. The partition heals some time after a new leader is elected.
     fn isolate_leader(&mut self, run: &mut Run, leader: NodeId) {
-        let others = (0..run.names().len() as NodeId).filter(|node| run.role(*node) != run.role(leader));
+        let others =
+            (0..run.names().len() as NodeId).filter(|node| run.role(*node) != run.role(leader));
         let mut side: Vec<NodeId> = others.filter(|_| self.rng.percent(50)).collect();
         side.push(leader);
         side.sort_unstable();
@@ -429,7 +497,9 @@ impl Adversary<'_> {
             3..=5 => (Action::Pause(node), Action::Resume(node)),
             _ => {
                 let percent = [0, 25, 50][self.rng.range(0, 2) as usize];
-                let mut side: Vec<NodeId> = (0..n).filter(|i| *i != node && self.rng.percent(percent)).collect();
+                let mut side: Vec<NodeId> = (0..n)
+                    .filter(|i| *i != node && self.rng.percent(percent))
+                    .collect();
                 side.push(node);
                 side.sort_unstable();
                 (Action::Partition(vec![side]), Action::Heal)
@@ -437,19 +507,27 @@ impl Adversary<'_> {
         }
     }
 
-    /// Triggers a random one of the lab's situations, such as simultaneous timeouts, and schedules the end of its
-    /// faults.
+    /// Triggers a random one of the lab's situations, such as simultaneous timeouts, and schedules
+    /// the end of its faults.
     fn trigger_situation(&mut self, run: &mut Run) {
         let allowed_actions = |setup| match setup {
-            SituationSetup::Acts(actions) if actions.iter().all(|action| self.limits.allows(action)) => Some(actions),
+            SituationSetup::Acts(actions)
+                if actions.iter().all(|action| self.limits.allows(action)) =>
+            {
+                Some(actions)
+            }
             _ => None,
         };
-        let mut situations: Vec<Vec<Action>> =
-            run.situations().into_iter().filter_map(|s| allowed_actions(s.how)).collect();
+        let mut situations: Vec<Vec<Action>> = run
+            .situations()
+            .into_iter()
+            .filter_map(|s| allowed_actions(s.how))
+            .collect();
         if situations.is_empty() {
             return;
         }
-        let selected = situations.swap_remove(self.rng.range(0, situations.len() as u64 - 1) as usize);
+        let selected =
+            situations.swap_remove(self.rng.range(0, situations.len() as u64 - 1) as usize);
         for action in selected {
             let end = match action {
                 Action::Crash(node) => Some(Action::Restart(node)),
@@ -473,8 +551,15 @@ impl Adversary<'_> {
         }
         let limits = self.limits;
         let mut drawn = (0..DRAWS_MAX).map(|_| self.random_node_fault(node, n));
-        let Some((action, end)) = drawn.find(|(action, _)| limits.allows(action)) else { return };
-        let start_us = run.now_us() + if self.rng.percent(30) { 0 } else { self.random_duration_us() };
+        let Some((action, end)) = drawn.find(|(action, _)| limits.allows(action)) else {
+            return;
+        };
+        let start_us = run.now_us()
+            + if self.rng.percent(30) {
+                0
+            } else {
+                self.random_duration_us()
+            };
         let end_us = start_us + self.random_duration_us();
         self.schedule(end_us, end);
         if start_us == run.now_us() {
@@ -504,11 +589,24 @@ impl Adversary<'_> {
         let mut drawn = (0..DRAWS_MAX).map(|_| self.random_message_changes(delay_us));
         let fits = |changes: &Vec<MessageChange>| {
             changes.len() <= fault_budget
-                && changes.iter().all(|&change| limits.allows(&Action::Message { which: selector, surgery: change }))
+                && changes.iter().all(|&change| {
+                    limits.allows(&Action::Message {
+                        which: selector,
+                        surgery: change,
+                    })
+                })
         };
-        let Some(selected_changes) = drawn.find(fits) else { return };
+        let Some(selected_changes) = drawn.find(fits) else {
+            return;
+        };
         for change in selected_changes {
-            self.inject_fault(run, Action::Message { which: selector, surgery: change });
+            self.inject_fault(
+                run,
+                Action::Message {
+                    which: selector,
+                    surgery: change,
+                },
+            );
         }
     }
 }

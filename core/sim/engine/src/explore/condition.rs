@@ -1,8 +1,9 @@
 //! User-defined conditions to search for instead of rule violations.
 //!
-//! Basic conditions are `2 candidate` (two candidates in the same term), `2 down`, `3 lost`, `message over 500 ms`,
-//! `answer over 1000 ms`, and the name of a rule, which holds when that rule is violated. Combine them with `and`,
-//! `or`, `not` and parentheses. `a and b` may be followed by `within 300 ms`.
+//! Basic conditions are `2 candidate` (two candidates in the same term), `2 down`, `3 lost`,
+//! `message over 500 ms`, `answer over 1000 ms`, and the name of a rule, which holds when that rule
+//! is violated. Combine them with `and`, `or`, `not` and parentheses. `a and b` may be followed by
+//! `within 300 ms`.
 
 use crate::{Run, ViolationReport};
 use lightcone_base::json::InputError;
@@ -53,7 +54,10 @@ struct Occurrence {
 
 impl Occurrence {
     fn at(run: &Run, record: RecordId) -> Occurrence {
-        Occurrence { at_us: run.trace().record(record).at_us, record }
+        Occurrence {
+            at_us: run.trace().record(record).at_us,
+            record,
+        }
     }
 }
 
@@ -62,15 +66,25 @@ impl Condition {
     pub fn parse(text: &str, spec: &'static LabSpec) -> Result<Condition, InputError> {
         let to_error = |message: String| InputError::new("condition", message);
         if text.len() > TEXT_BYTES_MAX {
-            return Err(to_error(format!("the condition is longer than {TEXT_BYTES_MAX} bytes")));
+            return Err(to_error(format!(
+                "the condition is longer than {TEXT_BYTES_MAX} bytes"
+            )));
         }
         let spaced = text.replace('(', " ( ").replace(')', " ) ");
         let tokens: Vec<&str> = spaced.split_whitespace().collect();
-        let mut parser = Parser { tokens: &tokens, spec };
+        let mut parser = Parser {
+            tokens: &tokens,
+            spec,
+        };
         let expr = parser.parse_or().map_err(to_error)?;
         match parser.tokens.first() {
-            None => Ok(Condition { text: tokens.join(" ").replace("( ", "(").replace(" )", ")"), expr }),
-            Some(word) => Err(to_error(format!("expected \"and\" or \"or\", found {word:?}"))),
+            None => Ok(Condition {
+                text: tokens.join(" ").replace("( ", "(").replace(" )", ")"),
+                expr,
+            }),
+            Some(word) => Err(to_error(format!(
+                "expected \"and\" or \"or\", found {word:?}"
+            ))),
         }
     }
 
@@ -81,17 +95,33 @@ impl Condition {
     /// Example conditions for a lab, with descriptions. Does not include its rules.
     pub fn examples(spec: &LabSpec) -> Vec<(String, String)> {
         let phases = spec.phases.iter().flat_map(|phases| {
-            let example =
-                |word: &str| (format!("2 {word}"), format!("two processes are “{word}” in the same {}", phases.word));
-            phases.stands.iter().chain([&phases.leads]).map(move |word| example(word))
+            let example = |word: &str| {
+                (
+                    format!("2 {word}"),
+                    format!("two processes are “{word}” in the same {}", phases.word),
+                )
+            };
+            phases
+                .stands
+                .iter()
+                .chain([&phases.leads])
+                .map(move |word| example(word))
         });
         let others = [
-            ("message over 500 ms", "a message is in transit for over 500 ms"),
-            ("answer over 1000 ms", "a request waits over a second for its reply"),
+            (
+                "message over 500 ms",
+                "a message is in transit for over 500 ms",
+            ),
+            (
+                "answer over 1000 ms",
+                "a request waits over a second for its reply",
+            ),
             ("2 down", "two processes are down at once"),
             ("3 lost", "three messages are lost"),
         ];
-        phases.chain(others.map(|(text, example)| (text.into(), example.into()))).collect()
+        phases
+            .chain(others.map(|(text, example)| (text.into(), example.into())))
+            .collect()
     }
 
     /// The first record before the cursor at which the condition holds.
@@ -132,7 +162,11 @@ impl Parser<'_> {
         let mut expr = self.parse_term()?;
         while self.eat("and") {
             let other = self.parse_term()?;
-            let within = if self.eat("within") { Some(self.parse_duration_us()?) } else { None };
+            let within = if self.eat("within") {
+                Some(self.parse_duration_us()?)
+            } else {
+                None
+            };
             expr = Expr::And(Box::new(expr), Box::new(other), within);
         }
         Ok(expr)
@@ -144,9 +178,16 @@ impl Parser<'_> {
         }
         if self.eat("(") {
             let expr = self.parse_or()?;
-            return if self.eat(")") { Ok(expr) } else { Err("a \")\" is missing".into()) };
+            return if self.eat(")") {
+                Ok(expr)
+            } else {
+                Err("a \")\" is missing".into())
+            };
         }
-        for (word, expr) in [("message", Expr::SlowMessage as fn(u64) -> Expr), ("answer", Expr::SlowReply)] {
+        for (word, expr) in [
+            ("message", Expr::SlowMessage as fn(u64) -> Expr),
+            ("answer", Expr::SlowReply),
+        ] {
             if self.eat(word) {
                 return if self.eat("over") {
                     Ok(expr(self.parse_duration_us()?))
@@ -185,21 +226,38 @@ impl Parser<'_> {
                 self.tokens = &self.tokens[1..];
                 Ok(Expr::ProcessesInBand(n, word))
             }
-            None => Err(format!("a number must be followed by what to count, as in {}", self.format_examples())),
+            None => Err(format!(
+                "a number must be followed by what to count, as in {}",
+                self.format_examples()
+            )),
         }
     }
 
     fn format_examples(&self) -> String {
-        Condition::examples(self.spec).into_iter().map(|(text, _)| format!("\"{text}\"")).collect::<Vec<_>>().join(", ")
+        Condition::examples(self.spec)
+            .into_iter()
+            .map(|(text, _)| format!("\"{text}\""))
+            .collect::<Vec<_>>()
+            .join(", ")
     }
 
     fn parse_duration_us(&mut self) -> Result<u64, String> {
-        let number = self.tokens.first().and_then(|word| word.parse::<u64>().ok()).filter(|ms| *ms <= MS_MAX);
+        let number = self
+            .tokens
+            .first()
+            .and_then(|word| word.parse::<u64>().ok())
+            .filter(|ms| *ms <= MS_MAX);
         let Some(ms) = number else {
-            return Err(format!("expected a time such as 300 ms, at most {MS_MAX} ms"));
+            return Err(format!(
+                "expected a time such as 300 ms, at most {MS_MAX} ms"
+            ));
         };
         self.tokens = &self.tokens[1..];
-        if self.eat("ms") { Ok(ms * 1_000) } else { Err("expected \"ms\" after the time".into()) }
+        if self.eat("ms") {
+            Ok(ms * 1_000)
+        } else {
+            Err("expected \"ms\" after the time".into())
+        }
     }
 }
 
@@ -224,20 +282,29 @@ fn find_occurrences(expr: &Expr, run: &Run) -> Vec<Occurrence> {
                 }
                 down == *n && before < *n
             };
-            records().filter(|(_, r)| begins(r.kind)).map(|(id, _)| Occurrence::at(run, id)).collect()
+            records()
+                .filter(|(_, r)| begins(r.kind))
+                .map(|(id, _)| Occurrence::at(run, id))
+                .collect()
         }
         Expr::MessagesLost(n) => {
             let lost = records().filter(|(_, r)| r.kind == RecordKind::Drop);
-            lost.skip(*n as usize - 1).take(1).map(|(id, _)| Occurrence::at(run, id)).collect()
+            lost.skip(*n as usize - 1)
+                .take(1)
+                .map(|(id, _)| Occurrence::at(run, id))
+                .collect()
         }
         Expr::SlowMessage(us) => {
             let sent_us = |id| trace.message(id).sent_us;
-            let late = records().filter(|(_, r)| r.kind == RecordKind::Receive && r.at_us > sent_us(r.message) + us);
+            let late = records().filter(|(_, r)| {
+                r.kind == RecordKind::Receive && r.at_us > sent_us(r.message) + us
+            });
             late.map(|(id, _)| Occurrence::at(run, id)).collect()
         }
         Expr::SlowReply(us) => {
-            let late =
-                records().filter(|(_, r)| r.kind == RecordKind::Reply && r.at_us > trace.record(r.cause).at_us + us);
+            let late = records().filter(|(_, r)| {
+                r.kind == RecordKind::Reply && r.at_us > trace.record(r.cause).at_us + us
+            });
             late.map(|(id, _)| Occurrence::at(run, id)).collect()
         }
         Expr::Not(expr) => match run.position().checked_sub(1) {
@@ -251,8 +318,12 @@ fn find_occurrences(expr: &Expr, run: &Run) -> Vec<Occurrence> {
         }
         Expr::And(a, b, within) => {
             let (a, b) = (find_occurrences(a, run), find_occurrences(b, run));
-            let near = |a: &Occurrence, b: &Occurrence| within.is_none_or(|us| a.at_us.abs_diff(b.at_us) <= us);
-            let pairs = a.iter().flat_map(|a| b.iter().filter(move |b| near(a, b)).map(move |b| *a.max(b)));
+            let near = |a: &Occurrence, b: &Occurrence| {
+                within.is_none_or(|us| a.at_us.abs_diff(b.at_us) <= us)
+            };
+            let pairs = a
+                .iter()
+                .flat_map(|a| b.iter().filter(move |b| near(a, b)).map(move |b| *a.max(b)));
             pairs.min().into_iter().collect()
         }
     }
@@ -263,11 +334,22 @@ fn find_band_occurrences(run: &Run, n: u32, word: &str) -> Vec<Occurrence> {
     let trace = run.trace();
     let mut band_numbers: BTreeMap<NodeId, Option<u32>> = BTreeMap::new();
     let mut found = Vec::new();
-    for change in trace.bands.iter_from(0).take_while(|change| change.record < run.position()) {
+    for change in trace
+        .bands
+        .iter_from(0)
+        .take_while(|change| change.record < run.position())
+    {
         band_numbers.remove(&change.node);
-        let Some(band) = change.band.filter(|band| band.word == word) else { continue };
+        let Some(band) = change.band.filter(|band| band.word == word) else {
+            continue;
+        };
         band_numbers.insert(change.node, band.number);
-        if band_numbers.values().filter(|number| **number == band.number).count() == n as usize {
+        if band_numbers
+            .values()
+            .filter(|number| **number == band.number)
+            .count()
+            == n as usize
+        {
             found.push(Occurrence::at(run, change.record));
         }
     }
@@ -293,8 +375,11 @@ mod tests {
     fn conditions_are_found_at_the_expected_time() {
         let run = run(labs::parse(SCENARIO_JSON).expect("a scenario"));
         let at_us = |text: &str| {
-            let condition = Condition::parse(text, run.scenario().lab.spec()).unwrap_or_else(|e| panic!("{text}: {e}"));
-            condition.find(&run).map(|found| run.trace().record(found.id).at_us)
+            let condition = Condition::parse(text, run.scenario().lab.spec())
+                .unwrap_or_else(|e| panic!("{text}: {e}"));
+            condition
+                .find(&run)
+                .map(|found| run.trace().record(found.id).at_us)
         };
         for (text, ms) in [
             ("2 down", Some(300)),
@@ -334,7 +419,10 @@ mod tests {
         }
         for lab in LABS {
             for (text, _) in Condition::examples(lab.spec()) {
-                assert_eq!(Condition::parse(&text, lab.spec()).map(|c| c.text().to_string()), Ok(text));
+                assert_eq!(
+                    Condition::parse(&text, lab.spec()).map(|c| c.text().to_string()),
+                    Ok(text)
+                );
             }
         }
     }
@@ -343,12 +431,17 @@ mod tests {
     fn two_candidates_in_one_term_are_found_and_minimised() {
         let lab = labs::find("raft-lock").expect("the lab");
         let condition = Condition::parse("2 candidate", lab.spec()).ok();
-        let limits = Limits { condition: condition.clone(), ..Limits::default() };
+        let limits = Limits {
+            condition: condition.clone(),
+            ..Limits::default()
+        };
         let mut search = Search::new(Scenario::empty(lab)).with_limits(limits.clone());
         let found = loop {
             let from = search.next_run_number();
             assert!(from < 200, "two candidates appear within 200 runs");
-            let batch: Vec<RunResult> = (from..from + BATCH_SIZE).map(|i| search.attempt(i)).collect();
+            let batch: Vec<RunResult> = (from..from + BATCH_SIZE)
+                .map(|i| search.attempt(i))
+                .collect();
             if let Some(found) = search.merge_batch(batch) {
                 break found;
             }
@@ -356,8 +449,12 @@ mod tests {
         let minimised = Shrinker::with_limits(&found.scenario, limits, DEFAULT_BUDGET / 10)
             .expect("the condition holds in the run that was found")
             .finish();
-        let replayed = run(labs::parse(&minimised.scenario.to_json()).expect("a saved scenario parses"));
-        assert_eq!(condition.expect("the condition parses").find(&replayed), Some(minimised.violation));
+        let replayed =
+            run(labs::parse(&minimised.scenario.to_json()).expect("a saved scenario parses"));
+        assert_eq!(
+            condition.expect("the condition parses").find(&replayed),
+            Some(minimised.violation)
+        );
         assert!(minimised.after.acts <= 2, "{:?}", minimised.scenario.acts);
     }
 }

@@ -35,9 +35,10 @@ impl Coverage {
 
 /// Collects coverage incrementally, before records are discarded.
 ///
-/// A transition is two consecutive records of a process, each reduced to its kind, its type of message, timer or
-/// request, and the process's band. A state is the number of processes per band, with down and paused as bands.
-/// A program's bands and prints do not count, so that they cannot change what a search finds.
+/// A transition is two consecutive records of a process, each reduced to its kind, its type of
+/// message, timer or request, and the process's band. A state is the number of processes per band,
+/// with down and paused as bands. A program's bands and prints do not count, so that they cannot
+/// change what a search finds.
 #[derive(Clone, Debug, Default)]
 pub(super) struct CoverageCollector {
     features: BTreeSet<u64>,
@@ -64,8 +65,10 @@ impl CoverageCollector {
     fn add_record(&mut self, run: &Run, id: RecordId) {
         let trace = run.trace();
         let record = trace.record(id);
-        let mut changed =
-            matches!(record.kind, RecordKind::Crash | RecordKind::Restart | RecordKind::Pause | RecordKind::Resume);
+        let mut changed = matches!(
+            record.kind,
+            RecordKind::Crash | RecordKind::Restart | RecordKind::Pause | RecordKind::Resume
+        );
         while !run.is_program()
             && self.next_band_change < trace.bands.len()
             && trace.bands.at(self.next_band_change).record <= id
@@ -82,7 +85,8 @@ impl CoverageCollector {
                 return;
             }
             // A print splits one send record into two.
-            let was_sending = std::mem::replace(&mut self.is_sending, record.kind == RecordKind::Send);
+            let was_sending =
+                std::mem::replace(&mut self.is_sending, record.kind == RecordKind::Send);
             if was_sending && self.is_sending {
                 return;
             }
@@ -95,14 +99,17 @@ impl CoverageCollector {
             _ => {}
         }
         let record_hash = record_feature_hash(run, id, self.bands[node]);
-        self.features.insert(combine_hashes(self.last_record_hashes[node], record_hash));
+        self.features
+            .insert(combine_hashes(self.last_record_hashes[node], record_hash));
         self.last_record_hashes[node] = record_hash;
         if changed {
             let mut counts: BTreeMap<&str, u64> = BTreeMap::new();
             for band in &self.bands {
                 *counts.entry(band).or_default() += 1;
             }
-            let state = counts.iter().fold(1, |h, (band, count)| combine_hashes(xxh64(band.as_bytes(), h), *count));
+            let state = counts.iter().fold(1, |h, (band, count)| {
+                combine_hashes(xxh64(band.as_bytes(), h), *count)
+            });
             self.features.insert(state);
         }
     }
@@ -137,5 +144,7 @@ fn record_feature_hash(run: &Run, id: u32, band: &str) -> u64 {
         _ => "",
     };
     let role = run.role(record.node);
-    [band, subtype, role].iter().fold(record.kind as u64, |h, part| xxh64(part.as_bytes(), h))
+    [band, subtype, role]
+        .iter()
+        .fold(record.kind as u64, |h, part| xxh64(part.as_bytes(), h))
 }

@@ -1,22 +1,26 @@
 //! Chooses messages that arrive whole rounds late.
 //!
-//! A random delay rarely exposes a stale message: either the protocol waits for it, or it arrives at a harmless moment.
-//! So a first run shows which messages nobody waits for, and when their receivers could mistake them for new ones.
-//! Several such delays are then tried without checking rules, which is cheap, and the most suspicious one is kept.
+//! A random delay rarely exposes a stale message: either the protocol waits for it, or it arrives
+//! at a harmless moment. So a first run shows which messages nobody waits for, and when their
+//! receivers could mistake them for new ones. Several such delays are then tried without checking
+//! rules, which is cheap, and the most suspicious one is kept.
 
 use super::{Fault, Limits};
 use crate::Run;
 use lightcone_base::random::Rng;
 use lightcone_scenario::Scenario;
 use lightcone_trace::{
-    Action, ActionTime, Message, MessageChange, MessageId, MessageSelector, NodeId, PlannedAction, RecordKind,
+    Action, ActionTime, Message, MessageChange, MessageId, MessageSelector, NodeId, PlannedAction,
+    RecordKind,
 };
 use std::collections::{BTreeMap, BTreeSet};
 
 const TRIALS_MAX: usize = 16;
-/// The protocol steps of all trials together. Long runs get fewer trials, so that tests stay within their time limit.
+/// The protocol steps of all trials together. Long runs get fewer trials, so that tests stay within
+/// their time limit.
 const TRIAL_STEPS_MAX: usize = 1_500;
-/// A run with more messages is given up, because no violation would stop a program that floods the network.
+/// A run with more messages is given up, because no violation would stop a program that floods the
+/// network.
 const MESSAGES_MAX: u32 = 2_000;
 /// Records between two looks at that limit.
 const BATCH_RECORDS: u32 = 256;
@@ -46,8 +50,14 @@ impl Trial {
     }
 }
 
-/// Adds late messages that arrive by `end_us`. `None` if the limits allow none, or the run has too few or too many.
-pub(super) fn choose(scenario: &Scenario, end_us: u64, limits: &Limits, mut rng: Rng) -> Option<Trial> {
+/// Adds late messages that arrive by `end_us`. `None` if the limits allow none, or the run has too
+/// few or too many.
+pub(super) fn choose(
+    scenario: &Scenario,
+    end_us: u64,
+    limits: &Limits,
+    mut rng: Rng,
+) -> Option<Trial> {
     if !limits.allows_fault(Fault::Delay) || !limits.allows_fault(Fault::Overtaking) {
         return None;
     }
@@ -61,8 +71,13 @@ pub(super) fn choose(scenario: &Scenario, end_us: u64, limits: &Limits, mut rng:
         let group = choose_group(&messages, is_copy, &mut rng)?;
         let mut delays = original.delay_actions(&group, is_copy, end_us, &mut rng);
         delays.truncate(limits.remaining_fault_budget(scenario) as usize);
-        let Some(trial) = original.try_delays(scenario, delays, end_us) else { continue };
-        if best.as_ref().is_none_or(|best| trial.suspicion > best.suspicion) {
+        let Some(trial) = original.try_delays(scenario, delays, end_us) else {
+            continue;
+        };
+        if best
+            .as_ref()
+            .is_none_or(|best| trial.suspicion > best.suspicion)
+        {
             best = Some(trial);
         }
         if best.as_ref().is_some_and(Trial::is_suspicious) {
@@ -87,7 +102,8 @@ fn pick<T>(items: impl IntoIterator<Item = T>, rng: &mut Rng) -> Option<T> {
 /// From the least to the most likely that the protocol moves on without the message.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Fate {
-    /// Its receiver reacts to it, or to a message that follows closely, so a delay may only make it wait.
+    /// Its receiver reacts to it, or to a message that follows closely, so a delay may only make it
+    /// wait.
     Awaited,
     /// Its receiver reacts to a much later message, and may have needed this one for that.
     PossiblyAwaited,
@@ -104,16 +120,26 @@ struct SentMessage {
 }
 
 /// Some similar messages, in the order of sending. A rare kind is as likely as heartbeats.
-fn choose_group(messages: &[SentMessage], is_copy: bool, rng: &mut Rng) -> Option<Vec<SentMessage>> {
+fn choose_group(
+    messages: &[SentMessage],
+    is_copy: bool,
+    rng: &mut Rng,
+) -> Option<Vec<SentMessage>> {
     let mut classes: BTreeSet<_> = messages.iter().map(|sent| (sent.fate, sent.kind)).collect();
     let least_fate = pick([Fate::Awaited, Fate::PossiblyAwaited, Fate::Unneeded], rng)?;
     if !is_copy && classes.iter().any(|(fate, _)| *fate >= least_fate) {
         classes.retain(|(fate, _)| *fate >= least_fate);
     }
     let class = pick(classes, rng)?;
-    let mut group: Vec<_> = messages.iter().copied().filter(|sent| (sent.fate, sent.kind) == class).collect();
+    let mut group: Vec<_> = messages
+        .iter()
+        .copied()
+        .filter(|sent| (sent.fate, sent.kind) == class)
+        .collect();
     let chosen = *pick(&group, rng)?;
-    let Message { from, to, sent_us, .. } = chosen.message;
+    let Message {
+        from, to, sent_us, ..
+    } = chosen.message;
     match rng.range(0, 3) {
         0 => return Some(vec![chosen]),
         1 => group.retain(|sent| sent.message.from == from),
@@ -149,20 +175,31 @@ struct Outline {
 impl Outline {
     fn of(run: &Run) -> Outline {
         use RecordKind::{Boot, Crash, Deliver, Receive, Reply, Request, Restart, Send, Timeout};
-        let mut outline = Outline { steps: vec![Vec::new(); run.names().len()], ..Outline::default() };
+        let mut outline = Outline {
+            steps: vec![Vec::new(); run.names().len()],
+            ..Outline::default()
+        };
         for id in 0..run.trace().len() {
             let record = run.trace().record(id);
-            let Some(steps) = outline.steps.get_mut(usize::from(record.node)) else { continue };
+            let Some(steps) = outline.steps.get_mut(usize::from(record.node)) else {
+                continue;
+            };
             match record.kind {
                 Boot | Restart | Request | Timeout | Receive => {
-                    let received = (record.kind == Receive).then(|| (record.message, run.message_kind(record.message)));
-                    steps.push(ProtocolStep { at_us: record.at_us, received, has_output: false, sent_to: Vec::new() });
+                    let received = (record.kind == Receive)
+                        .then(|| (record.message, run.message_kind(record.message)));
+                    steps.push(ProtocolStep {
+                        at_us: record.at_us,
+                        received,
+                        has_output: false,
+                        sent_to: Vec::new(),
+                    });
                 }
                 Send | Deliver | Reply => {
                     let step = steps.last_mut().expect("a process boots first");
                     step.has_output = true;
-                    let messages =
-                        (0..u32::from(record.count)).map(|index| run.trace().message(record.message + index));
+                    let messages = (0..u32::from(record.count))
+                        .map(|index| run.trace().message(record.message + index));
                     step.sent_to.extend(messages.map(|message| message.to));
                 }
                 Crash => outline.crash_count += 1,
@@ -183,7 +220,9 @@ impl Outline {
         for steps in &self.steps {
             let mut reaction_us = None;
             for step in steps.iter().rev() {
-                reaction_us = step.received.and(step.has_output.then_some(step.at_us).or(reaction_us));
+                reaction_us = step
+                    .received
+                    .and(step.has_output.then_some(step.at_us).or(reaction_us));
                 let fate = match reaction_us {
                     Some(us) if us <= step.at_us + round_trip_us => Fate::Awaited,
                     Some(_) => Fate::PossiblyAwaited,
@@ -197,18 +236,27 @@ impl Outline {
             kind: run.message_kind(id),
             fate: fates.get(&id).copied().unwrap_or(Fate::NotReceived),
         };
-        (0..run.trace().message_count()).map(describe).filter(|sent| sent.message.from != sent.message.to).collect()
+        (0..run.trace().message_count())
+            .map(describe)
+            .filter(|sent| sent.message.from != sent.message.to)
+            .collect()
     }
 
     /// A time just after a later step of the receiver.
     fn choose_arrival_us(&self, sent: &SentMessage, rng: &mut Rng) -> Option<u64> {
         let steps = &self.steps[usize::from(sent.message.to)];
         let later = &steps[steps.partition_point(|step| step.at_us <= sent.message.due_us)..];
-        let receives_kind = |step: &ProtocolStep| step.received.is_some_and(|(_, kind)| kind == sent.kind);
+        let receives_kind =
+            |step: &ProtocolStep| step.received.is_some_and(|(_, kind)| kind == sent.kind);
         let asks_sender = |step: &ProtocolStep| step.sent_to.contains(&sent.message.from);
-        let relevant: Vec<_> = later.iter().filter(|step| asks_sender(step) || receives_kind(step)).collect();
+        let relevant: Vec<_> = later
+            .iter()
+            .filter(|step| asks_sender(step) || receives_kind(step))
+            .collect();
         // After these steps, the receiver expects a message of this kind.
-        let round_starts = relevant.windows(2).filter(|pair| asks_sender(pair[0]) && receives_kind(pair[1]));
+        let round_starts = relevant
+            .windows(2)
+            .filter(|pair| asks_sender(pair[0]) && receives_kind(pair[1]));
         let step = match rng.range(0, 4) {
             0..=2 => pick(round_starts.map(|pair| pair[0]), rng),
             3 => later.last(),
@@ -217,19 +265,40 @@ impl Outline {
         Some(step.or_else(|| pick(later, rng))?.at_us + ARRIVAL_GAP_US)
     }
 
-    /// Messages from different senders to one receiver arrive together if they can, as a stale majority would.
-    fn delay_actions(&self, group: &[SentMessage], is_copy: bool, end_us: u64, rng: &mut Rng) -> Vec<PlannedAction> {
+    /// Messages from different senders to one receiver arrive together if they can, as a stale
+    /// majority would.
+    fn delay_actions(
+        &self,
+        group: &[SentMessage],
+        is_copy: bool,
+        end_us: u64,
+        rng: &mut Rng,
+    ) -> Vec<PlannedAction> {
         let mut arrivals = BTreeMap::new();
         let mut actions = Vec::new();
         for sent in group {
-            let Message { from, to, n, sent_us, due_us, .. } = sent.message;
-            let shared_us = arrivals.get(&to).and_then(|&(sender, us)| (sender != from && us > due_us).then_some(us));
+            let Message {
+                from,
+                to,
+                n,
+                sent_us,
+                due_us,
+                ..
+            } = sent.message;
+            let shared_us = arrivals
+                .get(&to)
+                .and_then(|&(sender, us)| (sender != from && us > due_us).then_some(us));
             let arrival_us = shared_us.or_else(|| self.choose_arrival_us(sent, rng));
-            let Some(arrival_us) = arrival_us.filter(|us| *us <= end_us) else { continue };
+            let Some(arrival_us) = arrival_us.filter(|us| *us <= end_us) else {
+                continue;
+            };
             arrivals.insert(to, (from, arrival_us));
             let plan = |surgery| PlannedAction {
                 when: ActionTime::At(sent_us),
-                act: Action::Message { which: MessageSelector::OnLink { from, to, n }, surgery },
+                act: Action::Message {
+                    which: MessageSelector::OnLink { from, to, n },
+                    surgery,
+                },
             };
             if is_copy && sent.fate != Fate::NotReceived {
                 actions.push(plan(MessageChange::Duplicate));
@@ -240,23 +309,34 @@ impl Outline {
     }
 
     /// Plays the scenario of this outline with more actions, and compares the two runs.
-    fn try_delays(&self, scenario: &Scenario, delays: Vec<PlannedAction>, end_us: u64) -> Option<Trial> {
+    fn try_delays(
+        &self,
+        scenario: &Scenario,
+        delays: Vec<PlannedAction>,
+        end_us: u64,
+    ) -> Option<Trial> {
         if delays.is_empty() {
             return None;
         }
         let mut scenario = scenario.clone();
         scenario.acts.extend(delays);
         let delayed = Outline::of(&play(scenario.clone(), end_us)?);
-        // Once two runs differ, their messages draw other delays, which may save a little time by chance.
+        // Once two runs differ, their messages draw other delays, which may save a little time by
+        // chance.
         let margin_us = scenario.network.delay.p95_us();
         let is_early = |(index, us): (usize, &u64)| {
-            self.result_times_us.get(index).is_none_or(|original_us| us + margin_us < *original_us)
+            self.result_times_us
+                .get(index)
+                .is_none_or(|original_us| us + margin_us < *original_us)
         };
         let suspicion = Suspicion {
             has_new_crash: delayed.crash_count > self.crash_count,
             has_early_result: delayed.result_times_us.iter().enumerate().any(is_early),
             has_other_result: !delayed.result_labels.is_subset(&self.result_labels),
         };
-        Some(Trial { scenario, suspicion })
+        Some(Trial {
+            scenario,
+            suspicion,
+        })
     }
 }

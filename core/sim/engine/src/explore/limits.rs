@@ -9,7 +9,9 @@ use lightcone_trace::{Action, MessageChange};
 use strum::VariantArray;
 
 /// A kind of fault that a search may use.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, VariantArray, strum::IntoStaticStr)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, VariantArray, strum::IntoStaticStr,
+)]
 #[strum(const_into_str, serialize_all = "kebab-case")]
 pub enum Fault {
     Crash,
@@ -64,23 +66,40 @@ pub struct Limits {
 
 impl Default for Limits {
     fn default() -> Self {
-        Limits { faults: Fault::ALL.to_vec(), most: None, watched: Vec::new(), condition: None }
+        Limits {
+            faults: Fault::ALL.to_vec(),
+            most: None,
+            watched: Vec::new(),
+            condition: None,
+        }
     }
 }
 
 impl Limits {
     /// Allows the faults that a lab tolerates, and watches all its rules.
     pub fn from_spec(spec: &LabSpec) -> Limits {
-        let tolerated = |fault: &Fault| spec.faults.is_none_or(|names| names.contains(&fault.name()));
-        Limits { faults: Fault::ALL.into_iter().filter(tolerated).collect(), ..Limits::default() }
+        let tolerated = |fault: &Fault| {
+            spec.faults
+                .is_none_or(|names| names.contains(&fault.name()))
+        };
+        Limits {
+            faults: Fault::ALL.into_iter().filter(tolerated).collect(),
+            ..Limits::default()
+        }
     }
 
     /// Whether a scenario has only allowed faults.
     pub(crate) fn allows_scenario(&self, scenario: &Scenario) -> bool {
         let mut restricted = scenario.network;
         self.restrict_network(&mut restricted);
-        LinkSettings { delay: scenario.network.delay, ..restricted } == scenario.network
-            && scenario.acts.iter().all(|planned| self.allows(&planned.act))
+        LinkSettings {
+            delay: scenario.network.delay,
+            ..restricted
+        } == scenario.network
+            && scenario
+                .acts
+                .iter()
+                .all(|planned| self.allows(&planned.act))
     }
 
     /// The first violation of a watched rule.
@@ -88,7 +107,9 @@ impl Limits {
         if !run.is_violated() {
             return None;
         }
-        run.violations().into_iter().find(|v| self.watches_rule(v.rule))
+        run.violations()
+            .into_iter()
+            .find(|v| self.watches_rule(v.rule))
     }
 
     /// Whether this rule is watched.
@@ -106,11 +127,21 @@ impl Limits {
             Action::Crash(_) => self.allows_fault(Fault::Crash),
             Action::Pause(_) => self.allows_fault(Fault::Pause),
             Action::Partition(_) => self.allows_fault(Fault::Partition),
-            Action::Link { change, .. } | Action::Network(change) => self.allows_link_change(change),
-            Action::Message { surgery: MessageChange::Drop, .. } => self.allows_fault(Fault::Loss),
-            Action::Message { surgery: MessageChange::Duplicate, .. } => self.allows_fault(Fault::Duplication),
+            Action::Link { change, .. } | Action::Network(change) => {
+                self.allows_link_change(change)
+            }
+            Action::Message {
+                surgery: MessageChange::Drop,
+                ..
+            } => self.allows_fault(Fault::Loss),
+            Action::Message {
+                surgery: MessageChange::Duplicate,
+                ..
+            } => self.allows_fault(Fault::Duplication),
             // A delayed message can be overtaken even on a FIFO link.
-            Action::Message { .. } => self.allows_fault(Fault::Delay) && self.allows_fault(Fault::Overtaking),
+            Action::Message { .. } => {
+                self.allows_fault(Fault::Delay) && self.allows_fault(Fault::Overtaking)
+            }
             _ => true,
         }
     }
@@ -119,22 +150,30 @@ impl Limits {
         (change.delay.is_none() || self.allows_fault(Fault::Delay))
             && (change.blocked.is_none() || self.allows_fault(Fault::Partition))
             && (change.loss_ppm.is_none_or(|ppm| ppm == 0) || self.allows_fault(Fault::Loss))
-            && (change.duplicate_ppm.is_none_or(|ppm| ppm == 0) || self.allows_fault(Fault::Duplication))
+            && (change.duplicate_ppm.is_none_or(|ppm| ppm == 0)
+                || self.allows_fault(Fault::Duplication))
             && (change.fifo != Some(false) || self.allows_fault(Fault::Overtaking))
     }
 
-    /// Removes disallowed faults from a random scenario. Expects each fault to be followed by the action that ends it.
+    /// Removes disallowed faults from a random scenario. Expects each fault to be followed by the
+    /// action that ends it.
     pub(super) fn remove_disallowed_faults(&self, scenario: &mut Scenario) {
         self.restrict_network(&mut scenario.network);
         let max_faults = self.most.map_or(usize::MAX, |n| n as usize);
-        let (workloads, faults): (Vec<_>, Vec<_>) =
-            scenario.acts.drain(..).partition(|a| matches!(a.act, Action::Workload(_)));
-        let pairs = faults.chunks(2).filter(|pair| self.allows(&pair[0].act)).take(max_faults);
+        let (workloads, faults): (Vec<_>, Vec<_>) = scenario
+            .acts
+            .drain(..)
+            .partition(|a| matches!(a.act, Action::Workload(_)));
+        let pairs = faults
+            .chunks(2)
+            .filter(|pair| self.allows(&pair[0].act))
+            .take(max_faults);
         let allowed: Vec<_> = pairs.flatten().cloned().collect();
         scenario.acts = workloads;
         scenario.acts.extend(allowed);
         if scenario.lab.spec().is_crash_stop() {
-            let mut crashes = 0..random_final_crash_count(&mut Rng::new(scenario.seed), scenario.names().len());
+            let mut crashes =
+                0..random_final_crash_count(&mut Rng::new(scenario.seed), scenario.names().len());
             scenario.acts.retain(|planned| match planned.act {
                 Action::Crash(_) => crashes.next().is_some(),
                 Action::Restart(_) => false,
@@ -143,14 +182,24 @@ impl Limits {
         }
     }
 
-    /// Removes disallowed faults from a scenario's network. Returns false if its actions exceed the limits.
+    /// Removes disallowed faults from a scenario's network. Returns false if its actions exceed the
+    /// limits.
     pub(super) fn try_restrict_scenario(&self, scenario: &mut Scenario) -> bool {
         self.restrict_network(&mut scenario.network);
-        let fault_count = scenario.acts.iter().filter(|a| begins_fault(&a.act)).count();
-        let has_restart = scenario.acts.iter().any(|a| matches!(a.act, Action::Restart(_)));
+        let fault_count = scenario
+            .acts
+            .iter()
+            .filter(|a| begins_fault(&a.act))
+            .count();
+        let has_restart = scenario
+            .acts
+            .iter()
+            .any(|a| matches!(a.act, Action::Restart(_)));
         scenario.acts.iter().all(|a| self.allows(&a.act))
             && !(has_restart && scenario.lab.spec().is_crash_stop())
-            && self.most.is_none_or(|max_faults| fault_count <= max_faults as usize)
+            && self
+                .most
+                .is_none_or(|max_faults| fault_count <= max_faults as usize)
     }
 
     fn restrict_network(&self, network: &mut LinkSettings) {
@@ -171,8 +220,14 @@ impl Limits {
 
     /// The fault budget left after a scenario's actions.
     pub(super) fn remaining_fault_budget(&self, scenario: &Scenario) -> u32 {
-        let Some(max_faults) = self.most else { return u32::MAX };
-        let fault_count = scenario.acts.iter().filter(|a| begins_fault(&a.act)).count();
+        let Some(max_faults) = self.most else {
+            return u32::MAX;
+        };
+        let fault_count = scenario
+            .acts
+            .iter()
+            .filter(|a| begins_fault(&a.act))
+            .count();
         max_faults.saturating_sub(u32::try_from(fault_count).unwrap_or(u32::MAX))
     }
 }
@@ -181,6 +236,10 @@ impl Limits {
 pub(super) fn begins_fault(action: &Action) -> bool {
     matches!(
         action,
-        Action::Crash(_) | Action::Pause(_) | Action::Partition(_) | Action::Link { .. } | Action::Message { .. }
+        Action::Crash(_)
+            | Action::Pause(_)
+            | Action::Partition(_)
+            | Action::Link { .. }
+            | Action::Message { .. }
     )
 }

@@ -1,12 +1,12 @@
 //! A coverage-guided search over many runs.
 //!
-//! Runs are made in batches. A run depends only on its number and on earlier batches, so the result does not depend on
-//! how a batch is parallelised.
+//! Runs are made in batches. A run depends only on its number and on earlier batches, so the result
+//! does not depend on how a batch is parallelised.
 
 use super::coverage::{Coverage, CoverageCollector};
 use super::{
-    FailingRun, Limits, adversary, check_settled_run, is_outside_assumptions, late_messages, random_scenario,
-    scenario_variant, single_loss, without_chosen_order,
+    FailingRun, Limits, adversary, check_settled_run, is_outside_assumptions, late_messages,
+    random_scenario, scenario_variant, single_loss, without_chosen_order,
 };
 use crate::{Run, run};
 use adversary::StartingPoint;
@@ -59,8 +59,8 @@ pub struct Search {
 }
 
 impl Search {
-    /// Starts a search. A scenario without actions gets random requests and an adversary; otherwise only the seed
-    /// varies.
+    /// Starts a search. A scenario without actions gets random requests and an adversary; otherwise
+    /// only the seed varies.
     pub fn new(base: Scenario) -> Search {
         Search::resume(base, 0, Coverage::default(), Vec::new())
     }
@@ -80,7 +80,11 @@ impl Search {
 
     /// Resumes a search at run `next`, with its coverage and kept runs.
     pub fn resume(base: Scenario, next: u64, coverage: Coverage, corpus: Vec<Scenario>) -> Search {
-        let base = if base.acts.is_empty() { without_chosen_order(&base) } else { base };
+        let base = if base.acts.is_empty() {
+            without_chosen_order(&base)
+        } else {
+            base
+        };
         let (hints, limits) = (switch_hints(&base), Limits::from_spec(base.lab.spec()));
         Search {
             hints,
@@ -122,7 +126,11 @@ impl Search {
         let mut collector = CoverageCollector::default();
         let mut run = self.simulate(number, &mut collector);
         let scenario = run.scenario().clone();
-        let condition_match = self.limits.condition.as_ref().map(|condition| condition.find(&run));
+        let condition_match = self
+            .limits
+            .condition
+            .as_ref()
+            .map(|condition| condition.find(&run));
         run.settle();
         collector.add_new_records(&run);
         let coverage = collector.into_coverage();
@@ -137,10 +145,17 @@ impl Search {
             None if is_outside_assumptions => None,
             None => check_settled_run(number, scenario.clone(), &run, &self.limits),
         };
-        RunResult { number, found, coverage, is_outside_assumptions, scenario }
+        RunResult {
+            number,
+            found,
+            coverage,
+            is_outside_assumptions,
+            scenario,
+        }
     }
 
-    /// Plays run `number`. Potentially long runs collect coverage as they go and discard old records.
+    /// Plays run `number`. Potentially long runs collect coverage as they go and discard old
+    /// records.
     fn simulate(&self, number: u64, collector: &mut CoverageCollector) -> Run {
         let seed = self.base.seed.wrapping_add(number);
         let mut rng = Rng::new(seed ^ SEED_SALT);
@@ -148,25 +163,47 @@ impl Search {
         if !self.base.acts.is_empty() {
             let mut run = Run::new(scenario_variant(&self.base, number));
             // Conditions need the whole trace.
-            let keep = if self.limits.condition.is_some() { u32::MAX } else { RETAINED_RECORDS };
+            let keep = if self.limits.condition.is_some() {
+                u32::MAX
+            } else {
+                RETAINED_RECORDS
+            };
             let Ok(()) = run.play(keep, |run| {
                 collector.add_new_records(run);
                 Ok::<(), Infallible>(())
             });
             return run;
         }
-        if let Some(run) = self.single_loss_run(number).or_else(|| self.late_message_run(number)) {
+        if let Some(run) = self
+            .single_loss_run(number)
+            .or_else(|| self.late_message_run(number))
+        {
             return run;
         }
         if !self.is_unguided && !self.builtin_scenarios.is_empty() && rng.percent(15) {
-            let builtin = &self.builtin_scenarios[rng.range(0, self.builtin_scenarios.len() as u64 - 1) as usize];
-            let builtin = Scenario { seed, ..builtin.clone() };
+            let builtin = &self.builtin_scenarios
+                [rng.range(0, self.builtin_scenarios.len() as u64 - 1) as usize];
+            let builtin = Scenario {
+                seed,
+                ..builtin.clone()
+            };
             return match rng.percent(40) {
                 true => run(builtin),
-                false => adversary::run_with_adversary(&self.base, seed, &StartingPoint::Saved(&builtin), &self.limits),
+                false => adversary::run_with_adversary(
+                    &self.base,
+                    seed,
+                    &StartingPoint::Saved(&builtin),
+                    &self.limits,
+                ),
             };
         }
-        let (mut base, mut start) = (Scenario { until_us: 0, ..self.base.clone() }, StartingPoint::Random);
+        let (mut base, mut start) = (
+            Scenario {
+                until_us: 0,
+                ..self.base.clone()
+            },
+            StartingPoint::Random,
+        );
         if !self.is_unguided && !self.hints.is_empty() && rng.percent(50) {
             let hint = &self.hints[rng.range(0, self.hints.len() as u64 - 1) as usize];
             base = hint.base.clone();
@@ -182,26 +219,35 @@ impl Search {
         // Hints find violations sooner than coverage does, so prefer them.
         let corpus_percent = if self.hints.is_empty() { 85 } else { 25 };
         if !self.corpus.is_empty() && rng.percent(corpus_percent) {
-            start = StartingPoint::Saved(&self.corpus[rng.range(0, self.corpus.len() as u64 - 1) as usize]);
+            start = StartingPoint::Saved(
+                &self.corpus[rng.range(0, self.corpus.len() as u64 - 1) as usize],
+            );
         }
         adversary::run_with_adversary(&base, seed, &start, &self.limits)
     }
 
-    /// For every tenth run, replays the requests of a liveness hint and loses one message, a different one each time.
-    /// Safety violations need more than a single loss.
+    /// For every tenth run, replays the requests of a liveness hint and loses one message, a
+    /// different one each time. Safety violations need more than a single loss.
     fn single_loss_run(&self, number: u64) -> Option<Run> {
         if self.is_unguided || number % SINGLE_LOSS_PERIOD != SINGLE_LOSS_PERIOD - 1 {
             return None;
         }
-        let liveness_hints: Vec<&SwitchHint> =
-            self.hints.iter().filter(|hint| hint.rule_kind == RuleKind::Liveness).collect();
+        let liveness_hints: Vec<&SwitchHint> = self
+            .hints
+            .iter()
+            .filter(|hint| hint.rule_kind == RuleKind::Liveness)
+            .collect();
         let (turn, hint_count) = (number / SINGLE_LOSS_PERIOD, liveness_hints.len() as u64);
         let hint = liveness_hints[turn.checked_rem(hint_count)? as usize];
-        let scenario = Scenario { acts: hint.requests.clone(), ..hint.base.clone() };
+        let scenario = Scenario {
+            acts: hint.requests.clone(),
+            ..hint.base.clone()
+        };
         single_loss::run_with_single_loss(scenario, turn / hint_count, &self.limits)
     }
 
-    /// Plays one of a program's scenarios, or random requests, with late messages whose effect is suspicious.
+    /// Plays one of a program's scenarios, or random requests, with late messages whose effect is
+    /// suspicious.
     fn late_message_run(&self, number: u64) -> Option<Run> {
         self.base.lab.spec().program?;
         if self.is_unguided || number % LATE_MESSAGE_PERIOD != LATE_MESSAGE_PERIOD - 1 {
@@ -209,14 +255,19 @@ impl Search {
         }
         let seed = self.base.seed.wrapping_add(number);
         let mut rng = Rng::new(seed ^ SEED_SALT);
-        let builtin = self.builtin_scenarios.get(rng.range(0, self.builtin_scenarios.len() as u64) as usize);
+        let builtin = self
+            .builtin_scenarios
+            .get(rng.range(0, self.builtin_scenarios.len() as u64) as usize);
         let scenario = builtin.map_or_else(
             || {
                 let mut scenario = random_scenario(self.base.lab, &self.base.setup, seed);
                 self.limits.remove_disallowed_faults(&mut scenario);
                 scenario
             },
-            |builtin| Scenario { seed, ..builtin.clone() },
+            |builtin| Scenario {
+                seed,
+                ..builtin.clone()
+            },
         );
         let late = late_messages::choose(&scenario, scenario.until_us, &self.limits, rng)?;
         late.is_suspicious().then(|| run(late.scenario))
@@ -228,7 +279,10 @@ impl Search {
         self.next_run_number = batch.last().map_or(self.next_run_number, |t| t.number + 1);
         let mut first = None;
         for result in batch {
-            if self.coverage.add(&result.coverage) > 0 && result.found.is_none() && !result.is_outside_assumptions {
+            if self.coverage.add(&result.coverage) > 0
+                && result.found.is_none()
+                && !result.is_outside_assumptions
+            {
                 self.corpus.push(result.scenario);
             }
             first = first.or(result.found);
@@ -239,12 +293,14 @@ impl Search {
     }
 }
 
-/// A hint on how to expose a switch, taken from its example scenario. Omits the faults, which the search must find.
+/// A hint on how to expose a switch, taken from its example scenario. Omits the faults, which the
+/// search must find.
 #[derive(Clone, Debug)]
 struct SwitchHint {
     /// The kind of rule that the switch breaks.
     rule_kind: RuleKind,
-    /// The searched scenario with the example's length, and its settings for fields that the user left unset.
+    /// The searched scenario with the example's length, and its settings for fields that the user
+    /// left unset.
     base: Scenario,
     /// The example's requests, workloads and forced timeouts.
     requests: Vec<PlannedAction>,
@@ -254,35 +310,61 @@ fn switch_hints(base: &Scenario) -> Vec<SwitchHint> {
     let spec = base.lab.spec();
     let hint_for_switch = |name: &&str| {
         let switch = spec.switches.iter().find(|s| s.name == *name)?;
-        let scenario = Scenario::parse(&spec.scenario(switch.scenario)?.json(), &[base.lab]).ok()?;
-        let hinted = Scenario { setup: merged_setup(base, &scenario), until_us: scenario.until_us, ..base.clone() };
+        let scenario =
+            Scenario::parse(&spec.scenario(switch.scenario)?.json(), &[base.lab]).ok()?;
+        let hinted = Scenario {
+            setup: merged_setup(base, &scenario),
+            until_us: scenario.until_us,
+            ..base.clone()
+        };
         // The requests are only valid if the chosen settings give the same processes.
         let same_processes = has_same_processes(&hinted, &scenario);
         let mut requests = scenario.acts;
         requests.retain(|a| {
-            same_processes && matches!(a.act, Action::Request(_) | Action::Workload(_) | Action::Timeout { .. })
+            same_processes
+                && matches!(
+                    a.act,
+                    Action::Request(_) | Action::Workload(_) | Action::Timeout { .. }
+                )
         });
-        Some(SwitchHint { rule_kind: switch.sort, base: hinted, requests })
+        Some(SwitchHint {
+            rule_kind: switch.sort,
+            base: hinted,
+            requests,
+        })
     };
-    base.setup.broken.iter().filter_map(hint_for_switch).collect()
+    base.setup
+        .broken
+        .iter()
+        .filter_map(hint_for_switch)
+        .collect()
 }
 
-/// The lab's unbroken built-in scenarios, with this search's switches set. Skips those with workloads, which are slow
-/// and reveal little.
+/// The lab's unbroken built-in scenarios, with this search's switches set. Skips those with
+/// workloads, which are slow and reveal little.
 fn usable_builtin_scenarios(base: &Scenario, limits: &Limits) -> Vec<Scenario> {
     let read = |builtin: &BuiltinScenario| Scenario::parse(&builtin.json(), &[base.lab]).ok();
-    let is_usable =
-        |s: &Scenario| s.setup.broken.is_empty() && !s.acts.iter().any(|a| matches!(a.act, Action::Workload(_)));
-    let with_base_setup = |scenario: Scenario| {
-        Some(Scenario { setup: merged_setup(base, &scenario), ..scenario.clone() })
-            .filter(|with_base_setup| has_same_processes(with_base_setup, &scenario))
+    let is_usable = |s: &Scenario| {
+        s.setup.broken.is_empty() && !s.acts.iter().any(|a| matches!(a.act, Action::Workload(_)))
     };
-    let restricted = |mut scenario| limits.try_restrict_scenario(&mut scenario).then_some(scenario);
+    let with_base_setup = |scenario: Scenario| {
+        Some(Scenario {
+            setup: merged_setup(base, &scenario),
+            ..scenario.clone()
+        })
+        .filter(|with_base_setup| has_same_processes(with_base_setup, &scenario))
+    };
+    let restricted = |mut scenario| {
+        limits
+            .try_restrict_scenario(&mut scenario)
+            .then_some(scenario)
+    };
     base.lab
         .spec()
         .scenarios
         .iter()
-        // A search picks from this list by position, so more entries would change the results of released seeds.
+        // A search picks from this list by position, so more entries would change the results of
+        // released seeds.
         .filter(|builtin| base.lab.spec().program.is_some() || !builtin.is_introduction())
         .filter_map(read)
         .filter(is_usable)
@@ -296,7 +378,11 @@ fn merged_setup(base: &Scenario, scenario: &Scenario) -> Setup {
     let (params, mut setup) = (base.lab.spec().setup, base.setup.clone());
     for name in scenario.setup.fields.names() {
         if base.setup.fields.explicit_value(name).is_none() {
-            setup.fields.set_unless_default(params, name, scenario.setup.fields.value(params, name));
+            setup.fields.set_unless_default(
+                params,
+                name,
+                scenario.setup.fields.value(params, name),
+            );
         }
     }
     setup
@@ -304,5 +390,8 @@ fn merged_setup(base: &Scenario, scenario: &Scenario) -> Setup {
 
 /// Whether two scenarios have the same processes.
 fn has_same_processes(scenario: &Scenario, other: &Scenario) -> bool {
-    scenario.lab.machine(&scenario.setup).is_ok_and(|machine| machine.names() == other.machine().names())
+    scenario
+        .lab
+        .machine(&scenario.setup)
+        .is_ok_and(|machine| machine.names() == other.machine().names())
 }

@@ -1,12 +1,12 @@
 //! Exhaustive search over the orders of message arrivals and requests in a small run.
 //!
-//! From each state, every next event is tried: a message arrives, a process gets its next request or, if no message is
-//! in transit, time advances. A state is identified by each process's sequence of messages, requests and faults. Orders
-//! that differ only in concurrent events therefore reach the same state, which is visited once. Duplicates are detected
-//! before the state is computed.
+//! From each state, every next event is tried: a message arrives, a process gets its next request
+//! or, if no message is in transit, time advances. A state is identified by each process's sequence
+//! of messages, requests and faults. Orders that differ only in concurrent events therefore reach
+//! the same state, which is visited once. Duplicates are detected before the state is computed.
 //!
-//! Time is frozen while messages are in transit, so no timer expires then. A violation is reported only if a replay on
-//! an ordinary network breaks the same rule.
+//! Time is frozen while messages are in transit, so no timer expires then. A violation is reported
+//! only if a replay on an ordinary network breaks the same rule.
 
 #[cfg(test)]
 mod tests;
@@ -85,7 +85,8 @@ impl SearchStats {
             format!("Explored {states}; more remain.")
         };
         format!(
-            "{all} Not covered: timers that expire while messages are in transit, and faults that were not selected."
+            "{all} Not covered: timers that expire while messages are in transit, and faults that \
+             were not selected."
         )
     }
 }
@@ -120,7 +121,8 @@ pub struct SystematicSearch {
     depth: usize,
     store: RecordStore,
     plan: ActionPlan,
-    /// Number of scenario actions in `plan`. They are followed by a crash and a restart per process, then `Settle`.
+    /// Number of scenario actions in `plan`. They are followed by a crash and a restart per
+    /// process, then `Settle`.
     action_count: usize,
     stack: Vec<StackEntry>,
     /// The events that lead from each of `stack` to the next.
@@ -132,13 +134,21 @@ pub struct SystematicSearch {
 }
 
 impl SystematicSearch {
-    /// Starts a search over orders of up to `depth` events. `limits` selects the watched rules and, if `most` is set,
-    /// allows losses and crashes. Fails if there are more than [`ACTIONS_MAX`] actions.
-    pub fn new(scenario: &Scenario, limits: Limits, depth: usize) -> Result<SystematicSearch, String> {
+    /// Starts a search over orders of up to `depth` events. `limits` selects the watched rules and,
+    /// if `most` is set, allows losses and crashes. Fails if there are more than [`ACTIONS_MAX`]
+    /// actions.
+    pub fn new(
+        scenario: &Scenario,
+        limits: Limits,
+        depth: usize,
+    ) -> Result<SystematicSearch, String> {
         let base = expand_workloads(&without_chosen_order(scenario));
         if base.acts.len() > ACTIONS_MAX {
             let n = base.acts.len();
-            return Err(format!("a search of all orders supports at most {ACTIONS_MAX} actions, but this run has {n}"));
+            return Err(format!(
+                "a search of all orders supports at most {ACTIONS_MAX} actions, but this run has \
+                 {n}"
+            ));
         }
         let machine = base.machine();
         let n = machine.names().len() as NodeId;
@@ -151,10 +161,17 @@ impl SystematicSearch {
             plan.push_unscheduled(Action::Restart(node));
         }
         plan.push_unscheduled(Action::Settle);
-        let network = LinkSettings { loss_ppm: 0, duplicate_ppm: 0, ..base.network };
+        let network = LinkSettings {
+            loss_ppm: 0,
+            duplicate_ppm: 0,
+            ..base.network
+        };
         let mut world = World::new(&*machine, base.seed, network);
         let mut store = RecordStore::new(machine);
-        world.boot_all(&mut RunShared { plan: &plan, store: &mut store });
+        world.boot_all(&mut RunShared {
+            plan: &plan,
+            store: &mut store,
+        });
         let history_hashes: Vec<u64> = (0..n).map(|node| mix_in(0, u64::from(node))).collect();
         let fault_budget = limits.most.unwrap_or(0);
         let action_count = base.acts.len();
@@ -169,7 +186,10 @@ impl SystematicSearch {
             path: Vec::new(),
             visited: VisitedSet::default(),
             message_hashes: Vec::new(),
-            stats: SearchStats { states: 1, ..SearchStats::default() },
+            stats: SearchStats {
+                states: 1,
+                ..SearchStats::default()
+            },
         };
         search.hash_new_messages(&world, &history_hashes);
         search.visited.insert(state_hash(&history_hashes));
@@ -230,32 +250,56 @@ impl SystematicSearch {
         };
         let receiver = |message| self.store.trace.message(message).to;
         match transition {
-            Transition::Arrive { message, .. } => mix_into(receiver(message), self.message_hashes[message as usize]),
-            Transition::Lose { message, .. } => {
-                mix_into(receiver(message), mix_in(TAG_LOSS, self.message_hashes[message as usize]))
+            Transition::Arrive { message, .. } => {
+                mix_into(receiver(message), self.message_hashes[message as usize])
             }
+            Transition::Lose { message, .. } => mix_into(
+                receiver(message),
+                mix_in(TAG_LOSS, self.message_hashes[message as usize]),
+            ),
             Transition::Crash(node) => mix_into(node, TAG_CRASH),
             Transition::Action(action) => match request_target(&self.base.acts[action].act) {
                 Some(node) => mix_into(node, mix_in(TAG_ACTION, action as u64)),
-                None => {
-                    history_hashes.iter_mut().for_each(|hash| *hash = mix_in(*hash, mix_in(TAG_ACTION, action as u64)))
-                }
+                None => history_hashes
+                    .iter_mut()
+                    .for_each(|hash| *hash = mix_in(*hash, mix_in(TAG_ACTION, action as u64))),
             },
-            Transition::Wait => history_hashes.iter_mut().for_each(|hash| *hash = mix_in(*hash, TAG_WAIT)),
+            Transition::Wait => history_hashes
+                .iter_mut()
+                .for_each(|hash| *hash = mix_in(*hash, TAG_WAIT)),
         }
         history_hashes
     }
 
     /// Applies an event, checks the new state and pushes it onto the stack.
-    fn visit(&mut self, transition: Transition, history_hashes: Vec<u64>, is_last: bool) -> StepResult {
-        let StackEntry { world, performed_actions, fault_budget, .. } =
-            self.stack.last_mut().expect("the search stack is not empty");
+    fn visit(
+        &mut self,
+        transition: Transition,
+        history_hashes: Vec<u64>,
+        is_last: bool,
+    ) -> StepResult {
+        let StackEntry {
+            world,
+            performed_actions,
+            fault_budget,
+            ..
+        } = self
+            .stack
+            .last_mut()
+            .expect("the search stack is not empty");
         let (mut performed_actions, mut fault_budget) = (*performed_actions, *fault_budget);
         let world = if is_last { world.take() } else { world.clone() };
         let mut world = world.expect("only the last event consumes the state");
         world.truncate_store(&mut self.store);
-        self.message_hashes.truncate(world.sent_message_count() as usize);
-        let SystematicSearch { plan, store, base, action_count, .. } = self;
+        self.message_hashes
+            .truncate(world.sent_message_count() as usize);
+        let SystematicSearch {
+            plan,
+            store,
+            base,
+            action_count,
+            ..
+        } = self;
         let mut shared = RunShared { plan, store };
         let mut progressed = true;
         match transition {
@@ -276,7 +320,9 @@ impl SystematicSearch {
                 performed_actions |= 1 << action;
                 world.perform_action(&mut shared, action as u32);
             }
-            Transition::Wait => progressed = world.advance_to_next_event(&mut shared, base.until_us),
+            Transition::Wait => {
+                progressed = world.advance_to_next_event(&mut shared, base.until_us)
+            }
         }
         self.path.push(transition);
         if !progressed {
@@ -295,7 +341,13 @@ impl SystematicSearch {
                 }
             }
         }
-        self.stack.push(StackEntry { world: Some(world), history_hashes, performed_actions, fault_budget, untried });
+        self.stack.push(StackEntry {
+            world: Some(world),
+            history_hashes,
+            performed_actions,
+            fault_budget,
+            untried,
+        });
         StepResult::More
     }
 
@@ -307,7 +359,10 @@ impl SystematicSearch {
             let settle = self.action_count as u32 + 2 * self.store.machine.names().len() as u32;
             let SystematicSearch { plan, store, .. } = self;
             world.run_settle_action(&mut RunShared { plan, store }, settle);
-            if let Some(found) = self.first_violated_rule(&world).and_then(|rule| self.confirm_violation(rule, true)) {
+            if let Some(found) = self
+                .first_violated_rule(&world)
+                .and_then(|rule| self.confirm_violation(rule, true))
+            {
                 self.path.pop();
                 return StepResult::Found(found);
             }
@@ -318,7 +373,11 @@ impl SystematicSearch {
 
     /// The first watched rule that was violated.
     fn first_violated_rule(&self, world: &World) -> Option<&'static str> {
-        world.violations.iter().map(|violated| violated.rule).find(|rule| self.limits.watches_rule(rule))
+        world
+            .violations
+            .iter()
+            .map(|violated| violated.rule)
+            .find(|rule| self.limits.watches_rule(rule))
     }
 
     /// Confirms a violation by replaying it on an ordinary network.
@@ -331,13 +390,20 @@ impl SystematicSearch {
     fn hash_new_messages(&mut self, world: &World, history_hashes: &[u64]) {
         for id in self.message_hashes.len() as u32..world.sent_message_count() {
             let m = self.store.trace.message(id);
-            self.message_hashes
-                .push(mix_in(history_hashes[usize::from(m.from)], u64::from(m.to) << 32 | u64::from(m.n)));
+            self.message_hashes.push(mix_in(
+                history_hashes[usize::from(m.from)],
+                u64::from(m.to) << 32 | u64::from(m.n),
+            ));
         }
     }
 
     /// The enabled events. The last one is tried first.
-    fn enabled_transitions(&mut self, world: &World, performed_actions: u64, fault_budget: u32) -> Vec<Transition> {
+    fn enabled_transitions(
+        &mut self,
+        world: &World,
+        performed_actions: u64,
+        fault_budget: u32,
+    ) -> Vec<Transition> {
         if self.path.len() >= self.depth {
             self.stats.cut += 1;
             return Vec::new();
@@ -347,11 +413,17 @@ impl SystematicSearch {
         if fault_budget > 0 {
             if self.limits.faults.contains(&Fault::Crash) {
                 let nodes = 0..self.store.machine.names().len() as NodeId;
-                transitions.extend(nodes.filter(|node| world.is_up(*node)).map(Transition::Crash));
+                transitions.extend(
+                    nodes
+                        .filter(|node| world.is_up(*node))
+                        .map(Transition::Crash),
+                );
             }
             if self.limits.faults.contains(&Fault::Loss) {
-                transitions
-                    .extend(arrivals.iter().map(|(slot, f)| Transition::Lose { slot: *slot, message: f.message }));
+                transitions.extend(arrivals.iter().map(|(slot, f)| Transition::Lose {
+                    slot: *slot,
+                    message: f.message,
+                }));
             }
         }
         if arrivals.is_empty() {
@@ -363,8 +435,10 @@ impl SystematicSearch {
                 .filter(|action| self.is_action_enabled(*action, performed_actions))
                 .map(Transition::Action),
         );
-        transitions
-            .extend(arrivals.iter().rev().map(|(slot, f)| Transition::Arrive { slot: *slot, message: f.message }));
+        transitions.extend(arrivals.iter().rev().map(|(slot, f)| Transition::Arrive {
+            slot: *slot,
+            message: f.message,
+        }));
         transitions
     }
 
@@ -383,7 +457,9 @@ impl SystematicSearch {
 
 /// Combines the processes' history hashes into the state's hash.
 fn state_hash(history_hashes: &[u64]) -> u64 {
-    history_hashes.iter().fold(0, |sum, hash| sum.wrapping_add(*hash))
+    history_hashes
+        .iter()
+        .fold(0, |sum, hash| sum.wrapping_add(*hash))
 }
 
 /// The target process, if the action is a request.
@@ -402,16 +478,25 @@ fn expand_workloads(scenario: &Scenario) -> Scenario {
         let processes = scenario.processes();
         expanded.until_us = SPAN_US;
         let operations = super::searched_operations(scenario.lab.spec());
-        expanded.acts = operations.iter().filter_map(|o| random_workload(&mut rng, o, &processes, SPAN_US)).collect();
+        expanded.acts = operations
+            .iter()
+            .filter_map(|o| random_workload(&mut rng, o, &processes, SPAN_US))
+            .collect();
     }
-    if !expanded.acts.iter().any(|a| matches!(a.act, Action::Workload(_))) {
+    if !expanded
+        .acts
+        .iter()
+        .any(|a| matches!(a.act, Action::Workload(_)))
+    {
         return expanded;
     }
     let mut requests = recorded_requests(&run(expanded.clone()));
     if scenario.acts.is_empty() {
         requests.truncate(GENERATED_REQUESTS);
     }
-    expanded.acts.retain(|a| !matches!(a.act, Action::Workload(_) | Action::Request(_)));
+    expanded
+        .acts
+        .retain(|a| !matches!(a.act, Action::Workload(_) | Action::Request(_)));
     expanded.acts.extend(requests);
     expanded.acts.sort_by_key(|a| match a.when {
         ActionTime::At(us) => us,
@@ -426,7 +511,10 @@ fn recorded_requests(run: &Run) -> Vec<PlannedAction> {
     let trace = run.trace();
     let request_ids = (0..trace.len()).filter(|id| trace.record(*id).kind == RecordKind::Request);
     let planned = request_ids.filter_map(|id| {
-        Some(PlannedAction { when: ActionTime::At(trace.record(id).at_us), act: run.action_of(id)?.clone() })
+        Some(PlannedAction {
+            when: ActionTime::At(trace.record(id).at_us),
+            act: run.action_of(id)?.clone(),
+        })
     });
     planned.collect()
 }
@@ -434,7 +522,8 @@ fn recorded_requests(run: &Run) -> Vec<PlannedAction> {
 /// Initial capacity of a [`VisitedSet`]. The capacity is always a power of two.
 const INITIAL_VISITED_CAPACITY: usize = 1 << 10;
 
-/// An insert-only set of state hashes: an open-addressing table, indexed by the low bits of each hash.
+/// An insert-only set of state hashes: an open-addressing table, indexed by the low bits of each
+/// hash.
 #[derive(Clone, Debug, Default)]
 struct VisitedSet {
     /// 0 marks an empty slot.

@@ -31,10 +31,18 @@ fn an_adversarial_run_can_be_saved_and_replayed() {
     for lab in LABS {
         let base = Scenario::empty(*lab);
         for seed in 0..6 {
-            let original =
-                adversary::run_with_adversary(&base, seed, &adversary::StartingPoint::Random, &Limits::default());
+            let original = adversary::run_with_adversary(
+                &base,
+                seed,
+                &adversary::StartingPoint::Random,
+                &Limits::default(),
+            );
             let scenario = original.scenario().clone();
-            actions += scenario.acts.iter().filter(|a| !matches!(a.act, Action::Workload(_))).count();
+            actions += scenario
+                .acts
+                .iter()
+                .filter(|a| !matches!(a.act, Action::Workload(_)))
+                .count();
             let replay = run(labs::parse(&scenario.to_json()).expect("it was saved"));
             let n = replay.trace().len().min(original.trace().len());
             assert_eq!(replay.trace().len(), n, "{} {seed}", lab.spec().id);
@@ -42,7 +50,10 @@ fn an_adversarial_run_can_be_saved_and_replayed() {
             assert_eq!(line(&replay), line(&original), "{} {seed}", lab.spec().id);
         }
     }
-    assert!(actions > 48, "once a run on the average, the adversary does something: {actions} acts");
+    assert!(
+        actions > 48,
+        "once a run on the average, the adversary does something: {actions} acts"
+    );
 }
 
 #[test]
@@ -56,37 +67,73 @@ fn the_order_in_which_a_batch_is_made_does_not_matter() {
             let forward: Vec<RunResult> = (from..from + 8).map(|i| a.attempt(i)).collect();
             let backward: Vec<RunResult> = (from..from + 8).rev().map(|i| b.attempt(i)).collect();
             let before = a.coverage().len();
-            let found = (a.merge_batch(forward).map(|f| f.number), b.merge_batch(backward).map(|f| f.number));
+            let found = (
+                a.merge_batch(forward).map(|f| f.number),
+                b.merge_batch(backward).map(|f| f.number),
+            );
             assert_eq!(found.0, found.1);
             assert_eq!(a.coverage(), b.coverage());
-            assert!(a.coverage().len() > before || before > 0, "{}", lab.spec().id);
+            assert!(
+                a.coverage().len() > before || before > 0,
+                "{}",
+                lab.spec().id
+            );
             batches_with_new_coverage += usize::from(a.coverage().len() > before);
         }
         assert_eq!(a.corpus(), b.corpus());
     }
-    println!("{batches_with_new_coverage} of {} batches saw something new", 2 * LABS.len());
+    println!(
+        "{batches_with_new_coverage} of {} batches saw something new",
+        2 * LABS.len()
+    );
     // In a small lab, the first batch may already cover everything.
     assert!(batches_with_new_coverage >= 2 * LABS.len() - 1);
 }
 
 #[test]
 fn a_search_keeps_to_its_limits() {
-    let count_faults = |s: &Scenario| s.acts.iter().filter(|a| limits::begins_fault(&a.act)).count();
+    let count_faults = |s: &Scenario| {
+        s.acts
+            .iter()
+            .filter(|a| limits::begins_fault(&a.act))
+            .count()
+    };
     for lab in sampled_cases(LABS) {
         let mut crashes = 0;
-        let only = |fault, most| Limits { faults: vec![fault], most: Some(most), ..Limits::default() };
-        for limits in [only(Fault::Crash, 3), only(Fault::Delay, 24), only(Fault::Loss, 2), only(Fault::Partition, 0)] {
+        let only = |fault, most| Limits {
+            faults: vec![fault],
+            most: Some(most),
+            ..Limits::default()
+        };
+        for limits in [
+            only(Fault::Crash, 3),
+            only(Fault::Delay, 24),
+            only(Fault::Loss, 2),
+            only(Fault::Partition, 0),
+        ] {
             let mut search = Search::new(Scenario::empty(*lab)).with_limits(limits.clone());
             for _ in 0..3 {
                 let from = search.next_run_number();
                 search.merge_batch((from..from + 4).map(|i| search.attempt(i)).collect());
             }
             for saved in search.corpus() {
-                assert!(saved.acts.iter().all(|a| limits.allows(&a.act)), "{limits:?}: {}", saved.to_json());
-                assert!(count_faults(saved) <= limits.most.unwrap_or(0) as usize, "{limits:?}: {}", saved.to_json());
+                assert!(
+                    saved.acts.iter().all(|a| limits.allows(&a.act)),
+                    "{limits:?}: {}",
+                    saved.to_json()
+                );
+                assert!(
+                    count_faults(saved) <= limits.most.unwrap_or(0) as usize,
+                    "{limits:?}: {}",
+                    saved.to_json()
+                );
                 assert!(limits.faults == [Fault::Loss] || saved.network.loss_ppm == 0);
                 assert!(saved.network.fifo);
-                crashes += saved.acts.iter().filter(|a| matches!(a.act, Action::Crash(_))).count();
+                crashes += saved
+                    .acts
+                    .iter()
+                    .filter(|a| matches!(a.act, Action::Crash(_)))
+                    .count();
             }
         }
         assert!(crashes > 0, "what is allowed happens: {}", lab.spec().id);
@@ -101,8 +148,16 @@ fn a_guided_search_covers_more_than_plain_random_runs() {
         let mut search = search;
         while search.next_run_number() < 4 * BATCH_SIZE {
             let from = search.next_run_number();
-            let found = search.merge_batch((from..from + BATCH_SIZE).map(|i| search.attempt(i)).collect());
-            assert!(found.is_none(), "nothing is broken: {:?}", found.map(|f| (f.violation, f.scenario.to_json())));
+            let found = search.merge_batch(
+                (from..from + BATCH_SIZE)
+                    .map(|i| search.attempt(i))
+                    .collect(),
+            );
+            assert!(
+                found.is_none(),
+                "nothing is broken: {:?}",
+                found.map(|f| (f.violation, f.scenario.to_json()))
+            );
         }
         search.coverage().len()
     };
@@ -122,7 +177,12 @@ fn a_guided_search_covers_more_than_plain_random_runs() {
 fn every_safety_switch_is_found_within_two_hundred_runs() {
     let mut missed = Vec::new();
     for lab in LABS {
-        for switch in lab.spec().switches.iter().filter(|s| s.sort == RuleKind::Safety) {
+        for switch in lab
+            .spec()
+            .switches
+            .iter()
+            .filter(|s| s.sort == RuleKind::Safety)
+        {
             let mut base = Scenario::empty(*lab);
             base.setup.toggle_switch(switch.name);
             let mut search = Search::new(base);
@@ -152,17 +212,31 @@ fn every_safety_switch_is_found_within_two_hundred_runs() {
     assert_eq!(missed, [""; 0]);
 }
 
-/// A client waits for a notification that is sent only once. More faults would make it ask again and hide the bug.
+/// A client waits for a notification that is sent only once. More faults would make it ask again
+/// and hide the bug.
 #[test]
 fn a_bug_that_needs_a_single_lost_message_is_found() {
     let mut base = Scenario::empty(labs::find("raft-lock").expect("the lab"));
     base.setup.toggle_switch("told-once");
-    let search =
-        Search::new(base).with_limits(Limits { faults: vec![Fault::Loss], most: Some(1), ..Limits::default() });
-    let found = (0..200).filter(|number| number % 10 == 9).find_map(|number| search.attempt(number).found);
+    let search = Search::new(base).with_limits(Limits {
+        faults: vec![Fault::Loss],
+        most: Some(1),
+        ..Limits::default()
+    });
+    let found = (0..200)
+        .filter(|number| number % 10 == 9)
+        .find_map(|number| search.attempt(number).found);
     let found = found.expect("one of the twenty messages that are said seldom");
     assert_eq!(found.violation.rule, "news");
-    assert_eq!(found.scenario.acts.iter().filter(|a| limits::begins_fault(&a.act)).count(), 1);
+    assert_eq!(
+        found
+            .scenario
+            .acts
+            .iter()
+            .filter(|a| limits::begins_fault(&a.act))
+            .count(),
+        1
+    );
 }
 
 #[test]
@@ -171,7 +245,10 @@ fn only_rules_that_are_watched_count() {
     let mut base = Scenario::empty(lab);
     base.setup.toggle_switch("no-acks");
     let first = |watched: Vec<&'static str>| {
-        let mut search = Search::new(base.clone()).with_limits(Limits { watched, ..Limits::default() });
+        let mut search = Search::new(base.clone()).with_limits(Limits {
+            watched,
+            ..Limits::default()
+        });
         let batch: Vec<RunResult> = (0..BATCH_SIZE).map(|i| search.attempt(i)).collect();
         search.merge_batch(batch).map(|f| f.violation.rule)
     };
@@ -184,15 +261,55 @@ fn only_rules_that_are_watched_count() {
 fn a_change_of_a_link_or_of_the_network_needs_its_kind_of_fault() {
     let none = LinkChange::default();
     let changes = [
-        (Fault::Loss, LinkChange { loss_ppm: Some(1), ..none }),
-        (Fault::Duplication, LinkChange { duplicate_ppm: Some(1), ..none }),
-        (Fault::Overtaking, LinkChange { fifo: Some(false), ..none }),
-        (Fault::Delay, LinkChange { delay: Some(Delay::Constant(1)), ..none }),
+        (
+            Fault::Loss,
+            LinkChange {
+                loss_ppm: Some(1),
+                ..none
+            },
+        ),
+        (
+            Fault::Duplication,
+            LinkChange {
+                duplicate_ppm: Some(1),
+                ..none
+            },
+        ),
+        (
+            Fault::Overtaking,
+            LinkChange {
+                fifo: Some(false),
+                ..none
+            },
+        ),
+        (
+            Fault::Delay,
+            LinkChange {
+                delay: Some(Delay::Constant(1)),
+                ..none
+            },
+        ),
     ];
     for (needed, change) in changes {
-        for action in [Action::Link { from: 0, to: 1, change }, Action::Network(change)] {
-            let allows = |fault: &Fault| Limits { faults: vec![*fault], ..Limits::default() }.allows(&action);
-            assert_eq!(Vec::from_iter(Fault::ALL.into_iter().filter(allows)), [needed]);
+        for action in [
+            Action::Link {
+                from: 0,
+                to: 1,
+                change,
+            },
+            Action::Network(change),
+        ] {
+            let allows = |fault: &Fault| {
+                Limits {
+                    faults: vec![*fault],
+                    ..Limits::default()
+                }
+                .allows(&action)
+            };
+            assert_eq!(
+                Vec::from_iter(Fault::ALL.into_iter().filter(allows)),
+                [needed]
+            );
         }
     }
 }

@@ -15,17 +15,26 @@ const LATE_MESSAGE_PERIOD: u64 = 2;
 /// One in this many uses them anyway, since rules may see more than deliveries and replies.
 const FORCED_LATE_MESSAGE_PERIOD: u64 = 4;
 
-/// Plays variation `number` to its end, without settling it. Its faults end where the scenario settles or ends.
+/// Plays variation `number` to its end, without settling it. Its faults end where the scenario
+/// settles or ends.
 pub fn run_variation(base: &Scenario, number: u64, limits: &Limits) -> Run {
     let mut rng = Rng::new(mix_in(base.seed, number));
-    let mut scenario = Scenario { seed: base.seed.wrapping_add(number), ..without_chosen_order(base) };
+    let mut scenario = Scenario {
+        seed: base.seed.wrapping_add(number),
+        ..without_chosen_order(base)
+    };
     scenario.network.fifo |= !limits.allows_fault(Fault::Overtaking);
     let usual_us = scenario.network.delay.p95_us().max(USUAL_DELAY_US_MIN);
     if limits.allows_fault(Fault::Delay) && rng.percent(50) {
         postpone_requests(&mut scenario, 2 * usual_us, &mut rng);
     }
-    let settles_at = |planned: &PlannedAction| time_us(planned).filter(|_| planned.act == Action::Settle);
-    let end_us = scenario.acts.iter().filter_map(settles_at).fold(scenario.until_us, u64::min);
+    let settles_at =
+        |planned: &PlannedAction| time_us(planned).filter(|_| planned.act == Action::Settle);
+    let end_us = scenario
+        .acts
+        .iter()
+        .filter_map(settles_at)
+        .fold(scenario.until_us, u64::min);
     if number.is_multiple_of(LATE_MESSAGE_PERIOD)
         && let Some(late) = late_messages::choose(&scenario, end_us, limits, rng.clone())
         && (late.is_suspicious() || number.is_multiple_of(FORCED_LATE_MESSAGE_PERIOD))
@@ -33,10 +42,17 @@ pub fn run_variation(base: &Scenario, number: u64, limits: &Limits) -> Run {
         return crate::run(late.scenario);
     }
     let mut added = Vec::new();
-    // Settling keeps delays as they are, and a protocol with timeouts may never settle on a slow network.
+    // Settling keeps delays as they are, and a protocol with timeouts may never settle on a slow
+    // network.
     for (fault, repair) in network_faults(&scenario, usual_us, limits, &mut rng) {
-        added.push(PlannedAction { when: ActionTime::At(0), act: fault });
-        added.push(PlannedAction { when: ActionTime::At(end_us), act: repair });
+        added.push(PlannedAction {
+            when: ActionTime::At(0),
+            act: fault,
+        });
+        added.push(PlannedAction {
+            when: ActionTime::At(end_us),
+            act: repair,
+        });
     }
     scenario.acts.splice(..0, added);
     let mut run = adversary::attack(scenario, end_us, rng, limits);
@@ -47,23 +63,35 @@ pub fn run_variation(base: &Scenario, number: u64, limits: &Limits) -> Run {
 }
 
 fn time_us(planned: &PlannedAction) -> Option<u64> {
-    if let ActionTime::At(us) = planned.when { Some(us) } else { None }
+    if let ActionTime::At(us) = planned.when {
+        Some(us)
+    } else {
+        None
+    }
 }
 
-/// Makes requests later. Actions at different times keep their order and at least their distance, as do those of one
-/// process.
+/// Makes requests later. Actions at different times keep their order and at least their distance,
+/// as do those of one process.
 fn postpone_requests(scenario: &mut Scenario, max_us: u64, rng: &mut Rng) {
-    scenario.acts.sort_by_key(|planned| time_us(planned).unwrap_or(u64::MAX));
+    scenario
+        .acts
+        .sort_by_key(|planned| time_us(planned).unwrap_or(u64::MAX));
     let mut shift_us = 0;
     for simultaneous in scenario.acts.chunk_by_mut(|a, b| a.when == b.when) {
         let mut offsets_us: BTreeMap<NodeId, u64> = BTreeMap::new();
         // A fault between two requests has to stay between them.
-        let has_only_requests = simultaneous.iter().all(|planned| matches!(planned.act, Action::Request(_)));
+        let has_only_requests = simultaneous
+            .iter()
+            .all(|planned| matches!(planned.act, Action::Request(_)));
         for planned in simultaneous {
-            let ActionTime::At(us) = &mut planned.when else { continue };
+            let ActionTime::At(us) = &mut planned.when else {
+                continue;
+            };
             *us += shift_us;
             if let (Action::Request(request), true) = (&planned.act, has_only_requests) {
-                *us += *offsets_us.entry(request.node).or_insert_with(|| rng.range(0, max_us));
+                *us += *offsets_us
+                    .entry(request.node)
+                    .or_insert_with(|| rng.range(0, max_us));
             }
         }
         shift_us += offsets_us.into_values().max().unwrap_or(0);
@@ -72,29 +100,67 @@ fn postpone_requests(scenario: &mut Scenario, max_us: u64, rng: &mut Rng) {
 }
 
 /// Random changes to the network and to one link, each with the action that undoes it.
-fn network_faults(scenario: &Scenario, usual_us: u64, limits: &Limits, rng: &mut Rng) -> Vec<(Action, Action)> {
-    let LinkSettings { delay, loss_ppm, duplicate_ppm, .. } = scenario.network;
+fn network_faults(
+    scenario: &Scenario,
+    usual_us: u64,
+    limits: &Limits,
+    rng: &mut Rng,
+) -> Vec<(Action, Action)> {
+    let LinkSettings {
+        delay,
+        loss_ppm,
+        duplicate_ppm,
+        ..
+    } = scenario.network;
     let (mut fault, mut repair) = (LinkChange::default(), LinkChange::default());
     if limits.allows_fault(Fault::Delay) && rng.percent(60) {
-        fault.delay = Some(Delay::Uniform { min_us: 1_000, max_us: usual_us * rng.range(2, 8) });
+        fault.delay = Some(Delay::Uniform {
+            min_us: 1_000,
+            max_us: usual_us * rng.range(2, 8),
+        });
         repair.delay = Some(delay);
     }
     if limits.allows_fault(Fault::Loss) && rng.percent(40) {
-        (fault.loss_ppm, repair.loss_ppm) = (Some(loss_ppm.max(rng.range(5, 30) as u32 * 10_000)), Some(loss_ppm));
+        (fault.loss_ppm, repair.loss_ppm) = (
+            Some(loss_ppm.max(rng.range(5, 30) as u32 * 10_000)),
+            Some(loss_ppm),
+        );
     }
     if limits.allows_fault(Fault::Duplication) && rng.percent(40) {
         fault.duplicate_ppm = Some(duplicate_ppm.max(rng.range(10, 50) as u32 * 10_000));
         repair.duplicate_ppm = Some(duplicate_ppm);
     }
-    let mut faults =
-        Vec::from_iter((fault != LinkChange::default()).then_some((Action::Network(fault), Action::Network(repair))));
+    let mut faults = Vec::from_iter(
+        (fault != LinkChange::default())
+            .then_some((Action::Network(fault), Action::Network(repair))),
+    );
     let count = scenario.processes().len() as u64;
     if limits.allows_fault(Fault::Delay) && count > 1 && rng.percent(30) {
         let from = rng.range(0, count - 1);
-        let (from, to) = (from as NodeId, ((from + rng.range(1, count - 1)) % count) as NodeId);
-        let slow = LinkChange { delay: Some(Delay::Constant(usual_us * rng.range(3, 15))), ..LinkChange::default() };
-        let reset = LinkChange { reset: true, ..LinkChange::default() };
-        faults.push((Action::Link { from, to, change: slow }, Action::Link { from, to, change: reset }));
+        let (from, to) = (
+            from as NodeId,
+            ((from + rng.range(1, count - 1)) % count) as NodeId,
+        );
+        let slow = LinkChange {
+            delay: Some(Delay::Constant(usual_us * rng.range(3, 15))),
+            ..LinkChange::default()
+        };
+        let reset = LinkChange {
+            reset: true,
+            ..LinkChange::default()
+        };
+        faults.push((
+            Action::Link {
+                from,
+                to,
+                change: slow,
+            },
+            Action::Link {
+                from,
+                to,
+                change: reset,
+            },
+        ));
     }
     faults
 }

@@ -1,7 +1,8 @@
 //! Builds a scenario action by action, where each may depend on the run so far.
 //!
-//! Unlike [`Run::apply_action`], this takes constant time for each action: it only moves forward, and its run keeps
-//! neither earlier actions nor snapshots, which every lookahead would have to copy.
+//! Unlike [`Run::apply_action`], this takes constant time for each action: it only moves forward,
+//! and its run keeps neither earlier actions nor snapshots, which every lookahead would have to
+//! copy.
 
 use super::Run;
 use super::play_out::{PlayOut, longest_wait_us};
@@ -31,7 +32,12 @@ pub struct ScenarioBuilder {
 impl ScenarioBuilder {
     /// Only with checks do records have their final ids, since violations are records too.
     pub fn new(scenario: Scenario, has_checks: bool) -> ScenarioBuilder {
-        ScenarioBuilder { scenario, run: None, has_checks, longest_wait_us: 0 }
+        ScenarioBuilder {
+            scenario,
+            run: None,
+            has_checks,
+            longest_wait_us: 0,
+        }
     }
 
     pub fn scenario(&self) -> &Scenario {
@@ -39,12 +45,16 @@ impl ScenarioBuilder {
     }
 
     pub fn finish(self, until_us: u64) -> Scenario {
-        Scenario { until_us, ..self.scenario }
+        Scenario {
+            until_us,
+            ..self.scenario
+        }
     }
 
     pub fn push(&mut self, planned: PlannedAction) {
         self.longest_wait_us = self.longest_wait_us.max(longest_wait_us(&planned.act));
-        self.run.take_if(|run| matches!(planned.when, ActionTime::After(id) if id < run.position()));
+        self.run
+            .take_if(|run| matches!(planned.when, ActionTime::After(id) if id < run.position()));
         if let Some(run) = &mut self.run {
             run.plan.push(&planned);
         }
@@ -76,7 +86,10 @@ impl ScenarioBuilder {
 
     /// See [`Run::played_out_us`]. After a `settle` action, that is when liveness is checked.
     pub fn played_out_us(&mut self, from_us: u64) -> Result<u64, String> {
-        let play_out = PlayOut { longest_wait_us: self.longest_wait_us, may_yield: false };
+        let play_out = PlayOut {
+            longest_wait_us: self.longest_wait_us,
+            may_yield: false,
+        };
         let run = self.advance_to(from_us)?;
         run.head.clear_finished_plan(&mut run.plan);
         if run.store.machine.interrupt().is_some() {
@@ -88,7 +101,11 @@ impl ScenarioBuilder {
         }
         let mut ahead = run.fork();
         while ahead.head.settling.is_in_progress() && ahead.advance_head(u64::MAX) {}
-        let checked_us = if let SettleState::Done { checked_us, .. } = ahead.head.settling { checked_us } else { 0 };
+        let checked_us = if let SettleState::Done { checked_us, .. } = ahead.head.settling {
+            checked_us
+        } else {
+            0
+        };
         Ok(checked_us.max(from_us))
     }
 
@@ -101,13 +118,25 @@ impl ScenarioBuilder {
             run.scenario.acts.clear();
             run
         });
-        let limit = if run.scenario.lab.spec().program.is_some() { PROGRAM_RECORDS_MAX } else { RECORDS_MAX };
+        let limit = if run.scenario.lab.spec().program.is_some() {
+            PROGRAM_RECORDS_MAX
+        } else {
+            RECORDS_MAX
+        };
         if run.seek_without_yielding(at_us, limit) {
             return Ok(run);
         }
-        Err(match run.interruption().filter(|stop| stop.kind != InterruptionKind::Yielded) {
-            Some(stop) => format!("the program does not get this far: {}", stop.message),
-            None => format!("the run has over {} events by now, the limit for a script", with_thousands(limit.into())),
-        })
+        Err(
+            match run
+                .interruption()
+                .filter(|stop| stop.kind != InterruptionKind::Yielded)
+            {
+                Some(stop) => format!("the program does not get this far: {}", stop.message),
+                None => format!(
+                    "the run has over {} events by now, the limit for a script",
+                    with_thousands(limit.into())
+                ),
+            },
+        )
     }
 }

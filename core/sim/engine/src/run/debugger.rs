@@ -1,4 +1,5 @@
-//! Looks inside a user's program. Nothing is recorded for this: each question replays the part of the run that it needs.
+//! Looks inside a user's program. Nothing is recorded for this: each question replays the part of
+//! the run that it needs.
 
 use super::Run;
 use lightcone_trace::causality::step_input;
@@ -6,23 +7,32 @@ use lightcone_trace::debugger::{Handler, Variable, VariableChange};
 use lightcone_trace::{NodeId, RecordId, RecordKind};
 
 impl Run {
-    /// The records that a variable's history or the search for a line covers. Each may call the interpreter.
+    /// The records that a variable's history or the search for a line covers. Each may call the
+    /// interpreter.
     pub const DEBUGGER_RECORDS_MAX: u32 = 5_000;
 
     /// The variables of a process at the cursor. Empty unless the lab runs a program.
     pub fn variables(&self, node: NodeId) -> Vec<Variable> {
-        self.store.machine.variables(&*self.cursor().protocol_state, node)
+        self.store
+            .machine
+            .variables(&*self.cursor().protocol_state, node)
     }
 
     /// The handler that produced a record, if a program did.
     pub fn handler(&self, id: RecordId) -> Option<Handler> {
-        let input = self.source_line(id).and_then(|_| step_input(self.trace(), id))?;
+        let input = self
+            .source_line(id)
+            .and_then(|_| step_input(self.trace(), id))?;
         self.after_handler(input, |run| run.latest_handler(input))
     }
 
     /// Such as "P3 runs on_request, where term (2) is greater than self.term (1); term 1 → 2."
     pub fn explain_handler(&self, handler: &Handler) -> Option<String> {
-        let findings = |run: &Run| run.store.machine.handler_findings(&*run.cursor().protocol_state, handler.node);
+        let findings = |run: &Run| {
+            run.store
+                .machine
+                .handler_findings(&*run.cursor().protocol_state, handler.node)
+        };
         let name = &self.display_names()[usize::from(handler.node)];
         handler.explain_with_findings(name, &self.after_handler(handler.input, findings))
     }
@@ -32,7 +42,8 @@ impl Run {
         let node = self.trace().record(input).node;
         let is_later_step = |later| {
             let record = self.trace().record(later);
-            record.node == node && (self.is_handler_input(later) || record.kind == RecordKind::Crash)
+            record.node == node
+                && (self.is_handler_input(later) || record.kind == RecordKind::Crash)
         };
         if input < self.position() && !(input + 1..self.position()).any(is_later_step) {
             return read(self);
@@ -45,9 +56,21 @@ impl Run {
     /// `input` must be the last one of its process before the cursor.
     fn latest_handler(&self, input: RecordId) -> Option<Handler> {
         let node = self.trace().record(input).node;
-        let (before, trace) = self.store.machine.trace_last_handler(&*self.cursor().protocol_state, node)?;
-        let after = trace.failure.as_ref().map_or_else(|| self.variables(node), |failure| failure.variables.clone());
-        Some(Handler { node, input, before, after, trace })
+        let (before, trace) = self
+            .store
+            .machine
+            .trace_last_handler(&*self.cursor().protocol_state, node)?;
+        let after = trace
+            .failure
+            .as_ref()
+            .map_or_else(|| self.variables(node), |failure| failure.variables.clone());
+        Some(Handler {
+            node,
+            input,
+            before,
+            after,
+            trace,
+        })
     }
 
     fn is_handler_input(&self, id: RecordId) -> bool {
@@ -56,17 +79,26 @@ impl Run {
 
     /// The values that a process's variable had before position `end`, oldest first.
     pub fn variable_history(&self, node: NodeId, name: &str, end: u32) -> Vec<VariableChange> {
-        let value = |run: &Run| run.variables(node).into_iter().find(|variable| variable.name == name);
+        let value = |run: &Run| {
+            run.variables(node)
+                .into_iter()
+                .find(|variable| variable.name == name)
+        };
         let mut fork = self.fork();
         fork.seek(end.saturating_sub(Run::DEBUGGER_RECORDS_MAX));
         let (mut history, mut previous) = (Vec::new(), value(&fork));
         for id in fork.position()..end.min(self.trace().len()) {
             let record = self.trace().record(id);
-            if record.node == node && (self.is_handler_input(id) || record.kind == RecordKind::Crash) {
+            if record.node == node
+                && (self.is_handler_input(id) || record.kind == RecordKind::Crash)
+            {
                 fork.seek(id + 1);
                 let current = value(&fork);
                 if current != previous {
-                    history.push(VariableChange { event: id, value: current.clone() });
+                    history.push(VariableChange {
+                        event: id,
+                        value: current.clone(),
+                    });
                     previous = current;
                 }
             }
@@ -74,7 +106,8 @@ impl Run {
         history
     }
 
-    /// The first event from position `start` to the scenario's end whose handler runs a line of the program.
+    /// The first event from position `start` to the scenario's end whose handler runs a line of the
+    /// program.
     pub fn next_event_on_line(&self, line: u32, start: u32) -> Option<RecordId> {
         let end_us = self.scenario.until_us.max(self.now_us());
         let mut fork = self.fork();
@@ -86,7 +119,11 @@ impl Run {
             if !has_record(&mut fork, id) {
                 break;
             }
-            if fork.is_handler_input(id) && fork.latest_handler(id).is_some_and(|h| h.trace.ran.contains(&line)) {
+            if fork.is_handler_input(id)
+                && fork
+                    .latest_handler(id)
+                    .is_some_and(|h| h.trace.ran.contains(&line))
+            {
                 return Some(id);
             }
         }

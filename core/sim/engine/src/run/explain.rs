@@ -7,29 +7,46 @@ use lightcone_trace::explanation::{Explanation, Question};
 use lightcone_trace::{DropReason, LAYER_LINK, NO_NODE, NONE, RecordId, RecordKind, drop_reason};
 
 impl Run {
-    /// Why something waits, or is rejected, elected or lost, at a record; `None` for ordinary records. May search the
-    /// whole past.
+    /// Why something waits, or is rejected, elected or lost, at a record; `None` for ordinary
+    /// records. May search the whole past.
     pub fn explain(&self, id: RecordId) -> Option<Explanation> {
         let record = self.trace().record(id);
         if let Some(violation) = self.store.violation(record) {
-            let arrows: Vec<_> =
-                violation.events.iter().rev().map(|&event| related_message(self.trace(), event)).collect();
-            return Some(Explanation::new(id, self.explain_violation(violation), &arrows));
+            let arrows: Vec<_> = violation
+                .events
+                .iter()
+                .rev()
+                .map(|&event| related_message(self.trace(), event))
+                .collect();
+            return Some(Explanation::new(
+                id,
+                self.explain_violation(violation),
+                &arrows,
+            ));
         }
         match record.kind {
             RecordKind::Drop => Some(self.explain_loss(id)),
             RecordKind::Link => None,
             _ if record.node == NO_NODE => None,
-            _ => {
-                self.lab_explanation(id).or_else(|| self.explain_rejection(id)).or_else(|| self.explain_pause_delay(id))
-            }
+            _ => self
+                .lab_explanation(id)
+                .or_else(|| self.explain_rejection(id))
+                .or_else(|| self.explain_pause_delay(id)),
         }
     }
 
     /// Answers a question from the [`views`](Run::views) or [`panels`](Run::panels) at the cursor.
     pub fn explain_panel_item(&self, question: Question) -> Option<Explanation> {
-        let last = self.position().checked_sub(1).filter(|_| usize::from(question.node) < self.names().len())?;
-        self.store.machine.answer(&*self.cursor().protocol_state, self.store.records(), last, question)
+        let last = self
+            .position()
+            .checked_sub(1)
+            .filter(|_| usize::from(question.node) < self.names().len())?;
+        self.store.machine.answer(
+            &*self.cursor().protocol_state,
+            self.store.records(),
+            last,
+            question,
+        )
     }
 
     fn lab_explanation(&self, id: RecordId) -> Option<Explanation> {
@@ -39,26 +56,40 @@ impl Run {
     /// For the reply to a rejected message: why it was rejected.
     fn explain_rejection(&self, id: RecordId) -> Option<Explanation> {
         let trace = self.trace();
-        let has_message = matches!(trace.record(id).kind, RecordKind::Send | RecordKind::Receive | RecordKind::Reply);
+        let has_message = matches!(
+            trace.record(id).kind,
+            RecordKind::Send | RecordKind::Receive | RecordKind::Reply
+        );
         let reply = related_message(trace, id).filter(|_| has_message)?;
         let send = trace.message(reply).send;
         let input = step_input(trace, send)?;
         if trace.message(related_message(trace, input)?).from != trace.message(reply).to {
             return None;
         }
-        let step = (input..send).filter(|&other| trace.record(other).node == trace.record(send).node);
-        let found = step.filter_map(|other| self.lab_explanation(other)).find(|found| found.rejection)?;
+        let step =
+            (input..send).filter(|&other| trace.record(other).node == trace.record(send).node);
+        let found = step
+            .filter_map(|other| self.lab_explanation(other))
+            .find(|found| found.rejection)?;
         Some(found.with_arrow(reply).at(Some(id)))
     }
 
     /// For a message that waited for a paused process.
     fn explain_pause_delay(&self, id: RecordId) -> Option<Explanation> {
         let (trace, record) = (self.trace(), self.trace().record(id));
-        let late = record.kind == RecordKind::Receive && trace.message(record.message).due_us < record.at_us;
-        let resumes = |other| (trace.record(other).kind, trace.record(other).node) == (RecordKind::Resume, record.node);
+        let late = record.kind == RecordKind::Receive
+            && trace.message(record.message).due_us < record.at_us;
+        let resumes = |other| {
+            (trace.record(other).kind, trace.record(other).node)
+                == (RecordKind::Resume, record.node)
+        };
         (late && (trace.first_at(record.at_us)..id).any(resumes)).then(|| {
-            let (name, until) = (&self.display_names()[usize::from(record.node)], millis_text(record.at_us));
-            let sentence = format!("The message had to wait because {name} was paused until {until} ms.");
+            let (name, until) = (
+                &self.display_names()[usize::from(record.node)],
+                millis_text(record.at_us),
+            );
+            let sentence =
+                format!("The message had to wait because {name} was paused until {until} ms.");
             Explanation::new(id, sentence, &[Some(record.message)])
         })
     }
@@ -67,20 +98,35 @@ impl Run {
         let (trace, record) = (self.trace(), self.trace().record(id));
         let message = Some(record.message).filter(|&message| message != NONE);
         let sender = trace.record(record.cause).node;
-        let receiver = message.map(|message| trace.message(message).to).or_else(|| self.link_peer(record.cause));
+        let receiver = message
+            .map(|message| trace.message(message).to)
+            .or_else(|| self.link_peer(record.cause));
         let from = &self.display_names()[usize::from(sender)];
-        let to = receiver.map_or("its receiver", |node| &self.display_names()[usize::from(node)]);
+        let to = receiver.map_or("its receiver", |node| {
+            &self.display_names()[usize::from(node)]
+        });
         let reason = match drop_reason(record) {
             DropReason::Loss => "this link loses messages at random".into(),
-            DropReason::Partition => format!("a partition or a blocked link separates {from} from {to}"),
+            DropReason::Partition => {
+                format!("a partition or a blocked link separates {from} from {to}")
+            }
             DropReason::Crashed => format!("{to} is down when it arrives"),
             DropReason::Act => "an action in this run drops it".into(),
         };
         let resent = message.is_some() && record.code & LAYER_LINK != 0;
-        let consequence = if resent { ", so the link layer has to send it again" } else { "" };
-        let subject = if message.is_some() { "message" } else { "link-layer acknowledgement" };
-        let triggering_message =
-            message.and_then(|message| related_message(trace, step_input(trace, trace.message(message).send)?));
+        let consequence = if resent {
+            ", so the link layer has to send it again"
+        } else {
+            ""
+        };
+        let subject = if message.is_some() {
+            "message"
+        } else {
+            "link-layer acknowledgement"
+        };
+        let triggering_message = message.and_then(|message| {
+            related_message(trace, step_input(trace, trace.message(message).send)?)
+        });
         Explanation::new(
             id,
             format!("{from}'s {subject} to {to} is lost because {reason}{consequence}."),

@@ -6,7 +6,8 @@ use lightcone_base::table::TextTable;
 use lightcone_protocol::{DynamicRole, Situation, TimingAdvice};
 use lightcone_spec::{Delay, LinkChange};
 use lightcone_trace::frame::{
-    Cell, Frame, InFlightFrame, LinkFrame, NetworkFrame, Panel, ProcessFrame, RingDetails, RuleFrame, TimerFrame,
+    Cell, Frame, InFlightFrame, LinkFrame, NetworkFrame, Panel, ProcessFrame, RingDetails,
+    RuleFrame, TimerFrame,
 };
 use lightcone_trace::{NONE, NodeId, RecordKind};
 
@@ -15,15 +16,26 @@ const ROWS_MAX: usize = 40;
 
 /// The end of a table as a panel.
 fn last_rows_panel(table: TextTable) -> Panel {
-    let TextTable { title, says: description, columns, rows } = table;
+    let TextTable {
+        title,
+        says: description,
+        columns,
+        rows,
+    } = table;
     let omitted = rows.len().saturating_sub(ROWS_MAX);
     let description = match omitted {
         0 => description,
-        n => format!("{description} Showing the last {ROWS_MAX} of {} rows.", n + ROWS_MAX),
+        n => format!(
+            "{description} Showing the last {ROWS_MAX} of {} rows.",
+            n + ROWS_MAX
+        ),
     };
     let row = |cells: Vec<String>| {
         let mut cells = cells.into_iter();
-        (cells.next().unwrap_or_default(), cells.map(Cell::plain).collect())
+        (
+            cells.next().unwrap_or_default(),
+            cells.map(Cell::plain).collect(),
+        )
     };
     Panel::Table {
         title,
@@ -34,16 +46,26 @@ fn last_rows_panel(table: TextTable) -> Panel {
 }
 
 impl Run {
-    /// The state at the cursor, without the lab's [`panels`](Run::panels). A process's `name` is its id; other texts have
-    /// display names.
+    /// The state at the cursor, without the lab's [`panels`](Run::panels). A process's `name` is
+    /// its id; other texts have display names.
     pub fn frame(&self) -> Frame {
         let world = self.cursor();
         let machine = &self.store.machine;
-        let violated = |rule: &str| world.violations.iter().find(|v| v.rule == rule).map(|v| v.record);
+        let violated = |rule: &str| {
+            world
+                .violations
+                .iter()
+                .find(|v| v.rule == rule)
+                .map(|v| v.record)
+        };
         let rules = machine.spec().rules.iter();
-        let rules = rules.map(|r| RuleFrame { rule: r.name.into(), violated: violated(r.name) });
-        let mut processes: Vec<ProcessFrame> =
-            (0..world.processes.len()).map(|i| self.process_frame(world, i)).collect();
+        let rules = rules.map(|r| RuleFrame {
+            rule: r.name.into(),
+            violated: violated(r.name),
+        });
+        let mut processes: Vec<ProcessFrame> = (0..world.processes.len())
+            .map(|i| self.process_frame(world, i))
+            .collect();
         for (node, badges) in machine.badges(&*world.protocol_state) {
             processes[usize::from(node)].badges = badges;
         }
@@ -59,20 +81,27 @@ impl Run {
         }
     }
 
-    /// The lab's panels at the cursor, including the last rows of its table. Scripts rely on their released form; the
-    /// page shows [`views`](Run::views) instead. Not cached.
+    /// The lab's panels at the cursor, including the last rows of its table. Scripts rely on their
+    /// released form; the page shows [`views`](Run::views) instead. Not cached.
     pub fn panels(&self) -> Vec<Panel> {
         let mut panels = self.store.machine.panels(&*self.cursor().protocol_state);
         panels.extend(self.with_ids().summary_table().map(last_rows_panel));
         panels
     }
 
-    /// What the page and reports show of the lab at the cursor. The form may change between releases. Not cached: call
-    /// it only for display.
+    /// What the page and reports show of the lab at the cursor. The form may change between
+    /// releases. Not cached: call it only for display.
     pub fn views(&self) -> Vec<Panel> {
         let machine = &self.store.machine;
-        let mut views = machine.views(&*self.cursor().protocol_state, self.store.records(), self.position());
-        if !views.iter().any(|view| view.title().eq_ignore_ascii_case(machine.spec().sheet)) {
+        let mut views = machine.views(
+            &*self.cursor().protocol_state,
+            self.store.records(),
+            self.position(),
+        );
+        if !views
+            .iter()
+            .any(|view| view.title().eq_ignore_ascii_case(machine.spec().sheet))
+        {
             views.extend(self.summary_table().map(last_rows_panel));
         }
         views
@@ -80,43 +109,67 @@ impl Run {
 
     /// The rest of the ring among the [`views`](Run::views) that has this title.
     pub fn ring_details(&self, title: &str) -> RingDetails {
-        self.store.machine.ring_details(&*self.cursor().protocol_state, self.store.records(), self.position(), title)
+        self.store.machine.ring_details(
+            &*self.cursor().protocol_state,
+            self.store.records(),
+            self.position(),
+            title,
+        )
     }
 
     /// The view that the lab's assignments ask for, with all its rows up to the cursor.
     pub fn unabridged_table(&self) -> Option<Panel> {
         let machine = &self.store.machine;
         let title = Some(machine.spec().screen.table).filter(|title| !title.is_empty())?;
-        let views = machine.unabridged_views(&*self.cursor().protocol_state, self.store.records(), self.position());
+        let views = machine.unabridged_views(
+            &*self.cursor().protocol_state,
+            self.store.records(),
+            self.position(),
+        );
         views.into_iter().find(|view| view.title() == title)
     }
 
     /// The lab's summary table up to the cursor, if it has one.
     pub fn summary_table(&self) -> Option<TextTable> {
-        self.store.machine.sheet(self.store.records(), self.position())
+        self.store
+            .machine
+            .sheet(self.store.records(), self.position())
     }
 
     /// The processes that have a role at the cursor.
     pub fn processes_in_role(&self, role: DynamicRole) -> Vec<NodeId> {
-        self.store.machine.processes_in_role(&*self.cursor().protocol_state, role)
+        self.store
+            .machine
+            .processes_in_role(&*self.cursor().protocol_state, role)
     }
 
     /// The one-click situations offered at the cursor.
     pub fn situations(&self) -> Vec<Situation> {
-        self.store.machine.situations(&*self.cursor().protocol_state)
+        self.store
+            .machine
+            .situations(&*self.cursor().protocol_state)
     }
 
     /// Predicts how the settings behave on the network at the cursor.
     pub fn timing_advice(&self) -> Option<TimingAdvice> {
-        self.store.machine.outlook(self.cursor().network.default_settings())
+        self.store
+            .machine
+            .outlook(self.cursor().network.default_settings())
     }
 
     /// The lab's metrics at the cursor.
     pub fn metrics(&self) -> Vec<(&'static str, u64)> {
         // A cluster that is down has no events, but its outage continues.
-        let sought_us = self.sought.filter(|(position, _)| *position == self.position()).map_or(0, |(_, us)| us);
+        let sought_us = self
+            .sought
+            .filter(|(position, _)| *position == self.position())
+            .map_or(0, |(_, us)| us);
         let idle_until_us = sought_us.min(self.scenario.until_us).max(self.now_us());
-        self.store.machine.metrics_after_idling(&*self.cursor().protocol_state, self.now_us(), idle_until_us)
+        self.store.machine.metrics_after_idling(
+            &*self.cursor().protocol_state,
+            self.now_us(),
+            idle_until_us,
+        )
     }
 
     fn process_frame(&self, world: &World, index: usize) -> ProcessFrame {
@@ -151,10 +204,18 @@ impl Run {
                     copy: f.copy,
                     from: f.from,
                     to: f.to,
-                    n: if is_ack { 0 } else { self.store.trace.message(f.message).n },
+                    n: if is_ack {
+                        0
+                    } else {
+                        self.store.trace.message(f.message).n
+                    },
                     sent_us: f.sent_us,
                     arrive_us: f.arrive_us,
-                    label: if is_ack { "ack".into() } else { self.display_message_label(f.message) },
+                    label: if is_ack {
+                        "ack".into()
+                    } else {
+                        self.display_message_label(f.message)
+                    },
                     link: is_ack || self.store.trace.record(f.origin).kind == RecordKind::Link,
                     origin: f.origin,
                 }
@@ -174,9 +235,26 @@ impl Run {
             if overrides.blocked == Some(true) {
                 blocked.push((from, to));
             }
-            if (LinkChange { blocked: None, ..overrides }) != LinkChange::default() {
-                let LinkChange { delay, loss_ppm, duplicate_ppm, fifo, .. } = overrides;
-                links.push(LinkFrame { from, to, delay: delay.map(Delay::json), loss_ppm, duplicate_ppm, fifo });
+            if (LinkChange {
+                blocked: None,
+                ..overrides
+            }) != LinkChange::default()
+            {
+                let LinkChange {
+                    delay,
+                    loss_ppm,
+                    duplicate_ppm,
+                    fifo,
+                    ..
+                } = overrides;
+                links.push(LinkFrame {
+                    from,
+                    to,
+                    delay: delay.map(Delay::json),
+                    loss_ppm,
+                    duplicate_ppm,
+                    fifo,
+                });
             }
         }
         NetworkFrame {

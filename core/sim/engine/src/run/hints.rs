@@ -24,19 +24,37 @@ impl HintSource {
 }
 
 impl Run {
-    /// The lab's hints for the whole run, and their source for single records. `None` if the lab gives no hints.
+    /// The lab's hints for the whole run, and their source for single records. `None` if the lab
+    /// gives no hints.
     pub fn start_hints(&self) -> Option<(RunHints, HintSource)> {
-        self.store.machine.start_hints().map(|(hints, source)| (hints, HintSource(source)))
+        self.store
+            .machine
+            .start_hints()
+            .map(|(hints, source)| (hints, HintSource(source)))
     }
 
     /// Adds a record's hints to `hints`. A source must see every record once, in order.
-    pub fn collect_hints(&self, source: &mut HintSource, record: HintedRecord, hints: &mut Vec<Hint>) {
-        self.store.machine.collect_hints(&mut *source.0, self.store.records(), record, hints);
+    pub fn collect_hints(
+        &self,
+        source: &mut HintSource,
+        record: HintedRecord,
+        hints: &mut Vec<Hint>,
+    ) {
+        self.store
+            .machine
+            .collect_hints(&mut *source.0, self.store.records(), record, hints);
     }
 
     /// Adds a record's hints about tracks. Call it after [`Run::collect_hints`].
-    pub fn collect_track_hints(&self, source: &mut HintSource, record: HintedRecord, hints: &mut Vec<TrackHint>) {
-        self.store.machine.collect_track_hints(&mut *source.0, self.store.records(), record, hints);
+    pub fn collect_track_hints(
+        &self,
+        source: &mut HintSource,
+        record: HintedRecord,
+        hints: &mut Vec<TrackHint>,
+    ) {
+        self.store
+            .machine
+            .collect_track_hints(&mut *source.0, self.store.records(), record, hints);
     }
 
     /// See [`DiagramHints::overview_group`](lightcone_protocol::DiagramHints::overview_group).

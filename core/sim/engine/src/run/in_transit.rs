@@ -36,9 +36,14 @@ impl Run {
                 && !world.is_released(flight)
                 && !world.is_delivered_by_link(self.trace().message(flight.message))
         };
-        let message =
-            |flight: &Flight| MessageInTransit { id: flight.message, copy: flight.copy, from: flight.from, to };
-        let mut messages: Vec<MessageInTransit> = world.in_flight().filter(is_waiting).map(message).collect();
+        let message = |flight: &Flight| MessageInTransit {
+            id: flight.message,
+            copy: flight.copy,
+            from: flight.from,
+            to,
+        };
+        let mut messages: Vec<MessageInTransit> =
+            world.in_flight().filter(is_waiting).map(message).collect();
         messages.sort();
         // A retransmission is the same message.
         messages.dedup();
@@ -49,7 +54,10 @@ impl Run {
     pub fn is_chosen_by_hand(&self, record: &Record) -> bool {
         matches!(record.kind, RecordKind::Receive | RecordKind::Drop)
             && record.message != NONE
-            && self.scenario.setup.is_holding_at(record.at_us.saturating_sub(1))
+            && self
+                .scenario
+                .setup
+                .is_holding_at(record.at_us.saturating_sub(1))
     }
 
     pub fn obstacle_for(&self, message: MessageInTransit) -> Option<Obstacle> {
@@ -62,20 +70,33 @@ impl Run {
             return Some(Obstacle::Partition);
         }
         let first = if machine.reliable_links() && !machine.reliable_links_reorder() {
-            let is_released = |id| world.in_flight().any(|flight| flight.message == id && world.is_released(flight));
-            world.undelivered_frames(message.from, message.to).find(|id| !is_released(*id))
+            let is_released = |id| {
+                world
+                    .in_flight()
+                    .any(|flight| flight.message == id && world.is_released(flight))
+            };
+            world
+                .undelivered_frames(message.from, message.to)
+                .find(|id| !is_released(*id))
         } else if world.network.is_fifo(from, to) {
-            self.in_transit_to(message.to).iter().find(|other| other.from == message.from).map(|other| other.id)
+            self.in_transit_to(message.to)
+                .iter()
+                .find(|other| other.from == message.from)
+                .map(|other| other.id)
         } else {
             None
         };
-        first.filter(|first| *first < message.id).map(Obstacle::Earlier)
+        first
+            .filter(|first| *first < message.id)
+            .map(Obstacle::Earlier)
     }
 
     /// The deadlines in µs and the names of a process's timers, with the next one first.
     pub fn running_timers(&self, node: NodeId) -> Vec<(u64, &'static str)> {
         let armed = self.cursor().processes[usize::from(node)].armed_timers();
-        let mut timers: Vec<_> = armed.map(|slot| (slot.due_us, self.store.machine.timer_name(slot.timer))).collect();
+        let mut timers: Vec<_> = armed
+            .map(|slot| (slot.due_us, self.store.machine.timer_name(slot.timer)))
+            .collect();
         timers.sort_unstable();
         timers
     }

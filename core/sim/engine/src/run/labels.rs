@@ -20,20 +20,26 @@ impl Run {
         self.store.timer_name(record)
     }
 
-    /// Whether a record is the expiry of a timer that is no timeout, such as the end of a disk write.
+    /// Whether a record is the expiry of a timer that is no timeout, such as the end of a disk
+    /// write.
     pub fn is_plain_timer(&self, record: &Record) -> bool {
         matches!(self.store.detail(record), Some(Detail::Timer(timer, _)) if !self.store.machine.is_timeout(*timer))
     }
 
     /// The protocol's clock before and after a record, for display.
     pub fn protocol_clock(&self, id: RecordId) -> Option<(Vec<u32>, Vec<u32>)> {
-        self.own_clock(id).or_else(|| self.store.machine.clock_from_past(self.store.records(), id))
+        self.own_clock(id)
+            .or_else(|| self.store.machine.clock_from_past(self.store.records(), id))
     }
 
-    /// The clock before and after a record, if its note has both. The answers of guides and exercises depend on it.
+    /// The clock before and after a record, if its note has both. The answers of guides and
+    /// exercises depend on it.
     pub fn own_clock(&self, id: RecordId) -> Option<(Vec<u32>, Vec<u32>)> {
         let note = self.store.note(self.store.trace.record(id))?;
-        self.store.machine.own_clock(note).map(|(before, after)| (before.to_vec(), after.to_vec()))
+        self.store
+            .machine
+            .own_clock(note)
+            .map(|(before, after)| (before.to_vec(), after.to_vec()))
     }
 
     /// The observer's vector stamp of a record, offset by the initial values of the lab's clocks.
@@ -43,20 +49,30 @@ impl Run {
         Some(self.store.machine.observed(record.node, stamp))
     }
 
-    /// An explanation of a record, and a literature reference. Timeouts fall back to the timer's description.
+    /// An explanation of a record, and a literature reference. Timeouts fall back to the timer's
+    /// description.
     pub fn rule_for_event(&self, id: RecordId) -> Option<(String, &'static str)> {
         let record = self.store.trace.record(id);
         let note = self.store.note(record);
-        note.and_then(|note| self.store.machine.why(record.kind, record.node, note)).or_else(|| {
-            let name = self.timer_of(record)?;
-            let timer = self.scenario().lab.spec().timers.iter().find(|timer| timer.name == name)?;
-            Some((timer.why.into(), timer.source))
-        })
+        note.and_then(|note| self.store.machine.why(record.kind, record.node, note))
+            .or_else(|| {
+                let name = self.timer_of(record)?;
+                let timer = self
+                    .scenario()
+                    .lab
+                    .spec()
+                    .timers
+                    .iter()
+                    .find(|timer| timer.name == name)?;
+                Some((timer.why.into(), timer.source))
+            })
     }
 
     /// The line of the program that produced a record.
     pub fn source_line(&self, id: RecordId) -> Option<u32> {
-        self.store.machine.source_line(self.store.note(self.store.trace.record(id))?)
+        self.store
+            .machine
+            .source_line(self.store.note(self.store.trace.record(id))?)
     }
 
     /// The lab's short name for a notable record.
@@ -66,25 +82,36 @@ impl Run {
 
     /// Explanations of a record, each with the record it belongs to and a literature reference.
     ///
-    /// The first is the record's own, or else that of the input that caused it. A receive also gets the sender's side:
-    /// that of the send (only if the receiver has none) or, if the send has none, that of the sender's input.
+    /// The first is the record's own, or else that of the input that caused it. A receive also gets
+    /// the sender's side: that of the send (only if the receiver has none) or, if the send has
+    /// none, that of the sender's input.
     pub fn reasons(&self, id: RecordId) -> Vec<(RecordId, String, &'static str)> {
         let record = self.store.trace.record(id);
         let cause = (record.cause != NONE).then_some(record.cause);
-        let reason = |event: RecordId| self.rule_for_event(event).map(|(text, source)| (event, text, source));
+        let reason = |event: RecordId| {
+            self.rule_for_event(event)
+                .map(|(text, source)| (event, text, source))
+        };
         let input_of = |event: RecordId| {
             let event = self.store.trace.record(event);
-            let is_same_node = |cause_id: &RecordId| self.store.trace.record(*cause_id).node == event.node;
-            Some(event.cause).filter(|&cause_id| cause_id != NONE).filter(is_same_node)
+            let is_same_node =
+                |cause_id: &RecordId| self.store.trace.record(*cause_id).node == event.node;
+            Some(event.cause)
+                .filter(|&cause_id| cause_id != NONE)
+                .filter(is_same_node)
         };
         let input_reason = |event: RecordId| reason(input_of(event)?);
         let action_reason = || Some((id, crate::story::explain_action(self, id)?, ""));
-        let local_reason = reason(id).or_else(|| input_reason(id)).or_else(action_reason);
-        let sender_reason = cause.filter(|_| record.kind == RecordKind::Receive).and_then(|send| match reason(send) {
-            // The explanation of a send is generic and adds nothing to the receiver's.
-            Some(send_reason) => Some(send_reason).filter(|_| local_reason.is_none()),
-            None => input_reason(send),
-        });
+        let local_reason = reason(id)
+            .or_else(|| input_reason(id))
+            .or_else(action_reason);
+        let sender_reason = cause
+            .filter(|_| record.kind == RecordKind::Receive)
+            .and_then(|send| match reason(send) {
+                // The explanation of a send is generic and adds nothing to the receiver's.
+                Some(send_reason) => Some(send_reason).filter(|_| local_reason.is_none()),
+                None => input_reason(send),
+            });
         local_reason.into_iter().chain(sender_reason).collect()
     }
 
@@ -100,10 +127,13 @@ impl Run {
 
     /// Whether a receive discards its application message.
     pub fn discards_item(&self, record: &Record) -> bool {
-        self.store.note(record).is_some_and(|note| self.store.machine.discards_item(note))
+        self.store
+            .note(record)
+            .is_some_and(|note| self.store.machine.discards_item(note))
     }
 
-    /// A record's samples for the lab's series. Ask in the order of the trace: going back reads all earlier records again.
+    /// A record's samples for the lab's series. Ask in the order of the trace: going back reads all
+    /// earlier records again.
     pub fn samples(&self, id: RecordId) -> Vec<Sample> {
         let metered = self.store.machine.metered_samples(self.store.records(), id);
         metered.into_iter().chain(self.note_samples(id)).collect()
@@ -113,18 +143,24 @@ impl Run {
     pub fn timed_samples(&self) -> Vec<(u64, Sample)> {
         let (trace, now_us) = (self.trace(), self.now_us());
         let end = self.position().min(trace.len());
-        let (mut samples, open) = self.store.machine.replay_meter(self.store.records(), end, now_us);
+        let (mut samples, open) =
+            self.store
+                .machine
+                .replay_meter(self.store.records(), end, now_us);
         for id in trace.first()..end {
             samples.extend(self.note_samples(id).into_iter().map(|sample| (id, sample)));
         }
         samples.sort_by_key(|(id, _)| *id);
-        let timed = samples.into_iter().map(|(id, sample)| (trace.record(id).at_us, sample));
+        let timed = samples
+            .into_iter()
+            .map(|(id, sample)| (trace.record(id).at_us, sample));
         timed.chain(open.map(|sample| (now_us, sample))).collect()
     }
 
     fn note_samples(&self, id: RecordId) -> Vec<Sample> {
         let note = self.store.note(self.store.trace.record(id));
-        note.map(|note| self.store.machine.samples(note)).unwrap_or_default()
+        note.map(|note| self.store.machine.samples(note))
+            .unwrap_or_default()
     }
 
     /// The action that an action, request or refusal record refers to.

@@ -15,7 +15,10 @@ impl Run {
     /// The user's name for an event.
     pub fn event_name(&self, id: RecordId) -> Option<&str> {
         let record = self.trace().record(id);
-        self.event_names.get(&(record.node, record.tick)).filter(|_| record.kind.ticks()).map(String::as_str)
+        self.event_names
+            .get(&(record.node, record.tick))
+            .filter(|_| record.kind.ticks())
+            .map(String::as_str)
     }
 
     /// Whether the user has named any event, even one that has not happened yet.
@@ -33,7 +36,8 @@ impl Run {
         self.store.machine.display_message_label(id)
     }
 
-    /// The same run without the user's names, for output that programs read. May cost a [fork](Run::fork).
+    /// The same run without the user's names, for output that programs read. May cost a
+    /// [fork](Run::fork).
     pub fn with_ids(&self) -> Cow<'_, Run> {
         if self.display_names() == self.names() && !self.has_event_names() {
             return Cow::Borrowed(self);
@@ -47,7 +51,10 @@ impl Run {
     }
 
     pub(crate) fn explain_violation(&self, violation: &Violation) -> String {
-        let with_names = self.store.machine.display_violation(&*self.head.protocol_state, violation);
+        let with_names = self
+            .store
+            .machine
+            .display_violation(&*self.head.protocol_state, violation);
         with_names.unwrap_or_else(|| violation.explain.clone())
     }
 }

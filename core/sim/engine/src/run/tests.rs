@@ -8,7 +8,8 @@ use lightcone_spec::Setup;
 use lightcone_test_support::{sampled_cases, scaled_cases};
 use std::convert::Infallible;
 
-/// Plays a scenario while discarding old records, and collects each record's line before it is discarded.
+/// Plays a scenario while discarding old records, and collects each record's line before it is
+/// discarded.
 fn play_discarding_records(scenario: Scenario, keep: u32) -> (Run, Vec<String>) {
     let (mut run, mut lines) = (Run::new(scenario), Vec::new());
     let Ok(()) = run.play(keep, |run| {
@@ -20,24 +21,51 @@ fn play_discarding_records(scenario: Scenario, keep: u32) -> (Run, Vec<String>) 
 }
 
 fn assert_discarding_changes_nothing(scenario: &Scenario, keep: u32) {
-    let (mut full, (mut trimmed, mut lines)) = (run(scenario.clone()), play_discarding_records(scenario.clone(), keep));
+    let (mut full, (mut trimmed, mut lines)) = (
+        run(scenario.clone()),
+        play_discarding_records(scenario.clone(), keep),
+    );
     let name = format!("{}, seed {}", scenario.lab.spec().id, scenario.seed);
     assert_eq!(full.settle(), trimmed.settle(), "{name}");
-    assert!(full.frame() == trimmed.frame(), "{name} ends in another way");
+    assert!(
+        full.frame() == trimmed.frame(),
+        "{name} ends in another way"
+    );
     lines.extend((lines.len() as u32..trimmed.position()).map(|id| trimmed.json_line(id)));
-    assert!(lines.iter().cloned().eq((0..full.position()).map(|id| full.json_line(id))), "{name}");
-    assert_eq!((full.hash(), full.violations()), (trimmed.hash(), trimmed.violations()), "{name}");
-    assert_eq!((full.first_position(), full.metrics()), (0, trimmed.metrics()), "{name}");
+    assert!(
+        lines
+            .iter()
+            .cloned()
+            .eq((0..full.position()).map(|id| full.json_line(id))),
+        "{name}"
+    );
+    assert_eq!(
+        (full.hash(), full.violations()),
+        (trimmed.hash(), trimmed.violations()),
+        "{name}"
+    );
+    assert_eq!(
+        (full.first_position(), full.metrics()),
+        (0, trimmed.metrics()),
+        "{name}"
+    );
     // Seeking still works within the kept records.
     for position in [0, trimmed.first_position() + 70, trimmed.first_position()] {
         trimmed.seek(position);
         full.seek(position.max(trimmed.first_position()));
-        assert!(trimmed.frame() == full.frame(), "{name} was different at {position}");
+        assert!(
+            trimmed.frame() == full.frame(),
+            "{name} was different at {position}"
+        );
     }
     trimmed.seek_time(0, 0);
     assert_eq!(
         trimmed.position(),
-        if trimmed.first_position() > 0 { trimmed.first_position() } else { trimmed.trace().count_until(0) },
+        if trimmed.first_position() > 0 {
+            trimmed.first_position()
+        } else {
+            trimmed.trace().count_until(0)
+        },
         "{name}"
     );
 }
@@ -48,7 +76,10 @@ fn discarding_old_records_does_not_change_a_run() {
     let mut trimmed_runs = 0;
     for lab in LABS {
         for builtin in sampled_cases(lab.spec().scenarios) {
-            assert_discarding_changes_nothing(&labs::parse(&builtin.json()).expect("a scenario"), 10);
+            assert_discarding_changes_nothing(
+                &labs::parse(&builtin.json()).expect("a scenario"),
+                10,
+            );
         }
         for seed in 0..runs_per_lab {
             let scenario = random_scenario(*lab, &Setup::default(), seed);
@@ -56,5 +87,8 @@ fn discarding_old_records_does_not_change_a_run() {
             trimmed_runs += u64::from(play_discarding_records(scenario, 10).0.first_position() > 0);
         }
     }
-    assert!(12 * trimmed_runs > 5 * runs_per_lab * LABS.len() as u64, "{trimmed_runs} runs were long enough");
+    assert!(
+        12 * trimmed_runs > 5 * runs_per_lab * LABS.len() as u64,
+        "{trimmed_runs} runs were long enough"
+    );
 }

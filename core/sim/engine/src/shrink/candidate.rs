@@ -1,16 +1,17 @@
 //! Drafts: scenarios in a form that is stable under shrinking.
 //!
-//! Scenarios anchor actions to record ids, which shift when anything earlier is removed. A candidate describes the
-//! record instead: "the third `persist` of S2". While actions are being removed it uses "the first since 20 ms",
-//! because the remaining records keep their times but not their counts. Playing a candidate resolves these descriptions
-//! and yields an ordinary scenario.
+//! Scenarios anchor actions to record ids, which shift when anything earlier is removed. A
+//! candidate describes the record instead: "the third `persist` of S2". While actions are being
+//! removed it uses "the first since 20 ms", because the remaining records keep their times but not
+//! their counts. Playing a candidate resolves these descriptions and yields an ordinary scenario.
 
 use crate::explore::{Condition, Limits};
 use crate::{Run, ViolationReport};
 use lightcone_scenario::Scenario;
 use lightcone_spec::{Delay, LinkSettings, RuleKind};
 use lightcone_trace::{
-    Action, ActionTime, MessageChange, MessageSelector, NO_NODE, NodeId, PlannedAction, Record, RecordId, RecordKind,
+    Action, ActionTime, MessageChange, MessageSelector, NO_NODE, NodeId, PlannedAction, Record,
+    RecordId, RecordKind,
 };
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -24,8 +25,14 @@ pub(super) const EXPLICIT_NETWORK_DELAY_US: u64 = 10_000;
 pub(super) enum Trigger {
     /// After every event at or before this time, in microseconds.
     At(u64),
-    /// Right after the `nth` record (from 1) of `kind` at `node` since `since_us`, even in the middle of a step.
-    AfterRecord { node: NodeId, kind: RecordKind, nth: u32, since_us: u64 },
+    /// Right after the `nth` record (from 1) of `kind` at `node` since `since_us`, even in the
+    /// middle of a step.
+    AfterRecord {
+        node: NodeId,
+        kind: RecordKind,
+        nth: u32,
+        since_us: u64,
+    },
 }
 
 /// An action of a candidate.
@@ -62,28 +69,47 @@ pub(super) struct CandidateResult {
 impl Candidate {
     /// Converts a scenario to a candidate, looking up its anchor records in `run`.
     pub(super) fn from_scenario(scenario: &Scenario, run: &Run) -> Candidate {
-        let mut base = Scenario { acts: Vec::new(), steps: Vec::new(), ..scenario.clone() };
+        let mut base = Scenario {
+            acts: Vec::new(),
+            steps: Vec::new(),
+            ..scenario.clone()
+        };
         base.set_user_names(scenario.user_names());
         let actions = scenario.acts.iter().filter_map(|planned| {
             let trigger = match planned.when {
                 ActionTime::At(us) => Trigger::At(us),
-                ActionTime::After(id) if id < run.trace().len() => trigger_for_record(run, id, false),
+                ActionTime::After(id) if id < run.trace().len() => {
+                    trigger_for_record(run, id, false)
+                }
                 // The anchor record never occurs.
                 ActionTime::After(_) => return None,
             };
-            Some(CandidateAction { trigger, action: with_stable_message_selector(&planned.act, run) })
+            Some(CandidateAction {
+                trigger,
+                action: with_stable_message_selector(&planned.act, run),
+            })
         });
-        Candidate { base, actions: actions.collect() }
+        Candidate {
+            base,
+            actions: actions.collect(),
+        }
     }
 
     /// Whether the candidate contains a workload.
     pub(super) fn has_workloads(&self) -> bool {
-        self.actions.iter().any(|s| matches!(s.action, Action::Workload(_)))
+        self.actions
+            .iter()
+            .any(|s| matches!(s.action, Action::Workload(_)))
     }
 
     /// Whether the network has random delays, loss or duplication.
     pub(super) fn has_random_network(&self) -> bool {
-        let LinkSettings { delay, loss_ppm, duplicate_ppm, .. } = self.base.network;
+        let LinkSettings {
+            delay,
+            loss_ppm,
+            duplicate_ppm,
+            ..
+        } = self.base.network;
         !matches!(delay, Delay::Constant(_)) || loss_ppm > 0 || duplicate_ppm > 0
     }
 
@@ -93,26 +119,39 @@ impl Candidate {
         self.run_with_anchored_actions(&mut run, self.base.until_us, None);
         let mut scenario = run.scenario().clone();
         let violation = condition.find(&run);
-        let at_us = violation.as_ref().map_or(run.now_us(), |v| run.trace().record(v.id).at_us);
+        let at_us = violation
+            .as_ref()
+            .map_or(run.now_us(), |v| run.trace().record(v.id).at_us);
         if violation.is_some() {
             truncate_scenario(&mut scenario, at_us);
         }
         let records = violation.as_ref().map_or(run.trace().len(), |v| v.id + 1);
-        CandidateResult { scenario, violation, at_us, needed_settling: false, record_count: records, run }
+        CandidateResult {
+            scenario,
+            violation,
+            at_us,
+            needed_settling: false,
+            record_count: records,
+            run,
+        }
     }
 
     /// A new run with only the timed actions.
     fn start_run(&self) -> Run {
         let mut scenario = self.base.clone();
         let timed = |s: &CandidateAction| match s.trigger {
-            Trigger::At(us) => Some(PlannedAction { when: ActionTime::At(us), act: s.action.clone() }),
+            Trigger::At(us) => Some(PlannedAction {
+                when: ActionTime::At(us),
+                act: s.action.clone(),
+            }),
             Trigger::AfterRecord { .. } => None,
         };
         scenario.acts = self.actions.iter().filter_map(timed).collect();
         Run::new(scenario)
     }
 
-    /// Plays the candidate until a watched rule is violated or it ends. Then settles, if `settle` is set and none was.
+    /// Plays the candidate until a watched rule is violated or it ends. Then settles, if `settle`
+    /// is set and none was.
     pub(super) fn run_until_violation(&self, settle: bool, limits: &Limits) -> CandidateResult {
         let mut run = self.start_run();
         self.run_with_anchored_actions(&mut run, self.base.until_us, Some(limits));
@@ -122,28 +161,57 @@ impl Candidate {
             run.settle();
         }
         let violation = limits.first_violation(&run);
-        let at_us = violation.as_ref().map_or(run.now_us(), |v| run.trace().record(v.id).at_us);
+        let at_us = violation
+            .as_ref()
+            .map_or(run.now_us(), |v| run.trace().record(v.id).at_us);
         if violation.is_some() && !settled {
             truncate_scenario(&mut scenario, at_us);
         }
         let records = violation.as_ref().map_or(run.trace().len(), |v| v.id + 1);
-        CandidateResult { scenario, violation, at_us, needed_settling: settled, record_count: records, run }
+        CandidateResult {
+            scenario,
+            violation,
+            at_us,
+            needed_settling: settled,
+            record_count: records,
+            run,
+        }
     }
 
-    fn run_with_anchored_actions(&self, run: &mut Run, until_us: u64, stop_limits: Option<&Limits>) {
+    fn run_with_anchored_actions(
+        &self,
+        run: &mut Run,
+        until_us: u64,
+        stop_limits: Option<&Limits>,
+    ) {
         let is_anchored = |s: &&CandidateAction| matches!(s.trigger, Trigger::AfterRecord { .. });
-        let mut waiting: Vec<(&CandidateAction, u32)> =
-            self.actions.iter().filter(is_anchored).map(|entry| (entry, 0)).collect();
+        let mut waiting: Vec<(&CandidateAction, u32)> = self
+            .actions
+            .iter()
+            .filter(is_anchored)
+            .map(|entry| (entry, 0))
+            .collect();
         let mut next_record = 0;
         while stop_limits.is_none_or(|limits| limits.first_violation(run).is_none()) {
-            let complete = run.seek_time(until_us, if waiting.is_empty() { BATCH_RECORDS } else { 1 });
+            let complete =
+                run.seek_time(until_us, if waiting.is_empty() { BATCH_RECORDS } else { 1 });
             while next_record < run.trace().len() && !waiting.is_empty() {
                 let record = *run.trace().record(next_record);
                 next_record += 1;
                 let mut due = Vec::new();
                 waiting.retain_mut(|(entry, match_count)| {
-                    let Trigger::AfterRecord { node, kind, nth, since_us } = entry.trigger else { return false };
-                    *match_count += u32::from((node, kind) == (record.node, record.kind) && record.at_us >= since_us);
+                    let Trigger::AfterRecord {
+                        node,
+                        kind,
+                        nth,
+                        since_us,
+                    } = entry.trigger
+                    else {
+                        return false;
+                    };
+                    *match_count += u32::from(
+                        (node, kind) == (record.node, record.kind) && record.at_us >= since_us,
+                    );
                     if *match_count == nth {
                         due.push(&entry.action);
                     }
@@ -163,50 +231,82 @@ impl Candidate {
 /// Ends a scenario at `at_us` and drops later actions.
 fn truncate_scenario(scenario: &mut Scenario, at_us: u64) {
     scenario.until_us = at_us;
-    scenario.acts.retain(|a| !matches!(a.when, ActionTime::At(us) if us > at_us));
+    scenario
+        .acts
+        .retain(|a| !matches!(a.when, ActionTime::At(us) if us > at_us));
 }
 
 /// Refers to an action's message by link and sequence number, which is more stable than its id.
 fn with_stable_message_selector(action: &Action, run: &Run) -> Action {
     match action {
-        Action::Message { which: MessageSelector::Id(id), surgery: change } if *id < run.trace().message_count() => {
+        Action::Message {
+            which: MessageSelector::Id(id),
+            surgery: change,
+        } if *id < run.trace().message_count() => {
             let m = run.trace().message(*id);
-            Action::Message { which: MessageSelector::OnLink { from: m.from, to: m.to, n: m.n }, surgery: *change }
+            Action::Message {
+                which: MessageSelector::OnLink {
+                    from: m.from,
+                    to: m.to,
+                    n: m.n,
+                },
+                surgery: *change,
+            }
         }
         other => other.clone(),
     }
 }
 
-/// Describes a record by counting those of the same process and kind: from the start, or within its instant if
-/// `by_time` is set.
+/// Describes a record by counting those of the same process and kind: from the start, or within its
+/// instant if `by_time` is set.
 pub(super) fn trigger_for_record(run: &Run, id: RecordId, by_time: bool) -> Trigger {
-    let Record { node, kind, at_us, .. } = *run.trace().record(id);
+    let Record {
+        node, kind, at_us, ..
+    } = *run.trace().record(id);
     if node == NO_NODE {
-        // This record has no process, so anchor to the previous record of the same instant, or else to the time.
-        let before = id.checked_sub(1).filter(|&before| run.trace().record(before).at_us == at_us);
-        return before.map_or(Trigger::At(at_us), |before| trigger_for_record(run, before, by_time));
+        // This record has no process, so anchor to the previous record of the same instant, or else
+        // to the time.
+        let before = id
+            .checked_sub(1)
+            .filter(|&before| run.trace().record(before).at_us == at_us);
+        return before.map_or(Trigger::At(at_us), |before| {
+            trigger_for_record(run, before, by_time)
+        });
     }
     let since_us = if by_time { at_us } else { 0 };
     let same = |&i: &RecordId| {
         let record = run.trace().record(i);
         (record.node, record.kind) == (node, kind) && record.at_us >= since_us
     };
-    Trigger::AfterRecord { node, kind, nth: (0..=id).filter(same).count() as u32, since_us }
+    Trigger::AfterRecord {
+        node,
+        kind,
+        nth: (0..=id).filter(same).count() as u32,
+        since_us,
+    }
 }
 
 /// Replaces each workload with the requests that it made up to `until_us`.
 pub(super) fn expand_workloads(candidate: &Candidate, run: &Run, until_us: u64) -> Candidate {
     let mut actions: Vec<CandidateAction> = Vec::new();
     let is_workload = |s: &&CandidateAction| matches!(s.action, Action::Workload(_));
-    let explicit_requests: Vec<&Action> =
-        candidate.actions.iter().map(|s| &s.action).filter(|a| matches!(a, Action::Request(_))).collect();
+    let explicit_requests: Vec<&Action> = candidate
+        .actions
+        .iter()
+        .map(|s| &s.action)
+        .filter(|a| matches!(a, Action::Request(_)))
+        .collect();
     let mut unmatched_requests: Vec<&Action> = explicit_requests;
     // A request to a paused process has two records: when it is made and when it is handled.
     let mut visited_requests: BTreeSet<*const Action> = BTreeSet::new();
     for id in 0..run.trace().count_until(until_us) {
         let record = run.trace().record(id);
-        let Some(action @ Action::Request(_)) = run.action_of(id) else { continue };
-        if record.kind == RecordKind::Refused || !visited_requests.insert(std::ptr::from_ref(action)) {
+        let Some(action @ Action::Request(_)) = run.action_of(id) else {
+            continue;
+        };
+        if record.kind == RecordKind::Refused
+            || !visited_requests.insert(std::ptr::from_ref(action))
+        {
             continue;
         }
         // Skip requests that are already actions of the candidate.
@@ -214,25 +314,44 @@ pub(super) fn expand_workloads(candidate: &Candidate, run: &Run, until_us: u64) 
             unmatched_requests.remove(index);
             continue;
         }
-        actions.push(CandidateAction { trigger: Trigger::At(record.at_us), action: action.clone() });
+        actions.push(CandidateAction {
+            trigger: Trigger::At(record.at_us),
+            action: action.clone(),
+        });
     }
-    actions.extend(candidate.actions.iter().filter(|s| !is_workload(s)).cloned());
+    actions.extend(
+        candidate
+            .actions
+            .iter()
+            .filter(|s| !is_workload(s))
+            .cloned(),
+    );
     sort_by_time(&mut actions);
-    Candidate { base: candidate.base.clone(), actions }
+    Candidate {
+        base: candidate.base.clone(),
+        actions,
+    }
 }
 
 /// Switches to a constant-delay network, with an action for each random delay, loss and duplicate.
 pub(super) fn with_explicit_network(candidate: &Candidate, run: &Run, until_us: u64) -> Candidate {
     let mut base = candidate.base.clone();
-    base.network =
-        LinkSettings { delay: Delay::Constant(EXPLICIT_NETWORK_DELAY_US), loss_ppm: 0, duplicate_ppm: 0, fifo: false };
+    base.network = LinkSettings {
+        delay: Delay::Constant(EXPLICIT_NETWORK_DELAY_US),
+        loss_ppm: 0,
+        duplicate_ppm: 0,
+        fifo: false,
+    };
     let trace = run.trace();
     let mut arrival_times: BTreeMap<u32, Vec<u64>> = BTreeMap::new();
     let mut lost: BTreeMap<u32, bool> = BTreeMap::new();
     for id in 0..trace.count_until(until_us) {
         let record = trace.record(id);
         match record.kind {
-            RecordKind::Receive => arrival_times.entry(record.message).or_default().push(record.at_us),
+            RecordKind::Receive => arrival_times
+                .entry(record.message)
+                .or_default()
+                .push(record.at_us),
             RecordKind::Drop if record.code == 0 => drop(lost.insert(record.message, true)),
             _ => {}
         }
@@ -243,11 +362,18 @@ pub(super) fn with_explicit_network(candidate: &Candidate, run: &Run, until_us: 
         if m.from == m.to || m.sent_us > until_us {
             continue;
         }
-        let selector = MessageSelector::OnLink { from: m.from, to: m.to, n: m.n };
+        let selector = MessageSelector::OnLink {
+            from: m.from,
+            to: m.to,
+            n: m.n,
+        };
         let mut plan = |change| {
             actions.push(CandidateAction {
                 trigger: Trigger::At(m.sent_us),
-                action: Action::Message { which: selector, surgery: change },
+                action: Action::Message {
+                    which: selector,
+                    surgery: change,
+                },
             })
         };
         match arrival_times.get(&id).map(Vec::as_slice) {
@@ -279,5 +405,9 @@ pub(super) fn sort_by_time(actions: &mut [CandidateAction]) {
 
 /// Whether `rule` is a liveness rule.
 pub(super) fn is_liveness_rule(scenario: &Scenario, rule: &str) -> bool {
-    scenario.lab.spec().rule(rule).is_some_and(|r| r.sort == RuleKind::Liveness)
+    scenario
+        .lab
+        .spec()
+        .rule(rule)
+        .is_some_and(|r| r.sort == RuleKind::Liveness)
 }

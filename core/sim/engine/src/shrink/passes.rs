@@ -1,6 +1,8 @@
 //! The shrinking passes. Each lists slightly simpler variants of a candidate.
 
-use super::candidate::{Candidate, CandidateAction, EXPLICIT_NETWORK_DELAY_US, Trigger, sort_by_time};
+use super::candidate::{
+    Candidate, CandidateAction, EXPLICIT_NETWORK_DELAY_US, Trigger, sort_by_time,
+};
 use crate::Run;
 use crate::explore::Limits;
 use lightcone_protocol::ProcessInfo;
@@ -11,13 +13,15 @@ use std::collections::BTreeMap;
 
 /// Replacement seeds, simplest first.
 const SEEDS: [u64; 4] = [0, 1, 2, 3];
-/// Seeds to try after removing processes from a small candidate, since the removal changes the random draws.
+/// Seeds to try after removing processes from a small candidate, since the removal changes the
+/// random draws.
 const SEEDS_AFTER_PROCESS_REMOVAL: u64 = 32;
 /// Times are rounded to multiples of these, in microseconds, the coarsest first.
 const GRIDS_US: [u64; 6] = [100_000, 50_000, 10_000, 5_000, 1_000, 100];
 /// Maximum number of actions, and of processes, for the expensive searches over links and seeds.
 const EXPENSIVE_PASS_SIZE_MAX: usize = 8;
-/// The inputs after which [`with_single_crash`] tries a crash, and the requests that it tries to omit.
+/// The inputs after which [`with_single_crash`] tries a crash, and the requests that it tries to
+/// omit.
 const CRASH_POINTS_MAX: usize = 12;
 /// Replacements for text arguments.
 const SHORT_TEXTS: [&str; 6] = ["a", "b", "c", "d", "e", "f"];
@@ -31,7 +35,8 @@ fn ends_fault(fault: &Action, action: &Action) -> bool {
     }
 }
 
-/// Removes two related actions at once: a fault and its repair, or two requests to the same process.
+/// Removes two related actions at once: a fault and its repair, or two requests to the same
+/// process.
 pub(super) fn without_pairs(candidate: &Candidate) -> Vec<Candidate> {
     let mut candidates = Vec::new();
     for (i, first) in candidate.actions.iter().enumerate() {
@@ -40,42 +45,82 @@ pub(super) fn without_pairs(candidate: &Candidate) -> Vec<Candidate> {
             (Action::Request(a), Action::Request(b)) => a.node == b.node,
             (fault, action) => ends_fault(fault, action),
         };
-        for (j, _) in candidate.actions.iter().enumerate().filter(|(j, s)| *j != i && is_related(s)) {
+        for (j, _) in candidate
+            .actions
+            .iter()
+            .enumerate()
+            .filter(|(j, s)| *j != i && is_related(s))
+        {
             let kept = |(at, s): (usize, &CandidateAction)| (at != i && at != j).then(|| s.clone());
-            let actions = candidate.actions.iter().enumerate().filter_map(kept).collect();
-            candidates.push(Candidate { base: candidate.base.clone(), actions });
+            let actions = candidate
+                .actions
+                .iter()
+                .enumerate()
+                .filter_map(kept)
+                .collect();
+            candidates.push(Candidate {
+                base: candidate.base.clone(),
+                actions,
+            });
         }
     }
     candidates
 }
 
-/// Keeps the requests, or all but one, and replaces all faults with the last crash, moved to each input like the one that
-/// it followed. If a crash has to hit a short window, the other actions often remain only because they fix its timing.
+/// Keeps the requests, or all but one, and replaces all faults with the last crash, moved to each
+/// input like the one that it followed. If a crash has to hit a short window, the other actions
+/// often remain only because they fix its timing.
 pub(super) fn with_single_crash(candidate: &Candidate, run: &Run) -> Vec<Candidate> {
     let trace = run.trace();
-    let Some(crash) = (0..trace.len()).rfind(|&id| trace.record(id).kind == RecordKind::Crash) else {
+    let Some(crash) = (0..trace.len()).rfind(|&id| trace.record(id).kind == RecordKind::Crash)
+    else {
         return Vec::new();
     };
-    let Record { node, at_us: crash_us, .. } = *trace.record(crash);
-    let Some(input) = (0..crash).rfind(|&id| trace.record(id).node == node && step_input(trace, id) == Some(id)) else {
+    let Record {
+        node,
+        at_us: crash_us,
+        ..
+    } = *trace.record(crash);
+    let Some(input) =
+        (0..crash).rfind(|&id| trace.record(id).node == node && step_input(trace, id) == Some(id))
+    else {
         return Vec::new();
     };
     let signature = |run: &Run, id: RecordId| {
         let record = run.trace().record(id);
-        let message_kind = (record.kind == RecordKind::Receive).then(|| run.message_kind(record.message));
+        let message_kind =
+            (record.kind == RecordKind::Receive).then(|| run.message_kind(record.message));
         (record.node, record.kind, message_kind, run.timer_of(record))
     };
     let (wanted, offset_us) = (signature(run, input), crash_us - trace.record(input).at_us);
-    let is_request = |entry: &&CandidateAction| matches!(entry.action, Action::Request(_) | Action::Workload(_));
+    let is_request =
+        |entry: &&CandidateAction| matches!(entry.action, Action::Request(_) | Action::Workload(_));
     let requests: Vec<&CandidateAction> = candidate.actions.iter().filter(is_request).collect();
     let mut candidates = Vec::new();
-    for omitted in [None].into_iter().chain((0..requests.len()).take(CRASH_POINTS_MAX).map(Some)) {
-        let kept = requests.iter().enumerate().filter(|(i, _)| Some(*i) != omitted).map(|(_, entry)| (*entry).clone());
-        let faultless = Candidate { base: candidate.base.clone(), actions: kept.collect() };
+    for omitted in [None]
+        .into_iter()
+        .chain((0..requests.len()).take(CRASH_POINTS_MAX).map(Some))
+    {
+        let kept = requests
+            .iter()
+            .enumerate()
+            .filter(|(i, _)| Some(*i) != omitted)
+            .map(|(_, entry)| (*entry).clone());
+        let faultless = Candidate {
+            base: candidate.base.clone(),
+            actions: kept.collect(),
+        };
         let run = faultless.run_until_violation(false, &Limits::default()).run;
-        for id in (0..run.trace().len()).filter(|&id| signature(&run, id) == wanted).take(CRASH_POINTS_MAX) {
-            let (mut crashing, at_us) = (faultless.clone(), run.trace().record(id).at_us + offset_us);
-            crashing.actions.push(CandidateAction { trigger: Trigger::At(at_us), action: Action::Crash(node) });
+        for id in (0..run.trace().len())
+            .filter(|&id| signature(&run, id) == wanted)
+            .take(CRASH_POINTS_MAX)
+        {
+            let (mut crashing, at_us) =
+                (faultless.clone(), run.trace().record(id).at_us + offset_us);
+            crashing.actions.push(CandidateAction {
+                trigger: Trigger::At(at_us),
+                action: Action::Crash(node),
+            });
             sort_by_time(&mut crashing.actions);
             crashing.base.until_us = crashing.base.until_us.max(at_us);
             candidates.push(crashing);
@@ -85,55 +130,87 @@ pub(super) fn with_single_crash(candidate: &Candidate, run: &Run) -> Vec<Candida
     candidates
 }
 
-/// Replaces a fault and its repair with one slow link, as in a textbook example. The delay outlasts the fault.
+/// Replaces a fault and its repair with one slow link, as in a textbook example. The delay outlasts
+/// the fault.
 pub(super) fn slow_link_in_place_of_pairs(candidate: &Candidate) -> Vec<Candidate> {
     let count = candidate.base.processes().len() as NodeId;
-    if candidate.actions.len() > EXPENSIVE_PASS_SIZE_MAX || usize::from(count) > EXPENSIVE_PASS_SIZE_MAX {
+    if candidate.actions.len() > EXPENSIVE_PASS_SIZE_MAX
+        || usize::from(count) > EXPENSIVE_PASS_SIZE_MAX
+    {
         return Vec::new();
     }
     let mut candidates = Vec::new();
     for (i, first) in candidate.actions.iter().enumerate() {
         for (j, last) in candidate.actions.iter().enumerate().skip(i + 1) {
             let is_pair = ends_fault(&first.action, &last.action);
-            let (true, Trigger::At(from_us), Trigger::At(to_us)) = (is_pair, first.trigger, last.trigger) else {
+            let (true, Trigger::At(from_us), Trigger::At(to_us)) =
+                (is_pair, first.trigger, last.trigger)
+            else {
                 continue;
             };
             let delay = Some(Delay::Constant(to_us - from_us + GRIDS_US[0]));
-            let change = LinkChange { delay, ..LinkChange::default() };
-            for (from, to) in (0..count).flat_map(|a| (0..count).map(move |b| (a, b))).filter(|(a, b)| a != b) {
+            let change = LinkChange {
+                delay,
+                ..LinkChange::default()
+            };
+            for (from, to) in (0..count)
+                .flat_map(|a| (0..count).map(move |b| (a, b)))
+                .filter(|(a, b)| a != b)
+            {
                 let mut actions = candidate.actions.clone();
                 actions.remove(j);
                 actions.remove(i);
-                actions
-                    .insert(0, CandidateAction { trigger: Trigger::At(0), action: Action::Link { from, to, change } });
-                candidates.push(Candidate { base: candidate.base.clone(), actions });
+                actions.insert(
+                    0,
+                    CandidateAction {
+                        trigger: Trigger::At(0),
+                        action: Action::Link { from, to, change },
+                    },
+                );
+                candidates.push(Candidate {
+                    base: candidate.base.clone(),
+                    actions,
+                });
             }
         }
     }
     candidates
 }
 
-/// Removes processes by lowering each integer setting. Also tries removing another process of the same role instead.
+/// Removes processes by lowering each integer setting. Also tries removing another process of the
+/// same role instead.
 pub(super) fn fewer_processes(candidate: &Candidate) -> Vec<Candidate> {
     let spec = candidate.base.lab.spec();
     let old_processes = candidate.base.processes();
     let mut candidates = Vec::new();
     for param in spec.setup {
-        let ParamType::Int { min, .. } = param.takes else { continue };
-        let Value::Int(current) = candidate.base.setup.fields.value(spec.setup, param.name) else { continue };
-        let mut lower: Vec<u64> = (min..current).filter(|n| current - n <= 4 || *n == min).collect();
+        let ParamType::Int { min, .. } = param.takes else {
+            continue;
+        };
+        let Value::Int(current) = candidate.base.setup.fields.value(spec.setup, param.name) else {
+            continue;
+        };
+        let mut lower: Vec<u64> = (min..current)
+            .filter(|n| current - n <= 4 || *n == min)
+            .collect();
         lower.truncate(6);
         for n in lower {
             let mut base = candidate.base.clone();
-            base.setup.fields.set_unless_default(spec.setup, param.name, Value::Int(n));
+            base.setup
+                .fields
+                .set_unless_default(spec.setup, param.name, Value::Int(n));
             if base.lab.machine(&base.setup).is_err() {
                 continue;
             }
             let new_processes = base.processes();
             if new_processes.len() < old_processes.len() {
-                let mut variants: Vec<Candidate> = renumbered_action_lists(candidate, &old_processes, &new_processes)
-                    .map(|actions| Candidate { base: base.clone(), actions })
-                    .collect();
+                let mut variants: Vec<Candidate> =
+                    renumbered_action_lists(candidate, &old_processes, &new_processes)
+                        .map(|actions| Candidate {
+                            base: base.clone(),
+                            actions,
+                        })
+                        .collect();
                 let first = variants[0].clone();
                 let seeds = if first.actions.len() > EXPENSIVE_PASS_SIZE_MAX {
                     SEEDS.len() as u64
@@ -141,7 +218,10 @@ pub(super) fn fewer_processes(candidate: &Candidate) -> Vec<Candidate> {
                     SEEDS_AFTER_PROCESS_REMOVAL
                 };
                 variants.extend((0..seeds).map(|seed| Candidate {
-                    base: lightcone_scenario::Scenario { seed, ..first.base.clone() },
+                    base: lightcone_scenario::Scenario {
+                        seed,
+                        ..first.base.clone()
+                    },
                     actions: first.actions.clone(),
                 }));
                 candidates.extend(variants);
@@ -151,43 +231,65 @@ pub(super) fn fewer_processes(candidate: &Candidate) -> Vec<Candidate> {
     candidates
 }
 
-/// The actions renumbered for the smaller process list: first as they are, then with the removed process swapped with
-/// each remaining one of its role.
+/// The actions renumbered for the smaller process list: first as they are, then with the removed
+/// process swapped with each remaining one of its role.
 fn renumbered_action_lists<'a>(
     candidate: &'a Candidate,
     old_processes: &'a [ProcessInfo],
     new_processes: &'a [ProcessInfo],
 ) -> impl Iterator<Item = Vec<CandidateAction>> + 'a {
-    let new_id = |name: &str| new_processes.iter().position(|p| p.name == name).map(|i| i as NodeId);
-    let removed: Vec<usize> = (0..old_processes.len()).filter(|&i| new_id(&old_processes[i].name).is_none()).collect();
+    let new_id = |name: &str| {
+        new_processes
+            .iter()
+            .position(|p| p.name == name)
+            .map(|i| i as NodeId)
+    };
+    let removed: Vec<usize> = (0..old_processes.len())
+        .filter(|&i| new_id(&old_processes[i].name).is_none())
+        .collect();
     let first = *removed.first().unwrap_or(&0);
     let role = old_processes[first].role;
-    let swap_partners = (0..old_processes.len())
-        .filter(move |&i| old_processes[i].role == role && new_id(&old_processes[i].name).is_some());
-    std::iter::once(first).chain(swap_partners).map(move |partner| {
-        let renumber = move |node: NodeId| {
-            let node = usize::from(node);
-            let swapped = if node == first {
-                partner
-            } else if node == partner {
-                first
-            } else {
-                node
+    let swap_partners = (0..old_processes.len()).filter(move |&i| {
+        old_processes[i].role == role && new_id(&old_processes[i].name).is_some()
+    });
+    std::iter::once(first)
+        .chain(swap_partners)
+        .map(move |partner| {
+            let renumber = move |node: NodeId| {
+                let node = usize::from(node);
+                let swapped = if node == first {
+                    partner
+                } else if node == partner {
+                    first
+                } else {
+                    node
+                };
+                new_id(&old_processes[swapped].name)
             };
-            new_id(&old_processes[swapped].name)
-        };
-        let renumber_action = |s: &CandidateAction| {
-            let action = s.action.renumbered(&renumber)?;
-            let trigger = match s.trigger {
-                Trigger::AfterRecord { node, kind, nth, since_us } => {
-                    Trigger::AfterRecord { node: renumber(node)?, kind, nth, since_us }
-                }
-                at => at,
+            let renumber_action = |s: &CandidateAction| {
+                let action = s.action.renumbered(&renumber)?;
+                let trigger = match s.trigger {
+                    Trigger::AfterRecord {
+                        node,
+                        kind,
+                        nth,
+                        since_us,
+                    } => Trigger::AfterRecord {
+                        node: renumber(node)?,
+                        kind,
+                        nth,
+                        since_us,
+                    },
+                    at => at,
+                };
+                Some(CandidateAction { trigger, action })
             };
-            Some(CandidateAction { trigger, action })
-        };
-        candidate.actions.iter().filter_map(renumber_action).collect()
-    })
+            candidate
+                .actions
+                .iter()
+                .filter_map(renumber_action)
+                .collect()
+        })
 }
 
 /// Resets settings to their defaults, and simplifies the network and the seed.
@@ -206,26 +308,72 @@ pub(super) fn simpler_settings(candidate: &Candidate) -> Vec<Candidate> {
             bases.push(simpler);
         }
     }
-    let LinkSettings { delay, loss_ppm, duplicate_ppm, fifo } = base.network;
+    let LinkSettings {
+        delay,
+        loss_ppm,
+        duplicate_ppm,
+        fifo,
+    } = base.network;
     let plain = Delay::Constant(EXPLICIT_NETWORK_DELAY_US);
     let default = LinkSettings::default().delay;
     for network in [
-        LinkSettings { delay: plain, loss_ppm: 0, duplicate_ppm: 0, fifo: false },
-        LinkSettings { delay, loss_ppm: 0, duplicate_ppm, fifo },
-        LinkSettings { delay, loss_ppm, duplicate_ppm: 0, fifo },
-        LinkSettings { delay, loss_ppm, duplicate_ppm, fifo: false },
-        LinkSettings { delay: plain, ..base.network },
-        LinkSettings { delay: if delay == plain { plain } else { default }, ..base.network },
+        LinkSettings {
+            delay: plain,
+            loss_ppm: 0,
+            duplicate_ppm: 0,
+            fifo: false,
+        },
+        LinkSettings {
+            delay,
+            loss_ppm: 0,
+            duplicate_ppm,
+            fifo,
+        },
+        LinkSettings {
+            delay,
+            loss_ppm,
+            duplicate_ppm: 0,
+            fifo,
+        },
+        LinkSettings {
+            delay,
+            loss_ppm,
+            duplicate_ppm,
+            fifo: false,
+        },
+        LinkSettings {
+            delay: plain,
+            ..base.network
+        },
+        LinkSettings {
+            delay: if delay == plain { plain } else { default },
+            ..base.network
+        },
     ] {
-        bases.push(lightcone_scenario::Scenario { network, ..base.clone() });
+        bases.push(lightcone_scenario::Scenario {
+            network,
+            ..base.clone()
+        });
     }
     for seed in SEEDS.into_iter().filter(|s| *s < base.seed) {
-        bases.push(lightcone_scenario::Scenario { seed, ..base.clone() });
+        bases.push(lightcone_scenario::Scenario {
+            seed,
+            ..base.clone()
+        });
     }
-    let has_same_processes =
-        |b: &lightcone_scenario::Scenario| b.lab.machine(&b.setup).is_ok_and(|m| m.names() == base.names());
+    let has_same_processes = |b: &lightcone_scenario::Scenario| {
+        b.lab
+            .machine(&b.setup)
+            .is_ok_and(|m| m.names() == base.names())
+    };
     bases.retain(has_same_processes);
-    bases.into_iter().map(|base| Candidate { base, actions: candidate.actions.clone() }).collect()
+    bases
+        .into_iter()
+        .map(|base| Candidate {
+            base,
+            actions: candidate.actions.clone(),
+        })
+        .collect()
 }
 
 /// Turns anchored actions into timed ones, rounds times and moves them earlier.
@@ -235,7 +383,10 @@ pub(super) fn rounder_times(candidate: &Candidate, times_us: &[u64]) -> Vec<Cand
         let mut actions = candidate.actions.clone();
         change(&mut actions);
         sort_by_time(&mut actions);
-        candidates.push(Candidate { base: candidate.base.clone(), actions });
+        candidates.push(Candidate {
+            base: candidate.base.clone(),
+            actions,
+        });
     };
     let mut before_us = 0;
     for (i, entry) in candidate.actions.iter().enumerate() {
@@ -248,14 +399,20 @@ pub(super) fn rounder_times(candidate: &Candidate, times_us: &[u64]) -> Vec<Cand
                 continue;
             }
         };
-        for grid_us in GRIDS_US.into_iter().take_while(|grid_us| !at_us.is_multiple_of(*grid_us)) {
+        for grid_us in GRIDS_US
+            .into_iter()
+            .take_while(|grid_us| !at_us.is_multiple_of(*grid_us))
+        {
             for us in [at_us / grid_us * grid_us, at_us.div_ceil(grid_us) * grid_us] {
                 add_variant(&|actions| actions[i].trigger = Trigger::At(us));
             }
         }
         // Move this action and all later ones earlier, by all or half of the gap before it.
         let gap_us = at_us.saturating_sub(before_us);
-        for by_us in [gap_us, gap_us / 200_000 * 100_000].into_iter().filter(|us| *us >= 50_000) {
+        for by_us in [gap_us, gap_us / 200_000 * 100_000]
+            .into_iter()
+            .filter(|us| *us >= 50_000)
+        {
             add_variant(&|actions| {
                 for entry in &mut actions[i..] {
                     if let Trigger::At(us) = &mut entry.trigger {
@@ -280,26 +437,56 @@ pub(super) fn simpler_values(candidate: &Candidate) -> Vec<Candidate> {
     for (i, entry) in candidate.actions.iter().enumerate() {
         match &entry.action {
             Action::Request(request) => {
-                for param in request.operation.args.iter().filter(|p| p.default.is_some()) {
+                for param in request
+                    .operation
+                    .args
+                    .iter()
+                    .filter(|p| p.default.is_some())
+                {
                     let mut simpler = request.clone();
                     if simpler.args.unset(param.name) {
                         add_variant(i, Action::Request(simpler));
                     }
                 }
             }
-            Action::Message { which, surgery: MessageChange::DeliverIn(us) } => {
-                for grid_us in GRIDS_US.into_iter().take_while(|grid_us| !us.is_multiple_of(*grid_us)) {
-                    for us in [(us / grid_us).max(1) * grid_us, us.div_ceil(grid_us) * grid_us] {
-                        add_variant(i, Action::Message { which: *which, surgery: MessageChange::DeliverIn(us) });
+            Action::Message {
+                which,
+                surgery: MessageChange::DeliverIn(us),
+            } => {
+                for grid_us in GRIDS_US
+                    .into_iter()
+                    .take_while(|grid_us| !us.is_multiple_of(*grid_us))
+                {
+                    for us in [
+                        (us / grid_us).max(1) * grid_us,
+                        us.div_ceil(grid_us) * grid_us,
+                    ] {
+                        add_variant(
+                            i,
+                            Action::Message {
+                                which: *which,
+                                surgery: MessageChange::DeliverIn(us),
+                            },
+                        );
                     }
                 }
             }
             Action::Link { from, to, change } => {
                 if let Some(Delay::Constant(us)) = change.delay {
-                    for grid_us in GRIDS_US.into_iter().take_while(|grid_us| !us.is_multiple_of(*grid_us)) {
+                    for grid_us in GRIDS_US
+                        .into_iter()
+                        .take_while(|grid_us| !us.is_multiple_of(*grid_us))
+                    {
                         let delay = Some(Delay::Constant(us.div_ceil(grid_us) * grid_us));
                         let change = LinkChange { delay, ..*change };
-                        add_variant(i, Action::Link { from: *from, to: *to, change });
+                        add_variant(
+                            i,
+                            Action::Link {
+                                from: *from,
+                                to: *to,
+                                change,
+                            },
+                        );
                     }
                 }
             }
@@ -316,11 +503,22 @@ fn with_short_texts(candidate: &Candidate) -> Option<Candidate> {
     let mut words: BTreeMap<(&str, String), &str> = BTreeMap::new();
     let mut changed = false;
     for entry in &mut next.actions {
-        let Action::Request(request) = &mut entry.action else { continue };
-        for param in request.operation.args.iter().filter(|p| matches!(p.takes, ParamType::Text { .. })) {
-            let Some(Value::Text(word)) = request.args.explicit_value(param.name).cloned() else { continue };
+        let Action::Request(request) = &mut entry.action else {
+            continue;
+        };
+        for param in request
+            .operation
+            .args
+            .iter()
+            .filter(|p| matches!(p.takes, ParamType::Text { .. }))
+        {
+            let Some(Value::Text(word)) = request.args.explicit_value(param.name).cloned() else {
+                continue;
+            };
             let number = words.keys().filter(|(name, _)| *name == param.name).count();
-            let plain = *words.entry((param.name, word.clone())).or_insert(*SHORT_TEXTS.get(number)?);
+            let plain = *words
+                .entry((param.name, word.clone()))
+                .or_insert(*SHORT_TEXTS.get(number)?);
             if plain != word {
                 changed = true;
                 request.args.set(param.name, Value::Text(plain.into()));
@@ -338,11 +536,23 @@ pub(super) fn earlier_end(candidate: &Candidate) -> Vec<Candidate> {
         Trigger::AfterRecord { .. } => 0,
     };
     let last_us = candidate.actions.iter().map(last).max().unwrap_or(0);
-    let mut ends = vec![last_us, last_us + 10_000, last_us + 50_000, last_us.midpoint(until_us)];
-    ends.extend(GRIDS_US.into_iter().map(|grid_us| until_us / grid_us * grid_us));
+    let mut ends = vec![
+        last_us,
+        last_us + 10_000,
+        last_us + 50_000,
+        last_us.midpoint(until_us),
+    ];
+    ends.extend(
+        GRIDS_US
+            .into_iter()
+            .map(|grid_us| until_us / grid_us * grid_us),
+    );
     ends.retain(|us| *us < until_us && *us >= last_us);
     let end = |until_us| Candidate {
-        base: lightcone_scenario::Scenario { until_us, ..candidate.base.clone() },
+        base: lightcone_scenario::Scenario {
+            until_us,
+            ..candidate.base.clone()
+        },
         actions: candidate.actions.clone(),
     };
     ends.into_iter().map(end).collect()
@@ -355,5 +565,7 @@ pub(super) fn without_holding(candidate: &Candidate) -> Vec<Candidate> {
         simpler.base.setup.hold_periods_mut().remove(index);
         simpler
     };
-    (0..candidate.base.setup.hold_periods().len()).map(without).collect()
+    (0..candidate.base.setup.hold_periods().len())
+        .map(without)
+        .collect()
 }

@@ -20,7 +20,13 @@ fn assert_reproduces_violation(minimised: &MinimisedRun) {
 
 /// The built-in scenario that shows what a switch does.
 fn builtin_scenario(lab: &'static dyn lightcone_protocol::Lab, id: &str) -> Scenario {
-    labs::parse(&lab.spec().scenario(id).expect("a switch names a scenario").json()).expect("it is built in")
+    labs::parse(
+        &lab.spec()
+            .scenario(id)
+            .expect("a switch names a scenario")
+            .json(),
+    )
+    .expect("it is built in")
 }
 
 #[test]
@@ -34,10 +40,19 @@ fn every_switch_scenario_shrinks_and_reproduces_its_violation() {
             };
             switch_count += 1;
             assert_reproduces_violation(&minimised);
-            assert!(minimised.runs <= 122, "{}: {} runs", switch.name, minimised.runs);
+            assert!(
+                minimised.runs <= 122,
+                "{}: {} runs",
+                switch.name,
+                minimised.runs
+            );
             assert!(minimised.after.processes <= minimised.before.processes);
             // A workload counts as one action and becomes many.
-            if scenario.acts.iter().all(|a| !matches!(a.act, Action::Workload(_))) {
+            if scenario
+                .acts
+                .iter()
+                .all(|a| !matches!(a.act, Action::Workload(_)))
+            {
                 assert!(
                     minimised.after.acts <= minimised.before.acts.max(EXPANDED_ACTIONS_MAX),
                     "{}: {:?}",
@@ -45,7 +60,11 @@ fn every_switch_scenario_shrinks_and_reproduces_its_violation() {
                     minimised.stages
                 );
             }
-            assert!(minimised.scenario.setup.broken.contains(&switch.name), "{}", switch.name);
+            assert!(
+                minimised.scenario.setup.broken.contains(&switch.name),
+                "{}",
+                switch.name
+            );
         }
     }
     assert!(switch_count >= LABS.len());
@@ -54,13 +73,18 @@ fn every_switch_scenario_shrinks_and_reproduces_its_violation() {
 #[test]
 fn shrinking_is_deterministic_and_shrinking_again_adds_nothing() {
     for lab in LABS {
-        let Some(switch) = lab.spec().switches.first() else { continue };
+        let Some(switch) = lab.spec().switches.first() else {
+            continue;
+        };
         let scenario = builtin_scenario(*lab, switch.scenario);
         let (a, b) = (
             shrink(&scenario, 200).expect("the scenario violates a rule"),
             shrink(&scenario, 200).expect("the scenario violates a rule"),
         );
-        assert_eq!((&a.scenario, a.runs, &a.stages), (&b.scenario, b.runs, &b.stages));
+        assert_eq!(
+            (&a.scenario, a.runs, &a.stages),
+            (&b.scenario, b.runs, &b.stages)
+        );
         let again = shrink(&a.scenario, 200).expect("it is still bad");
         assert_eq!(again.violation.rule, a.violation.rule);
         assert!(again.after.acts <= a.after.acts.max(EXPANDED_ACTIONS_MAX));
@@ -73,8 +97,8 @@ fn a_partition_is_replaced_by_an_equivalent_slow_link() {
     let fault = r#"{"format":"lightcone/1","lab":"causal-multicast","setup":{"broken":["no-buffer"]},"network":{"delay_ms":10},"acts":[
         {"at_ms":0,"act":{"request":{"node":"P3","op":"multicast"}}},{"at_ms":0,"act":{"partition":{"groups":[["P2","P3"]]}}},
         {"at_ms":100,"act":{"request":{"node":"P2","op":"multicast"}}},{"at_ms":200,"act":{"heal":{}}}],"until_ms":300}"#;
-    let minimised =
-        shrink(&labs::parse(fault).expect("a scenario"), DEFAULT_BUDGET).expect("the scenario violates a rule");
+    let minimised = shrink(&labs::parse(fault).expect("a scenario"), DEFAULT_BUDGET)
+        .expect("the scenario violates a rule");
     // The textbook example: two multicasts, and the first reaches one process late.
     assert_eq!(minimised.after.acts, 3, "{}", minimised.scenario.to_json());
     assert_reproduces_violation(&minimised);
@@ -89,7 +113,10 @@ fn a_run_that_breaks_nothing_has_nothing_to_shrink() {
 
 #[test]
 fn a_step_is_one_run() {
-    let lab = LABS.iter().find(|lab| !lab.spec().switches.is_empty()).expect("some lab has a switch");
+    let lab = LABS
+        .iter()
+        .find(|lab| !lab.spec().switches.is_empty())
+        .expect("some lab has a switch");
     let mut shrinker = Shrinker::new(&builtin_scenario(*lab, lab.spec().switches[0].scenario), 40)
         .expect("the scenario violates a rule");
     let mut steps = 0;
@@ -109,24 +136,37 @@ fn chained_anchored_actions_keep_their_positions() {
         {"after_event":9,"act":{"crash":{"node":"S3"}}}],"until_ms":400}"#;
     let scenario = labs::parse(text).expect("a scenario");
     let original = run(scenario.clone());
-    let again =
-        run(Candidate::from_scenario(&scenario, &original).run_until_violation(false, &Limits::default()).scenario);
+    let again = run(Candidate::from_scenario(&scenario, &original)
+        .run_until_violation(false, &Limits::default())
+        .scenario);
     assert_eq!(again.hash(), original.hash());
 }
 
-/// In Figure 8 of the Raft paper, a leader commits an old entry by counting replicas, and a later leader overwrites it.
+/// In Figure 8 of the Raft paper, a leader commits an old entry by counting replicas, and a later
+/// leader overwrites it.
 #[test]
 fn figure_8_shrinks_to_its_essential_steps_when_leader_completeness_is_watched() {
     let lab = labs::find("raft-lock").expect("the lab");
     let scenario = builtin_scenario(lab, "broken-figure-8");
-    let limits = Limits { watched: vec!["leader-completeness"], ..Limits::default() };
+    let limits = Limits {
+        watched: vec!["leader-completeness"],
+        ..Limits::default()
+    };
     let minimised = Shrinker::with_limits(&scenario, limits.clone(), DEFAULT_BUDGET)
         .expect("the scenario violates a rule")
         .finish();
     assert_eq!(minimised.violation.rule, "leader-completeness");
-    assert!(minimised.after.acts <= 12 && minimised.after.processes <= 6, "{:?}", minimised.after);
+    assert!(
+        minimised.after.acts <= 12 && minimised.after.processes <= 6,
+        "{:?}",
+        minimised.after
+    );
     let again = run(labs::parse(&minimised.scenario.to_json()).expect("it was saved"));
-    assert_eq!(again.violations()[0].rule, "commit-current-term", "that is how it comes about");
+    assert_eq!(
+        again.violations()[0].rule,
+        "commit-current-term",
+        "that is how it comes about"
+    );
     assert_eq!(limits.first_violation(&again), Some(minimised.violation));
 }
 
@@ -135,15 +175,29 @@ fn retiming_slants_the_arrows_and_keeps_events_apart() {
     let steep = r#"{"format":"lightcone/1","lab":"causal-multicast","setup":{"broken":["no-buffer"]},"network":{"delay_ms":10},"acts":[
         {"at_ms":0,"act":{"link":{"from":"P1","to":"P3","delay_ms":5000}}},{"at_ms":0,"act":{"request":{"node":"P1","op":"multicast"}}},
         {"at_ms":2000,"act":{"request":{"node":"P2","op":"multicast"}}}],"until_ms":3000}"#;
-    let minimised =
-        shrink(&labs::parse(steep).expect("a scenario"), DEFAULT_BUDGET).expect("the scenario violates a rule");
+    let minimised = shrink(&labs::parse(steep).expect("a scenario"), DEFAULT_BUDGET)
+        .expect("the scenario violates a rule");
     assert_reproduces_violation(&minimised);
-    let [.., shrunk, retimed] = minimised.stages[..] else { panic!("there are several passes") };
-    assert_eq!((retimed.pass, retimed.size.acts), (Pass::Retime, shrunk.size.acts));
+    let [.., shrunk, retimed] = minimised.stages[..] else {
+        panic!("there are several passes")
+    };
+    assert_eq!(
+        (retimed.pass, retimed.size.acts),
+        (Pass::Retime, shrunk.size.acts)
+    );
     let run = minimised.replay();
     for message in run.trace().messages.iter_from(0) {
-        assert!(message.due_us <= minimised.scenario.until_us, "the arrow is complete");
-        assert!(message.sent_us > 0, "nothing is sent on top of a process's start");
-        assert!((message.due_us - message.sent_us) * 6 >= minimised.scenario.until_us, "{message:?}");
+        assert!(
+            message.due_us <= minimised.scenario.until_us,
+            "the arrow is complete"
+        );
+        assert!(
+            message.sent_us > 0,
+            "nothing is sent on top of a process's start"
+        );
+        assert!(
+            (message.due_us - message.sent_us) * 6 >= minimised.scenario.until_us,
+            "{message:?}"
+        );
     }
 }

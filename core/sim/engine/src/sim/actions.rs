@@ -9,8 +9,8 @@ use lightcone_spec::{Fields, Param};
 use lightcone_spec::{RequestTarget, random_argument};
 use lightcone_trace::frame::Status;
 use lightcone_trace::{
-    Action, Detail, DropReason, MessageChange, MessageSelector, NONE, NodeId, Record, RecordId, RecordKind, Refusal,
-    RequestAction, Workload,
+    Action, Detail, DropReason, MessageChange, MessageSelector, NONE, NodeId, Record, RecordId,
+    RecordKind, Refusal, RequestAction, Workload,
 };
 use std::sync::Arc;
 
@@ -27,7 +27,9 @@ impl World {
                 self.record_action(shared, RecordKind::Partition, action);
                 Ok(())
             }
-            Action::Heal if !self.network.heal() => Err("the network is not partitioned".to_string()),
+            Action::Heal if !self.network.heal() => {
+                Err("the network is not partitioned".to_string())
+            }
             Action::Heal => {
                 self.record_action(shared, RecordKind::Heal, action);
                 Ok(())
@@ -36,7 +38,8 @@ impl World {
                 Err("the link from a process to itself cannot be changed".to_string())
             }
             Action::Link { from, to, change } => {
-                self.network.change_link(usize::from(*from), usize::from(*to), change);
+                self.network
+                    .change_link(usize::from(*from), usize::from(*to), change);
                 self.record_action(shared, RecordKind::Act, action);
                 Ok(())
             }
@@ -45,11 +48,16 @@ impl World {
                 self.record_action(shared, RecordKind::Network, action);
                 Ok(())
             }
-            Action::Message { which: selector, surgery: change } => {
-                self.change_message(shared, action, *selector, *change)
-            }
+            Action::Message {
+                which: selector,
+                surgery: change,
+            } => self.change_message(shared, action, *selector, *change),
             Action::Timeout { node, timer } => self.force_timeout(shared, *node, timer),
-            Action::Timer { node, timer, due_in_us } => self.reschedule_timer(shared, action, *node, timer, *due_in_us),
+            Action::Timer {
+                node,
+                timer,
+                due_in_us,
+            } => self.reschedule_timer(shared, action, *node, timer, *due_in_us),
             Action::Request(request) => self.submit_request(shared, action, request),
             Action::Settle => {
                 self.begin_settling(shared, action);
@@ -57,9 +65,13 @@ impl World {
             }
             Action::Workload(workload) => {
                 self.record_action(shared, RecordKind::Act, action);
-                self.workloads.push(ActiveWorkload { workload: workload.clone(), issued_count: 0 });
+                self.workloads.push(ActiveWorkload {
+                    workload: workload.clone(),
+                    issued_count: 0,
+                });
                 let index = self.workloads.len() as u32 - 1;
-                self.queue.push(self.now_us + workload.every_us, EventKind::Workload(index));
+                self.queue
+                    .push(self.now_us + workload.every_us, EventKind::Workload(index));
                 Ok(())
             }
         };
@@ -69,14 +81,31 @@ impl World {
     }
 
     fn record_refusal(&mut self, shared: &mut RunShared<'_>, action: Arc<Action>, reason: String) {
-        let detail = self.store_detail(shared, Detail::Refused(Arc::new(Refusal { act: action, reason })));
-        let record = Record { detail, ..self.blank_record(RecordKind::Refused) };
+        let detail = self.store_detail(
+            shared,
+            Detail::Refused(Arc::new(Refusal {
+                act: action,
+                reason,
+            })),
+        );
+        let record = Record {
+            detail,
+            ..self.blank_record(RecordKind::Refused)
+        };
         self.write_record(shared, record);
     }
 
-    pub(super) fn record_action(&mut self, shared: &mut RunShared<'_>, kind: RecordKind, action: &Arc<Action>) {
+    pub(super) fn record_action(
+        &mut self,
+        shared: &mut RunShared<'_>,
+        kind: RecordKind,
+        action: &Arc<Action>,
+    ) {
         let detail = self.store_detail(shared, Detail::Act(Arc::clone(action)));
-        let record = Record { detail, ..self.blank_record(kind) };
+        let record = Record {
+            detail,
+            ..self.blank_record(kind)
+        };
         self.write_record(shared, record);
     }
 
@@ -90,8 +119,16 @@ impl World {
         group_of
     }
 
-    fn record_status_change(&mut self, shared: &mut RunShared<'_>, kind: RecordKind, node: NodeId) -> RecordId {
-        let record = Record { node, ..self.blank_record(kind) };
+    fn record_status_change(
+        &mut self,
+        shared: &mut RunShared<'_>,
+        kind: RecordKind,
+        node: NodeId,
+    ) -> RecordId {
+        let record = Record {
+            node,
+            ..self.blank_record(kind)
+        };
         self.write_record(shared, record)
     }
 
@@ -100,7 +137,13 @@ impl World {
         if process.status == Status::Crashed {
             return Err(format!("{} is already down", shared.store.node_name(node)));
         }
-        self.apply_crash(shared, Record { node, ..self.blank_record(RecordKind::Crash) });
+        self.apply_crash(
+            shared,
+            Record {
+                node,
+                ..self.blank_record(RecordKind::Crash)
+            },
+        );
         Ok(())
     }
 
@@ -108,7 +151,10 @@ impl World {
     pub(super) fn apply_crash(&mut self, shared: &mut RunShared<'_>, crash: Record) {
         let node = crash.node;
         self.processes[usize::from(node)].status = Status::Crashed;
-        let lost_state = shared.store.machine.lost_state(&mut *self.protocol_state, node);
+        let lost_state = shared
+            .store
+            .machine
+            .lost_state(&mut *self.protocol_state, node);
         self.protocol_state.crash(node);
         let process = &mut self.processes[usize::from(node)];
         let pending = std::mem::take(&mut process.pending);
@@ -121,23 +167,40 @@ impl World {
         let cause = self.write_record(shared, crash);
         for note in lost_state {
             let detail = self.store_note(shared, note);
-            let record = Record { node, cause, detail, ..self.blank_record(RecordKind::State) };
+            let record = Record {
+                node,
+                cause,
+                detail,
+                ..self.blank_record(RecordKind::State)
+            };
             self.write_record(shared, record);
         }
-        let waiting = own_jobs.into_iter().chain(pending).filter_map(|job| match job {
-            Job::Input(_, input) => Some(input),
-            _ => None,
-        });
+        let waiting = own_jobs
+            .into_iter()
+            .chain(pending)
+            .filter_map(|job| match job {
+                Job::Input(_, input) => Some(input),
+                _ => None,
+            });
         for input in waiting.chain(inbox) {
             self.drop_queued_input(shared, node, input);
         }
-        self.report_crash(shared, CrashNotice { node, just_now: true }, cause);
+        self.report_crash(
+            shared,
+            CrashNotice {
+                node,
+                just_now: true,
+            },
+            cause,
+        );
     }
 
     /// Notifies the crash detector. If it is down, it finds out when it restarts.
     fn report_crash(&mut self, shared: &mut RunShared<'_>, crash: CrashNotice, cause: RecordId) {
         let detector = shared.store.machine.watcher();
-        if let Some(detector) = detector.filter(|&detector| detector != crash.node && !self.is_down(detector)) {
+        if let Some(detector) =
+            detector.filter(|&detector| detector != crash.node && !self.is_down(detector))
+        {
             self.enqueue_input(shared, detector, ProcessInput::Crash(crash, cause));
         }
     }
@@ -173,18 +236,28 @@ impl World {
             // The detector is notified again when it restarts.
             ProcessInput::Crash(..) => {}
             ProcessInput::Request { action, .. } => {
-                let reason = format!("{} crashed before it handled this request", shared.store.node_name(node));
+                let reason = format!(
+                    "{} crashed before it handled this request",
+                    shared.store.node_name(node)
+                );
                 self.record_refusal(shared, action, reason);
             }
         }
     }
 
-    pub(super) fn restart(&mut self, shared: &mut RunShared<'_>, node: NodeId) -> Result<(), String> {
+    pub(super) fn restart(
+        &mut self,
+        shared: &mut RunShared<'_>,
+        node: NodeId,
+    ) -> Result<(), String> {
         if self.processes[usize::from(node)].status != Status::Crashed {
             return Err(format!("{} is not down", shared.store.node_name(node)));
         }
         if node >= self.booted_count {
-            return Err(format!("{} has not started yet", shared.store.node_name(node)));
+            return Err(format!(
+                "{} has not started yet",
+                shared.store.node_name(node)
+            ));
         }
         self.boot(shared, node, RecordKind::Restart);
         self.resume_links_after_restart(node);
@@ -199,7 +272,17 @@ impl World {
         }
         for node in (0..self.booted_count).filter(|&node| node != detector) {
             if self.is_down(node) {
-                self.enqueue_input(shared, detector, ProcessInput::Crash(CrashNotice { node, just_now: false }, NONE));
+                self.enqueue_input(
+                    shared,
+                    detector,
+                    ProcessInput::Crash(
+                        CrashNotice {
+                            node,
+                            just_now: false,
+                        },
+                        NONE,
+                    ),
+                );
             }
         }
     }
@@ -207,7 +290,11 @@ impl World {
     fn pause(&mut self, shared: &mut RunShared<'_>, node: NodeId) -> Result<(), String> {
         let process = &mut self.processes[usize::from(node)];
         if process.status != Status::Up {
-            return Err(format!("{} is {}", shared.store.node_name(node), process.status.name()));
+            return Err(format!(
+                "{} is {}",
+                shared.store.node_name(node),
+                process.status.name()
+            ));
         }
         process.status = Status::Paused;
         self.processes[usize::from(node)].pending = self.pending_jobs.take_all_of(node);
@@ -215,7 +302,11 @@ impl World {
         Ok(())
     }
 
-    pub(super) fn resume(&mut self, shared: &mut RunShared<'_>, node: NodeId) -> Result<(), String> {
+    pub(super) fn resume(
+        &mut self,
+        shared: &mut RunShared<'_>,
+        node: NodeId,
+    ) -> Result<(), String> {
         let process = &mut self.processes[usize::from(node)];
         if process.status != Status::Paused {
             return Err(format!("{} is not paused", shared.store.node_name(node)));
@@ -224,7 +315,9 @@ impl World {
         let pending = std::mem::take(&mut process.pending);
         let inbox = std::mem::take(&mut process.inbox);
         self.record_status_change(shared, RecordKind::Resume, node);
-        let jobs = pending.into_iter().chain(inbox.into_iter().map(|input| Job::Input(node, input)));
+        let jobs = pending
+            .into_iter()
+            .chain(inbox.into_iter().map(|input| Job::Input(node, input)));
         for job in jobs.rev() {
             self.pending_jobs.push_front(job);
         }
@@ -271,10 +364,18 @@ impl World {
                     None => self.record_action(shared, RecordKind::Act, action),
                 }
                 let flight = &mut self.flights[slot];
-                (flight.event_seq, flight.lost, flight.end_us, flight.arrive_us) = (event_seq, false, at_us, at_us);
+                (
+                    flight.event_seq,
+                    flight.lost,
+                    flight.end_us,
+                    flight.arrive_us,
+                ) = (event_seq, false, at_us, at_us);
             }
             MessageChange::Duplicate => {
-                let copies = self.flights.iter().filter(|f| f.event_seq != 0 && f.message == flight.message);
+                let copies = self
+                    .flights
+                    .iter()
+                    .filter(|f| f.event_seq != 0 && f.message == flight.message);
                 let Some(copy) = copies.map(|f| f.copy).max().unwrap_or(1).checked_add(1) else {
                     return Err("there are too many copies of this message".into());
                 };
@@ -282,24 +383,54 @@ impl World {
                 let (from, to) = (usize::from(flight.from), usize::from(flight.to));
                 let at_us = self.network.send_copy(self.seed, from, to, self.now_us);
                 let sent_us = self.now_us;
-                self.put_in_flight(Flight { copy, lost: false, sent_us, end_us: at_us, arrive_us: at_us, ..flight });
+                self.put_in_flight(Flight {
+                    copy,
+                    lost: false,
+                    sent_us,
+                    end_us: at_us,
+                    arrive_us: at_us,
+                    ..flight
+                });
             }
         }
         Ok(())
     }
 
-    fn force_timeout(&mut self, shared: &mut RunShared<'_>, node: NodeId, name: &str) -> Result<(), String> {
+    fn force_timeout(
+        &mut self,
+        shared: &mut RunShared<'_>,
+        node: NodeId,
+        name: &str,
+    ) -> Result<(), String> {
         let process = &mut self.processes[usize::from(node)];
         if process.status != Status::Up {
-            return Err(format!("{} is {}", shared.store.node_name(node), process.status.name()));
+            return Err(format!(
+                "{} is {}",
+                shared.store.node_name(node),
+                process.status.name()
+            ));
         }
-        let armed = process.timers.iter_mut().find(|t| t.is_armed && shared.store.machine.timer_name(t.timer) == name);
+        let armed = process
+            .timers
+            .iter_mut()
+            .find(|t| t.is_armed && shared.store.machine.timer_name(t.timer) == name);
         let Some(armed) = armed else {
-            return Err(format!("{} has no {name} timer running", shared.store.node_name(node)));
+            return Err(format!(
+                "{} has no {name} timer running",
+                shared.store.node_name(node)
+            ));
         };
         armed.is_armed = false;
         let (timer, event_seq) = (armed.timer, armed.event_seq);
-        self.enqueue_input(shared, node, ProcessInput::Timeout { timer, event_seq, forced: true });
+        self.enqueue_input(
+            shared,
+            node,
+            ProcessInput::Timeout {
+                timer,
+                event_seq,
+                forced: true,
+            },
+        );
         Ok(())
     }
 
@@ -315,7 +446,10 @@ impl World {
         let timers = &self.processes[usize::from(node)].timers;
         let fits = |t: &TimerSlot| t.is_armed && shared.store.machine.timer_name(t.timer) == name;
         let Some(slot) = timers.iter().position(fits) else {
-            return Err(format!("{} has no {name} timer running", shared.store.node_name(node)));
+            return Err(format!(
+                "{} has no {name} timer running",
+                shared.store.node_name(node)
+            ));
         };
         self.record_action(shared, RecordKind::Act, action);
         let due_us = self.now_us + due_in_us;
@@ -335,16 +469,25 @@ impl World {
         if self.processes[usize::from(node)].status == Status::Crashed {
             return Err(format!("{} is down", shared.store.node_name(node)));
         }
-        let missing = |p: &&Param| p.default.is_none() && request.args.explicit_value(p.name).is_none();
+        let missing =
+            |p: &&Param| p.default.is_none() && request.args.explicit_value(p.name).is_none();
         if let Some(param) = request.operation.args.iter().find(missing) {
-            // Only generated requests can lack an argument, such as a receiver in a one-process run.
+            // Only generated requests can lack an argument, such as a receiver in a one-process
+            // run.
             return Err(format!(
                 "no value can be generated for the argument {} of {}",
                 param.name, request.operation.name
             ));
         }
-        let request = shared.store.machine.request(request).map_err(|invalid| invalid.what)?;
-        let input = ProcessInput::Request { action: Arc::clone(action), request };
+        let request = shared
+            .store
+            .machine
+            .request(request)
+            .map_err(|invalid| invalid.what)?;
+        let input = ProcessInput::Request {
+            action: Arc::clone(action),
+            request,
+        };
         if self.processes[usize::from(node)].status == Status::Paused {
             // The `request` record is written when the process resumes.
             self.record_action(shared, RecordKind::Act, action);
@@ -373,10 +516,23 @@ impl World {
             let at_us = self.now_us + workload.every_us;
             self.queue.push(at_us, EventKind::Workload(index as u32));
         }
-        let random_bits = |draw_index: u32| random_u64(self.seed, Purpose::Workload, index as u32, draw_index, number);
-        let node = workload.nodes[in_range(random_bits(0), 0, workload.nodes.len() as u64 - 1) as usize];
+        let random_bits = |draw_index: u32| {
+            random_u64(
+                self.seed,
+                Purpose::Workload,
+                index as u32,
+                draw_index,
+                number,
+            )
+        };
+        let node =
+            workload.nodes[in_range(random_bits(0), 0, workload.nodes.len() as u64 - 1) as usize];
         let args = workload_arguments(&*shared.store.machine, &workload, node, number, random_bits);
-        let action = Arc::new(Action::Request(RequestAction { node, operation: workload.operation, args }));
+        let action = Arc::new(Action::Request(RequestAction {
+            node,
+            operation: workload.operation,
+            args,
+        }));
         self.apply_action(shared, &action);
     }
 }
@@ -390,7 +546,10 @@ fn workload_arguments(
     random_bits: impl Fn(u32) -> u64,
 ) -> Fields {
     let mut args = workload.args.clone();
-    let target = RequestTarget { roles: machine.roles(), node };
+    let target = RequestTarget {
+        roles: machine.roles(),
+        node,
+    };
     for (i, param) in workload.operation.args.iter().enumerate() {
         if args.explicit_value(param.name).is_some() {
             continue;

@@ -14,20 +14,34 @@ impl World {
     #[inline]
     pub(super) fn apply_next_effect(&mut self, shared: &mut RunShared<'_>, step: StepInProgress) {
         let StepInProgress { node, cause } = step;
-        let (effect, StepOutcome { note, mut left }) = shared.store.machine.effect(&mut *self.protocol_state, node);
+        let (effect, StepOutcome { note, mut left }) =
+            shared.store.machine.effect(&mut *self.protocol_state, node);
         match effect {
             EffectKind::Send { to, .. } => {
                 left = self.send_messages(shared, node, cause, to, StepOutcome { note, left })
             }
-            EffectKind::Arm { timer, min_us, max_us } => self.arm_timer(shared, node, timer, min_us, max_us),
+            EffectKind::Arm {
+                timer,
+                min_us,
+                max_us,
+            } => self.arm_timer(shared, node, timer, min_us, max_us),
             EffectKind::Disarm(timer) => self.disarm_timer(node, timer),
             EffectKind::Record(RecordKind::Crash) => {
                 let detail = self.store_note(shared, note);
-                return self
-                    .apply_crash(shared, Record { node, cause, detail, ..self.blank_record(RecordKind::Crash) });
+                return self.apply_crash(
+                    shared,
+                    Record {
+                        node,
+                        cause,
+                        detail,
+                        ..self.blank_record(RecordKind::Crash)
+                    },
+                );
             }
             EffectKind::Record(kind) => self.record_effect(shared, node, cause, kind, note),
-            EffectKind::Reply(request) => self.record_effect(shared, node, request, RecordKind::Reply, note),
+            EffectKind::Reply(request) => {
+                self.record_effect(shared, node, request, RecordKind::Reply, note)
+            }
         }
         if left != PendingEffect::Nothing {
             self.pending_jobs.push_front_step(step);
@@ -43,11 +57,17 @@ impl World {
         note: NoteId,
     ) {
         let detail = self.store_note(shared, note);
-        let record = Record { node, cause, detail, ..self.blank_record(kind) };
+        let record = Record {
+            node,
+            cause,
+            detail,
+            ..self.blank_record(kind)
+        };
         self.write_record(shared, record);
     }
 
-    /// Sends a message and all directly following ones as one event. Returns what is left of the step.
+    /// Sends a message and all directly following ones as one event. Returns what is left of the
+    /// step.
     fn send_messages(
         &mut self,
         shared: &mut RunShared<'_>,
@@ -60,21 +80,36 @@ impl World {
         self.transmit_message(shared, node, to);
         while left == PendingEffect::Send {
             let (effect, next) = shared.store.machine.effect(&mut *self.protocol_state, node);
-            let EffectKind::Send { to, .. } = effect else { unreachable!("a message was announced") };
-            assert!(next.note == NONE, "only the first message of a multicast carries its note");
+            let EffectKind::Send { to, .. } = effect else {
+                unreachable!("a message was announced")
+            };
+            assert!(
+                next.note == NONE,
+                "only the first message of a multicast carries its note"
+            );
             self.transmit_message(shared, node, to);
             left = next.left;
         }
         let detail = self.store_note(shared, note);
-        let count = u16::try_from(self.message_count - message).expect("a step sends fewer than 65,536 messages");
-        let record = Record { node, cause, message, count, detail, ..self.blank_record(RecordKind::Send) };
+        let count = u16::try_from(self.message_count - message)
+            .expect("a step sends fewer than 65,536 messages");
+        let record = Record {
+            node,
+            cause,
+            message,
+            count,
+            detail,
+            ..self.blank_record(RecordKind::Send)
+        };
         self.write_record(shared, record);
         left
     }
 
     #[inline]
     fn transmit_message(&mut self, shared: &mut RunShared<'_>, from: NodeId, to: NodeId) {
-        let send_result = self.network.send(self.seed, usize::from(from), usize::from(to), self.now_us);
+        let send_result =
+            self.network
+                .send(self.seed, usize::from(from), usize::from(to), self.now_us);
         let id = self.message_count;
         self.message_count += 1;
         if id as usize == shared.store.trace.messages.len() {
@@ -97,14 +132,24 @@ impl World {
             sent_us: self.now_us,
             end_us: send_result.lost_us.unwrap_or(send_result.arrive_us),
             arrive_us: send_result.arrive_us,
-            kind: if reliable { FlightKind::Data } else { FlightKind::Message },
+            kind: if reliable {
+                FlightKind::Data
+            } else {
+                FlightKind::Message
+            },
             from,
             to,
             origin: self.record_count,
         };
         self.put_in_flight(flight);
         if let Some(copy_us) = send_result.copy_us {
-            self.put_in_flight(Flight { copy: 2, lost: false, end_us: copy_us, arrive_us: copy_us, ..flight });
+            self.put_in_flight(Flight {
+                copy: 2,
+                lost: false,
+                end_us: copy_us,
+                arrive_us: copy_us,
+                ..flight
+            });
         }
         if reliable {
             self.track_unacknowledged(from, to, id);
@@ -113,44 +158,98 @@ impl World {
 
     #[inline]
     pub(super) fn put_in_flight(&mut self, flight: Flight) {
-        let slot = self.free_flight_slots.pop().unwrap_or(self.flights.len() as u32);
+        let slot = self
+            .free_flight_slots
+            .pop()
+            .unwrap_or(self.flights.len() as u32);
         let event_seq = self.queue.push(flight.end_us, EventKind::Flight(slot));
-        let flight = Flight { event_seq, ..flight };
+        let flight = Flight {
+            event_seq,
+            ..flight
+        };
         match self.flights.get_mut(slot as usize) {
             Some(existing) => *existing = flight,
             None => self.flights.push(flight),
         }
     }
 
-    fn arm_timer(&mut self, shared: &RunShared<'_>, node: NodeId, timer: TimerId, min_us: u64, max_us: u64) {
+    fn arm_timer(
+        &mut self,
+        shared: &RunShared<'_>,
+        node: NodeId,
+        timer: TimerId,
+        min_us: u64,
+        max_us: u64,
+    ) {
         assert!(min_us <= max_us, "a timer's range is not empty");
         let timers = &mut self.processes[usize::from(node)].timers;
-        let slot = timers.iter().position(|t| t.timer == timer).unwrap_or_else(|| {
-            timers.push(TimerSlot { timer, event_seq: 0, armed_us: 0, due_us: 0, is_armed: false, draw_count: 0 });
-            timers.len() - 1
-        });
+        let slot = timers
+            .iter()
+            .position(|t| t.timer == timer)
+            .unwrap_or_else(|| {
+                timers.push(TimerSlot {
+                    timer,
+                    event_seq: 0,
+                    armed_us: 0,
+                    due_us: 0,
+                    is_armed: false,
+                    draw_count: 0,
+                });
+                timers.len() - 1
+            });
         timers[slot].draw_count += 1;
         let count = u64::from(timers[slot].draw_count);
-        let bits =
-            random_u64(self.seed, Purpose::Timer, u32::from(node), timer_key(&*shared.store.machine, timer), count);
+        let bits = random_u64(
+            self.seed,
+            Purpose::Timer,
+            u32::from(node),
+            timer_key(&*shared.store.machine, timer),
+            count,
+        );
         let due_us = self.now_us + in_range(bits, min_us, max_us).clamp(DELAY_US_MIN, TIME_US_MAX);
         let kind = EventKind::Timer(node, slot as u16);
-        let is_last = shared.store.machine.spec().program.as_ref().is_some_and(|program| program.has_messages_first);
-        let event_seq = if is_last { self.queue.push_last(due_us, kind) } else { self.queue.push(due_us, kind) };
+        let is_last = shared
+            .store
+            .machine
+            .spec()
+            .program
+            .as_ref()
+            .is_some_and(|program| program.has_messages_first);
+        let event_seq = if is_last {
+            self.queue.push_last(due_us, kind)
+        } else {
+            self.queue.push(due_us, kind)
+        };
         let now_us = self.now_us;
         let armed = &mut self.processes[usize::from(node)].timers[slot];
-        *armed = TimerSlot { event_seq, armed_us: now_us, due_us, is_armed: true, ..*armed };
+        *armed = TimerSlot {
+            event_seq,
+            armed_us: now_us,
+            due_us,
+            is_armed: true,
+            ..*armed
+        };
     }
 
     fn disarm_timer(&mut self, node: NodeId, timer: TimerId) {
-        if let Some(armed) = self.processes[usize::from(node)].timers.iter_mut().find(|t| t.timer == timer) {
+        if let Some(armed) = self.processes[usize::from(node)]
+            .timers
+            .iter_mut()
+            .find(|t| t.timer == timer)
+        {
             armed.is_armed = false;
         }
     }
 }
 
-/// The key for a timer's random draws: its index in the lab's table, which does not depend on the order of arming.
+/// The key for a timer's random draws: its index in the lab's table, which does not depend on the
+/// order of arming.
 fn timer_key(machine: &dyn DynProtocol, timer: TimerId) -> u32 {
     let name = machine.timer_name(timer);
-    machine.spec().timers.iter().position(|t| t.name == name).expect("every timer is in the lab's table") as u32
+    machine
+        .spec()
+        .timers
+        .iter()
+        .position(|t| t.name == name)
+        .expect("every timer is in the lab's table") as u32
 }

@@ -1,6 +1,7 @@
 //! Holding: no message arrives and no timer fires, unless an action says so.
 //!
-//! Events are taken out of the queue before time can reach them, and return with their remaining delays.
+//! Events are taken out of the queue before time can reach them, and return with their remaining
+//! delays.
 
 use super::queue::{Event, EventKind};
 use super::{Flight, FlightKind, World};
@@ -16,8 +17,15 @@ pub(crate) struct HoldChange {
 impl HoldChange {
     pub(super) fn all_of(periods: &[HoldPeriod]) -> Vec<HoldChange> {
         let changes = |period: &HoldPeriod| {
-            let end = period.until_us.map(|at_us| HoldChange { at_us, starts: false });
-            std::iter::once(HoldChange { at_us: period.from_us, starts: true }).chain(end)
+            let end = period.until_us.map(|at_us| HoldChange {
+                at_us,
+                starts: false,
+            });
+            std::iter::once(HoldChange {
+                at_us: period.from_us,
+                starts: true,
+            })
+            .chain(end)
         };
         periods.iter().flat_map(changes).collect()
     }
@@ -54,7 +62,9 @@ impl World {
 
     /// Whether an action has said when a held message arrives.
     pub(crate) fn is_released(&self, flight: &Flight) -> bool {
-        self.held.as_ref().is_some_and(|held| held.is_released(flight.event_seq))
+        self.held
+            .as_ref()
+            .is_some_and(|held| held.is_released(flight.event_seq))
     }
 
     /// Takes the events that were scheduled in this instant out of the queue.
@@ -62,24 +72,32 @@ impl World {
     pub(super) fn hold_new_events(&mut self) {
         let Some(held) = &mut self.held else { return };
         for mut event in self.queue.take_all() {
-            let flight =
-                if let EventKind::Flight(slot) = event.kind { self.flights.get_mut(slot as usize) } else { None };
+            let flight = if let EventKind::Flight(slot) = event.kind {
+                self.flights.get_mut(slot as usize)
+            } else {
+                None
+            };
             // Protocols never see the link layer's acknowledgements, so there is nothing to choose.
-            if let Some(ack) = flight.filter(|f| f.event_seq == event.seq && matches!(f.kind, FlightKind::Ack(_))) {
+            if let Some(ack) =
+                flight.filter(|f| f.event_seq == event.seq && matches!(f.kind, FlightKind::Ack(_)))
+            {
                 event.at_us = event.at_us.min(self.now_us + DELAY_US_MIN);
                 (ack.lost, ack.end_us, ack.arrive_us) = (false, event.at_us, event.at_us);
                 self.queue.restore(event);
             } else if held.is_released(event.seq) {
                 self.queue.restore(event);
             } else {
-                held.waiting.push((event, event.at_us.saturating_sub(self.now_us)));
+                held.waiting
+                    .push((event, event.at_us.saturating_sub(self.now_us)));
             }
         }
     }
 
     pub(super) fn stop_holding(&mut self) {
         self.hold_new_events();
-        let Some(mut held) = self.held.take() else { return };
+        let Some(mut held) = self.held.take() else {
+            return;
+        };
         held.waiting.sort_unstable_by_key(|(event, _)| event.seq);
         for (event, remaining_us) in held.waiting {
             if let Some(at_us) = self.resume_event(event, self.now_us + remaining_us) {
@@ -88,17 +106,28 @@ impl World {
         }
     }
 
-    /// Moves the message or timer of an event. Returns its time, or `None` if it has ended meanwhile.
+    /// Moves the message or timer of an event. Returns its time, or `None` if it has ended
+    /// meanwhile.
     fn resume_event(&mut self, event: Event, mut at_us: u64) -> Option<u64> {
         match event.kind {
             EventKind::Flight(slot) => {
-                let flight = self.flights.get_mut(slot as usize).filter(|flight| flight.event_seq == event.seq)?;
-                at_us = self.network.keep_order(usize::from(flight.from), usize::from(flight.to), at_us);
-                (flight.arrive_us, flight.end_us) = (at_us + (flight.arrive_us - flight.end_us), at_us);
+                let flight = self
+                    .flights
+                    .get_mut(slot as usize)
+                    .filter(|flight| flight.event_seq == event.seq)?;
+                at_us = self.network.keep_order(
+                    usize::from(flight.from),
+                    usize::from(flight.to),
+                    at_us,
+                );
+                (flight.arrive_us, flight.end_us) =
+                    (at_us + (flight.arrive_us - flight.end_us), at_us);
             }
             EventKind::Timer(node, slot) => {
                 let timers = &mut self.processes[usize::from(node)].timers;
-                let timer = timers.get_mut(usize::from(slot)).filter(|timer| timer.event_seq == event.seq)?;
+                let timer = timers
+                    .get_mut(usize::from(slot))
+                    .filter(|timer| timer.event_seq == event.seq)?;
                 (timer.armed_us, timer.due_us) = (at_us - (timer.due_us - timer.armed_us), at_us);
             }
             EventKind::Workload(_) | EventKind::Resend(_) => {}

@@ -1,6 +1,7 @@
 //! Lets the caller choose the order of events, for exhaustive search.
 //!
-//! Time is frozen while messages are in transit, so timestamps do not depend on the order of arrival.
+//! Time is frozen while messages are in transit, so timestamps do not depend on the order of
+//! arrival.
 
 use super::{Flight, FlightKind, Job, RunShared, World};
 use lightcone_protocol::erased::DynProtocol;
@@ -13,8 +14,8 @@ impl World {
         self.deliver_link_acks(shared);
     }
 
-    /// The flights that could arrive next, with their slots. With FIFO links or a link layer that restores order
-    /// anyway, only the first message of each link.
+    /// The flights that could arrive next, with their slots. With FIFO links or a link layer that
+    /// restores order anyway, only the first message of each link.
     pub(crate) fn deliverable_flights(&self, machine: &dyn DynProtocol) -> Vec<(u32, Flight)> {
         let restores_order = machine.reliable_links() && !machine.reliable_links_reorder();
         let ordered = restores_order || self.network.default_settings().fifo;
@@ -23,7 +24,10 @@ impl World {
             let same = |f: &Flight| (f.from, f.to) == (flight.from, flight.to);
             !in_flight().any(|(_, f)| same(f) && f.message < flight.message)
         };
-        in_flight().filter(|(_, f)| !ordered || is_first(f)).map(|(slot, f)| (slot, *f)).collect()
+        in_flight()
+            .filter(|(_, f)| !ordered || is_first(f))
+            .map(|(slot, f)| (slot, *f))
+            .collect()
     }
 
     /// Delivers the flight in `slot`.
@@ -50,8 +54,13 @@ impl World {
         self.finish_instant(shared, before);
     }
 
-    /// Advances time to the next event when nothing is in transit. Returns false if there is none up to `until_us`.
-    pub(crate) fn advance_to_next_event(&mut self, shared: &mut RunShared<'_>, until_us: u64) -> bool {
+    /// Advances time to the next event when nothing is in transit. Returns false if there is none
+    /// up to `until_us`.
+    pub(crate) fn advance_to_next_event(
+        &mut self,
+        shared: &mut RunShared<'_>,
+        until_us: u64,
+    ) -> bool {
         let progressed = self.advance(shared, until_us);
         self.finish_instant(shared, self.record_count);
         progressed
@@ -81,7 +90,8 @@ impl World {
         self.deliver_link_acks(shared);
     }
 
-    /// Delivers link-layer acknowledgements at once. Protocols never see them, so their order does not matter.
+    /// Delivers link-layer acknowledgements at once. Protocols never see them, so their order does
+    /// not matter.
     fn deliver_link_acks(&mut self, shared: &mut RunShared<'_>) {
         let is_ack = |f: &Flight| f.event_seq != 0 && matches!(f.kind, FlightKind::Ack(_));
         while let Some(slot) = self.flights.iter().position(is_ack) {

@@ -14,7 +14,8 @@ pub(super) struct StepInProgress {
 /// A queue of jobs.
 #[derive(Clone, Debug, Default)]
 pub(super) struct PendingJobs {
-    /// The front of the queue, if set. A fast path for the most common job, since a `Job` is six times as large.
+    /// The front of the queue, if set. A fast path for the most common job, since a `Job` is six
+    /// times as large.
     front_step: Option<StepInProgress>,
     jobs: VecDeque<Job>,
 }
@@ -52,9 +53,15 @@ impl PendingJobs {
     }
 
     /// Queues an input behind the process's pending jobs; returns it if there are none.
-    pub(super) fn queue_behind_jobs_of(&mut self, node: NodeId, input: ProcessInput) -> Option<ProcessInput> {
+    pub(super) fn queue_behind_jobs_of(
+        &mut self,
+        node: NodeId,
+        input: ProcessInput,
+    ) -> Option<ProcessInput> {
         let jobs = self.all_jobs_mut();
-        let Some(last) = jobs.iter().rposition(|job| job_node(job) == Some(node)) else { return Some(input) };
+        let Some(last) = jobs.iter().rposition(|job| job_node(job) == Some(node)) else {
+            return Some(input);
+        };
         jobs.insert(last + 1, Job::Input(node, input));
         None
     }
@@ -62,7 +69,9 @@ impl PendingJobs {
     /// Removes and returns all jobs of a process.
     pub(super) fn take_all_of(&mut self, node: NodeId) -> VecDeque<Job> {
         let jobs = std::mem::take(self.all_jobs_mut());
-        let (own_jobs, others) = jobs.into_iter().partition(|job| job_node(job) == Some(node));
+        let (own_jobs, others) = jobs
+            .into_iter()
+            .partition(|job| job_node(job) == Some(node));
         self.jobs = others;
         own_jobs
     }
@@ -87,8 +96,8 @@ impl PendingJobs {
 fn job_node(job: &Job) -> Option<NodeId> {
     match job {
         Job::Action(_) => None,
-        Job::Input(node, _) | Job::Step(StepInProgress { node, .. }) | Job::Acknowledge { to: node, .. } => {
-            (*node != NO_NODE).then_some(*node)
-        }
+        Job::Input(node, _)
+        | Job::Step(StepInProgress { node, .. })
+        | Job::Acknowledge { to: node, .. } => (*node != NO_NODE).then_some(*node),
     }
 }

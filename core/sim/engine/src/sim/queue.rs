@@ -17,7 +17,8 @@ pub(super) enum EventKind {
     Resend(u32),
 }
 
-/// A queue entry (24 bytes). Ordered in reverse by time, then insertion, so that the max-heap pops the earliest.
+/// A queue entry (24 bytes). Ordered in reverse by time, then insertion, so that the max-heap pops
+/// the earliest.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Event {
     pub(super) at_us: u64,
@@ -65,7 +66,11 @@ impl EventQueue {
     #[inline]
     pub(super) fn push(&mut self, at_us: u64, kind: EventKind) -> u64 {
         self.last_seq += 1;
-        self.events.push(Event { at_us, seq: self.last_seq, kind });
+        self.events.push(Event {
+            at_us,
+            seq: self.last_seq,
+            kind,
+        });
         self.last_seq
     }
 

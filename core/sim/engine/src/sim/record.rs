@@ -1,15 +1,23 @@
-//! Stamps, stores and checks records. A replay compares them with the history instead of storing them.
+//! Stamps, stores and checks records. A replay compares them with the history instead of storing
+//! them.
 
 use super::{RunShared, ViolatedRule, World, is_annotation};
 use lightcone_protocol::RuleViolation;
 use lightcone_protocol::erased::DetectedViolation;
-use lightcone_trace::{BandChange, Detail, NO_NODE, NONE, NoteId, Record, RecordId, RecordKind, Violation};
+use lightcone_trace::{
+    BandChange, Detail, NO_NODE, NONE, NoteId, Record, RecordId, RecordKind, Violation,
+};
 use std::sync::Arc;
 
 impl World {
     /// Merges the clocks of a send into the receiver's clocks.
     #[inline]
-    pub(super) fn merge_clocks(&mut self, shared: &mut RunShared<'_>, index: usize, send: RecordId) {
+    pub(super) fn merge_clocks(
+        &mut self,
+        shared: &mut RunShared<'_>,
+        index: usize,
+        send: RecordId,
+    ) {
         let n = self.processes.len();
         let trace = &mut shared.store.trace;
         let sent = trace.record(send);
@@ -41,7 +49,10 @@ impl World {
     pub(super) fn push_stamp(&mut self, shared: &mut RunShared<'_>, index: usize) {
         if self.stamp_count == shared.store.trace.stamp_rows() {
             let n = self.processes.len();
-            shared.store.trace.push_stamp(&self.clocks[index * n..(index + 1) * n]);
+            shared
+                .store
+                .trace
+                .push_stamp(&self.clocks[index * n..(index + 1) * n]);
         }
         self.stamp_count += 1;
     }
@@ -59,15 +70,25 @@ impl World {
     /// Stores a note as a detail, unless it is `NONE`.
     #[inline]
     pub(super) fn store_note(&mut self, shared: &mut RunShared<'_>, note: NoteId) -> u32 {
-        if note == NONE { NONE } else { self.store_detail(shared, Detail::Note(note)) }
+        if note == NONE {
+            NONE
+        } else {
+            self.store_detail(shared, Detail::Note(note))
+        }
     }
 
-    /// Stamps a record and appends it to the history. In a replay, asserts that it equals the stored one.
+    /// Stamps a record and appends it to the history. In a replay, asserts that it equals the
+    /// stored one.
     #[inline(always)]
-    pub(super) fn write_record(&mut self, shared: &mut RunShared<'_>, mut record: Record) -> RecordId {
+    pub(super) fn write_record(
+        &mut self,
+        shared: &mut RunShared<'_>,
+        mut record: Record,
+    ) -> RecordId {
         if record.node != NO_NODE && record.kind != RecordKind::Link {
             if self.settling.is_in_progress()
-                && !(is_annotation(record.kind) && shared.store.machine.settles_despite_annotations())
+                && !(is_annotation(record.kind)
+                    && shared.store.machine.settles_despite_annotations())
             {
                 self.settling.observe_record(record.kind, self.now_us);
             }
@@ -78,13 +99,17 @@ impl World {
                 *own_tick += 1;
                 process.lamport += 1;
             }
-            (record.stamp, record.tick, record.lamport) = (process.stamp, *own_tick, process.lamport);
+            (record.stamp, record.tick, record.lamport) =
+                (process.stamp, *own_tick, process.lamport);
         }
         let id = self.record_count;
         if id == shared.store.trace.len() {
             shared.store.trace.records.push(record);
         } else {
-            assert!(*shared.store.trace.record(id) == record, "the replay of record {id} differs from the original");
+            assert!(
+                *shared.store.trace.record(id) == record,
+                "the replay of record {id} differs from the original"
+            );
         }
         self.record_count += 1;
         id
@@ -105,7 +130,11 @@ impl World {
             *current_band = band;
             // In a replay, the change is already logged.
             if self.band_change_count as usize == shared.store.trace.bands.len() {
-                shared.store.trace.bands.push(BandChange { record: id, node, band });
+                shared.store.trace.bands.push(BandChange {
+                    record: id,
+                    node,
+                    band,
+                });
             }
             self.band_change_count += 1;
         }
@@ -114,20 +143,42 @@ impl World {
     /// Runs the checks on the records from `from` on.
     pub(super) fn check_records(&mut self, shared: &mut RunShared<'_>, from: RecordId) {
         let store = &*shared.store;
-        let findings = store.machine.observe(&mut *self.protocol_state, store.records(), from..self.record_count);
+        let findings = store.machine.observe(
+            &mut *self.protocol_state,
+            store.records(),
+            from..self.record_count,
+        );
         self.record_violations(shared, findings);
     }
 
     /// Records only the first violation of each rule, since later ones are mostly its consequences.
-    pub(super) fn record_violations(&mut self, shared: &mut RunShared<'_>, findings: Vec<DetectedViolation>) {
+    pub(super) fn record_violations(
+        &mut self,
+        shared: &mut RunShared<'_>,
+        findings: Vec<DetectedViolation>,
+    ) {
         for (cause, rule, RuleViolation { explain, events }) in findings {
             if self.violations.iter().any(|violated| violated.rule == rule) {
                 continue;
             }
-            let detail = self.store_detail(shared, Detail::Violation(Arc::new(Violation { rule, explain, events })));
-            let record = Record { cause, detail, ..self.blank_record(RecordKind::Violation) };
+            let detail = self.store_detail(
+                shared,
+                Detail::Violation(Arc::new(Violation {
+                    rule,
+                    explain,
+                    events,
+                })),
+            );
+            let record = Record {
+                cause,
+                detail,
+                ..self.blank_record(RecordKind::Violation)
+            };
             let violation = self.write_record(shared, record);
-            self.violations.push(ViolatedRule { rule, record: violation });
+            self.violations.push(ViolatedRule {
+                rule,
+                record: violation,
+            });
         }
     }
 }

@@ -1,23 +1,27 @@
 //! The reliable FIFO link layer, for protocols that assume such channels.
 //!
-//! Each link numbers its messages (the n-th is frame n), acknowledges cumulatively, retransmits with capped exponential
-//! backoff, and delivers exactly once and in order. The sender's unacknowledged messages and the receiver's position
-//! survive crashes. Buffered out-of-order frames do not, and are retransmitted. A protocol may ask for
-//! delivery on arrival instead of in order.
+//! Each link numbers its messages (the n-th is frame n), acknowledges cumulatively, retransmits
+//! with capped exponential backoff, and delivers exactly once and in order. The sender's
+//! unacknowledged messages and the receiver's position survive crashes. Buffered out-of-order
+//! frames do not, and are retransmitted. A protocol may ask for delivery on arrival instead of in
+//! order.
 //!
-//! A message's first transmission is the protocol's `send` record, and its delivery is the `receive`. The layer's other
-//! events are `link` records. They have no stamps, so hiding them does not affect happened-before.
+//! A message's first transmission is the protocol's `send` record, and its delivery is the
+//! `receive`. The layer's other events are `link` records. They have no stamps, so hiding them does
+//! not affect happened-before.
 
 use super::queue::EventKind;
 use super::{Flight, FlightKind, Job, ProcessInput, RunShared, World};
 use lightcone_trace::{
-    Detail, DropReason, LAYER_LINK, LinkEvent, LinkNote, Message, MessageId, NONE, NodeId, Record, RecordId, RecordKind,
+    Detail, DropReason, LAYER_LINK, LinkEvent, LinkNote, Message, MessageId, NONE, NodeId, Record,
+    RecordId, RecordKind,
 };
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 /// Retransmission timeout before the first round trip is measured.
 const INITIAL_TIMEOUT_US: u64 = 100_000;
-/// Minimum timeout: several typical delays, so that a slow acknowledgement is not taken for a lost one.
+/// Minimum timeout: several typical delays, so that a slow acknowledgement is not taken for a lost
+/// one.
 const MIN_TIMEOUT_US: u64 = 40_000;
 /// Maximum timeout, so that a restarted peer is retried within a second.
 const MAX_TIMEOUT_US: u64 = 1_000_000;
@@ -67,7 +71,10 @@ impl Channel {
 
     /// Messages that are unacknowledged or buffered.
     pub(super) fn retained_messages(&self) -> impl Iterator<Item = MessageId> {
-        self.outstanding.iter().chain(self.out_of_order.values()).copied()
+        self.outstanding
+            .iter()
+            .chain(self.out_of_order.values())
+            .copied()
     }
 }
 
@@ -78,18 +85,29 @@ impl World {
     }
 
     fn channel(&self, from: NodeId, to: NodeId) -> Option<&Channel> {
-        self.channels.get(usize::from(from) * self.processes.len() + usize::from(to))
+        self.channels
+            .get(usize::from(from) * self.processes.len() + usize::from(to))
     }
 
     /// Whether the link layer would discard a message as a duplicate.
     pub(crate) fn is_delivered_by_link(&self, message: &Message) -> bool {
-        self.channel(message.from, message.to).is_some_and(|channel| channel.is_delivered(message.n))
+        self.channel(message.from, message.to)
+            .is_some_and(|channel| channel.is_delivered(message.n))
     }
 
     /// The messages that the link layer has yet to deliver in order, oldest first.
-    pub(crate) fn undelivered_frames(&self, from: NodeId, to: NodeId) -> impl Iterator<Item = MessageId> {
+    pub(crate) fn undelivered_frames(
+        &self,
+        from: NodeId,
+        to: NodeId,
+    ) -> impl Iterator<Item = MessageId> {
         let channel = self.channel(from, to).into_iter();
-        channel.flat_map(|c| c.outstanding.iter().copied().skip((c.last_delivered - c.last_acked) as usize))
+        channel.flat_map(|c| {
+            c.outstanding
+                .iter()
+                .copied()
+                .skip((c.last_delivered - c.last_acked) as usize)
+        })
     }
 
     fn write_link_record(
@@ -100,7 +118,12 @@ impl World {
         note: LinkNote,
     ) -> RecordId {
         let detail = self.store_detail(shared, Detail::Link(note));
-        let record = Record { node, cause, detail, ..self.blank_record(RecordKind::Link) };
+        let record = Record {
+            node,
+            cause,
+            detail,
+            ..self.blank_record(RecordKind::Link)
+        };
         self.write_record(shared, record)
     }
 
@@ -124,14 +147,25 @@ impl World {
         let timeout_us = (timeout_us << channel.retries.min(8)).min(MAX_TIMEOUT_US);
         let n = self.processes.len();
         let index = (usize::from(from) * n + usize::from(to)) as u32;
-        let event_seq = self.queue.push(now_us + timeout_us, EventKind::Resend(index));
+        let event_seq = self
+            .queue
+            .push(now_us + timeout_us, EventKind::Resend(index));
         self.channel_mut(from, to).resend_event_seq = event_seq;
     }
 
     /// Handles a retransmission timeout.
-    pub(super) fn handle_resend_timeout(&mut self, shared: &mut RunShared<'_>, index: u32, event_seq: u64, at_us: u64) {
+    pub(super) fn handle_resend_timeout(
+        &mut self,
+        shared: &mut RunShared<'_>,
+        index: u32,
+        event_seq: u64,
+        at_us: u64,
+    ) {
         let n = self.processes.len();
-        let (from, to) = ((index as usize / n) as NodeId, (index as usize % n) as NodeId);
+        let (from, to) = (
+            (index as usize / n) as NodeId,
+            (index as usize % n) as NodeId,
+        );
         if self.channel_mut(from, to).resend_event_seq != event_seq {
             return;
         }
@@ -142,7 +176,12 @@ impl World {
 
     pub(super) fn resend(&mut self, shared: &mut RunShared<'_>, from: NodeId, to: NodeId) {
         let channel = self.channel_mut(from, to);
-        let frames: Vec<MessageId> = channel.outstanding.iter().take(RESEND_BURST_MAX).copied().collect();
+        let frames: Vec<MessageId> = channel
+            .outstanding
+            .iter()
+            .take(RESEND_BURST_MAX)
+            .copied()
+            .collect();
         if frames.is_empty() || channel.resend_event_seq != 0 {
             return;
         }
@@ -151,7 +190,12 @@ impl World {
         channel.backlog_end = channel.last_acked + channel.outstanding.len() as u32;
         for message in frames {
             let n = shared.store.trace.message(message).n;
-            let note = LinkNote { event: LinkEvent::Resent, peer: to, n, message };
+            let note = LinkNote {
+                event: LinkEvent::Resent,
+                peer: to,
+                n,
+                message,
+            };
             let send = shared.store.trace.message(message).send;
             let origin = self.write_link_record(shared, from, send, note);
             self.transmit_frame(from, to, message, FlightKind::Data, origin);
@@ -159,8 +203,17 @@ impl World {
         self.arm_resend_timer(from, to, self.now_us);
     }
 
-    fn transmit_frame(&mut self, from: NodeId, to: NodeId, message: MessageId, frame: FlightKind, origin: RecordId) {
-        let send_result = self.network.send_frame(self.seed, usize::from(from), usize::from(to), self.now_us);
+    fn transmit_frame(
+        &mut self,
+        from: NodeId,
+        to: NodeId,
+        message: MessageId,
+        frame: FlightKind,
+        origin: RecordId,
+    ) {
+        let send_result =
+            self.network
+                .send_frame(self.seed, usize::from(from), usize::from(to), self.now_us);
         let end_us = send_result.lost_us.unwrap_or(send_result.arrive_us);
         let flight = Flight {
             event_seq: 0,
@@ -177,12 +230,23 @@ impl World {
         };
         self.put_in_flight(flight);
         if let Some(copy_us) = send_result.copy_us {
-            self.put_in_flight(Flight { copy: 2, lost: false, end_us: copy_us, arrive_us: copy_us, ..flight });
+            self.put_in_flight(Flight {
+                copy: 2,
+                lost: false,
+                end_us: copy_us,
+                arrive_us: copy_us,
+                ..flight
+            });
         }
     }
 
     /// Records the loss of a frame.
-    pub(super) fn record_frame_loss(&mut self, shared: &mut RunShared<'_>, flight: &Flight, reason: DropReason) {
+    pub(super) fn record_frame_loss(
+        &mut self,
+        shared: &mut RunShared<'_>,
+        flight: &Flight,
+        reason: DropReason,
+    ) {
         let record = Record {
             cause: flight.origin,
             message: flight.message,
@@ -194,14 +258,21 @@ impl World {
     }
 
     /// Handles a frame that arrives at a running process.
-    pub(super) fn handle_frame(&mut self, shared: &mut RunShared<'_>, message: MessageId, origin: RecordId) {
+    pub(super) fn handle_frame(
+        &mut self,
+        shared: &mut RunShared<'_>,
+        message: MessageId,
+        origin: RecordId,
+    ) {
         let (from, to, n) = {
             let m = shared.store.trace.message(message);
             (m.from, m.to, m.n)
         };
         let channel = self.channel_mut(from, to);
         let is_new = !channel.is_delivered(n);
-        if n == channel.last_delivered + 1 || (is_new && shared.store.machine.reliable_links_reorder()) {
+        if n == channel.last_delivered + 1
+            || (is_new && shared.store.machine.reliable_links_reorder())
+        {
             channel.mark_delivered(n);
             let next_buffered = channel.out_of_order.remove(&(n + 1));
             // After this delivery's step, deliver the next buffered frame or else acknowledge.
@@ -212,18 +283,37 @@ impl World {
             self.handle_input(shared, to, ProcessInput::Message { message, copy: 1 });
             return;
         }
-        let event = if is_new { LinkEvent::Early } else { LinkEvent::Duplicate };
+        let event = if is_new {
+            LinkEvent::Early
+        } else {
+            LinkEvent::Duplicate
+        };
         if is_new {
             channel.out_of_order.insert(n, message);
         }
-        self.write_link_record(shared, to, origin, LinkNote { event, peer: from, n, message });
+        self.write_link_record(
+            shared,
+            to,
+            origin,
+            LinkNote {
+                event,
+                peer: from,
+                n,
+                message,
+            },
+        );
         self.pending_jobs.push_front(Job::Acknowledge { from, to });
     }
 
     /// Acknowledges all frames delivered on a link.
     pub(super) fn send_ack(&mut self, shared: &mut RunShared<'_>, from: NodeId, to: NodeId) {
         let n = self.channel_mut(from, to).last_delivered;
-        let note = LinkNote { event: LinkEvent::Ack, peer: from, n, message: NONE };
+        let note = LinkNote {
+            event: LinkEvent::Ack,
+            peer: from,
+            n,
+            message: NONE,
+        };
         let origin = self.write_link_record(shared, to, NONE, note);
         self.transmit_frame(to, from, NONE, FlightKind::Ack(n), origin);
     }
@@ -237,7 +327,17 @@ impl World {
         n: u32,
         origin: RecordId,
     ) {
-        self.write_link_record(shared, node, origin, LinkNote { event: LinkEvent::Acked, peer, n, message: NONE });
+        self.write_link_record(
+            shared,
+            node,
+            origin,
+            LinkNote {
+                event: LinkEvent::Acked,
+                peer,
+                n,
+                message: NONE,
+            },
+        );
         let (now_us, is_holding) = (self.now_us, self.held.is_some());
         let channel = self.channel_mut(node, peer);
         if n <= channel.last_acked {
@@ -254,14 +354,18 @@ impl World {
         {
             // Karn's rule: do not measure round trips of retransmitted frames.
             let rtt_us = now_us - shared.store.trace.message(message).sent_us;
-            let old_us = if channel.smoothed_rtt_us == 0 { rtt_us } else { channel.smoothed_rtt_us };
+            let old_us = if channel.smoothed_rtt_us == 0 {
+                rtt_us
+            } else {
+                channel.smoothed_rtt_us
+            };
             channel.smoothed_rtt_us = (7 * old_us + rtt_us) / 8;
         }
         channel.retries = 0;
         channel.resend_event_seq = 0;
         if (channel.burst_end..channel.backlog_end).contains(&n) && !is_holding {
-            // The burst has arrived, so send the next one now. Waiting for each timeout would take minutes to clear the
-            // backlog of a long crash.
+            // The burst has arrived, so send the next one now. Waiting for each timeout would take
+            // minutes to clear the backlog of a long crash.
             self.resend(shared, node, peer);
         } else if !channel.outstanding.is_empty() {
             self.arm_resend_timer(node, peer, now_us);
@@ -293,7 +397,9 @@ impl World {
     }
 
     pub(super) fn has_undelivered_frames(&self) -> bool {
-        self.channels.iter().any(|c| c.last_delivered < c.last_acked + c.outstanding.len() as u32)
+        self.channels
+            .iter()
+            .any(|c| c.last_delivered < c.last_acked + c.outstanding.len() as u32)
     }
 
     /// Whether some message waits to be acknowledged.

@@ -5,10 +5,11 @@ use lightcone_trace::frame::Status;
 use lightcone_trace::{Action, NodeId, RecordKind};
 use std::sync::Arc;
 
-/// Time without progress after which a run counts as quiet. Until then, periodic traffic may still cause some.
+/// Time without progress after which a run counts as quiet. Until then, periodic traffic may still
+/// cause some.
 const QUIET_US: u64 = 3_000_000;
-/// Time that a program gets for the consequences of a late message or timer, which may pass through several processes
-/// before any of them changes.
+/// Time that a program gets for the consequences of a late message or timer, which may pass through
+/// several processes before any of them changes.
 const GRACE_US: u64 = 1_000_000;
 /// On slow links, quiet must last this many times the longest delay.
 const QUIET_DELAY_FACTOR: u64 = 4;
@@ -23,10 +24,15 @@ const BUSY_DEADLINE_FACTOR: u64 = 10;
 pub(crate) enum SettleState {
     #[default]
     Off,
-    /// Faults ended at `since_us`; the last progress was at `last_progress_us`. It is not quiet before `grace_end_us`.
-    On { since_us: u64, last_progress_us: u64, grace_end_us: u64 },
-    /// Liveness was checked. `still_active` is true if the deadline was reached first. A run that ends before
-    /// `checked_us` does not get that far.
+    /// Faults ended at `since_us`; the last progress was at `last_progress_us`. It is not quiet
+    /// before `grace_end_us`.
+    On {
+        since_us: u64,
+        last_progress_us: u64,
+        grace_end_us: u64,
+    },
+    /// Liveness was checked. `still_active` is true if the deadline was reached first. A run that
+    /// ends before `checked_us` does not get that far.
     Done { still_active: bool, checked_us: u64 },
 }
 
@@ -37,27 +43,48 @@ impl SettleState {
 
     /// Counts an input as progress.
     pub(super) fn mark_progress(&mut self, at_us: u64) {
-        if let SettleState::On { last_progress_us, .. } = self {
+        if let SettleState::On {
+            last_progress_us, ..
+        } = self
+        {
             *last_progress_us = at_us;
         }
     }
 
     /// Counts a process's record as progress, unless it could be periodic traffic.
     pub(super) fn observe_record(&mut self, kind: RecordKind, at_us: u64) {
-        let is_progress = !matches!(kind, RecordKind::Send | RecordKind::Receive | RecordKind::Timeout);
-        if let (SettleState::On { last_progress_us, .. }, true) = (self, is_progress) {
+        let is_progress = !matches!(
+            kind,
+            RecordKind::Send | RecordKind::Receive | RecordKind::Timeout
+        );
+        if let (
+            SettleState::On {
+                last_progress_us, ..
+            },
+            true,
+        ) = (self, is_progress)
+        {
             *last_progress_us = at_us;
         }
     }
 }
 
 impl World {
-    /// Notes the end of a message or timer that began at `began_us`. The built-in labs keep their released traces.
+    /// Notes the end of a message or timer that began at `began_us`. The built-in labs keep their
+    /// released traces.
     pub(super) fn end_activity(&mut self, shared: &RunShared<'_>, start_us: u64, is_timer: bool) {
-        let SettleState::On { last_progress_us, grace_end_us, .. } = &mut self.settling else { return };
+        let SettleState::On {
+            last_progress_us,
+            grace_end_us,
+            ..
+        } = &mut self.settling
+        else {
+            return;
+        };
         // Shorter timers are usually periodic, and have had the rest of the quiet time.
         let is_late = !is_timer || self.now_us >= *last_progress_us + QUIET_US;
-        if start_us <= *last_progress_us && is_late && shared.store.machine.spec().program.is_some() {
+        if start_us <= *last_progress_us && is_late && shared.store.machine.spec().program.is_some()
+        {
             *grace_end_us = self.now_us + GRACE_US;
         }
     }
@@ -70,7 +97,11 @@ impl World {
             active.issued_count = active.workload.count;
         }
         self.record_action(shared, RecordKind::Act, action);
-        self.settling = SettleState::On { since_us: self.now_us, last_progress_us: self.now_us, grace_end_us: 0 };
+        self.settling = SettleState::On {
+            since_us: self.now_us,
+            last_progress_us: self.now_us,
+            grace_end_us: 0,
+        };
         for node in 0..self.processes.len() as NodeId {
             let result = match self.processes[usize::from(node)].status {
                 Status::Up => Ok(()),
@@ -90,27 +121,48 @@ impl World {
         event_us: Option<u64>,
         limit_us: u64,
     ) -> bool {
-        let SettleState::On { since_us, last_progress_us, grace_end_us } = self.settling else { return false };
+        let SettleState::On {
+            since_us,
+            last_progress_us,
+            grace_end_us,
+        } = self.settling
+        else {
+            return false;
+        };
         let still_active = match event_us {
             None => false,
             Some(at_us) if at_us > limit_us => return false,
             Some(at_us) => {
                 let max_delay_us = self.network.slowest_delay_us();
-                let has_recent_progress = at_us <= last_progress_us + QUIET_US.max(QUIET_DELAY_FACTOR * max_delay_us);
+                let has_recent_progress =
+                    at_us <= last_progress_us + QUIET_US.max(QUIET_DELAY_FACTOR * max_delay_us);
                 let is_working = has_recent_progress || self.has_non_periodic_timer(shared);
-                let is_quiet = !is_working && at_us > grace_end_us && !self.has_unfinished_activity(last_progress_us);
+                let is_quiet = !is_working
+                    && at_us > grace_end_us
+                    && !self.has_unfinished_activity(last_progress_us);
                 let deadline_us = DEADLINE_US.max(DEADLINE_DELAY_FACTOR * max_delay_us)
                     * if is_working { BUSY_DEADLINE_FACTOR } else { 1 };
-                let deadline_us =
-                    deadline_us.min(shared.store.machine.settle_us_max().max(DEADLINE_DELAY_FACTOR * max_delay_us));
+                let deadline_us = deadline_us.min(
+                    shared
+                        .store
+                        .machine
+                        .settle_us_max()
+                        .max(DEADLINE_DELAY_FACTOR * max_delay_us),
+                );
                 if !is_quiet && at_us <= since_us + deadline_us {
                     return false;
                 }
                 !is_quiet
             }
         };
-        self.settling = SettleState::Done { still_active, checked_us: event_us.unwrap_or(self.now_us) };
-        self.check_liveness(shared, still_active.then(|| self.now_us.saturating_sub(since_us)));
+        self.settling = SettleState::Done {
+            still_active,
+            checked_us: event_us.unwrap_or(self.now_us),
+        };
+        self.check_liveness(
+            shared,
+            still_active.then(|| self.now_us.saturating_sub(since_us)),
+        );
         true
     }
 
@@ -120,7 +172,8 @@ impl World {
         timers.any(|t| !shared.store.machine.is_periodic(t.timer))
     }
 
-    /// Whether frames are unacknowledged, or a timer or message from before the last progress is still pending.
+    /// Whether frames are unacknowledged, or a timer or message from before the last progress is
+    /// still pending.
     fn has_unfinished_activity(&self, last_progress_us: u64) -> bool {
         let mut timers = self.processes.iter().flat_map(|p| p.armed_timers());
         self.has_unacknowledged_frames()
@@ -128,16 +181,20 @@ impl World {
             || self.in_flight().any(|f| f.sent_us <= last_progress_us)
     }
 
-    /// Runs the liveness checks. `active_for_us` is the time since the faults ended, if the system is still active.
+    /// Runs the liveness checks. `active_for_us` is the time since the faults ended, if the system
+    /// is still active.
     fn check_liveness(&mut self, shared: &mut RunShared<'_>, active_for_us: Option<u64>) {
         let store = &*shared.store;
-        let mut findings = store.machine.settled(&mut *self.protocol_state, store.records());
+        let mut findings = store
+            .machine
+            .settled(&mut *self.protocol_state, store.records());
         if let Some(active_for_us) = active_for_us {
             let seconds = active_for_us / 1_000_000;
             for (_, _, violation) in &mut findings {
                 let original_message = &violation.explain;
                 violation.explain = format!(
-                    "The system is still active {seconds} s after the last fault, so this may yet change. {original_message}"
+                    "The system is still active {seconds} s after the last fault, so this may yet \
+                     change. {original_message}"
                 );
             }
         }

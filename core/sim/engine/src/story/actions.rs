@@ -1,14 +1,17 @@
-//! Words for what is the same in every lab: faults, repairs, changes of the network, refusals and violations.
+//! Words for what is the same in every lab: faults, repairs, changes of the network, refusals and
+//! violations.
 
 use super::StepWriter;
 use crate::Run;
 use lightcone_base::format::{capitalised, identifier_to_words, shorten};
 use lightcone_base::json::millis_text;
-use lightcone_protocol::episodes::{EpisodeId, FaultState, NarratorQuery, Wording, count_in_words, join_with_and};
+use lightcone_protocol::episodes::{
+    EpisodeId, FaultState, NarratorQuery, Wording, count_in_words, join_with_and,
+};
 use lightcone_spec::{Delay, LinkChange, ParamType};
 use lightcone_trace::{
-    Action, Detail, DropReason, MessageChange, MessageId, MessageSelector, NO_NODE, NONE, NodeId, RecordId, RecordKind,
-    drop_reason,
+    Action, Detail, DropReason, MessageChange, MessageId, MessageSelector, NO_NODE, NONE, NodeId,
+    RecordId, RecordKind, drop_reason,
 };
 
 /// Quoted labels are cut to this length.
@@ -27,36 +30,53 @@ impl StepWriter<'_> {
 
     /// Actions of one instant, and what came of them.
     pub(super) fn describe_actions(&self, actions: &[EpisodeId], has_sequel: bool) -> Wording {
-        let records: Vec<RecordId> = actions.iter().map(|&action| self.log.episode(action).first).collect();
-        // Each process has its own effect. Changes of the network share that of the last fault, repair or accepted action.
+        let records: Vec<RecordId> = actions
+            .iter()
+            .map(|&action| self.log.episode(action).first)
+            .collect();
+        // Each process has its own effect. Changes of the network share that of the last fault,
+        // repair or accepted action.
         let rank = |&i: &usize| match self.run.trace().record(records[i]).kind {
             RecordKind::Refused | RecordKind::Violation => None,
             kind => Some(!matches!(kind, RecordKind::Act | RecordKind::Network)),
         };
-        let main = (0..records.len()).filter(|i| rank(i).is_some()).max_by_key(rank);
+        let main = (0..records.len())
+            .filter(|i| rank(i).is_some())
+            .max_by_key(rank);
         let (mut parts, mut told_count) = (Vec::new(), 0);
         for alike in records.chunk_by(|a, b| self.are_alike(*a, *b)) {
             parts.push(self.describe_alike(alike));
             told_count += alike.len();
             let (i, is_main) = (told_count - 1, main == Some(told_count - 1));
             if is_main || self.run.trace().record(records[i]).node != NO_NODE {
-                let told = self.ask(NarratorQuery::Effect { action: actions[i], has_sequel });
-                let default = self.default_effect(records[i]).filter(|_| is_main && !has_sequel);
+                let told = self.ask(NarratorQuery::Effect {
+                    action: actions[i],
+                    has_sequel,
+                });
+                let default = self
+                    .default_effect(records[i])
+                    .filter(|_| is_main && !has_sequel);
                 parts.extend(told.or(default.map(|text| Wording::new("", text))));
             }
         }
-        let texts = parts.iter().map(|part| part.text.as_str()).filter(|text| !text.is_empty());
+        let texts = parts
+            .iter()
+            .map(|part| part.text.as_str())
+            .filter(|text| !text.is_empty());
         // A timer is only the means to what follows.
-        let heading = if has_sequel && self.run.trace().record(records[0]).kind == RecordKind::Timeout {
-            ""
-        } else {
-            &parts[0].heading
-        };
+        let heading =
+            if has_sequel && self.run.trace().record(records[0]).kind == RecordKind::Timeout {
+                ""
+            } else {
+                &parts[0].heading
+            };
         Wording::new(heading, texts.collect::<Vec<_>>().join(" "))
     }
 
     fn accepted_action(&self, id: RecordId) -> Option<&Action> {
-        self.run.action_of(id).filter(|_| self.run.trace().record(id).kind != RecordKind::Refused)
+        self.run
+            .action_of(id)
+            .filter(|_| self.run.trace().record(id).kind != RecordKind::Refused)
     }
 
     fn are_alike(&self, a: RecordId, b: RecordId) -> bool {
@@ -69,10 +89,19 @@ impl StepWriter<'_> {
 
     fn describe_alike(&self, records: &[RecordId]) -> Wording {
         let count = |plural: &str| capitalised(&count_in_words(records.len(), "", plural));
-        let text = match self.accepted_action(records[0]).filter(|_| records.len() > SETTINGS_TOLD_MAX) {
-            Some(Action::Link { change, .. }) => format!("{} change: {}.", count("links"), describe_settings(change)),
+        let text = match self
+            .accepted_action(records[0])
+            .filter(|_| records.len() > SETTINGS_TOLD_MAX)
+        {
+            Some(Action::Link { change, .. }) => {
+                format!("{} change: {}.", count("links"), describe_settings(change))
+            }
             Some(_) => format!("{} are rescheduled.", count("timers")),
-            None => records.iter().map(|&id| self.describe_record(id).1).collect::<Vec<_>>().join(" "),
+            None => records
+                .iter()
+                .map(|&id| self.describe_record(id).1)
+                .collect::<Vec<_>>()
+                .join(" "),
         };
         Wording::new(self.describe_record(records[0]).0, text)
     }
@@ -82,35 +111,61 @@ impl StepWriter<'_> {
         let (run, record) = (self.run, self.run.trace().record(id));
         let name = || self.name(record.node);
         match (record.kind, run.store.detail(record)) {
-            (RecordKind::Crash, _) if run.source_line(id).is_some() => {
-                ("Exception", format!("{} fails with “{}”.", name(), shorten(&run.display_label(id), LABEL_CHARS_MAX)))
-            }
+            (RecordKind::Crash, _) if run.source_line(id).is_some() => (
+                "Exception",
+                format!(
+                    "{} fails with “{}”.",
+                    name(),
+                    shorten(&run.display_label(id), LABEL_CHARS_MAX)
+                ),
+            ),
             (RecordKind::Crash, _) => ("Crash", format!("{} crashes.", name())),
             (RecordKind::Restart, _) => ("Restart", format!("{} restarts.", name())),
             (RecordKind::Pause, _) => ("Pause", format!("{} is paused.", name())),
             (RecordKind::Resume, _) => ("Resume", format!("{} resumes.", name())),
             (RecordKind::Timeout, _) => {
                 let timer = identifier_to_words(run.timer_of(record).unwrap_or_default());
-                let verb = if run.scenario().setup.is_holding_at(record.at_us) { "expires" } else { "fires early" };
+                let verb = if run.scenario().setup.is_holding_at(record.at_us) {
+                    "expires"
+                } else {
+                    "fires early"
+                };
                 ("Timer", format!("{}'s {timer} timer {verb}.", name()))
             }
             (_, Some(Detail::Violation(violation))) => {
                 let rule = run.scenario().lab.spec().plain_name(violation.rule);
-                ("Violation", format!("The rule “{rule}” is violated. {}", self.run.explain_violation(violation)))
+                (
+                    "Violation",
+                    format!(
+                        "The rule “{rule}” is violated. {}",
+                        self.run.explain_violation(violation)
+                    ),
+                )
             }
             (_, Some(Detail::Refused(refusal))) => (
                 "Refused",
-                format!("{} is refused: {}.", self.name_action(&refusal.act), self.run.store.display_reason(refusal)),
+                format!(
+                    "{} is refused: {}.",
+                    self.name_action(&refusal.act),
+                    self.run.store.display_reason(refusal)
+                ),
             ),
             (_, Some(Detail::Act(action))) => self.describe_action(action),
-            _ => ("Loss", format!("The network drops {}.", self.name_message(record.message))),
+            _ => (
+                "Loss",
+                format!("The network drops {}.", self.name_message(record.message)),
+            ),
         }
     }
 
     fn name_action(&self, action: &Action) -> String {
         let (noun, label) = match action {
             Action::Request(request) => {
-                let label = self.run.store.display_request(request).plain_label(self.run.display_names());
+                let label = self
+                    .run
+                    .store
+                    .display_request(request)
+                    .plain_label(self.run.display_names());
                 let label = match (request.operation.args, label.split_once(' ')) {
                     // A lone value needs no name.
                     ([only], _) if matches!(only.takes, ParamType::Json) => {
@@ -130,34 +185,78 @@ impl StepWriter<'_> {
 
     fn describe_action(&self, action: &Action) -> (&'static str, String) {
         match action {
-            Action::Partition(groups) => {
-                ("Partition", self.describe_partition(&FaultState::sides_of(groups, self.run.names().len()), ""))
-            }
+            Action::Partition(groups) => (
+                "Partition",
+                self.describe_partition(&FaultState::sides_of(groups, self.run.names().len()), ""),
+            ),
             Action::Heal => ("Heal", "The partition heals.".into()),
             Action::Settle => ("Repair", "All faults end.".into()),
-            Action::Network(change) => ("Network", format!("The network changes: {}.", describe_settings(change))),
+            Action::Network(change) => (
+                "Network",
+                format!("The network changes: {}.", describe_settings(change)),
+            ),
             Action::Link { from, to, change } => {
                 let (from, to) = (self.name(*from), self.name(*to));
-                ("Link", format!("The link from {from} to {to} changes: {}.", describe_settings(change)))
+                (
+                    "Link",
+                    format!(
+                        "The link from {from} to {to} changes: {}.",
+                        describe_settings(change)
+                    ),
+                )
             }
-            Action::Message { which, surgery: MessageChange::DeliverIn(us) } => {
+            Action::Message {
+                which,
+                surgery: MessageChange::DeliverIn(us),
+            } => {
                 let message = self.name_message(self.find_message(*which));
-                ("Delay", format!("The network now takes another {} ms to deliver {message}.", millis_text(*us)))
+                (
+                    "Delay",
+                    format!(
+                        "The network now takes another {} ms to deliver {message}.",
+                        millis_text(*us)
+                    ),
+                )
             }
-            Action::Message { which, .. } => {
-                ("Duplicate", format!("The network duplicates {}.", self.name_message(self.find_message(*which))))
-            }
-            Action::Timer { node, timer, due_in_us } => {
+            Action::Message { which, .. } => (
+                "Duplicate",
+                format!(
+                    "The network duplicates {}.",
+                    self.name_message(self.find_message(*which))
+                ),
+            ),
+            Action::Timer {
+                node,
+                timer,
+                due_in_us,
+            } => {
                 let (name, timer) = (self.name(*node), identifier_to_words(timer));
-                ("Timer", format!("{name}'s {timer} timer is set to expire in {} ms.", millis_text(*due_in_us)))
+                (
+                    "Timer",
+                    format!(
+                        "{name}'s {timer} timer is set to expire in {} ms.",
+                        millis_text(*due_in_us)
+                    ),
+                )
             }
             Action::Workload(load) => {
-                let (requests, name) =
-                    (count_in_words(load.count as usize, "request", "requests"), load.operation.name);
-                ("Load", format!("A load of {requests} starts: “{name}” every {} ms.", millis_text(load.every_us)))
+                let (requests, name) = (
+                    count_in_words(load.count as usize, "request", "requests"),
+                    load.operation.name,
+                );
+                (
+                    "Load",
+                    format!(
+                        "A load of {requests} starts: “{name}” every {} ms.",
+                        millis_text(load.every_us)
+                    ),
+                )
             }
             // Of the other actions, only a request to a paused process has an `act` record.
-            _ => ("Request waits", format!("{} has to wait until it resumes.", self.name_action(action))),
+            _ => (
+                "Request waits",
+                format!("{} has to wait until it resumes.", self.name_action(action)),
+            ),
         }
     }
 
@@ -167,7 +266,10 @@ impl StepWriter<'_> {
             [] | [_] => "A partition leaves all processes on one side.".into(),
             [smaller, _] => {
                 let verb = if smaller.len() == 1 { "is" } else { "are" };
-                format!("{} {verb} {adverb}cut off from the others.", self.names(smaller))
+                format!(
+                    "{} {verb} {adverb}cut off from the others.",
+                    self.names(smaller)
+                )
             }
             _ => {
                 let names: Vec<String> = sides.iter().map(|side| self.names(side)).collect();
@@ -185,7 +287,9 @@ impl StepWriter<'_> {
             MessageSelector::Id(id) | MessageSelector::Copy(id, _) => id,
             MessageSelector::OnLink { from, to, n } => {
                 let mut messages = self.run.trace().messages.iter_from(0);
-                messages.position(|m| (m.from, m.to, m.n) == (from, to, n)).map_or(NONE, |id| id as MessageId)
+                messages
+                    .position(|m| (m.from, m.to, m.n) == (from, to, n))
+                    .map_or(NONE, |id| id as MessageId)
             }
         }
     }
@@ -194,10 +298,21 @@ impl StepWriter<'_> {
         if id == NONE {
             return "an acknowledgement".into();
         }
-        let label = || format!("“{}”", shorten(&self.run.display_message_label(id), LABEL_CHARS_MAX));
-        let noun = self.ask(NarratorQuery::MessageName(id)).map_or_else(label, |wording| wording.text);
+        let label = || {
+            format!(
+                "“{}”",
+                shorten(&self.run.display_message_label(id), LABEL_CHARS_MAX)
+            )
+        };
+        let noun = self
+            .ask(NarratorQuery::MessageName(id))
+            .map_or_else(label, |wording| wording.text);
         let message = self.run.trace().message(id);
-        format!("{noun} from {} to {}", self.name(message.from), self.name(message.to))
+        format!(
+            "{noun} from {} to {}",
+            self.name(message.from),
+            self.name(message.to)
+        )
     }
 
     fn default_effect(&self, id: RecordId) -> Option<String> {
@@ -221,7 +336,10 @@ impl StepWriter<'_> {
         let result = if episode.deciding == episode.first {
             "has no reply".into()
         } else {
-            format!("returns “{}”", shorten(&self.run.display_label(episode.deciding), LABEL_CHARS_MAX))
+            format!(
+                "returns “{}”",
+                shorten(&self.run.display_label(episode.deciding), LABEL_CHARS_MAX)
+            )
         };
         Wording::new(
             capitalised(&identifier_to_words(request.operation.name)),
@@ -234,29 +352,54 @@ fn describe_settings(change: &LinkChange) -> String {
     let share = |ppm: u32, participle: &str| match ppm {
         0 => format!("no message is {participle} at random"),
         // A thousandth of a percent is ten parts per million.
-        _ => format!("{}% of messages are {participle}", millis_text(u64::from(ppm).div_ceil(10))),
+        _ => format!(
+            "{}% of messages are {participle}",
+            millis_text(u64::from(ppm).div_ceil(10))
+        ),
     };
     let delay = |delay: Delay| match delay {
         Delay::Constant(us) => format!("messages take {} ms", millis_text(us)),
         Delay::Uniform { min_us, max_us } => {
-            format!("messages take {} to {} ms", millis_text(min_us), millis_text(max_us))
+            format!(
+                "messages take {} to {} ms",
+                millis_text(min_us),
+                millis_text(max_us)
+            )
         }
-        Delay::Exponential { mean_us, .. } => format!("messages take {} ms on average", millis_text(mean_us)),
+        Delay::Exponential { mean_us, .. } => {
+            format!("messages take {} ms on average", millis_text(mean_us))
+        }
     };
     let clauses = [
-        change.reset.then(|| "the network's settings apply again".into()),
         change
-            .blocked
-            .map(|is_blocked| if is_blocked { "all messages are blocked" } else { "messages pass again" }.into()),
+            .reset
+            .then(|| "the network's settings apply again".into()),
+        change.blocked.map(|is_blocked| {
+            if is_blocked {
+                "all messages are blocked"
+            } else {
+                "messages pass again"
+            }
+            .into()
+        }),
         change.delay.map(delay),
         change.loss_ppm.map(|ppm| share(ppm, "lost")),
         change.duplicate_ppm.map(|ppm| share(ppm, "duplicated")),
-        change
-            .fifo
-            .map(|is_fifo| if is_fifo { "messages stay in order" } else { "messages may overtake each other" }.into()),
+        change.fifo.map(|is_fifo| {
+            if is_fifo {
+                "messages stay in order"
+            } else {
+                "messages may overtake each other"
+            }
+            .into()
+        }),
     ];
     let text = join_with_and(clauses.into_iter().flatten());
-    if text.is_empty() { "all settings keep their values".into() } else { text }
+    if text.is_empty() {
+        "all settings keep their values".into()
+    } else {
+        text
+    }
 }
 
 /// What a fault, a repair or a loss means for the processes. `None` for other records.
@@ -264,37 +407,49 @@ pub(crate) fn explain_action(run: &Run, id: RecordId) -> Option<String> {
     let record = run.trace().record(id);
     let text = match (record.kind, run.action_of(id)) {
         (RecordKind::Crash, _) => {
-            "A process that crashes loses its memory and its timers, but keeps its disk. \
-             Messages that reach it while it is down are lost."
+            "A process that crashes loses its memory and its timers, but keeps its disk. Messages \
+             that reach it while it is down are lost."
         }
         (RecordKind::Restart, _) => {
-            "A process restarts from what it wrote to its disk. \
-             It can learn what it has missed only from messages."
+            "A process restarts from what it wrote to its disk. It can learn what it has missed \
+             only from messages."
         }
         (RecordKind::Pause, _) => {
-            "A paused process keeps its memory, but its messages and timers wait. \
-             The others cannot tell this from a crash."
+            "A paused process keeps its memory, but its messages and timers wait. The others \
+             cannot tell this from a crash."
         }
         (RecordKind::Resume, _) => {
-            "The process continues where it stopped, and handles what has arrived meanwhile. \
-             What it believes may be out of date."
+            "The process continues where it stopped, and handles what has arrived meanwhile. What \
+             it believes may be out of date."
         }
         (RecordKind::Partition, _) => {
-            "A partition loses every message between its sides. To each side, the others seem to have crashed."
+            "A partition loses every message between its sides. To each side, the others seem to \
+             have crashed."
         }
         (RecordKind::Heal, _) => {
-            "Messages pass between all processes again. \
-             Those that the partition lost arrive only if they are sent again."
+            "Messages pass between all processes again. Those that the partition lost arrive only \
+             if they are sent again."
         }
-        (RecordKind::Refused, _) => "The action was not possible at this moment, so it changes nothing.",
+        (RecordKind::Refused, _) => {
+            "The action was not possible at this moment, so it changes nothing."
+        }
         (RecordKind::Drop, _) => match drop_reason(record) {
-            DropReason::Loss => "The link loses a share of its messages at random. The sender is not told.",
-            DropReason::Partition => "A partition or a blocked link stops this message. The sender is not told.",
-            DropReason::Crashed => "The receiver is down, so the message is lost. The sender is not told.",
+            DropReason::Loss => {
+                "The link loses a share of its messages at random. The sender is not told."
+            }
+            DropReason::Partition => {
+                "A partition or a blocked link stops this message. The sender is not told."
+            }
+            DropReason::Crashed => {
+                "The receiver is down, so the message is lost. The sender is not told."
+            }
             DropReason::Act => "An action drops this message. The sender is not told.",
         },
         (_, Some(Action::Network(change) | Action::Link { change, .. })) => {
-            return Some(format!("From now on, {}. No process is told.", describe_settings(change)));
+            return Some(format!(
+                "From now on, {}. No process is told.",
+                describe_settings(change)
+            ));
         }
         (_, Some(Action::Message { .. })) => {
             "A network may delay, reorder or duplicate any message. The sender is not told."

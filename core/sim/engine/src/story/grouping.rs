@@ -1,10 +1,12 @@
-//! Decides which episodes share a step. None is left out, and no decision depends on a later action.
+//! Decides which episodes share a step. None is left out, and no decision depends on a later
+//! action.
 
 use crate::Run;
 use lightcone_protocol::episodes::{Episode, EpisodeId, EpisodeKind, EpisodeLog};
 use lightcone_trace::{Action, ActionTime, RecordId, RecordKind};
 
-/// After this many requests without another action between them, a user's requests are folded like generated load.
+/// After this many requests without another action between them, a user's requests are folded like
+/// generated load.
 const REQUESTS_TOLD_SINGLY: usize = 24;
 const BURST_TOLD_SINGLY: usize = 2;
 const LOAD_TOLD_SINGLY: usize = 3;
@@ -17,8 +19,13 @@ pub(super) struct StepGroup {
 }
 
 /// The entry for a kind in a short list.
-fn entry<'a, T: Default>(list: &'a mut Vec<(&'static EpisodeKind, T)>, kind: &'static EpisodeKind) -> &'a mut T {
-    let position = list.iter().position(|(known, _)| std::ptr::eq(*known, kind) || *known == kind);
+fn entry<'a, T: Default>(
+    list: &'a mut Vec<(&'static EpisodeKind, T)>,
+    kind: &'static EpisodeKind,
+) -> &'a mut T {
+    let position = list
+        .iter()
+        .position(|(known, _)| std::ptr::eq(*known, kind) || *known == kind);
     let position = position.unwrap_or_else(|| {
         list.push((kind, T::default()));
         list.len() - 1
@@ -36,8 +43,11 @@ pub(super) fn by_kind(log: &EpisodeLog, episodes: &[EpisodeId]) -> Vec<Vec<Episo
 }
 
 pub(super) fn group_episodes(run: &Run, log: &EpisodeLog) -> Vec<StepGroup> {
-    let told = (0..).zip(log.episodes()).filter(|(_, episode)| !episode.is_trivial || episode.request.is_some());
-    let mut order: Vec<(RecordId, EpisodeId)> = told.map(|(id, episode)| (episode.first, id)).collect();
+    let told = (0..)
+        .zip(log.episodes())
+        .filter(|(_, episode)| !episode.is_trivial || episode.request.is_some());
+    let mut order: Vec<(RecordId, EpisodeId)> =
+        told.map(|(id, episode)| (episode.first, id)).collect();
     order.sort_unstable();
     let mut grouper = Grouper {
         run,
@@ -62,8 +72,12 @@ pub(super) fn group_episodes(run: &Run, log: &EpisodeLog) -> Vec<StepGroup> {
 /// The sorted times of the user's requests. `None` if the run has no others.
 fn request_times_us(run: &Run) -> Option<Vec<u64>> {
     let (actions, trace) = (&run.scenario().acts, run.trace());
-    actions.iter().find(|planned| matches!(planned.act, Action::Workload(_)))?;
-    let requests = actions.iter().filter(|planned| matches!(planned.act, Action::Request(_)));
+    actions
+        .iter()
+        .find(|planned| matches!(planned.act, Action::Workload(_)))?;
+    let requests = actions
+        .iter()
+        .filter(|planned| matches!(planned.act, Action::Request(_)));
     let time = |when| match when {
         ActionTime::At(us) => Some(us),
         ActionTime::After(id) => (id < trace.len()).then(|| trace.record(id).at_us),
@@ -93,11 +107,19 @@ impl Grouper<'_> {
         let episode = self.log.episode(id);
         let is_users_request = self.is_users_request(episode);
         let is_intervention = self.is_intervention(episode);
-        self.request_count = if is_intervention { 0 } else { self.request_count + usize::from(is_users_request) };
-        self.burst_count = if self.continues_burst(episode) { self.burst_count + 1 } else { 0 };
+        self.request_count = if is_intervention {
+            0
+        } else {
+            self.request_count + usize::from(is_users_request)
+        };
+        self.burst_count = if self.continues_burst(episode) {
+            self.burst_count + 1
+        } else {
+            0
+        };
         let is_in_burst = self.burst_count >= BURST_TOLD_SINGLY;
-        let is_action =
-            is_intervention || is_users_request && !is_in_burst && self.request_count <= REQUESTS_TOLD_SINGLY;
+        let is_action = is_intervention
+            || is_users_request && !is_in_burst && self.request_count <= REQUESTS_TOLD_SINGLY;
         if is_action {
             self.end_repetition();
             self.counts.clear();
@@ -107,18 +129,31 @@ impl Grouper<'_> {
         let is_repeated = *count > episode.kind.told_singly;
         let is_generated = !is_users_request && self.request_of(episode).is_some();
         self.load_count += usize::from(is_generated);
-        let is_repeated = !is_action && (is_repeated || is_in_burst || self.is_part_of_load(episode, is_generated));
-        let continues = self.groups.last().is_some_and(|group| self.continues(group, episode, is_repeated, is_action));
+        let is_repeated = !is_action
+            && (is_repeated || is_in_burst || self.is_part_of_load(episode, is_generated));
+        let continues = self
+            .groups
+            .last()
+            .is_some_and(|group| self.continues(group, episode, is_repeated, is_action));
         match self.groups.last_mut() {
             Some(group) if continues => group.episodes.push(id),
-            _ => self.groups.push(StepGroup { episodes: vec![id], is_folded: is_repeated }),
+            _ => self.groups.push(StepGroup {
+                episodes: vec![id],
+                is_folded: is_repeated,
+            }),
         }
     }
 
     fn continues_burst(&self, episode: &Episode) -> bool {
-        let previous = self.groups.last().and_then(|group| group.episodes.last()).map(|&id| self.log.episode(id));
+        let previous = self
+            .groups
+            .last()
+            .and_then(|group| group.episodes.last())
+            .map(|&id| self.log.episode(id));
         episode.kind.folds_bursts
-            && previous.is_some_and(|previous| previous.kind == episode.kind && previous.end > episode.first)
+            && previous.is_some_and(|previous| {
+                previous.kind == episode.kind && previous.end > episode.first
+            })
     }
 
     /// Once a load has shown what its requests do, only exceptional episodes interrupt it.
@@ -128,7 +163,13 @@ impl Grouper<'_> {
         self.load_count > LOAD_TOLD_SINGLY && !is_exceptional && (is_generated || is_in_fold)
     }
 
-    fn continues(&self, group: &StepGroup, episode: &Episode, is_repeated: bool, is_action: bool) -> bool {
+    fn continues(
+        &self,
+        group: &StepGroup,
+        episode: &Episode,
+        is_repeated: bool,
+        is_action: bool,
+    ) -> bool {
         let previous = self.log.episode(group.episodes[group.episodes.len() - 1]);
         if previous.first == episode.first {
             return true;
@@ -136,21 +177,31 @@ impl Grouper<'_> {
         if group.is_folded || is_repeated {
             return group.is_folded && is_repeated;
         }
-        let [before, now] = [previous, episode].map(|episode| self.run.trace().record(episode.first));
+        let [before, now] =
+            [previous, episode].map(|episode| self.run.trace().record(episode.first));
         let is_simultaneous = is_action
             && before.at_us == now.at_us
             && self.is_intervention(previous)
             && self.is_intervention(episode)
             && (before.kind == RecordKind::Violation) == (now.kind == RecordKind::Violation);
         // While messages are held, whatever happens later is due to another action.
-        let is_consequence = before.at_us == now.at_us || !self.run.scenario().setup.is_holding_at(before.at_us);
-        is_simultaneous || (is_consequence && episode.joined_to.is_some_and(|cause| group.episodes.contains(&cause)))
+        let is_consequence =
+            before.at_us == now.at_us || !self.run.scenario().setup.is_holding_at(before.at_us);
+        is_simultaneous
+            || (is_consequence
+                && episode
+                    .joined_to
+                    .is_some_and(|cause| group.episodes.contains(&cause)))
     }
 
-    /// The record of an episode's request, which may have been refused or be waiting at a paused process.
+    /// The record of an episode's request, which may have been refused or be waiting at a paused
+    /// process.
     fn request_of(&self, episode: &Episode) -> Option<RecordId> {
-        let is_request = |id: &RecordId| matches!(self.run.action_of(*id), Some(Action::Request(_)));
-        episode.request.or_else(|| Some(episode.first).filter(is_request))
+        let is_request =
+            |id: &RecordId| matches!(self.run.action_of(*id), Some(Action::Request(_)));
+        episode
+            .request
+            .or_else(|| Some(episode.first).filter(is_request))
     }
 
     fn is_intervention(&self, episode: &Episode) -> bool {
@@ -160,23 +211,33 @@ impl Grouper<'_> {
     fn is_users_request(&self, episode: &Episode) -> bool {
         self.request_of(episode).is_some_and(|request| {
             let at_us = self.run.trace().record(request).at_us;
-            self.request_times_us.as_ref().is_none_or(|times| times.binary_search(&at_us).is_ok())
+            self.request_times_us
+                .as_ref()
+                .is_none_or(|times| times.binary_search(&at_us).is_ok())
         })
     }
 
     fn end_repetition(&mut self) {
-        let Some(mut group) = self.groups.pop() else { return };
+        let Some(mut group) = self.groups.pop() else {
+            return;
+        };
         let has_ending = group.is_folded
             && group.episodes.len() >= REPETITION_WITH_ENDING_MIN
-            && group.episodes.last_chunk().is_some_and(|&[previous, last]| {
-                let last = self.log.episode(last);
-                last.kind.told_singly > 1
-                    && self.load_count <= LOAD_TOLD_SINGLY
-                    && !self.is_users_request(last)
-                    && last.first > self.log.episode(previous).first
-            });
+            && group
+                .episodes
+                .last_chunk()
+                .is_some_and(|&[previous, last]| {
+                    let last = self.log.episode(last);
+                    last.kind.told_singly > 1
+                        && self.load_count <= LOAD_TOLD_SINGLY
+                        && !self.is_users_request(last)
+                        && last.first > self.log.episode(previous).first
+                });
         let ending = group.episodes.pop_if(|_| has_ending);
         self.groups.push(group);
-        self.groups.extend(ending.map(|last| StepGroup { episodes: vec![last], is_folded: false }));
+        self.groups.extend(ending.map(|last| StepGroup {
+            episodes: vec![last],
+            is_folded: false,
+        }));
     }
 }

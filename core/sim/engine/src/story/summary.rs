@@ -27,48 +27,75 @@ fn count_topics(all: impl Iterator<Item = [&'static str; 2]>) -> Vec<String> {
             None => counts.push((nouns, 1)),
         }
     }
-    counts.into_iter().map(|([singular, plural], count)| with_article(count, singular, plural)).collect()
+    counts
+        .into_iter()
+        .map(|([singular, plural], count)| with_article(count, singular, plural))
+        .collect()
 }
 
 impl StepWriter<'_> {
     pub(super) fn title(&self, steps: &[StoryStep]) -> String {
         let scenario = self.run.scenario();
-        let needs_title =
-            if scenario.title.is_empty() { !scenario.acts.is_empty() } else { scenario.has_outdated_title() };
+        let needs_title = if scenario.title.is_empty() {
+            !scenario.acts.is_empty()
+        } else {
+            scenario.has_outdated_title()
+        };
         if !needs_title {
             return scenario.name().into();
         }
-        let told = steps.iter().flat_map(|step| &step.episodes).map(|&episode| self.log.episode(episode).kind);
-        let kinds = told.filter(|kind| ![EpisodeKind::ACTION, EpisodeKind::OTHER_REQUEST].contains(kind));
+        let told = steps
+            .iter()
+            .flat_map(|step| &step.episodes)
+            .map(|&episode| self.log.episode(episode).kind);
+        let kinds =
+            told.filter(|kind| ![EpisodeKind::ACTION, EpisodeKind::OTHER_REQUEST].contains(kind));
         let nouns = |kind: &EpisodeKind| [kind.singular, kind.plural];
         let faults = self.action_records().filter_map(|id| self.fault_nouns(id));
-        let mut topics = count_topics(faults.chain(kinds.clone().filter(|kind| kind.is_headline).map(nouns)));
+        let mut topics =
+            count_topics(faults.chain(kinds.clone().filter(|kind| kind.is_headline).map(nouns)));
         if topics.is_empty() {
             topics = count_topics(kinds.map(nouns));
         }
         if topics.len() > TOPICS_MAX {
             topics.splice(TOPICS_MAX.., ["more".into()]);
         }
-        if topics.is_empty() { scenario.lab.spec().title.into() } else { capitalised(&join_with_and(topics)) }
+        if topics.is_empty() {
+            scenario.lab.spec().title.into()
+        } else {
+            capitalised(&join_with_and(topics))
+        }
     }
 
     fn action_records(&self) -> impl Iterator<Item = RecordId> {
-        self.log.episodes().iter().filter(|episode| *episode.kind == EpisodeKind::ACTION).map(|episode| episode.first)
+        self.log
+            .episodes()
+            .iter()
+            .filter(|episode| *episode.kind == EpisodeKind::ACTION)
+            .map(|episode| episode.first)
     }
 
     fn fault_nouns(&self, id: RecordId) -> Option<[&'static str; 2]> {
-        Some(match (self.run.trace().record(id).kind, self.run.action_of(id)) {
-            (RecordKind::Crash, _) => ["crash", "crashes"],
-            (RecordKind::Pause, _) => ["pause", "pauses"],
-            (RecordKind::Partition, _) => ["partition", "partitions"],
-            (RecordKind::Drop, _) => ["dropped message", "dropped messages"],
-            (RecordKind::Violation, _) => ["violated rule", "violated rules"],
-            (RecordKind::Act, Some(Action::Message { surgery: MessageChange::Duplicate, .. })) => {
-                ["duplicate", "duplicates"]
-            }
-            (RecordKind::Act, Some(Action::Message { .. })) => ["rescheduled message", "rescheduled messages"],
-            _ => return None,
-        })
+        Some(
+            match (self.run.trace().record(id).kind, self.run.action_of(id)) {
+                (RecordKind::Crash, _) => ["crash", "crashes"],
+                (RecordKind::Pause, _) => ["pause", "pauses"],
+                (RecordKind::Partition, _) => ["partition", "partitions"],
+                (RecordKind::Drop, _) => ["dropped message", "dropped messages"],
+                (RecordKind::Violation, _) => ["violated rule", "violated rules"],
+                (
+                    RecordKind::Act,
+                    Some(Action::Message {
+                        surgery: MessageChange::Duplicate,
+                        ..
+                    }),
+                ) => ["duplicate", "duplicates"],
+                (RecordKind::Act, Some(Action::Message { .. })) => {
+                    ["rescheduled message", "rescheduled messages"]
+                }
+                _ => return None,
+            },
+        )
     }
 
     pub(super) fn outcome(&self) -> String {
@@ -77,31 +104,46 @@ impl StepWriter<'_> {
             return subtitle.into();
         }
         if self.log.record_count() >= Story::RECORDS_MAX {
-            return format!("The steps cover only the first {} events.", with_thousands(Story::RECORDS_MAX.into()));
+            return format!(
+                "The steps cover only the first {} events.",
+                with_thousands(Story::RECORDS_MAX.into())
+            );
         }
-        let mut sentences: Vec<String> =
-            self.ask(NarratorQuery::Outcome).map(|wording| wording.text).into_iter().collect();
+        let mut sentences: Vec<String> = self
+            .ask(NarratorQuery::Outcome)
+            .map(|wording| wording.text)
+            .into_iter()
+            .collect();
         for (status, word) in [(Status::Crashed, "down"), (Status::Paused, "paused")] {
-            let nodes: Vec<NodeId> =
-                (0..run.names().len() as NodeId).filter(|&node| faults.status(node) == status).collect();
+            let nodes: Vec<NodeId> = (0..run.names().len() as NodeId)
+                .filter(|&node| faults.status(node) == status)
+                .collect();
             let verb = if nodes.len() == 1 { "is" } else { "are" };
-            sentences.extend((!nodes.is_empty()).then(|| format!("{} {verb} still {word}.", self.names(&nodes))));
+            sentences.extend(
+                (!nodes.is_empty()).then(|| format!("{} {verb} still {word}.", self.names(&nodes))),
+            );
         }
         if faults.sides().len() > 1 {
             sentences.push(self.describe_partition(faults.sides(), "still "));
         }
         match faults.blocked_links().collect::<Vec<_>>()[..] {
             [] => {}
-            [(from, to)] => {
-                sentences.push(format!("The link from {} to {} is still blocked.", self.name(from), self.name(to)))
-            }
-            ref links => {
-                sentences.push(format!("{} are still blocked.", capitalised(&count_in_words(links.len(), "", "links"))))
-            }
+            [(from, to)] => sentences.push(format!(
+                "The link from {} to {} is still blocked.",
+                self.name(from),
+                self.name(to)
+            )),
+            ref links => sentences.push(format!(
+                "{} are still blocked.",
+                capitalised(&count_in_words(links.len(), "", "links"))
+            )),
         }
-        let violations = self.action_records().filter_map(|id| run.store.violation(run.trace().record(id)));
-        let rules: Vec<String> =
-            violations.map(|found| format!("“{}”", run.scenario().lab.spec().plain_name(found.rule))).collect();
+        let violations = self
+            .action_records()
+            .filter_map(|id| run.store.violation(run.trace().record(id)));
+        let rules: Vec<String> = violations
+            .map(|found| format!("“{}”", run.scenario().lab.spec().plain_name(found.rule)))
+            .collect();
         match &rules[..] {
             [] => {}
             [rule] => sentences.push(format!("The rule {rule} was violated.")),

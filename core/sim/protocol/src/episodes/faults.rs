@@ -15,7 +15,10 @@ pub struct FaultState {
 
 impl FaultState {
     pub(super) fn new(processes: usize) -> FaultState {
-        FaultState { statuses: vec![Status::Up; processes], ..FaultState::default() }
+        FaultState {
+            statuses: vec![Status::Up; processes],
+            ..FaultState::default()
+        }
     }
 
     pub(super) fn apply(&mut self, record: &Record, action: Option<&Action>) {
@@ -24,7 +27,9 @@ impl FaultState {
             (RecordKind::Crash, _) => self.statuses[node] = Status::Crashed,
             (RecordKind::Pause, _) => self.statuses[node] = Status::Paused,
             (RecordKind::Restart | RecordKind::Resume, _) => self.statuses[node] = Status::Up,
-            (_, Some(Action::Partition(groups))) => self.sides = FaultState::sides_of(groups, self.statuses.len()),
+            (_, Some(Action::Partition(groups))) => {
+                self.sides = FaultState::sides_of(groups, self.statuses.len())
+            }
             (_, Some(Action::Heal | Action::Settle)) => {
                 self.sides.clear();
                 self.blocked_links.clear();
@@ -38,9 +43,11 @@ impl FaultState {
         }
     }
 
-    /// The sides of a partition, including that of the processes it does not list. The largest comes last.
+    /// The sides of a partition, including that of the processes it does not list. The largest
+    /// comes last.
     pub fn sides_of(groups: &[Vec<NodeId>], processes: usize) -> Vec<Vec<NodeId>> {
-        let rest = (0..processes as NodeId).filter(|node| !groups.iter().any(|group| group.contains(node)));
+        let rest = (0..processes as NodeId)
+            .filter(|node| !groups.iter().any(|group| group.contains(node)));
         let mut sides: Vec<Vec<NodeId>> = groups.iter().cloned().chain([rest.collect()]).collect();
         sides.retain(|side| !side.is_empty());
         sides.sort_by_key(Vec::len);
@@ -63,7 +70,9 @@ impl FaultState {
 
     /// Whether neither a partition nor a blocked link stops messages in this direction.
     pub fn is_connected(&self, from: NodeId, to: NodeId) -> bool {
-        self.sides.iter().all(|side| side.contains(&from) == side.contains(&to))
+        self.sides
+            .iter()
+            .all(|side| side.contains(&from) == side.contains(&to))
             && !self.blocked_links.contains(&(from, to))
     }
 
@@ -72,7 +81,8 @@ impl FaultState {
         match self.status(node) {
             Status::Crashed => Some("down"),
             Status::Paused => Some("paused"),
-            Status::Up => (!self.is_connected(node, peer) || !self.is_connected(peer, node)).then_some("cut off"),
+            Status::Up => (!self.is_connected(node, peer) || !self.is_connected(peer, node))
+                .then_some("cut off"),
         }
     }
 }

@@ -15,13 +15,15 @@ pub struct EpisodeKind {
     /// A noun, such as "election".
     pub singular: &'static str,
     pub plural: &'static str,
-    /// How many are told one by one after each action of the user. Further ones in a row are folded into one step.
+    /// How many are told one by one after each action of the user. Further ones in a row are folded
+    /// into one step.
     pub told_singly: usize,
     /// Whether the run's title mentions it beside the faults, as it does a deadlock.
     pub is_headline: bool,
     /// Whether it needs a lane for each member of the lab's group, as a change of leader does.
     pub expands_group: bool,
-    /// Whether even a user's requests are folded while they overlap, because they do not affect each other.
+    /// Whether even a user's requests are folded while they overlap, because they do not affect
+    /// each other.
     pub folds_bursts: bool,
 }
 
@@ -32,23 +34,42 @@ impl EpisodeKind {
     pub const OTHER_REQUEST: EpisodeKind = EpisodeKind::new("other request", "other requests");
 
     pub const fn new(singular: &'static str, plural: &'static str) -> EpisodeKind {
-        EpisodeKind { singular, plural, told_singly: 3, is_headline: false, expands_group: false, folds_bursts: false }
+        EpisodeKind {
+            singular,
+            plural,
+            told_singly: 3,
+            is_headline: false,
+            expands_group: false,
+            folds_bursts: false,
+        }
     }
 
     pub const fn folded_after(self, told_singly: usize) -> EpisodeKind {
-        EpisodeKind { told_singly, ..self }
+        EpisodeKind {
+            told_singly,
+            ..self
+        }
     }
 
     pub const fn folding_bursts(self) -> EpisodeKind {
-        EpisodeKind { folds_bursts: true, ..self }
+        EpisodeKind {
+            folds_bursts: true,
+            ..self
+        }
     }
 
     pub const fn headline(self) -> EpisodeKind {
-        EpisodeKind { is_headline: true, ..self }
+        EpisodeKind {
+            is_headline: true,
+            ..self
+        }
     }
 
     pub const fn expanding_group(self) -> EpisodeKind {
-        EpisodeKind { expands_group: true, ..self }
+        EpisodeKind {
+            expands_group: true,
+            ..self
+        }
     }
 }
 
@@ -74,7 +95,8 @@ pub struct Episode {
     pub is_trivial: bool,
 }
 
-/// When the overview draws a record. A `receive` or a `drop` stands for its arrow, and a `send` for all of its arrows.
+/// When the overview draws a record. A `receive` or a `drop` stands for its arrow, and a `send` for
+/// all of its arrows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
 pub enum Prominence {
@@ -102,20 +124,32 @@ pub struct EpisodeLog {
 impl EpisodeLog {
     #[doc(hidden)]
     pub fn new(processes: usize) -> EpisodeLog {
-        EpisodeLog { faults: FaultState::new(processes), ..EpisodeLog::default() }
+        EpisodeLog {
+            faults: FaultState::new(processes),
+            ..EpisodeLog::default()
+        }
     }
 
     /// Adds the next record, and lets `observe` see it. Only the engine calls this.
     ///
-    /// A record starts in the episode of its cause: a receive or a loss in that of the send, a reply in that of the
-    /// request, and any other effect in that of the input. A request or a timeout starts in none. A violation or any other
-    /// action begins an [`EpisodeKind::ACTION`].
+    /// A record starts in the episode of its cause: a receive or a loss in that of the send, a
+    /// reply in that of the request, and any other effect in that of the input. A request or a
+    /// timeout starts in none. A violation or any other action begins an [`EpisodeKind::ACTION`].
     #[inline]
-    pub fn add_record(&mut self, records: RecordsView<'_>, observe: impl FnOnce(RecordId, &mut EpisodeLog)) {
-        use RecordKind::{Boot, Deliver, Drop, Link, Local, Persist, Receive, Reply, Request, Send, State, Timeout};
+    pub fn add_record(
+        &mut self,
+        records: RecordsView<'_>,
+        observe: impl FnOnce(RecordId, &mut EpisodeLog),
+    ) {
+        use RecordKind::{
+            Boot, Deliver, Drop, Link, Local, Persist, Receive, Reply, Request, Send, State,
+            Timeout,
+        };
         let id = self.record_count();
         let record = records.trace.record(id);
-        let inherited = self.owner(record.cause).filter(|_| !matches!(record.kind, Request | Timeout));
+        let inherited = self
+            .owner(record.cause)
+            .filter(|_| !matches!(record.kind, Request | Timeout));
         self.owners.push(inherited.unwrap_or(NONE));
         self.prominence.push(Prominence::Ordinary);
         match record.kind {
@@ -123,12 +157,18 @@ impl EpisodeLog {
             Timeout if record.code == 0 => {}
             Drop if drop_reason(record) != DropReason::Act => {}
             // A process that resumes handles its waiting requests in the same instant.
-            Request => self.current_action = self.current_action.filter(|(_, at_us)| *at_us == record.at_us),
+            Request => {
+                self.current_action = self
+                    .current_action
+                    .filter(|(_, at_us)| *at_us == record.at_us)
+            }
             _ => self.begin_action(records, id),
         }
         observe(id, self);
         if record.kind == Request {
-            let episode = self.owner(id).unwrap_or_else(|| self.begin(&EpisodeKind::OTHER_REQUEST, id));
+            let episode = self
+                .owner(id)
+                .unwrap_or_else(|| self.begin(&EpisodeKind::OTHER_REQUEST, id));
             self.episode_mut(episode).request.get_or_insert(id);
         } else if record.kind == Reply
             && let Some(episode) = self.owner(id)
@@ -139,7 +179,10 @@ impl EpisodeLog {
     }
 
     fn begin_action(&mut self, records: RecordsView<'_>, id: RecordId) {
-        let (record, episode) = (records.trace.record(id), self.begin(&EpisodeKind::ACTION, id));
+        let (record, episode) = (
+            records.trace.record(id),
+            self.begin(&EpisodeKind::ACTION, id),
+        );
         let action = match Detail::for_record(records.details, record) {
             Some(Detail::Act(action)) => Some(&**action),
             _ => None,
@@ -147,7 +190,8 @@ impl EpisodeLog {
         self.faults.apply(record, action);
         self.feature(id);
         if record.kind != RecordKind::Violation {
-            self.current_action = (record.kind != RecordKind::Refused).then_some((episode, record.at_us));
+            self.current_action =
+                (record.kind != RecordKind::Refused).then_some((episode, record.at_us));
         }
     }
 
@@ -169,7 +213,8 @@ impl EpisodeLog {
         episode
     }
 
-    /// Moves a record into an episode, or out of all. Only those of its effects that are added later follow it.
+    /// Moves a record into an episode, or out of all. Only those of its effects that are added
+    /// later follow it.
     #[inline]
     pub fn assign(&mut self, record: RecordId, episode: Option<EpisodeId>) {
         self.owners[record as usize] = episode.unwrap_or(NONE);
@@ -197,20 +242,26 @@ impl EpisodeLog {
         self.prominence[record as usize] = self.prominence(record).max(Prominence::Cited);
     }
 
-    /// Tells an episode in the step of its `cause`, unless another step begins between them. So its sentences must also
-    /// make sense alone.
+    /// Tells an episode in the step of its `cause`, unless another step begins between them. So its
+    /// sentences must also make sense alone.
     pub fn join(&mut self, episode: EpisodeId, cause: EpisodeId) {
         self.episode_mut(episode).joined_to = Some(cause);
     }
 
     #[inline]
     pub fn owner(&self, record: RecordId) -> Option<EpisodeId> {
-        self.owners.get(record as usize).copied().filter(|episode| *episode != NONE)
+        self.owners
+            .get(record as usize)
+            .copied()
+            .filter(|episode| *episode != NONE)
     }
 
     #[inline]
     pub fn prominence(&self, record: RecordId) -> Prominence {
-        self.prominence.get(record as usize).copied().unwrap_or(Prominence::Ordinary)
+        self.prominence
+            .get(record as usize)
+            .copied()
+            .unwrap_or(Prominence::Ordinary)
     }
 
     #[inline]
@@ -236,7 +287,8 @@ impl EpisodeLog {
         &self.faults
     }
 
-    /// The latest fault, repair or similar action, unless a request has followed. What happens now may be told as its effect.
+    /// The latest fault, repair or similar action, unless a request has followed. What happens now
+    /// may be told as its effect.
     pub fn current_action(&self) -> Option<EpisodeId> {
         self.current_action.map(|(episode, _)| episode)
     }
@@ -255,7 +307,8 @@ impl<T> Default for EpisodeMap<T> {
 
 impl<T> EpisodeMap<T> {
     pub fn insert(&mut self, episode: EpisodeId, facts: T) -> &mut T {
-        self.0.resize_with(self.0.len().max(episode as usize + 1), || None);
+        self.0
+            .resize_with(self.0.len().max(episode as usize + 1), || None);
         self.0[episode as usize].insert(facts)
     }
 

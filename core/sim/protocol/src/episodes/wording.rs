@@ -15,7 +15,10 @@ pub struct Wording {
 
 impl Wording {
     pub fn new(heading: impl Into<String>, text: impl Into<String>) -> Wording {
-        Wording { heading: heading.into(), text: text.into() }
+        Wording {
+            heading: heading.into(),
+            text: text.into(),
+        }
     }
 }
 
@@ -30,7 +33,9 @@ pub fn join_with_and(items: impl IntoIterator<Item = impl AsRef<str>>) -> String
 
 /// "one entry", "two entries", "23 entries".
 pub fn count_in_words(count: usize, singular: &str, plural: &str) -> String {
-    const WORDS: [&str; 10] = ["no", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine"];
+    const WORDS: [&str; 10] = [
+        "no", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine",
+    ];
     match WORDS.get(count) {
         Some(word) => format!("{word} {}", if count == 1 { singular } else { plural }),
         None => pluralize(count as u64, singular, plural),
@@ -42,6 +47,9 @@ pub fn loss_reason(trace: &Trace, names: &[String], loss: &Record) -> String {
     match drop_reason(loss) {
         DropReason::Loss | DropReason::Act => "in the network".into(),
         DropReason::Partition => "because the link is cut".into(),
-        DropReason::Crashed => format!("because {} is down", names[usize::from(trace.message(loss.message).to)]),
+        DropReason::Crashed => format!(
+            "because {} is down",
+            names[usize::from(trace.message(loss.message).to)]
+        ),
     }
 }

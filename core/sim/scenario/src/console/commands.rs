@@ -1,4 +1,5 @@
-//! The verbs of the console, as data: the parser, the completion and help texts all read this table.
+//! The verbs of the console, as data: the parser, the completion and help texts all read this
+//! table.
 
 /// A console command that works in every lab.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -59,7 +60,11 @@ const fn positional_arg(key: &'static str, arg_type: PositionalArgType) -> Posit
 }
 
 const fn named_arg(name: &'static str, json_key: &'static str, arg_type: NamedArgType) -> NamedArg {
-    NamedArg { name, json_key, arg_type }
+    NamedArg {
+        name,
+        json_key,
+        arg_type,
+    }
 }
 
 const NODE_ARG: [PositionalArg; 1] = [positional_arg("node", PositionalArgType::Node)];
@@ -79,7 +84,11 @@ const WORKLOAD_ARGS: [NamedArg; 4] = [
     named_arg("nodes", "nodes", NamedArgType::Nodes),
 ];
 
-const fn command_spec(name: &'static str, usage: &'static str, description: &'static str) -> CommandSpec {
+const fn command_spec(
+    name: &'static str,
+    usage: &'static str,
+    description: &'static str,
+) -> CommandSpec {
     CommandSpec {
         name,
         usage,
@@ -95,23 +104,42 @@ const fn command_spec(name: &'static str, usage: &'static str, description: &'st
 pub static COMMANDS: [CommandSpec; 15] = [
     CommandSpec {
         positional_args: &NODE_ARG,
-        ..command_spec("crash", "crash P1", "Crashes a process, which loses its memory.")
+        ..command_spec(
+            "crash",
+            "crash P1",
+            "Crashes a process, which loses its memory.",
+        )
     },
     CommandSpec {
         positional_args: &NODE_ARG,
-        ..command_spec("restart", "restart P1", "Restarts a crashed process from its disk.")
+        ..command_spec(
+            "restart",
+            "restart P1",
+            "Restarts a crashed process from its disk.",
+        )
     },
     CommandSpec {
         positional_args: &NODE_ARG,
-        ..command_spec("pause", "pause P1", "Pauses a process, which keeps its state.")
+        ..command_spec(
+            "pause",
+            "pause P1",
+            "Pauses a process, which keeps its state.",
+        )
     },
-    CommandSpec { positional_args: &NODE_ARG, ..command_spec("resume", "resume P1", "Resumes a paused process.") },
+    CommandSpec {
+        positional_args: &NODE_ARG,
+        ..command_spec("resume", "resume P1", "Resumes a paused process.")
+    },
     command_spec(
         "partition",
         "partition P1 P2 | P3",
         "Partitions the network. Unlisted processes form one more group.",
     ),
-    command_spec("heal", "heal", "Heals the partition and unblocks all links."),
+    command_spec(
+        "heal",
+        "heal",
+        "Heals the partition and unblocks all links.",
+    ),
     CommandSpec {
         positional_args: &[
             positional_arg("from", PositionalArgType::Node),
@@ -142,7 +170,11 @@ pub static COMMANDS: [CommandSpec; 15] = [
         action_kind: "message",
         positional_args: &MESSAGE_ARG,
         fixed_field: Some(("duplicate", "true")),
-        ..command_spec("duplicate", "duplicate 17", "Duplicates a message in transit.")
+        ..command_spec(
+            "duplicate",
+            "duplicate 17",
+            "Duplicates a message in transit.",
+        )
     },
     CommandSpec {
         action_kind: "message",
@@ -151,11 +183,22 @@ pub static COMMANDS: [CommandSpec; 15] = [
             positional_arg("in", PositionalArgType::Keyword),
             positional_arg("deliver_in_ms", PositionalArgType::Number),
         ],
-        ..command_spec("deliver", "deliver 17 in 30", "Makes a message arrive after the given number of milliseconds.")
+        ..command_spec(
+            "deliver",
+            "deliver 17 in 30",
+            "Makes a message arrive after the given number of milliseconds.",
+        )
     },
     CommandSpec {
-        positional_args: &[NODE_ARG[0], positional_arg("timer", PositionalArgType::Timer)],
-        ..command_spec("timeout", "timeout S1 election", "Makes a timer expire now.")
+        positional_args: &[
+            NODE_ARG[0],
+            positional_arg("timer", PositionalArgType::Timer),
+        ],
+        ..command_spec(
+            "timeout",
+            "timeout S1 election",
+            "Makes a timer expire now.",
+        )
     },
     CommandSpec {
         positional_args: &[
@@ -176,8 +219,13 @@ pub static COMMANDS: [CommandSpec; 15] = [
         ..command_spec(
             "workload",
             "workload multicast count=20 every=10 nodes=P1,P2",
-            "Generates load: every= sets the interval in milliseconds, or rate= the requests per second.",
+            "Generates load: every= sets the interval in milliseconds, or rate= the requests per \
+             second.",
         )
     },
-    command_spec("settle", "settle", "Clears all faults, runs until idle, then checks liveness."),
+    command_spec(
+        "settle",
+        "settle",
+        "Clears all faults, runs until idle, then checks liveness.",
+    ),
 ];

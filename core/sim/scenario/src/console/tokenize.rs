@@ -29,7 +29,13 @@ pub(super) fn tokenize(line: &str) -> Result<Vec<Token<'_>>, InputError> {
         let value_offset = offset + key.map_or(0, |key| key.len() + 1);
         let text = scan_value(line, value_offset)?;
         let end = value_offset + text.len();
-        tokens.push(Token { key, text, offset, value_offset, end });
+        tokens.push(Token {
+            key,
+            text,
+            offset,
+            value_offset,
+            end,
+        });
         offset = end;
     }
 }
@@ -38,18 +44,28 @@ pub(super) fn tokenize(line: &str) -> Result<Vec<Token<'_>>, InputError> {
 fn leading_key(text: &str) -> Option<&str> {
     let (key, _) = text.split_once('=')?;
     let is_key_char = |c: char| c.is_ascii_alphanumeric() || c == '_' || c == '-';
-    (key.starts_with(|c: char| c.is_ascii_alphabetic()) && key.chars().all(is_key_char)).then_some(key)
+    (key.starts_with(|c: char| c.is_ascii_alphabetic()) && key.chars().all(is_key_char))
+        .then_some(key)
 }
 
 /// The value at `offset`: up to the next space, or to the closing quote or bracket.
 fn scan_value(line: &str, offset: usize) -> Result<&str, InputError> {
     let text = &line[offset..];
-    let error = |at: usize, problem: String| Err(InputError::new(format!("column {}", column(line, at)), problem));
+    let error = |at: usize, problem: String| {
+        Err(InputError::new(
+            format!("column {}", column(line, at)),
+            problem,
+        ))
+    };
     if !text.starts_with(['"', '{', '[']) {
         return Ok(&text[..text.find(char::is_whitespace).unwrap_or(text.len())]);
     }
     let Some(len) = delimited_len(text) else {
-        let problem = if text.starts_with('"') { "this quote" } else { "this bracket" };
+        let problem = if text.starts_with('"') {
+            "this quote"
+        } else {
+            "this bracket"
+        };
         return error(offset, format!("{problem} is not closed"));
     };
     if text[len..].starts_with(|c: char| !c.is_whitespace()) {
@@ -58,7 +74,14 @@ fn scan_value(line: &str, offset: usize) -> Result<&str, InputError> {
     match JsonValue::parse(&text[..len]) {
         Ok(_) => Ok(&text[..len]),
         // Drop the parser's position, which is relative to the value.
-        Err(e) => error(offset, e.what.split(" at line ").next().unwrap_or_default().to_string()),
+        Err(e) => error(
+            offset,
+            e.what
+                .split(" at line ")
+                .next()
+                .unwrap_or_default()
+                .to_string(),
+        ),
     }
 }
 

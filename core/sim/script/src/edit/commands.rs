@@ -1,6 +1,8 @@
 //! Adds a command to a script, and drops those that can no longer happen.
 
-use super::{append_line, insert_line, line_around, replace_spans, with_current_settings, with_rows_of};
+use super::{
+    append_line, insert_line, line_around, replace_spans, with_current_settings, with_rows_of,
+};
 use crate::command::Verb;
 use crate::parse::{Script, Statement};
 use crate::placement::Placement;
@@ -42,13 +44,24 @@ pub enum Insertion {
 /// Removes a command with its separator. A line without commands goes too, with its sentence.
 fn remove_command(text: &str, span: Range<usize>) -> String {
     let mut line = line_around(text, span.start);
-    let (before, after) = (text[line.start..span.start].trim_end(), text[span.end..line.end].trim_start());
-    let next = after.strip_prefix([',', ';', '&']).map(str::trim_start).filter(|next| !next.is_empty());
+    let (before, after) = (
+        text[line.start..span.start].trim_end(),
+        text[span.end..line.end].trim_start(),
+    );
+    let next = after
+        .strip_prefix([',', ';', '&'])
+        .map(str::trim_start)
+        .filter(|next| !next.is_empty());
     let removed = match (before.strip_suffix([',', ';', '&']), next) {
         (Some(kept), _) if !after.starts_with('&') => line.start + kept.trim_end().len()..span.end,
         (_, Some(next)) => span.start..line.end - next.len(),
         // A row stays, since it names a process.
-        _ if crate::words::Fragment::of(before.trim_start()).split_label().is_some() => span,
+        _ if crate::words::Fragment::of(before.trim_start())
+            .split_label()
+            .is_some() =>
+        {
+            span
+        }
         _ => {
             while text[line.end..].trim_start_matches(' ').starts_with('>') {
                 line.end = line_around(text, line.end).end;
@@ -71,7 +84,8 @@ fn refused_commands(compiled: &CompiledScript) -> Vec<Range<usize>> {
         .collect()
 }
 
-/// Compiles a text without the commands from byte `from` on that fail, or that `is_dropped` picks among the refused ones.
+/// Compiles a text without the commands from byte `from` on that fail, or that `is_dropped` picks
+/// among the refused ones.
 fn compile_dropping(
     labs: Labs,
     mut text: String,
@@ -90,50 +104,92 @@ fn compile_dropping(
             (Ok(_), None) => None,
         };
         let Some(span) = impossible.filter(|_| dropped.len() < DROPPED_MAX) else {
-            return Ok(EditedScript { compiled: result?, dropped, added: None });
+            return Ok(EditedScript {
+                compiled: result?,
+                dropped,
+                added: None,
+            });
         };
         dropped.push(text[span.clone()].to_string());
         text = remove_command(&text, span);
     }
 }
 
-/// Like [`recompile`](super::recompile), but drops the commands that cannot happen under the new settings.
+/// Like [`recompile`](super::recompile), but drops the commands that cannot happen under the new
+/// settings.
 #[split_point("script")]
 pub fn compile_possible(labs: Labs, scenario: &Scenario) -> Result<EditedScript> {
-    compile_dropping(labs, with_current_settings(labs, scenario)?, scenario, 0, None)
+    compile_dropping(
+        labs,
+        with_current_settings(labs, scenario)?,
+        scenario,
+        0,
+        None,
+    )
 }
 
-/// The same script with a line for each instant of its rows, so that another command can go between them.
+/// The same script with a line for each instant of its rows, so that another command can go between
+/// them.
 fn without_rows(compiled: &CompiledScript, script: &Script) -> Result<CompiledScript> {
     let labs = compiled.labs;
     let mut commands = String::from("hold\n");
-    for instant in script.statements.chunk_by(|_, next| next.is_simultaneous).filter(|instant| instant[0].is_in_row) {
-        commands += &instant.iter().map(|statement| statement.command.to_source()).collect::<Vec<_>>().join(" & ");
+    for instant in script
+        .statements
+        .chunk_by(|_, next| next.is_simultaneous)
+        .filter(|instant| instant[0].is_in_row)
+    {
+        commands += &instant
+            .iter()
+            .map(|statement| statement.command.to_source())
+            .collect::<Vec<_>>()
+            .join(" & ");
         commands.push('\n');
-        commands
-            .extend(instant.iter().flat_map(|statement| &statement.sentence).map(|sentence| format!("> {sentence}\n")));
+        commands.extend(
+            instant
+                .iter()
+                .flat_map(|statement| &statement.sentence)
+                .map(|sentence| format!("> {sentence}\n")),
+        );
     }
     let (text, mut replacements, mut is_in_row) = (compiled.text(), Vec::new(), false);
     for line in lines(text) {
         is_in_row = script.rows.has_line(&line) || (is_in_row && line.kind == LineKind::Sentence);
         if is_in_row {
-            replacements.push((line_around(text, line.whole.offset), std::mem::take(&mut commands)));
+            replacements.push((
+                line_around(text, line.whole.offset),
+                std::mem::take(&mut commands),
+            ));
         }
     }
     let mut scenario = compiled.scenario.clone();
     scenario.set_script(Some(replace_spans(text, replacements)));
-    compile_script(labs, &with_current_settings(labs, &scenario)?, Some(&scenario))
+    compile_script(
+        labs,
+        &with_current_settings(labs, &scenario)?,
+        Some(&scenario),
+    )
 }
 
-/// Puts a line before a command, which may be in the middle of its own line. Returns the text and the new line's start.
+/// Puts a line before a command, which may be in the middle of its own line. Returns the text and
+/// the new line's start.
 fn insert_before(text: &str, command: &Range<usize>, line: &str) -> (String, usize) {
     let mut start = line_around(text, command.start).start;
-    if let Some(kept) = text[start..command.start].trim_end().strip_suffix([',', ';']) {
+    if let Some(kept) = text[start..command.start]
+        .trim_end()
+        .strip_suffix([',', ';'])
+    {
         let end = start + kept.len();
-        return (replace_spans(text, vec![(end..command.start, format!("\n{line}\n"))]), end + 1);
+        return (
+            replace_spans(text, vec![(end..command.start, format!("\n{line}\n"))]),
+            end + 1,
+        );
     }
     // A comment is about the lines below it.
-    while start > 0 && text[line_around(text, start - 1)].trim_start().starts_with('#') {
+    while start > 0
+        && text[line_around(text, start - 1)]
+            .trim_start()
+            .starts_with('#')
+    {
         start = line_around(text, start - 1).start;
     }
     (insert_line(text, start, line), start)
@@ -144,7 +200,12 @@ fn is_until(statement: &Statement) -> bool {
 }
 
 /// Adds a command to the script of `run`.
-pub fn insert(compiled: &CompiledScript, run: &Run, command: &str, insertion: Insertion) -> Result<EditedScript> {
+pub fn insert(
+    compiled: &CompiledScript,
+    run: &Run,
+    command: &str,
+    insertion: Insertion,
+) -> Result<EditedScript> {
     let labs = compiled.labs;
     let (scenario, mut text) = (&compiled.scenario, compiled.text().to_string());
     let script = Script::parse(labs, &text, Some(scenario))?;
@@ -158,32 +219,58 @@ pub fn insert(compiled: &CompiledScript, run: &Run, command: &str, insertion: In
         ActionTime::After(id) => run.trace().record(id).at_us,
     };
     let is_later = |placement: &&Placement| placement.at_us(run).is_none_or(|us| us > at_us);
-    let end = script
+    let end = script.statements.iter().rfind(|statement| {
+        is_until(statement) && [1, script.statements.len()].contains(&statement.number)
+    });
+    let mut later: Vec<Range<usize>> = compiled
+        .placements
+        .iter()
+        .filter(is_later)
+        .map(|placement| placement.span.clone())
+        .collect();
+    later.retain(|span| end.is_none_or(|end| end.span != *span));
+    if script
         .statements
         .iter()
-        .rfind(|statement| is_until(statement) && [1, script.statements.len()].contains(&statement.number));
-    let mut later: Vec<Range<usize>> =
-        compiled.placements.iter().filter(is_later).map(|placement| placement.span.clone()).collect();
-    later.retain(|span| end.is_none_or(|end| end.span != *span));
-    if script.statements.iter().any(|statement| statement.is_in_row && later.first() == Some(&statement.span)) {
+        .any(|statement| statement.is_in_row && later.first() == Some(&statement.span))
+    {
         let edited = insert(&without_rows(compiled, &script)?, run, command, insertion)?;
         return Ok(match with_rows_of(labs, &text, &edited.compiled.scenario) {
-            Some(compiled) => EditedScript { compiled, added: None, ..edited },
+            Some(compiled) => EditedScript {
+                compiled,
+                added: None,
+                ..edited
+            },
             None => edited,
         });
     }
-    let is_next_in_sequence = scenario.setup.is_holding_at(at_us) || (insertion == Insertion::AtEnd && end.is_none());
-    let line = if is_next_in_sequence { command.into() } else { with_time(time, command) };
+    let is_next_in_sequence =
+        scenario.setup.is_holding_at(at_us) || (insertion == Insertion::AtEnd && end.is_none());
+    let line = if is_next_in_sequence {
+        command.into()
+    } else {
+        with_time(time, command)
+    };
     let mut dropped = Vec::new();
     if later.is_empty() || matches!(insertion, Insertion::InsteadOfRest(_)) {
         dropped.extend(later.iter().map(|span| text[span.clone()].to_string()));
         // The run now ends when the new command has played out.
         later.extend(end.map(|end| end.span.clone()));
         later.sort_by_key(|span| span.start);
-        text = later.drain(..).rfold(text, |text, span| remove_command(&text, span));
+        text = later
+            .drain(..)
+            .rfold(text, |text, span| remove_command(&text, span));
     }
-    let was_refused = if later.is_empty() { Vec::new() } else { refused_commands(compiled) };
-    let is_newly_refused = |command: &str| was_refused.iter().all(|span| compiled.text()[span.clone()] != *command);
+    let was_refused = if later.is_empty() {
+        Vec::new()
+    } else {
+        refused_commands(compiled)
+    };
+    let is_newly_refused = |command: &str| {
+        was_refused
+            .iter()
+            .all(|span| compiled.text()[span.clone()] != *command)
+    };
     let (text, start) = later.first().map_or_else(
         || {
             let text = append_line(&text, &line);
@@ -192,9 +279,19 @@ pub fn insert(compiled: &CompiledScript, run: &Run, command: &str, insertion: In
         },
         |next| insert_before(&text, next, &line),
     );
-    let mut edited =
-        compile_dropping(labs, text, scenario, start + line.len(), (!later.is_empty()).then_some(&is_newly_refused))?;
-    edited.added = edited.compiled.placements.iter().find(|placement| placement.span.start >= start).cloned();
+    let mut edited = compile_dropping(
+        labs,
+        text,
+        scenario,
+        start + line.len(),
+        (!later.is_empty()).then_some(&is_newly_refused),
+    )?;
+    edited.added = edited
+        .compiled
+        .placements
+        .iter()
+        .find(|placement| placement.span.start >= start)
+        .cloned();
     edited.dropped.extend(dropped);
     Ok(edited)
 }

@@ -14,22 +14,46 @@ use std::collections::BTreeSet;
 /// The events of each process. `None` if the run has anything that rows cannot say.
 fn row_events(run: &Run) -> Option<Vec<Vec<String>>> {
     let (trace, names) = (run.trace(), run.display_names());
-    let held: BTreeSet<MessageId> = run.frame().in_flight.iter().filter_map(|flight| flight.message).collect();
+    let held: BTreeSet<MessageId> = run
+        .frame()
+        .in_flight
+        .iter()
+        .filter_map(|flight| flight.message)
+        .collect();
     let mut rows = vec![Vec::new(); names.len()];
     for id in 0..trace.len() {
         let (record, name) = (trace.record(id), run.event_name(id).map(literal));
-        let payload = || run.message_payloads(record.message).first().map(|payload| literal(payload));
+        let payload = || {
+            run.message_payloads(record.message)
+                .first()
+                .map(|payload| literal(payload))
+        };
         let (node, event) = match record.kind {
             RecordKind::Boot | RecordKind::Request | RecordKind::Violation => continue,
             RecordKind::Local => (record.node, name.is_none().then(|| "local".into())),
             RecordKind::Receive => (record.node, Some(format!("recv {}", payload()?))),
-            RecordKind::Drop => (trace.message(record.message).to, Some(format!("lose {}", payload()?))),
+            RecordKind::Drop => (
+                trace.message(record.message).to,
+                Some(format!("lose {}", payload()?)),
+            ),
             RecordKind::Send => {
                 let waiting = held.range(record.message..record.message + u32::from(record.count));
                 let to: String = waiting
-                    .map(|message| format!(" {}", literal(&names[usize::from(trace.message(*message).to)])))
+                    .map(|message| {
+                        format!(
+                            " {}",
+                            literal(&names[usize::from(trace.message(*message).to)])
+                        )
+                    })
                     .collect();
-                (record.node, Some(format!("send {}{}{to}", payload()?, if to.is_empty() { "" } else { " to" })))
+                (
+                    record.node,
+                    Some(format!(
+                        "send {}{}{to}",
+                        payload()?,
+                        if to.is_empty() { "" } else { " to" }
+                    )),
+                )
             }
             _ => return None,
         };
@@ -38,23 +62,37 @@ fn row_events(run: &Run) -> Option<Vec<Vec<String>>> {
     Some(rows)
 }
 
-/// A script with rows, with the events of `changed` in their order. `None` if it has no rows, or they cannot say it all.
+/// A script with rows, with the events of `changed` in their order. `None` if it has no rows, or
+/// they cannot say it all.
 pub fn with_rows_of(labs: Labs, text: &str, changed: &Scenario) -> Option<CompiledScript> {
     let lines = lines(text);
     let is_plain = changed.lab.script_profile().rows == Some(RowSend::ToReceivers)
         && changed.setup.is_always_holding()
         && changed.sentences().is_empty();
-    if !is_plain || Script::without_statements(labs, &lines, Some(changed)).ok()?.rows.is_empty() {
+    if !is_plain
+        || Script::without_statements(labs, &lines, Some(changed))
+            .ok()?
+            .rows
+            .is_empty()
+    {
         return None;
     }
     let run = lightcone_engine::run(changed.clone());
-    let row = |(name, events): (&String, Vec<String>)| format!("{}: {}\n", literal(name), events.join(", "));
+    let row = |(name, events): (&String, Vec<String>)| {
+        format!("{}: {}\n", literal(name), events.join(", "))
+    };
     let mut rows = run.display_names().iter().zip(row_events(&run)?).map(row);
     // Each row takes the place of one line, so that comments stay with theirs.
     let mut replacements = Vec::new();
-    for line in lines.iter().filter(|line| matches!(line.kind, LineKind::Body | LineKind::Header("event"))) {
+    for line in lines
+        .iter()
+        .filter(|line| matches!(line.kind, LineKind::Body | LineKind::Header("event")))
+    {
         let row = (line.kind == LineKind::Body).then(|| rows.next()).flatten();
-        replacements.push((line_around(text, line.whole.offset), row.unwrap_or_default()));
+        replacements.push((
+            line_around(text, line.whole.offset),
+            row.unwrap_or_default(),
+        ));
     }
     replacements.last_mut()?.1.extend(rows);
     compile_script(labs, &replace_spans(text, replacements), Some(changed)).ok()

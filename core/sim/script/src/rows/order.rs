@@ -31,12 +31,21 @@ impl RowEvent {
 }
 
 impl Rows {
-    /// The events as commands. Each happens as early as it can, so those of different rows may be simultaneous.
+    /// The events as commands. Each happens as early as it can, so those of different rows may be
+    /// simultaneous.
     pub(crate) fn lower(&self, vocabulary: &Vocabulary) -> Result<Vec<Statement>> {
         let events = vec![Vec::new(); vocabulary.names.len()];
-        let mut graph = Graph { vocabulary, sends_to_all: self.sends_to_all, events, messages: BTreeMap::new() };
+        let mut graph = Graph {
+            vocabulary,
+            sends_to_all: self.sends_to_all,
+            events,
+            messages: BTreeMap::new(),
+        };
         for row in self.by_line.values() {
-            let named = row.events.iter().map(|event| (event, event.message.whole_value()));
+            let named = row
+                .events
+                .iter()
+                .map(|event| (event, event.message.whole_value()));
             graph.events[usize::from(vocabulary.process(&row.label)?)].extend(named);
         }
         graph.name_anonymous_messages();
@@ -44,14 +53,19 @@ impl Rows {
         graph.find_receivers()?;
         let (mut done, mut statements) = (vec![0; graph.events.len()], Vec::new());
         loop {
-            let is_ready =
-                |node: &usize| done[*node] < graph.events[*node].len() && graph.awaited_send(*node, &done).is_none();
+            let is_ready = |node: &usize| {
+                done[*node] < graph.events[*node].len()
+                    && graph.awaited_send(*node, &done).is_none()
+            };
             let ready: Vec<usize> = (0..done.len()).filter(is_ready).collect();
             if ready.is_empty() {
                 return graph.check_for_cycle(&done).map(|()| statements);
             }
             for (i, node) in ready.into_iter().enumerate() {
-                statements.push(Statement { is_simultaneous: i > 0, ..graph.statement((node, done[node]))? });
+                statements.push(Statement {
+                    is_simultaneous: i > 0,
+                    ..graph.statement((node, done[node]))?
+                });
                 done[node] += 1;
             }
         }
@@ -61,7 +75,10 @@ impl Rows {
 impl<'a> Graph<'a> {
     fn places(&self) -> Vec<(Place, &'a RowEvent, String)> {
         let of_process = |node: usize| {
-            self.events[node].iter().enumerate().map(move |(i, (event, name))| ((node, i), *event, name.clone()))
+            self.events[node]
+                .iter()
+                .enumerate()
+                .map(move |(i, (event, name))| ((node, i), *event, name.clone()))
         };
         (0..self.events.len()).flat_map(of_process).collect()
     }
@@ -75,29 +92,62 @@ impl<'a> Graph<'a> {
         let mut places = self.places();
         places.retain(|(_, event, _)| event.kind != EventKind::Local);
         let peer = |(node, _): Place, name: &str| {
-            self.vocabulary.find_exactly(name).map(usize::from).filter(|peer| *peer != node)
+            self.vocabulary
+                .find_exactly(name)
+                .map(usize::from)
+                .filter(|peer| *peer != node)
         };
         // Otherwise, the user has named messages after processes.
-        let names_only_peers = !self.sends_to_all && places.iter().all(|(place, _, name)| peer(*place, name).is_some());
+        let names_only_peers = !self.sends_to_all
+            && places
+                .iter()
+                .all(|(place, _, name)| peer(*place, name).is_some());
         let used: BTreeSet<&String> = places.iter().map(|(_, _, name)| name).collect();
-        let mut unused = (1..).map(|n: usize| format!("m{n}")).filter(|name| !used.contains(name));
+        let mut unused = (1..)
+            .map(|n: usize| format!("m{n}"))
+            .filter(|name| !used.contains(name));
         let (mut counts, mut names) = (BTreeMap::new(), BTreeMap::new());
         for &((node, i), event, ref name) in &places {
-            let has_preposition = event.peers.first().is_some_and(|peer| peer.span == event.message.span);
-            let Some(peer) = peer((node, i), name).filter(|_| names_only_peers || has_preposition) else { continue };
-            let link = if event.is_arrival() { (peer, node) } else { (node, peer) };
-            let count = *counts.entry((link, node)).and_modify(|count| *count += 1).or_insert(1);
-            self.events[node][i].1 =
-                names.entry((link, count)).or_insert_with(|| unused.next().unwrap_or_default()).clone();
+            let has_preposition = event
+                .peers
+                .first()
+                .is_some_and(|peer| peer.span == event.message.span);
+            let Some(peer) = peer((node, i), name).filter(|_| names_only_peers || has_preposition)
+            else {
+                continue;
+            };
+            let link = if event.is_arrival() {
+                (peer, node)
+            } else {
+                (node, peer)
+            };
+            let count = *counts
+                .entry((link, node))
+                .and_modify(|count| *count += 1)
+                .or_insert(1);
+            self.events[node][i].1 = names
+                .entry((link, count))
+                .or_insert_with(|| unused.next().unwrap_or_default())
+                .clone();
         }
     }
 
     fn find_sends(&mut self) -> Result<()> {
-        for (send, event, name) in self.places().into_iter().filter(|(_, event, _)| event.kind == EventKind::Send) {
+        for (send, event, name) in self
+            .places()
+            .into_iter()
+            .filter(|(_, event, _)| event.kind == EventKind::Send)
+        {
             let addressee = (name != event.message.whole_value()).then_some(&event.message);
-            let receivers =
-                event.peers.iter().chain(addressee).map(|word| self.vocabulary.process(word).map(usize::from));
-            let message = Message { send, receivers: receivers.collect::<Result<_>>()? };
+            let receivers = event
+                .peers
+                .iter()
+                .chain(addressee)
+                .map(|word| self.vocabulary.process(word).map(usize::from));
+            let message = Message {
+                send,
+                receivers: receivers.collect::<Result<_>>()?,
+            };
             if let Some(earlier) = self.messages.insert(name.clone(), message) {
                 return event.message.error(format!(
                     "{} sends {name} already; give each message its own name",
@@ -110,12 +160,21 @@ impl<'a> Graph<'a> {
 
     fn find_receivers(&mut self) -> Result<()> {
         let mut arrivals = BTreeSet::new();
-        for (place, event, name) in self.places().into_iter().filter(|(_, event, _)| event.is_arrival()) {
+        for (place, event, name) in self
+            .places()
+            .into_iter()
+            .filter(|(_, event, _)| event.is_arrival())
+        {
             let Some(message) = self.messages.get_mut(&name) else {
-                let send = if name == event.message.whole_value() { name } else { self.name(place.0).into() };
-                return event
-                    .message
-                    .error(format!("{} has no send; add “send {send}” to its sender's row", self.describe(place)));
+                let send = if name == event.message.whole_value() {
+                    name
+                } else {
+                    self.name(place.0).into()
+                };
+                return event.message.error(format!(
+                    "{} has no send; add “send {send}” to its sender's row",
+                    self.describe(place)
+                ));
             };
             let sender = message.send.0;
             if !self.sends_to_all {
@@ -126,15 +185,18 @@ impl<'a> Graph<'a> {
                     self.name(sender)
                 ));
             }
-            if let Some(other) =
-                event.peers.iter().find(|word| self.vocabulary.find(&word.value()) != Some(sender as NodeId))
+            if let Some(other) = event
+                .peers
+                .iter()
+                .find(|word| self.vocabulary.find(&word.value()) != Some(sender as NodeId))
             {
                 return other.error(format!("{name} comes from {}", self.name(sender)));
             }
             if !arrivals.insert((place.0, name.clone())) {
-                return event
-                    .message
-                    .error(format!("{name} reaches {} twice; give each message its own name", self.name(place.0)));
+                return event.message.error(format!(
+                    "{name} reaches {} twice; give each message its own name",
+                    self.name(place.0)
+                ));
             }
         }
         Ok(())
@@ -143,13 +205,27 @@ impl<'a> Graph<'a> {
     /// Such as "B's receive of m2 (f)".
     fn describe(&self, (node, i): Place) -> String {
         let (event, message) = &self.events[node][i];
-        let name = event.name.as_ref().map(|name| format!(" ({})", name.value())).unwrap_or_default();
-        format!("{}'s {} of {message}{name}", self.name(node), if event.is_arrival() { "receive" } else { "send" })
+        let name = event
+            .name
+            .as_ref()
+            .map(|name| format!(" ({})", name.value()))
+            .unwrap_or_default();
+        format!(
+            "{}'s {} of {message}{name}",
+            self.name(node),
+            if event.is_arrival() {
+                "receive"
+            } else {
+                "send"
+            }
+        )
     }
 
     /// The send that has to happen before a process's next event can.
     fn awaited_send(&self, node: usize, done: &[usize]) -> Option<Place> {
-        let (_, name) = self.events[node].get(done[node]).filter(|(event, _)| event.is_arrival())?;
+        let (_, name) = self.events[node]
+            .get(done[node])
+            .filter(|(event, _)| event.is_arrival())?;
         Some(self.messages[name].send).filter(|&(sender, i)| done[sender] <= i)
     }
 
@@ -158,14 +234,20 @@ impl<'a> Graph<'a> {
         // After as many hops as there are processes, the chain of waiting is inside its cycle.
         let chain = std::iter::successors(first, |(sender, _)| self.awaited_send(*sender, done));
         let sends: BTreeSet<Place> = chain.skip(done.len()).take(done.len()).collect();
-        let Some(&(node, _)) = sends.first() else { return Ok(()) };
-        let clause =
-            |&send: &Place| format!("{} is before {}", self.describe((send.0, done[send.0])), self.describe(send));
+        let Some(&(node, _)) = sends.first() else {
+            return Ok(());
+        };
+        let clause = |&send: &Place| {
+            format!(
+                "{} is before {}",
+                self.describe((send.0, done[send.0])),
+                self.describe(send)
+            )
+        };
         let clauses = join_with_and(sends.iter().map(clause));
-        self.events[node][done[node]]
-            .0
-            .first
-            .error(format!("these events form a cycle: {clauses}; put one of the sends first"))
+        self.events[node][done[node]].0.first.error(format!(
+            "these events form a cycle: {clauses}; put one of the sends first"
+        ))
     }
 
     fn statement(&self, (node, i): Place) -> Result<Statement> {
@@ -175,27 +257,52 @@ impl<'a> Graph<'a> {
         if event.kind == EventKind::Local {
             texts.push("local".into());
         } else if event.is_arrival() {
-            let verb = if event.kind == EventKind::Lose { "lose" } else { "receive" };
-            texts.extend([verb.into(), literal(name), "from".into(), process(&self.messages[name].send.0)]);
+            let verb = if event.kind == EventKind::Lose {
+                "lose"
+            } else {
+                "receive"
+            };
+            texts.extend([
+                verb.into(),
+                literal(name),
+                "from".into(),
+                process(&self.messages[name].send.0),
+            ]);
         } else {
-            let receivers: Vec<String> = self.messages[name].receivers.iter().map(process).collect();
+            let receivers: Vec<String> =
+                self.messages[name].receivers.iter().map(process).collect();
             match &receivers[..] {
                 [only] => texts.extend(["send".into(), only.clone(), literal(name)]),
                 [] if self.sends_to_all => texts.extend(["multicast".into(), literal(name)]),
                 _ if self.sends_to_all => {
-                    return event.peers[0].error("a message goes to one process or to all; name one, or none");
+                    return event.peers[0]
+                        .error("a message goes to one process or to all; name one, or none");
                 }
                 [] => {
                     return event.message.error(format!(
-                        "no row receives {name}; add “recv {name}” to one, or write “to” and the receiver here"
+                        "no row receives {name}; add “recv {name}” to one, or write “to” and the \
+                         receiver here"
                     ));
                 }
-                _ => texts.extend(["multicast".into(), literal(name), "to".into()].into_iter().chain(receivers)),
+                _ => texts.extend(
+                    ["multicast".into(), literal(name), "to".into()]
+                        .into_iter()
+                        .chain(receivers),
+                ),
             }
         }
-        let mut statement =
-            Statement::new(texts.into_iter().map(|text| event.first.with_text(text)).collect(), self.vocabulary);
+        let mut statement = Statement::new(
+            texts
+                .into_iter()
+                .map(|text| event.first.with_text(text))
+                .collect(),
+            self.vocabulary,
+        );
         statement.command.event_name.clone_from(&event.name);
-        Ok(Statement { span: event.span.clone(), is_in_row: true, ..statement })
+        Ok(Statement {
+            span: event.span.clone(),
+            is_in_row: true,
+            ..statement
+        })
     }
 }

@@ -1,4 +1,5 @@
-//! Reuses the lookaheads of an earlier compilation. They take nearly all the time, and an edit changes only later ones.
+//! Reuses the lookaheads of an earlier compilation. They take nearly all the time, and an edit
+//! changes only later ones.
 
 use crate::CompiledScript;
 use lightcone_scenario::Scenario;
@@ -25,28 +26,44 @@ impl<'a> Memo<'a> {
         let starts_alike = |earlier: &&CompiledScript| {
             let (old, mut setup) = (&earlier.scenario, earlier.scenario.setup.clone());
             setup.hold_periods_mut().clear();
-            (old.lab, old.seed, old.network, &setup) == (start.lab, start.seed, start.network, &start.setup)
+            (old.lab, old.seed, old.network, &setup)
+                == (start.lab, start.seed, start.network, &start.setup)
         };
-        Memo { earlier: earlier.filter(starts_alike), lookaheads: Vec::new() }
+        Memo {
+            earlier: earlier.filter(starts_alike),
+            lookaheads: Vec::new(),
+        }
     }
 
     /// The result of the next lookahead, if the scenario so far is the same as it was then.
     pub(super) fn recall(&mut self, scenario: &Scenario, from_us: u64) -> Option<u64> {
         let earlier = self.earlier.take()?;
-        let (next, checked) =
-            (earlier.lookaheads.get(self.lookaheads.len())?, self.lookaheads.last().copied().unwrap_or_default());
+        let (next, checked) = (
+            earlier.lookaheads.get(self.lookaheads.len())?,
+            self.lookaheads.last().copied().unwrap_or_default(),
+        );
         let [periods, earlier_periods]: [&[HoldPeriod]; 2] =
             [scenario, &earlier.scenario].map(|scenario| scenario.setup.hold_periods());
         let is_same = next.from_us == from_us
             && scenario.acts[checked.action_count..]
-                == *earlier.scenario.acts.get(checked.action_count..next.action_count)?
-            && periods[checked.period_count..] == *earlier_periods.get(checked.period_count..next.period_count)?;
+                == *earlier
+                    .scenario
+                    .acts
+                    .get(checked.action_count..next.action_count)?
+            && periods[checked.period_count..]
+                == *earlier_periods.get(checked.period_count..next.period_count)?;
         self.earlier = is_same.then_some(earlier);
         is_same.then_some(next.end_us)
     }
 
     pub(super) fn record(&mut self, scenario: &Scenario, from_us: u64, end_us: u64) {
-        let (action_count, period_count) = (scenario.acts.len(), scenario.setup.hold_periods().len());
-        self.lookaheads.push(Lookahead { action_count, period_count, from_us, end_us });
+        let (action_count, period_count) =
+            (scenario.acts.len(), scenario.setup.hold_periods().len());
+        self.lookaheads.push(Lookahead {
+            action_count,
+            period_count,
+            from_us,
+            end_us,
+        });
     }
 }

@@ -22,15 +22,21 @@ const NOTES_MAX: usize = 5;
 const SIMULTANEOUS_MAX: usize = 64;
 
 fn resolve(word: &Word, vocabulary: &Vocabulary, run: &Run) -> Result<NodeId> {
-    let Some(role) = vocabulary.role(word) else { return vocabulary.process(word) };
+    let Some(role) = vocabulary.role(word) else {
+        return vocabulary.process(word);
+    };
     let role_name = word.text.to_lowercase();
     match &run.processes_in_role(role)[..] {
         [only] => Ok(*only),
-        [] => word
-            .error(format!("there is no {role_name} at this moment; name a process ({})", vocabulary.names.join(", "))),
+        [] => word.error(format!(
+            "there is no {role_name} at this moment; name a process ({})",
+            vocabulary.names.join(", ")
+        )),
         several => {
             let names = join_with_and(several.iter().map(|node| vocabulary.name(*node)));
-            word.error(format!("{names} are each a {role_name} at this moment; name one of them"))
+            word.error(format!(
+                "{names} are each a {role_name} at this moment; name one of them"
+            ))
         }
     }
 }
@@ -39,46 +45,84 @@ impl Scheduler<'_> {
     pub(super) fn read(&mut self, statement: &Statement) -> Result<Effect> {
         let vocabulary = &self.script.vocabulary;
         if !statement.has_role(vocabulary) {
-            return statement.command.read(vocabulary, &|word| vocabulary.process(word), statement.number);
+            return statement.command.read(
+                vocabulary,
+                &|word| vocabulary.process(word),
+                statement.number,
+            );
         }
         let run = self.run()?;
         let Some(ActionTime::After(id)) = statement.time else {
-            return statement.command.read(vocabulary, &|word| resolve(word, vocabulary, run), statement.number);
+            return statement.command.read(
+                vocabulary,
+                &|word| resolve(word, vocabulary, run),
+                statement.number,
+            );
         };
-        statement.first_word().error(format!("name the process itself here, or use at in place of after {id}"))
+        statement.first_word().error(format!(
+            "name the process itself here, or use at in place of after {id}"
+        ))
     }
 
     /// The deadline and the name of a running timer; by default, of the process's next one.
-    fn find_timer(&mut self, node: NodeId, wanted: Option<&str>, word: &Word) -> Result<(u64, &'static str)> {
+    fn find_timer(
+        &mut self,
+        node: NodeId,
+        wanted: Option<&str>,
+        word: &Word,
+    ) -> Result<(u64, &'static str)> {
         let name = self.script.vocabulary.name(node);
         let run = self.run()?;
         let timers = run.running_timers(node);
         let names = || join_with_and(timers.iter().map(|(_, timer)| *timer));
-        match (run.status(node), timers.iter().find(|(_, timer)| wanted.is_none_or(|wanted| wanted == *timer))) {
+        match (
+            run.status(node),
+            timers
+                .iter()
+                .find(|(_, timer)| wanted.is_none_or(|wanted| wanted == *timer)),
+        ) {
             (Status::Crashed, _) => word.error(format!("{name} is down; restart it first")),
             (Status::Paused, _) => word.error(format!("{name} is paused; resume it first")),
             (_, Some(found)) => Ok(*found),
             _ if timers.is_empty() => word.error(format!("{name} has no timer running")),
-            _ => word.error(format!("{name} has no {} timer running; it has {}", wanted.unwrap_or_default(), names())),
+            _ => word.error(format!(
+                "{name} has no {} timer running; it has {}",
+                wanted.unwrap_or_default(),
+                names()
+            )),
         }
     }
 
     pub(super) fn deadline_us(&mut self, timeout: &Statement) -> Result<u64> {
-        let Effect::Timeout(node, timer) = self.read(timeout)? else { return Ok(0) };
+        let Effect::Timeout(node, timer) = self.read(timeout)? else {
+            return Ok(0);
+        };
         Ok(self.find_timer(node, timer, timeout.first_word())?.0)
     }
 
     pub(super) fn perform_instant(&mut self, instant: Instant<'_>, at_us: u64) -> Result<()> {
         // An action can only make a message arrive later, so it has to come before the instant.
-        let is_arrival = |statement: &&Statement| statement.command.verb == Verb::Message(MessageFate::Receive);
-        let (arrivals, others): (Vec<&Statement>, Vec<&Statement>) = instant.iter().partition(is_arrival);
-        let at_us = if arrivals.is_empty() { at_us } else { at_us.max(self.now_us + DELAY_US_MIN) };
+        let is_arrival =
+            |statement: &&Statement| statement.command.verb == Verb::Message(MessageFate::Receive);
+        let (arrivals, others): (Vec<&Statement>, Vec<&Statement>) =
+            instant.iter().partition(is_arrival);
+        let at_us = if arrivals.is_empty() {
+            at_us
+        } else {
+            at_us.max(self.now_us + DELAY_US_MIN)
+        };
         let first = self.placements.len();
         self.now_us = self.now_us.max(at_us.saturating_sub(GRID_US));
-        arrivals.iter().try_for_each(|statement| self.perform(statement, ActionTime::At(at_us)))?;
+        arrivals
+            .iter()
+            .try_for_each(|statement| self.perform(statement, ActionTime::At(at_us)))?;
         self.now_us = at_us;
-        others.iter().try_for_each(|statement| self.perform(statement, ActionTime::At(at_us)))?;
-        (first..).zip(arrivals.iter().chain(&others)).try_for_each(|(i, statement)| self.inspect(statement, i))
+        others
+            .iter()
+            .try_for_each(|statement| self.perform(statement, ActionTime::At(at_us)))?;
+        (first..)
+            .zip(arrivals.iter().chain(&others))
+            .try_for_each(|(i, statement)| self.inspect(statement, i))
     }
 
     /// Names a statement's event and notes its refusal.
@@ -89,13 +133,24 @@ impl Scheduler<'_> {
         }
         let placement = self.placements[index].clone();
         let run = self.run()?;
-        let refusal = placement.refusal(run).map(|id| format!("line {} is {}", placement.line, run.display_label(id)));
-        let event = placement.event(run).map(|id| *run.trace().record(id)).filter(|record| record.kind.ticks());
-        self.notes.extend(refusal.filter(|_| self.notes.len() < NOTES_MAX));
+        let refusal = placement
+            .refusal(run)
+            .map(|id| format!("line {} is {}", placement.line, run.display_label(id)));
+        let event = placement
+            .event(run)
+            .map(|id| *run.trace().record(id))
+            .filter(|record| record.kind.ticks());
+        self.notes
+            .extend(refusal.filter(|_| self.notes.len() < NOTES_MAX));
         match (&statement.command.event_name, event) {
-            (Some(name), Some(event)) => drop(self.event_names.insert((event.node, event.tick), name.name()?)),
+            (Some(name), Some(event)) => drop(
+                self.event_names
+                    .insert((event.node, event.tick), name.name()?),
+            ),
             (Some(name), None) => {
-                let problem = name.error("this causes no send, receive, timeout or local event that could have a name");
+                let problem = name.error(
+                    "this causes no send, receive, timeout or local event that could have a name",
+                );
                 return problem.map_err(|error| in_command(error, statement));
             }
             (None, _) => {}
@@ -104,29 +159,47 @@ impl Scheduler<'_> {
     }
 
     pub(super) fn perform(&mut self, statement: &Statement, time: ActionTime) -> Result<()> {
-        let outcome = self.add_actions(statement, time).map_err(|error| in_command(error, statement))?;
+        let outcome = self
+            .add_actions(statement, time)
+            .map_err(|error| in_command(error, statement))?;
         if self.builder.scenario().acts.len() > ACTIONS_MAX {
             return statement.first_word().error(too_many_actions());
         }
         self.place(statement, time, outcome);
         match time {
             ActionTime::At(us) => self.add_sentence(statement, us),
-            ActionTime::After(_) if statement.sentence.is_some() || statement.command.event_name.is_some() => {
-                return statement.first_word().error("a line with after cannot have a sentence or a name; use at");
+            ActionTime::After(_)
+                if statement.sentence.is_some() || statement.command.event_name.is_some() =>
+            {
+                return statement
+                    .first_word()
+                    .error("a line with after cannot have a sentence or a name; use at");
             }
             ActionTime::After(_) => {}
         }
         Ok(())
     }
 
-    pub(super) fn place_without_action(&mut self, statement: &Statement, at_us: u64, sentence_us: u64) {
+    pub(super) fn place_without_action(
+        &mut self,
+        statement: &Statement,
+        at_us: u64,
+        sentence_us: u64,
+    ) {
         self.place(statement, ActionTime::At(at_us), Outcome::Nothing);
         self.add_sentence(statement, sentence_us);
     }
 
     fn place(&mut self, statement: &Statement, time: ActionTime, outcome: Outcome) {
-        let simultaneous = self.placements.iter().rev().take(SIMULTANEOUS_MAX).take_while(|other| other.time == time);
-        let repetition = simultaneous.filter(|other| other.outcome == outcome).count();
+        let simultaneous = self
+            .placements
+            .iter()
+            .rev()
+            .take(SIMULTANEOUS_MAX)
+            .take_while(|other| other.time == time);
+        let repetition = simultaneous
+            .filter(|other| other.outcome == outcome)
+            .count();
         self.placements.push(Placement {
             line: statement.first_word().line,
             span: statement.span.clone(),
@@ -138,9 +211,13 @@ impl Scheduler<'_> {
 
     fn add_sentence(&mut self, statement: &Statement, at_us: u64) {
         if let Some(sentence) = &statement.sentence {
-            let append =
-                |earlier: &mut String| *earlier = shorten(&format!("{earlier} {sentence}"), Step::TEXT_CHARS_MAX - 1);
-            self.sentences.entry(at_us).and_modify(append).or_insert_with(|| sentence.clone());
+            let append = |earlier: &mut String| {
+                *earlier = shorten(&format!("{earlier} {sentence}"), Step::TEXT_CHARS_MAX - 1)
+            };
+            self.sentences
+                .entry(at_us)
+                .and_modify(append)
+                .or_insert_with(|| sentence.clone());
         }
     }
 
@@ -152,11 +229,18 @@ impl Scheduler<'_> {
             (Effect::Timeout(node, Some(timer)), _) if statement.time.is_some() => {
                 vec![Action::Timeout { node, timer }]
             }
-            (_, ActionTime::After(_)) => return word.error("this command cannot follow after; use at, or no time"),
-            (Effect::Timeout(node, timer), _) => {
-                vec![Action::Timeout { node, timer: self.find_timer(node, timer, word)?.1 }]
+            (_, ActionTime::After(_)) => {
+                return word.error("this command cannot follow after; use at, or no time");
             }
-            (Effect::Message(query), ActionTime::At(at_us)) => return self.decide_message(&query, at_us, word),
+            (Effect::Timeout(node, timer), _) => {
+                vec![Action::Timeout {
+                    node,
+                    timer: self.find_timer(node, timer, word)?.1,
+                }]
+            }
+            (Effect::Message(query), ActionTime::At(at_us)) => {
+                return self.decide_message(&query, at_us, word);
+            }
             (Effect::Hold(false), _) if !self.builder.is_holding() && statement.time.is_none() => {
                 return word.error("nothing is held here; continue needs a hold before it");
             }
@@ -165,14 +249,23 @@ impl Scheduler<'_> {
                 Vec::new()
             }
             (Effect::Wait(None), _) => Vec::new(),
-            (Effect::Wait(_) | Effect::Until(_), _) => return word.error("this command stands alone, without at or &"),
+            (Effect::Wait(_) | Effect::Until(_), _) => {
+                return word.error("this command stands alone, without at or &");
+            }
         };
-        let outcome = actions.first().cloned().map_or(Outcome::Nothing, Outcome::Action);
+        let outcome = actions
+            .first()
+            .cloned()
+            .map_or(Outcome::Nothing, Outcome::Action);
         for act in actions {
             match &act {
-                Action::Settle if matches!(time, ActionTime::At(_)) => self.builder.set_holding(false, self.now_us),
+                Action::Settle if matches!(time, ActionTime::At(_)) => {
+                    self.builder.set_holding(false, self.now_us)
+                }
                 Action::Workload(load) if !self.builder.is_holding() => {
-                    self.load_until_us = self.load_until_us.max(self.now_us + load.count * load.every_us)
+                    self.load_until_us = self
+                        .load_until_us
+                        .max(self.now_us + load.count * load.every_us)
                 }
                 _ => {}
             }
@@ -183,16 +276,24 @@ impl Scheduler<'_> {
 
     fn decide_message(&mut self, query: &MessageQuery, at_us: u64, word: &Word) -> Result<Outcome> {
         if !self.builder.is_holding() {
-            return word.error("messages arrive by themselves here; write hold before the line that sends this one");
+            return word.error(
+                "messages arrive by themselves here; write hold before the line that sends this \
+                 one",
+            );
         }
         let run = self.run()?;
-        let message = query.find(run).or_else(|problem| query.what.as_ref().unwrap_or(word).error(problem))?;
+        let message = query
+            .find(run)
+            .or_else(|problem| query.what.as_ref().unwrap_or(word).error(problem))?;
         let which = selector(run, message);
         let surgery = match query.fate {
             MessageFate::Receive => MessageChange::DeliverIn(at_us - self.now_us),
             MessageFate::Lose => MessageChange::Drop,
         };
-        self.builder.push(PlannedAction { when: ActionTime::At(self.now_us), act: Action::Message { which, surgery } });
+        self.builder.push(PlannedAction {
+            when: ActionTime::At(self.now_us),
+            act: Action::Message { which, surgery },
+        });
         Ok(Outcome::Message(message.id))
     }
 }

@@ -38,7 +38,8 @@ pub struct CacheWay {
     pub rank: u16,
     /// What the line waits for, such as `S→M, BusUpgr`.
     pub waits: Option<String>,
-    /// Set if the line was refetched due to false sharing: `false sharing: C1 writes 0x1000, C2 wrote 0x1008`.
+    /// Set if the line was refetched due to false sharing:
+    /// `false sharing: C1 writes 0x1000, C2 wrote 0x1008`.
     pub shared_falsely: Option<String>,
 }
 
@@ -152,28 +153,69 @@ pub struct BusPanelData {
 pub type PlainTable = (Vec<&'static str>, Vec<(String, Vec<String>)>);
 
 /// The caches panel as a text table, with rows for the used ways, the bus and the memory lines.
-pub fn caches_as_table(caches: &[CachePanelData], memory: &[MemoryLine], bus: &BusPanelData) -> PlainTable {
+pub fn caches_as_table(
+    caches: &[CachePanelData],
+    memory: &[MemoryLine],
+    bus: &BusPanelData,
+) -> PlainTable {
     let mut rows = Vec::new();
     for cache in caches {
-        let ways = cache.sets.iter().flat_map(|set| set.places.iter().map(move |way| (set.number, way)));
+        let ways = cache
+            .sets
+            .iter()
+            .flat_map(|set| set.places.iter().map(move |way| (set.number, way)));
         let used = ways.filter(|(_, way)| !way.line.is_empty());
         for (set, way) in used {
-            let row_header =
-                if cache.sets_in_all > 1 { format!("{} set {set}", cache.name) } else { cache.name.clone() };
-            let remarks: Vec<&str> = [&way.waits, &way.shared_falsely].into_iter().flatten().map(|s| &**s).collect();
-            rows.push((row_header, vec![way.line.clone(), way.state.clone(), way.value.clone(), remarks.join("; ")]));
+            let row_header = if cache.sets_in_all > 1 {
+                format!("{} set {set}", cache.name)
+            } else {
+                cache.name.clone()
+            };
+            let remarks: Vec<&str> = [&way.waits, &way.shared_falsely]
+                .into_iter()
+                .flatten()
+                .map(|s| &**s)
+                .collect();
+            rows.push((
+                row_header,
+                vec![
+                    way.line.clone(),
+                    way.state.clone(),
+                    way.value.clone(),
+                    remarks.join("; "),
+                ],
+            ));
         }
         if let Some(waits) = &cache.waits {
-            rows.push((cache.name.clone(), vec![String::new(), String::new(), String::new(), waits.clone()]));
+            rows.push((
+                cache.name.clone(),
+                vec![String::new(), String::new(), String::new(), waits.clone()],
+            ));
         }
     }
     if let Some(active) = &bus.now {
         let description = format!("{} by {}, {}", active.what, active.by, active.phase);
-        rows.push(("bus".into(), vec![active.line.clone(), String::new(), String::new(), description]));
+        rows.push((
+            "bus".into(),
+            vec![
+                active.line.clone(),
+                String::new(),
+                String::new(),
+                description,
+            ],
+        ));
     }
     for request in &bus.queue {
         let description = format!("{} by {}, waiting", request.what, request.by);
-        rows.push(("bus".into(), vec![request.line.clone(), String::new(), String::new(), description]));
+        rows.push((
+            "bus".into(),
+            vec![
+                request.line.clone(),
+                String::new(),
+                String::new(),
+                description,
+            ],
+        ));
     }
     for finished in &bus.log {
         let description = format!(
@@ -184,11 +226,25 @@ pub fn caches_as_table(caches: &[CachePanelData], memory: &[MemoryLine], bus: &B
             millis_text(finished.at_us),
             finished.data
         );
-        rows.push(("bus log".into(), vec![finished.line.clone(), String::new(), String::new(), description]));
+        rows.push((
+            "bus log".into(),
+            vec![
+                finished.line.clone(),
+                String::new(),
+                String::new(),
+                description,
+            ],
+        ));
     }
     for line in memory {
-        let newer = line.newer.as_ref().map_or(String::new(), |cache| format!("{cache} has a newer value"));
-        rows.push(("memory".into(), vec![line.line.clone(), String::new(), line.value.clone(), newer]));
+        let newer = line
+            .newer
+            .as_ref()
+            .map_or(String::new(), |cache| format!("{cache} has a newer value"));
+        rows.push((
+            "memory".into(),
+            vec![line.line.clone(), String::new(), line.value.clone(), newer],
+        ));
     }
     (vec!["line", "state", "value", "waits"], rows)
 }

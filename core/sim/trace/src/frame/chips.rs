@@ -23,7 +23,8 @@ pub enum ChipStyle {
     Dashed,
 }
 
-/// A word or value in a table. Its text must not depend on its colour, because a copy of the table has none.
+/// A word or value in a table. Its text must not depend on its colour, because a copy of the table
+/// has none.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Chip {
     pub text: String,
@@ -37,7 +38,12 @@ pub struct Chip {
 
 impl Chip {
     pub fn new(text: impl Into<String>, style: ChipStyle, hue: Hue) -> Chip {
-        Chip { text: text.into(), style, hue, why: None }
+        Chip {
+            text: text.into(),
+            style,
+            hue,
+            why: None,
+        }
     }
 
     pub fn text(text: impl Into<String>) -> Chip {
@@ -55,7 +61,10 @@ impl Chip {
 
     /// Makes the chip a link that asks a question.
     pub fn with_question(self, question: impl Into<Option<Question>>) -> Chip {
-        Chip { why: question.into(), ..self }
+        Chip {
+            why: question.into(),
+            ..self
+        }
     }
 }
 
@@ -73,6 +82,10 @@ pub struct ChipRow {
 
 impl ChipRow {
     pub fn new(cells: Vec<Vec<Chip>>) -> ChipRow {
-        ChipRow { cells, is_current: false, event: None }
+        ChipRow {
+            cells,
+            is_current: false,
+            event: None,
+        }
     }
 }

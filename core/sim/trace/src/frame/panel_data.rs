@@ -1,6 +1,7 @@
 //! Data for graphical panels: graphs, matrices and rings.
 //!
-//! Everything shown by colour or shape is also given in words, so the same data yields the text alternative.
+//! Everything shown by colour or shape is also given in words, so the same data yields the text
+//! alternative.
 
 use super::Highlight;
 use crate::explanation::Question;

@@ -14,7 +14,10 @@ impl Document {
     pub(crate) fn table(&mut self, table: &TextTable) {
         let widths = column_widths(table, self.width());
         let wrapped = |row: &[String]| -> Vec<Vec<String>> {
-            row.iter().zip(&widths).map(|(cell, width)| wrap_lines(cell, SMALL_SIZE, width - GUTTER)).collect()
+            row.iter()
+                .zip(&widths)
+                .map(|(cell, width)| wrap_lines(cell, SMALL_SIZE, width - GUTTER))
+                .collect()
         };
         let header = wrapped(&table.columns);
         for (i, row) in table.rows.iter().enumerate() {
@@ -43,19 +46,37 @@ impl Document {
             x += width;
         }
         let y = top + row_height(cells);
-        shapes.line((MARGIN, y), (x, y), 0.7, if is_header { ColourRole::Text } else { ColourRole::Grid });
+        shapes.line(
+            (MARGIN, y),
+            (x, y),
+            0.7,
+            if is_header {
+                ColourRole::Text
+            } else {
+                ColourRole::Grid
+            },
+        );
     }
 }
 
 fn row_height(cells: &[Vec<String>]) -> f32 {
-    cells.iter().map(Vec::len).max().unwrap_or(1) as f32 * SMALL_SIZE * LINE_HEIGHT + PARAGRAPH_GAP - 1.0
+    cells.iter().map(Vec::len).max().unwrap_or(1) as f32 * SMALL_SIZE * LINE_HEIGHT + PARAGRAPH_GAP
+        - 1.0
 }
 
 /// Narrow columns get the width that they need, and the others share the rest.
 fn column_widths(table: &TextTable, mut available_px: f32) -> Vec<f32> {
     let needed = |column: usize| {
-        let cells = table.rows.iter().chain([&table.columns]).flat_map(|row| row[column].lines());
-        cells.map(|line| text_width(line, SMALL_SIZE, false)).fold(0.0, f32::max) + GUTTER + 1.0
+        let cells = table
+            .rows
+            .iter()
+            .chain([&table.columns])
+            .flat_map(|row| row[column].lines());
+        cells
+            .map(|line| text_width(line, SMALL_SIZE, false))
+            .fold(0.0, f32::max)
+            + GUTTER
+            + 1.0
     };
     let count = table.columns.len();
     let mut widths: Vec<f32> = (0..count).map(needed).collect();
@@ -65,5 +86,8 @@ fn column_widths(table: &TextTable, mut available_px: f32) -> Vec<f32> {
         available_px -= widths[narrowest];
         open.retain(|column| *column != narrowest);
     }
-    widths.iter().map(|width| width + available_px / count as f32).collect()
+    widths
+        .iter()
+        .map(|width| width + available_px / count as f32)
+        .collect()
 }

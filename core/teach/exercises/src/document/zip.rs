@@ -14,8 +14,12 @@ pub fn zip(files: &[(String, impl AsRef<[u8]>)]) -> Vec<u8> {
     let write = || -> Result<Vec<u8>, rawzip::Error> {
         let mut archive = ZipArchiveWriter::new(Vec::new());
         for (name, content) in files {
-            let file = archive.new_file(name.as_str()).last_modified(UtcDateTime::from_unix(MODIFIED_UNIX_SECONDS));
-            let (mut entry, config) = file.compression_method(CompressionMethod::DEFLATE).start()?;
+            let file = archive
+                .new_file(name.as_str())
+                .last_modified(UtcDateTime::from_unix(MODIFIED_UNIX_SECONDS));
+            let (mut entry, config) = file
+                .compression_method(CompressionMethod::DEFLATE)
+                .start()?;
             let mut writer = config.wrap(DeflateEncoder::new(&mut entry, Compression::fast()));
             writer.write_all(content.as_ref())?;
             let (encoder, descriptor) = writer.finish()?;

@@ -53,18 +53,30 @@ pub(super) struct QuestionRow {
 
 impl QuestionRow {
     fn fields_width(&self) -> f32 {
-        self.fields.iter().map(|field| field.width() + FIELD_GAP).sum::<f32>() - FIELD_GAP
+        self.fields
+            .iter()
+            .map(|field| field.width() + FIELD_GAP)
+            .sum::<f32>()
+            - FIELD_GAP
     }
 }
 
 pub(super) fn build_rows(exercise: &Exercise) -> Vec<QuestionRow> {
-    exercise.questions.iter().map(|question| build_row(exercise, question)).collect()
+    exercise
+        .questions
+        .iter()
+        .map(|question| build_row(exercise, question))
+        .collect()
 }
 
 fn build_row(exercise: &Exercise, question: &Question) -> QuestionRow {
     let answer = question.accept[0].as_str();
     let others = || question.accept[1..].join("; ");
-    let process = || question.about[0].rsplit_once('.').map_or(String::new(), |(process, _)| process.to_string());
+    let process = || {
+        question.about[0]
+            .rsplit_once('.')
+            .map_or(String::new(), |(process, _)| process.to_string())
+    };
     let blank = |width: f32, text: &str| AnswerField::Blank(width, text.to_string());
     let word = |text: &str| AnswerField::Text(text.to_string());
     match exercise.kind {
@@ -76,26 +88,50 @@ fn build_row(exercise: &Exercise, question: &Question) -> QuestionRow {
                 fields.push(blank(29.0, number));
             }
             fields.push(word(")"));
-            QuestionRow { heading: process(), fields, other_answers: String::new() }
+            QuestionRow {
+                heading: process(),
+                fields,
+                other_answers: String::new(),
+            }
         }
         ExerciseKind::Order => {
-            let width = question.about.iter().map(|name| body_text_width(name, true)).fold(46.0, f32::max) + 8.0;
+            let width = question
+                .about
+                .iter()
+                .map(|name| body_text_width(name, true))
+                .fold(46.0, f32::max)
+                + 8.0;
             let mut fields = Vec::new();
             for (i, event) in answer.split(", ").enumerate() {
                 fields.extend((i > 0).then(|| word(",")));
                 fields.push(blank(width, event));
             }
-            QuestionRow { heading: question.about.join(", "), fields, other_answers: others() }
+            QuestionRow {
+                heading: question.about.join(", "),
+                fields,
+                other_answers: others(),
+            }
         }
         ExerciseKind::Relation => {
             let (choices, correct) = question.relation_choices();
-            let fields =
-                choices.into_iter().enumerate().map(|(i, text)| AnswerField::Checkbox(i == correct, text)).collect();
-            QuestionRow { heading: String::new(), fields, other_answers: String::new() }
+            let fields = choices
+                .into_iter()
+                .enumerate()
+                .map(|(i, text)| AnswerField::Checkbox(i == correct, text))
+                .collect();
+            QuestionRow {
+                heading: String::new(),
+                fields,
+                other_answers: String::new(),
+            }
         }
         ExerciseKind::Cut => {
-            let named: Vec<&str> =
-                question.about.iter().filter(|event| !event.ends_with(".0")).map(String::as_str).collect();
+            let named: Vec<&str> = question
+                .about
+                .iter()
+                .filter(|event| !event.ends_with(".0"))
+                .map(String::as_str)
+                .collect();
             let is_consistent = answer == "consistent";
             let message = blank(48.0, if is_consistent { "" } else { answer });
             let fields = vec![
@@ -103,16 +139,25 @@ fn build_row(exercise: &Exercise, question: &Question) -> QuestionRow {
                 AnswerField::Checkbox(!is_consistent, "no, because of".into()),
                 message,
             ];
-            QuestionRow { heading: named.join(", "), fields, other_answers: others() }
+            QuestionRow {
+                heading: named.join(", "),
+                fields,
+                other_answers: others(),
+            }
         }
-        ExerciseKind::HoldBack => {
-            QuestionRow { heading: process(), fields: vec![blank(190.0, answer)], other_answers: String::new() }
-        }
+        ExerciseKind::HoldBack => QuestionRow {
+            heading: process(),
+            fields: vec![blank(190.0, answer)],
+            other_answers: String::new(),
+        },
         ExerciseKind::States if exercise.is_turn_based() => {
             let events = exercise.lanes.iter().flat_map(|lane| &lane.events);
-            let detail = events.filter(|event| event.id == question.about[0]).find_map(|event| event.says.clone());
+            let detail = events
+                .filter(|event| event.id == question.about[0])
+                .find_map(|event| event.says.clone());
             let states = exercise.lanes.iter().zip(answer.split(", "));
-            let fields = states.flat_map(|(lane, state)| [word(&lane.process), blank(40.0, state), word(" ")]);
+            let fields = states
+                .flat_map(|(lane, state)| [word(&lane.process), blank(40.0, state), word(" ")]);
             QuestionRow {
                 heading: format!("{}: {}", process(), detail.unwrap_or_default()),
                 fields: fields.collect(),
@@ -121,9 +166,18 @@ fn build_row(exercise: &Exercise, question: &Question) -> QuestionRow {
         }
         ExerciseKind::States => {
             let (role, number) = answer.rsplit_once(' ').unwrap_or((answer, ""));
-            let phase = exercise.scenario.lab.spec().phases.map_or("", |phases| phases.word);
+            let phase = exercise
+                .scenario
+                .lab
+                .spec()
+                .phases
+                .map_or("", |phases| phases.word);
             let fields = vec![blank(104.0, role), word(phase), blank(34.0, number)];
-            QuestionRow { heading: process(), fields, other_answers: String::new() }
+            QuestionRow {
+                heading: process(),
+                fields,
+                other_answers: String::new(),
+            }
         }
     }
 }
@@ -138,16 +192,41 @@ struct RowLayout {
 
 fn choose_layout(rows: &[QuestionRow]) -> RowLayout {
     let half = (TEXT_WIDTH - COLUMN_GAP) / 2.0;
-    let heading_width = rows.iter().map(|row| body_text_width(&row.heading, true)).fold(0.0, f32::max);
-    let fields = rows.iter().map(QuestionRow::fields_width).fold(0.0, f32::max);
-    let indent = if heading_width > 0.0 { heading_width + 2.0 * FIELD_GAP } else { FIELD_GAP };
+    let heading_width = rows
+        .iter()
+        .map(|row| body_text_width(&row.heading, true))
+        .fold(0.0, f32::max);
+    let fields = rows
+        .iter()
+        .map(QuestionRow::fields_width)
+        .fold(0.0, f32::max);
+    let indent = if heading_width > 0.0 {
+        heading_width + 2.0 * FIELD_GAP
+    } else {
+        FIELD_GAP
+    };
     let inline_width = NUMBER_WIDTH + indent + fields;
     if inline_width <= half {
-        RowLayout { columns: 2, width: half, indent, fields_below: false }
+        RowLayout {
+            columns: 2,
+            width: half,
+            indent,
+            fields_below: false,
+        }
     } else if inline_width <= TEXT_WIDTH {
-        RowLayout { columns: 1, width: TEXT_WIDTH, indent, fields_below: false }
+        RowLayout {
+            columns: 1,
+            width: TEXT_WIDTH,
+            indent,
+            fields_below: false,
+        }
     } else {
-        RowLayout { columns: 1, width: TEXT_WIDTH, indent: 0.0, fields_below: true }
+        RowLayout {
+            columns: 1,
+            width: TEXT_WIDTH,
+            indent: 0.0,
+            fields_below: true,
+        }
     }
 }
 
@@ -156,22 +235,40 @@ fn other_answer_lines(row: &QuestionRow, layout: &RowLayout, with_answers: bool)
     if !with_answers || row.other_answers.is_empty() {
         return Vec::new();
     }
-    wrap_text(&format!("or {}", row.other_answers), SMALL_SIZE, layout.width - NUMBER_WIDTH - layout.indent)
+    wrap_text(
+        &format!("or {}", row.other_answers),
+        SMALL_SIZE,
+        layout.width - NUMBER_WIDTH - layout.indent,
+    )
 }
 
 fn line_heights(rows: &[QuestionRow], layout: &RowLayout, with_answers: bool) -> Vec<f32> {
     let one = |row: &QuestionRow| {
-        let more = other_answer_lines(row, layout, with_answers).len() as f32 * SMALL_SIZE * LINE_HEIGHT;
-        ROW_HEIGHT + more + if layout.fields_below { TEXT_SIZE * LINE_HEIGHT } else { 0.0 }
+        let more =
+            other_answer_lines(row, layout, with_answers).len() as f32 * SMALL_SIZE * LINE_HEIGHT;
+        ROW_HEIGHT
+            + more
+            + if layout.fields_below {
+                TEXT_SIZE * LINE_HEIGHT
+            } else {
+                0.0
+            }
     };
     let lines = rows.len().div_ceil(layout.columns);
     // Downwards first, then the next column.
-    let line = |i: usize| (0..layout.columns).filter_map(|c| rows.get(c * lines + i)).map(one).fold(0.0, f32::max);
+    let line = |i: usize| {
+        (0..layout.columns)
+            .filter_map(|c| rows.get(c * lines + i))
+            .map(one)
+            .fold(0.0, f32::max)
+    };
     (0..lines).map(line).collect()
 }
 
 pub(super) fn total_height(rows: &[QuestionRow], with_answers: bool) -> f32 {
-    line_heights(rows, &choose_layout(rows), with_answers).iter().sum()
+    line_heights(rows, &choose_layout(rows), with_answers)
+        .iter()
+        .sum()
 }
 
 /// Draws all questions.
@@ -183,7 +280,13 @@ pub(super) fn draw(rows: &[QuestionRow], shapes: &mut ShapeList, top: f32, with_
         let x = MARGIN + column as f32 * (layout.width + COLUMN_GAP);
         let mut y = top + heights[..line].iter().sum::<f32>() + ROW_HEIGHT * 0.6;
         shapes.circled_number((x + 8.5, y - 4.2), i + 1);
-        shapes.text((x + NUMBER_WIDTH, y), TEXT_SIZE, true, TextAnchor::Start, row.heading.clone());
+        shapes.text(
+            (x + NUMBER_WIDTH, y),
+            TEXT_SIZE,
+            true,
+            TextAnchor::Start,
+            row.heading.clone(),
+        );
         if layout.fields_below {
             y += TEXT_SIZE * LINE_HEIGHT + 6.0;
         }
@@ -192,8 +295,14 @@ pub(super) fn draw(rows: &[QuestionRow], shapes: &mut ShapeList, top: f32, with_
             draw_field(shapes, field, (at, y), with_answers);
             at += field.width() + FIELD_GAP;
         }
-        for (n, text) in other_answer_lines(row, &layout, with_answers).into_iter().enumerate() {
-            let at = (x + NUMBER_WIDTH + layout.indent, y + SMALL_SIZE * LINE_HEIGHT * (n as f32 + 1.0) + 3.0);
+        for (n, text) in other_answer_lines(row, &layout, with_answers)
+            .into_iter()
+            .enumerate()
+        {
+            let at = (
+                x + NUMBER_WIDTH + layout.indent,
+                y + SMALL_SIZE * LINE_HEIGHT * (n as f32 + 1.0) + 3.0,
+            );
             shapes.text(at, SMALL_SIZE, false, TextAnchor::Start, text);
         }
     }
@@ -202,11 +311,19 @@ pub(super) fn draw(rows: &[QuestionRow], shapes: &mut ShapeList, top: f32, with_
 fn draw_field(shapes: &mut ShapeList, field: &AnswerField, position: Point, with_answers: bool) {
     let (x, y) = position;
     match field {
-        AnswerField::Text(text) => shapes.text((x, y), TEXT_SIZE, false, TextAnchor::Start, text.clone()),
+        AnswerField::Text(text) => {
+            shapes.text((x, y), TEXT_SIZE, false, TextAnchor::Start, text.clone())
+        }
         AnswerField::Blank(width, answer) => {
             shapes.line((x, y + 3.0), (x + width, y + 3.0), 0.8, ColourRole::Text);
             if with_answers {
-                shapes.text((x + width / 2.0, y), TEXT_SIZE, true, TextAnchor::Middle, answer.clone());
+                shapes.text(
+                    (x + width / 2.0, y),
+                    TEXT_SIZE,
+                    true,
+                    TextAnchor::Middle,
+                    answer.clone(),
+                );
             }
         }
         AnswerField::Checkbox(is_correct, text) => {
@@ -220,10 +337,20 @@ fn draw_field(shapes: &mut ShapeList, field: &AnswerField, position: Point, with
             shapes.add(Shape::Outline { points, width: 1.0 }, ColourRole::Text);
             let is_answer = with_answers && *is_correct;
             if is_answer {
-                let points = vec![(x + 2.0, top + 5.5), (x + 4.6, top + 8.6), (x + 10.5, top - 1.5)];
+                let points = vec![
+                    (x + 2.0, top + 5.5),
+                    (x + 4.6, top + 8.6),
+                    (x + 10.5, top - 1.5),
+                ];
                 shapes.add(Shape::Path { points, width: 2.0 }, ColourRole::Text);
             }
-            shapes.text((x + CHECKBOX_SIZE + FIELD_GAP, y), TEXT_SIZE, is_answer, TextAnchor::Start, text.clone());
+            shapes.text(
+                (x + CHECKBOX_SIZE + FIELD_GAP, y),
+                TEXT_SIZE,
+                is_answer,
+                TextAnchor::Start,
+                text.clone(),
+            );
         }
     }
 }

@@ -4,8 +4,8 @@ use crate::document::TEXT_WIDTH;
 use lightcone_base::json::millis_text;
 use lightcone_diagram::scene::Scene;
 use lightcone_diagram::{
-    Axis, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset, FigureRequest, FigureSize, KeyEvent,
-    ResolvedSteps, figure_view, fit_story_figure, lay_out, visible_records,
+    Axis, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset, FigureRequest,
+    FigureSize, KeyEvent, ResolvedSteps, figure_view, fit_story_figure, lay_out, visible_records,
 };
 use lightcone_engine::Run;
 use lightcone_engine::story::Story;
@@ -40,12 +40,19 @@ pub struct ReportFigures {
 }
 
 impl ReportFigures {
-    /// Draws a summary of the records in `range`. Without one, draws a small run whole, and the highlights of any other.
-    pub fn of(run: &Run, axis: Axis, labels: ClockLabels, range: Option<Range<RecordId>>) -> ReportFigures {
+    /// Draws a summary of the records in `range`. Without one, draws a small run whole, and the
+    /// highlights of any other.
+    pub fn of(
+        run: &Run,
+        axis: Axis,
+        labels: ClockLabels,
+        range: Option<Range<RecordId>>,
+    ) -> ReportFigures {
         ReportFigures::at_detail(run, axis, labels, range, Some(DetailLevel::Summary))
     }
 
-    /// Like [`ReportFigures::of`], at a level of detail; `None` draws every event. An overview covers the whole run.
+    /// Like [`ReportFigures::of`], at a level of detail; `None` draws every event. An overview
+    /// covers the whole run.
     pub fn at_detail(
         run: &Run,
         axis: Axis,
@@ -56,40 +63,73 @@ impl ReportFigures {
         let story = Story::of(run);
         let is_overview = detail == Some(DetailLevel::Overview) && !story.steps.is_empty();
         let (trace, index) = (run.trace(), &DiagramIndex::of(run));
-        let is_small = (0..trace.len()).filter(|id| is_event(trace.record(*id))).nth(SMALL_RUN_EVENTS).is_none();
-        let mut range = range.or((is_small || is_overview).then_some(0..trace.len())).unwrap_or_else(|| {
-            let view = figure_view(run, index, axis, FigurePreset::Page, None);
-            let (first, end) = visible_records(trace, index, &view);
-            first..end
-        });
-        // A small run whose events are listed is drawn with all of them, unless a summary would hide none of them.
+        let is_small = (0..trace.len())
+            .filter(|id| is_event(trace.record(*id)))
+            .nth(SMALL_RUN_EVENTS)
+            .is_none();
+        let mut range = range
+            .or((is_small || is_overview).then_some(0..trace.len()))
+            .unwrap_or_else(|| {
+                let view = figure_view(run, index, axis, FigurePreset::Page, None);
+                let (first, end) = visible_records(trace, index, &view);
+                first..end
+            });
+        // A small run whose events are listed is drawn with all of them, unless a summary would
+        // hide none of them.
         let is_minor = |id: RecordId| {
             let record = trace.record(id);
-            is_event(record) && (index.is_bookkeeping(trace, id) || record.kind == RecordKind::Timeout)
+            is_event(record)
+                && (index.is_bookkeeping(trace, id) || record.kind == RecordKind::Timeout)
         };
         let shows_clocks = labels != ClockLabels::None;
-        let needs_all = is_small && lists_events(run, shows_clocks) && (0..trace.len()).any(is_minor);
+        let needs_all =
+            is_small && lists_events(run, shows_clocks) && (0..trace.len()).any(is_minor);
         let folded = is_overview || detail.is_some() && !needs_all;
         let mut steps = ResolvedSteps::with_story(run, &story).events;
         steps.retain(|event| event.step.figure);
-        let builder = FigureBuilder { run, index, axis, labels, folded, is_overview, steps };
-        let starts = Vec::from_iter(story.steps.iter().map(|step| step.first).filter(|id| range.contains(id)));
-        let limit =
-            if is_overview { starts.get(STEPS_MAX).copied() } else { builder.events(range.clone()).nth(EVENTS_MAX) };
+        let builder = FigureBuilder {
+            run,
+            index,
+            axis,
+            labels,
+            folded,
+            is_overview,
+            steps,
+        };
+        let starts = Vec::from_iter(
+            story
+                .steps
+                .iter()
+                .map(|step| step.first)
+                .filter(|id| range.contains(id)),
+        );
+        let limit = if is_overview {
+            starts.get(STEPS_MAX).copied()
+        } else {
+            builder.events(range.clone()).nth(EVENTS_MAX)
+        };
         range.end = limit.unwrap_or(range.end);
-        let mut report_figures =
-            ReportFigures { extent: caption_words(run, None), shows_clocks, ..ReportFigures::default() };
+        let mut report_figures = ReportFigures {
+            extent: caption_words(run, None),
+            shows_clocks,
+            ..ReportFigures::default()
+        };
         if range.is_empty() {
             report_figures.extent += " This part of the run has no events.";
             return report_figures;
         }
         if is_overview {
-            builder.draw_overview(range.clone(), &starts[..starts.len().min(STEPS_MAX)], &mut report_figures);
+            builder.draw_overview(
+                range.clone(),
+                &starts[..starts.len().min(STEPS_MAX)],
+                &mut report_figures,
+            );
         } else {
             builder.draw(range.clone(), &mut report_figures);
         }
         if range != (0..trace.len()) {
-            let [from, to] = [range.start, range.end - 1].map(|id| millis_text(trace.record(id).at_us));
+            let [from, to] =
+                [range.start, range.end - 1].map(|id| millis_text(trace.record(id).at_us));
             report_figures.extent += &format!(" Only the part from {from} ms to {to} ms is shown.");
         }
         if range.any(|id| is_event(trace.record(id)) && !report_figures.events.contains(&id)) {
@@ -99,7 +139,8 @@ impl ReportFigures {
     }
 }
 
-/// Whether a report lists the events with their clocks. Otherwise the lab's own table takes their place.
+/// Whether a report lists the events with their clocks. Otherwise the lab's own table takes their
+/// place.
 pub(super) fn lists_events(run: &Run, shows_clocks: bool) -> bool {
     let spec = run.scenario().lab.spec();
     shows_clocks || spec.clocks != ClockLabels::None || spec.screen.table.is_empty()
@@ -120,21 +161,35 @@ struct FigureBuilder<'a> {
 impl FigureBuilder<'_> {
     fn events(&self, range: Range<RecordId>) -> impl Iterator<Item = RecordId> {
         let trace = self.run.trace();
-        range.filter(move |&id| is_event(trace.record(id)) && !(self.folded && self.index.is_bookkeeping(trace, id)))
+        range.filter(move |&id| {
+            is_event(trace.record(id)) && !(self.folded && self.index.is_bookkeeping(trace, id))
+        })
     }
 
-    /// Uses the user's axis if the names fit, and otherwise the story axis. A figure that is too tall is split in two.
+    /// Uses the user's axis if the names fit, and otherwise the story axis. A figure that is too
+    /// tall is split in two.
     fn draw(&self, range: Range<RecordId>, report_figures: &mut ReportFigures) {
         let events: Vec<RecordId> = self.events(range.clone()).collect();
         let time = |id: RecordId| self.run.trace().record(id).at_us;
         // A figure shows whole instants.
-        let middle = events.get(events.len() / 2).map(|&id| self.run.trace().first_at(time(id)));
-        let middle = middle.filter(|&middle| middle > range.start && time(middle) > time(events[0]));
-        for axis in
-            [self.axis, Axis::Story].into_iter().filter(|_| events.len() <= FIGURE_EVENTS_MAX || middle.is_none())
+        let middle = events
+            .get(events.len() / 2)
+            .map(|&id| self.run.trace().first_at(time(id)));
+        let middle =
+            middle.filter(|&middle| middle > range.start && time(middle) > time(events[0]));
+        for axis in [self.axis, Axis::Story]
+            .into_iter()
+            .filter(|_| events.len() <= FIGURE_EVENTS_MAX || middle.is_none())
         {
-            let scene = lay_out(self.run, self.index, &self.view(axis, &range), &self.run.frame());
-            if scene.clockless == 0 && scene.height <= HEIGHT_MAX || axis == Axis::Story && middle.is_none() {
+            let scene = lay_out(
+                self.run,
+                self.index,
+                &self.view(axis, &range),
+                &self.run.frame(),
+            );
+            if scene.clockless == 0 && scene.height <= HEIGHT_MAX
+                || axis == Axis::Story && middle.is_none()
+            {
                 return self.add(scene, report_figures);
             }
         }
@@ -144,12 +199,21 @@ impl FigureBuilder<'_> {
         }
     }
 
-    /// An overview that is too tall is split between two steps. `starts` has the first record of each.
-    fn draw_overview(&self, range: Range<RecordId>, starts: &[RecordId], report_figures: &mut ReportFigures) {
+    /// An overview that is too tall is split between two steps. `starts` has the first record of
+    /// each.
+    fn draw_overview(
+        &self,
+        range: Range<RecordId>,
+        starts: &[RecordId],
+        report_figures: &mut ReportFigures,
+    ) {
         let mut view = self.view(Axis::Story, &range);
         if view.height * SQUEEZE_MIN <= HEIGHT_MAX || starts.len() < 2 {
             view.height = view.height.min(HEIGHT_MAX);
-            return self.add(lay_out(self.run, self.index, &view, &self.run.frame()), report_figures);
+            return self.add(
+                lay_out(self.run, self.index, &view, &self.run.frame()),
+                report_figures,
+            );
         }
         let (earlier, later) = starts.split_at(starts.len() / 2);
         self.draw_overview(range.start..later[0], earlier, report_figures);
@@ -158,21 +222,30 @@ impl FigureBuilder<'_> {
 
     fn add(&self, scene: Scene, report_figures: &mut ReportFigures) {
         // A bar has no name.
-        let is_bar = |id: RecordId| self.is_overview && scene.ballots.iter().any(|(_, bar)| *bar == id);
-        let drawn = scene.events.iter().filter(|event| !event.folded).map(|event| event.id);
-        report_figures.events.extend(drawn.filter(|&id| is_event(self.run.trace().record(id)) && !is_bar(id)));
+        let is_bar =
+            |id: RecordId| self.is_overview && scene.ballots.iter().any(|(_, bar)| *bar == id);
+        let drawn = scene
+            .events
+            .iter()
+            .filter(|event| !event.folded)
+            .map(|event| event.id);
+        report_figures
+            .events
+            .extend(drawn.filter(|&id| is_event(self.run.trace().record(id)) && !is_bar(id)));
         report_figures.figures.push(scene);
     }
 
     fn view(&self, axis: Axis, range: &Range<RecordId>) -> DiagramView {
-        let [from, to] = [range.start, range.end - 1].map(|id| self.index.units(axis, self.run.trace(), id));
+        let [from, to] =
+            [range.start, range.end - 1].map(|id| self.index.units(axis, self.run.trace(), id));
         let whole = DiagramView::whole(TEXT_WIDTH, self.run.names().len(), from, to);
         let base = DiagramView {
             height: whole.height.min(HEIGHT_MAX),
             axis,
             folded: self.folded,
             labels: self.labels,
-            numbers_events: !self.is_overview || lists_events(self.run, self.labels != ClockLabels::None),
+            numbers_events: !self.is_overview
+                || lists_events(self.run, self.labels != ClockLabels::None),
             millimetres: Some(FigurePreset::Page.width_mm()),
             ..whole
         };
@@ -183,11 +256,26 @@ impl FigureBuilder<'_> {
             shows_steps: true,
             has_caption: false,
         };
-        let level = if self.is_overview { DetailLevel::Overview } else { DetailLevel::Summary };
-        let mut view = fit_story_figure(self.run, self.index, base, request, &DetailRequest::new(level, Vec::new()));
+        let level = if self.is_overview {
+            DetailLevel::Overview
+        } else {
+            DetailLevel::Summary
+        };
+        let mut view = fit_story_figure(
+            self.run,
+            self.index,
+            base,
+            request,
+            &DetailRequest::new(level, Vec::new()),
+        );
         // A step's number is its position in this list, and continues from one figure to the next.
         if let Some(last) = view.excerpt.events.last().map(|event| event.id) {
-            view.excerpt.events = self.steps.iter().filter(|event| event.id <= last).cloned().collect();
+            view.excerpt.events = self
+                .steps
+                .iter()
+                .filter(|event| event.id <= last)
+                .cloned()
+                .collect();
         }
         view
     }

@@ -13,8 +13,22 @@ impl Report<'_> {
     pub fn markdown_archive(&self) -> Vec<u8> {
         let mut files = vec![("report.md".to_string(), self.markdown())];
         for (number, figure) in (1..).zip(&self.drawing.figures) {
-            let items = figure.items.iter().map(|item| SceneItem { part: None, ..item.clone() }).collect();
-            let picture = svg::write_plain(&Scene { items, ..figure.clone() }, Theme::Light, &self.heading());
+            let items = figure
+                .items
+                .iter()
+                .map(|item| SceneItem {
+                    part: None,
+                    ..item.clone()
+                })
+                .collect();
+            let picture = svg::write_plain(
+                &Scene {
+                    items,
+                    ..figure.clone()
+                },
+                Theme::Light,
+                &self.heading(),
+            );
             files.push((format!("figure-{number}.svg"), picture));
         }
         files.push(("run.lightcone.json".into(), self.run.scenario().to_json()));
@@ -22,12 +36,29 @@ impl Report<'_> {
     }
 
     pub(super) fn markdown(&self) -> String {
-        let mut blocks = vec![format!("# {}", escape_markdown(&self.heading())), escape_markdown(&self.draft.name)];
-        blocks.extend((1..=self.drawing.figures.len()).map(|n| format!("![Space-time diagram {n}](figure-{n}.svg)")));
+        let mut blocks = vec![
+            format!("# {}", escape_markdown(&self.heading())),
+            escape_markdown(&self.draft.name),
+        ];
+        blocks.extend(
+            (1..=self.drawing.figures.len())
+                .map(|n| format!("![Space-time diagram {n}](figure-{n}.svg)")),
+        );
         blocks.extend(self.draft.caption.lines().map(escape_markdown));
         blocks.push(escape_markdown(&self.drawing.extent));
-        for TextTable { title, says: caption, columns, rows } in self.tables() {
-            let lines = table::TextTable { columns, rows, conclusion: String::new() }.write(TableFormat::Markdown);
+        for TextTable {
+            title,
+            says: caption,
+            columns,
+            rows,
+        } in self.tables()
+        {
+            let lines = table::TextTable {
+                columns,
+                rows,
+                conclusion: String::new(),
+            }
+            .write(TableFormat::Markdown);
             blocks.extend([
                 format!("## {}", escape_markdown(&title)),
                 escape_markdown(&caption),
@@ -36,10 +67,16 @@ impl Report<'_> {
         }
         for (i, (question, answer)) in self.answers().iter().enumerate() {
             blocks.extend((i == 0).then(|| format!("## {QUESTIONS_HEADING}")));
-            blocks.push(format!("**{}** {}", escape_markdown(question), escape_markdown(answer)));
+            blocks.push(format!(
+                "**{}** {}",
+                escape_markdown(question),
+                escape_markdown(answer)
+            ));
         }
         blocks.push(format!("## {LINK_HEADING}"));
-        blocks.push(self.link.map_or(NO_LINK_TEXT.into(), |link| format!("[Open the run in Lightcone](<{link}>)")));
+        blocks.push(self.link.map_or(NO_LINK_TEXT.into(), |link| {
+            format!("[Open the run in Lightcone](<{link}>)")
+        }));
         blocks.retain(|block| !block.is_empty());
         blocks.join("\n\n") + "\n"
     }

@@ -11,13 +11,25 @@ fn first_run(lab: usize) -> Run {
 #[test]
 fn every_event_in_the_table_is_named_in_a_figure() {
     for run in (0..LABS.len()).map(first_run) {
-        let figures =
-            ReportFigures { shows_clocks: true, ..ReportFigures::of(&run, Axis::Story, ClockLabels::None, None) };
-        let table = Report { run: &run, drawing: &figures, draft: &ReportInput::default(), link: None }.event_table();
+        let figures = ReportFigures {
+            shows_clocks: true,
+            ..ReportFigures::of(&run, Axis::Story, ClockLabels::None, None)
+        };
+        let table = Report {
+            run: &run,
+            drawing: &figures,
+            draft: &ReportInput::default(),
+            link: None,
+        }
+        .event_table();
         assert!(table.rows.len() > 3, "{}", figures.extent);
         for (row, id) in table.rows.iter().zip(&figures.events) {
             let mut items = figures.figures.iter().flat_map(|figure| &figure.items);
-            assert!(items.any(|item| matches!(&item.shape, Shape::Text { text, .. } if *text == row[0])), "{row:?}");
+            assert!(
+                items
+                    .any(|item| matches!(&item.shape, Shape::Text { text, .. } if *text == row[0])),
+                "{row:?}"
+            );
             assert_eq!(find_event(&run, &row[0]), Some(*id));
         }
     }
@@ -29,16 +41,39 @@ fn the_textbook_run_is_one_figure_and_its_questions_get_reasons() {
     let figures = ReportFigures::of(&run, Axis::Time, ClockLabels::Vector, None);
     assert_eq!((figures.figures.len(), figures.events.len()), (1, 14));
     let has = |wanted: &str| {
-        figures.figures[0].items.iter().any(|item| matches!(&item.shape, Shape::Text { text, .. } if text == wanted))
+        figures.figures[0]
+            .items
+            .iter()
+            .any(|item| matches!(&item.shape, Shape::Text { text, .. } if text == wanted))
     };
     assert!(has("P3.2") && has("(2,3,2)") && has("Send") && !has("Request"));
-    let ask = |a: &str, b: &str| answer_happened_before(&run, &[a.into(), b.into()]).unwrap_or_default();
+    let ask =
+        |a: &str, b: &str| answer_happened_before(&run, &[a.into(), b.into()]).unwrap_or_default();
     let path = "P1.1 → P1.2 → P2.1 → P2.3 → P3.2. The clocks agree: (1, 0, 0) < (2, 3, 2).";
-    assert_eq!(ask("P1.1", "P3.2"), format!("Yes. There is a causal path: {path}"));
-    assert_eq!(ask("P3.2", "P1.1"), format!("No, P1.1 happened before P3.2: {path}"));
-    assert_eq!(ask("P1.2", "P1.1"), "No. Both events happen at the same process, where P1.1 comes first.");
-    assert!(ask("P1.3", "P3.2").ends_with("(2, 3, 2), the clock (3, 0, 0) is larger for P1 and smaller for P3."));
-    assert_eq!([ask("P1.1", "P1.99"), ask("P1.0", "P1.1"), ask("P9.1", "P1.1")], ["", "", ""]);
+    assert_eq!(
+        ask("P1.1", "P3.2"),
+        format!("Yes. There is a causal path: {path}")
+    );
+    assert_eq!(
+        ask("P3.2", "P1.1"),
+        format!("No, P1.1 happened before P3.2: {path}")
+    );
+    assert_eq!(
+        ask("P1.2", "P1.1"),
+        "No. Both events happen at the same process, where P1.1 comes first."
+    );
+    assert!(
+        ask("P1.3", "P3.2")
+            .ends_with("(2, 3, 2), the clock (3, 0, 0) is larger for P1 and smaller for P3.")
+    );
+    assert_eq!(
+        [
+            ask("P1.1", "P1.99"),
+            ask("P1.0", "P1.1"),
+            ask("P9.1", "P1.1")
+        ],
+        ["", "", ""]
+    );
 }
 
 #[test]
@@ -49,45 +84,110 @@ fn typed_text_stays_text_in_markdown() {
         caption: "1. a\n- [b](c)".into(),
         questions: Vec::new(),
     };
-    let text = Report { run: &first_run(0), drawing: &ReportFigures::default(), draft: &input, link: None }.markdown();
-    assert!(text.starts_with("# \\<b\\>\\*A\\*\n\n李 \\| Zoë\n\n1\\. a\n\n\\- \\[b\\](c)\n"), "{text}");
+    let text = Report {
+        run: &first_run(0),
+        drawing: &ReportFigures::default(),
+        draft: &input,
+        link: None,
+    }
+    .markdown();
+    assert!(
+        text.starts_with("# \\<b\\>\\*A\\*\n\n李 \\| Zoë\n\n1\\. a\n\n\\- \\[b\\](c)\n"),
+        "{text}"
+    );
 }
 
 #[test]
 fn a_report_on_mesi_has_all_accesses_and_no_clocks() {
     let spec = lightcone_labs::find("mesi").expect("a lab").spec();
-    let mut run = lightcone_engine::run(parse(&spec.scenario("intro").expect("a scenario").json()).expect("valid"));
+    let mut run = lightcone_engine::run(
+        parse(&spec.scenario("intro").expect("a scenario").json()).expect("valid"),
+    );
     run.seek(10);
     let figures = ReportFigures::of(&run, Axis::Story, ClockLabels::None, None);
-    let report = Report { run: &run, drawing: &figures, draft: &ReportInput::default(), link: None };
+    let report = Report {
+        run: &run,
+        drawing: &figures,
+        draft: &ReportInput::default(),
+        link: None,
+    };
     let text = report.markdown();
-    assert!(text.contains("## Accesses") && text.contains("Hit ratio: 50% (4 hits in 8 accesses)."), "{text}");
     assert!(
-        text.contains("| C3 writes x | I | I | M | Miss | BusRdX | C2 | 4 | 3 |") && !text.contains("clock"),
+        text.contains("## Accesses") && text.contains("Hit ratio: 50% (4 hits in 8 accesses)."),
         "{text}"
     );
-    assert!(report.pages().len() <= 2, "{} figures of {} events", figures.figures.len(), figures.events.len());
-    let draft = ReportInput { questions: vec![["C1.1".into(), "C2.1".into()]], ..ReportInput::default() };
-    assert_eq!(Report { draft: &draft, ..report }.event_table().rows.len(), 2);
+    assert!(
+        text.contains("| C3 writes x | I | I | M | Miss | BusRdX | C2 | 4 | 3 |")
+            && !text.contains("clock"),
+        "{text}"
+    );
+    assert!(
+        report.pages().len() <= 2,
+        "{} figures of {} events",
+        figures.figures.len(),
+        figures.events.len()
+    );
+    let draft = ReportInput {
+        questions: vec![["C1.1".into(), "C2.1".into()]],
+        ..ReportInput::default()
+    };
+    assert_eq!(
+        Report {
+            draft: &draft,
+            ..report
+        }
+        .event_table()
+        .rows
+        .len(),
+        2
+    );
 }
 
 #[test]
 fn figures_follow_the_level_of_detail_and_number_the_steps_as_the_table_does() {
     let spec = lightcone_labs::find("raft-lock").expect("a lab").spec();
-    let run =
-        lightcone_engine::run(parse(&spec.scenario("first-election").expect("a scenario").json()).expect("valid"));
-    let [overview, summary, all] = [Some(DetailLevel::Overview), Some(DetailLevel::Summary), None]
-        .map(|detail| ReportFigures::at_detail(&run, Axis::Story, ClockLabels::None, None, detail));
-    assert!(overview.events.len() < summary.events.len() && summary.events.len() < all.events.len());
+    let run = lightcone_engine::run(
+        parse(&spec.scenario("first-election").expect("a scenario").json()).expect("valid"),
+    );
+    let [overview, summary, all] = [
+        Some(DetailLevel::Overview),
+        Some(DetailLevel::Summary),
+        None,
+    ]
+    .map(|detail| ReportFigures::at_detail(&run, Axis::Story, ClockLabels::None, None, detail));
+    assert!(
+        overview.events.len() < summary.events.len() && summary.events.len() < all.events.len()
+    );
     assert!(summary.figures.len() > 1);
     for drawing in [&overview, &summary] {
-        let table = Report { run: &run, drawing, draft: &ReportInput::default(), link: None }.step_table();
-        let items = drawing.figures.iter().flat_map(|figure| figure.items.windows(2));
-        let mut drawn = Vec::from_iter(items.filter_map(|pair| match (&pair[0].shape, &pair[1].shape) {
-            (Shape::Disc { r, .. }, Shape::Text { text, .. }) if *r > 9.0 => Some(text),
-            _ => None,
-        }));
+        let table = Report {
+            run: &run,
+            drawing,
+            draft: &ReportInput::default(),
+            link: None,
+        }
+        .step_table();
+        let items = drawing
+            .figures
+            .iter()
+            .flat_map(|figure| figure.items.windows(2));
+        let mut drawn =
+            Vec::from_iter(
+                items.filter_map(|pair| match (&pair[0].shape, &pair[1].shape) {
+                    (Shape::Disc { r, .. }, Shape::Text { text, .. }) if *r > 9.0 => Some(text),
+                    _ => None,
+                }),
+            );
         drawn.sort();
-        assert_eq!(drawn, Vec::from_iter(table.rows.iter().map(|row| &row[0]).filter(|number| !number.is_empty())));
+        assert_eq!(
+            drawn,
+            Vec::from_iter(
+                table
+                    .rows
+                    .iter()
+                    .map(|row| &row[0])
+                    .filter(|number| !number.is_empty())
+            )
+        );
     }
 }

@@ -12,10 +12,14 @@ impl ClassSheets {
         let mut xml = format!("{XML_DECLARATION}<quiz>\n");
         for task in 0..self.spec.tasks.len() {
             // A single slash would start a subcategory.
-            let path =
-                escape(&format!("{}/{}", self.title().trim_matches('/').replace('/', "//"), self.task_heading(task)));
+            let path = escape(&format!(
+                "{}/{}",
+                self.title().trim_matches('/').replace('/', "//"),
+                self.task_heading(task)
+            ));
             xml += &format!(
-                "<question type=\"category\"><category><text>$course$/top/{path}</text></category></question>\n"
+                "<question type=\"category\"><category><text>$course$/top/{path}</text></\
+                 category></question>\n"
             );
             let padding = self.padding_answer(task);
             xml.extend(
@@ -26,33 +30,59 @@ impl ClassSheets {
         xml + "</quiz>\n"
     }
 
-    /// A wrong answer that is at least as long as any right one. Moodle makes a gap as wide as its longest answer, so
-    /// without it the width would tell "consistent" from "m3".
+    /// A wrong answer that is at least as long as any right one. Moodle makes a gap as wide as its
+    /// longest answer, so without it the width would tell "consistent" from "m3".
     fn padding_answer(&self, task: usize) -> String {
-        let questions = self.variants.iter().flat_map(|variants| &variants[task].exercise.questions);
-        let lengths = questions.flat_map(|question| &question.accept).map(|text| text.chars().count());
+        let questions = self
+            .variants
+            .iter()
+            .flat_map(|variants| &variants[task].exercise.questions);
+        let lengths = questions
+            .flat_map(|question| &question.accept)
+            .map(|text| text.chars().count());
         "-".repeat(lengths.fold(GAP_CHARS_MIN, usize::max))
     }
 
-    fn cloze_question(&self, task: usize, number: u64, variant: &TaskVariant, padding: &str) -> String {
+    fn cloze_question(
+        &self,
+        task: usize,
+        number: u64,
+        variant: &TaskVariant,
+        padding: &str,
+    ) -> String {
         let exercise = &variant.exercise;
-        // Weights are whole numbers. A quiz scales their sum to the mark that it gives the question.
+        // Weights are whole numbers. A quiz scales their sum to the mark that it gives the
+        // question.
         let weight = (self.spec.tasks[task].points / exercise.questions.len() as u64).max(1);
         let body = self.task_xhtml(task, exercise, "@@PLUGINFILE@@/figure.svg", &|question| {
-            let (kind, answers): (&str, Vec<String>) = match AnswerGap::for_question(exercise, question) {
-                AnswerGap::Choice(all, correct) => {
-                    ("MULTICHOICE", all.iter().map(|one| cloze_answer(one, *one == all[correct])).collect())
-                }
-                AnswerGap::Text(all) => {
-                    // An unescaped asterisk would match any text.
-                    let correct_answers = all.iter().map(|one| cloze_answer(&one.replace('*', "\\*"), true));
-                    ("SHORTANSWER", correct_answers.chain([cloze_answer(padding, false)]).collect())
-                }
-            };
+            let (kind, answers): (&str, Vec<String>) =
+                match AnswerGap::for_question(exercise, question) {
+                    AnswerGap::Choice(all, correct) => (
+                        "MULTICHOICE",
+                        all.iter()
+                            .map(|one| cloze_answer(one, *one == all[correct]))
+                            .collect(),
+                    ),
+                    AnswerGap::Text(all) => {
+                        // An unescaped asterisk would match any text.
+                        let correct_answers = all
+                            .iter()
+                            .map(|one| cloze_answer(&one.replace('*', "\\*"), true));
+                        (
+                            "SHORTANSWER",
+                            correct_answers
+                                .chain([cloze_answer(padding, false)])
+                                .collect(),
+                        )
+                    }
+                };
             format!("{{{weight}:{kind}:{}}}", answers.join("~"))
         });
-        let reasons: Vec<String> =
-            exercise.questions.iter().map(|question| escape_html(&exercise.explain(question, ""))).collect();
+        let reasons: Vec<String> = exercise
+            .questions
+            .iter()
+            .map(|question| escape_html(&exercise.explain(question, "")))
+            .collect();
         format!(
             "<question type=\"cloze\">\n<name><text>Task {}, variant {number}</text></name>\n\
              <questiontext format=\"html\"><text>{}</text>\n\
@@ -69,6 +99,9 @@ impl ClassSheets {
 /// One of the answers in a gap.
 fn cloze_answer(text: &str, is_correct: bool) -> String {
     // Moodle does not remove a backslash before a tilde, but it decodes entities.
-    let text = escape(text).replace('}', "\\}").replace('#', "\\#").replace('~', "&#126;");
+    let text = escape(text)
+        .replace('}', "\\}")
+        .replace('#', "\\#")
+        .replace('~', "&#126;");
     if is_correct { format!("={text}") } else { text }
 }

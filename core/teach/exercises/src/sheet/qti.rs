@@ -11,26 +11,39 @@ const QTI_NAMESPACE: &str = r#"xmlns="http://www.imsglobal.org/xsd/imsqti_v2p1""
 impl ClassSheets {
     /// The package as a ZIP archive.
     pub fn qti(&self) -> Vec<u8> {
-        let (mut files, [mut sections, mut resources, mut dependencies]) = (Vec::new(), [const { String::new() }; 3]);
+        let (mut files, [mut sections, mut resources, mut dependencies]) =
+            (Vec::new(), [const { String::new() }; 3]);
         for task in 0..self.spec.tasks.len() {
             let (number, title) = (task + 1, escape(&self.task_heading(task)));
-            sections += &format!(r#"<assessmentSection identifier="task{number}" title="{title}" visible="true">"#);
+            sections += &format!(
+                r#"<assessmentSection identifier="task{number}" title="{title}" visible="true">"#
+            );
             sections += r#"<selection select="1"/>"#;
-            // Canvas takes a question's points from here. Scoring does not use the weight, so it is not applied twice.
-            let weight = format!(r#"<weight identifier="points" value="{}"/>"#, self.spec.tasks[task].points);
+            // Canvas takes a question's points from here. Scoring does not use the weight, so it is
+            // not applied twice.
+            let weight = format!(
+                r#"<weight identifier="points" value="{}"/>"#,
+                self.spec.tasks[task].points
+            );
             for (variant_number, variant) in self.distinct_variants(task) {
                 let id = format!("task{number}-variant{variant_number}");
-                sections +=
-                    &format!(r#"<assessmentItemRef identifier="{id}" href="{id}.xml">{weight}</assessmentItemRef>"#);
+                sections += &format!(
+                    r#"<assessmentItemRef identifier="{id}" href="{id}.xml">{weight}</assessmentItemRef>"#
+                );
                 dependencies += &format!(r#"<dependency identifierref="{id}"/>"#);
                 resources += &resource_element(&id, "item", &format!(r#"<file href="{id}.svg"/>"#));
-                files.push((format!("{id}.xml"), self.assessment_item(task, &id, &variant.exercise)));
+                files.push((
+                    format!("{id}.xml"),
+                    self.assessment_item(task, &id, &variant.exercise),
+                ));
                 files.push((format!("{id}.svg"), variant.svg()));
             }
             sections += "</assessmentSection>\n";
         }
-        let (title, outcomes) =
-            (escape(self.title()), outcome_declarations(self.spec.tasks.iter().map(|task| task.points).sum()));
+        let (title, outcomes) = (
+            escape(self.title()),
+            outcome_declarations(self.spec.tasks.iter().map(|task| task.points).sum()),
+        );
         let test = format!(
             r#"{XML_DECLARATION}<assessmentTest {QTI_NAMESPACE} identifier="test" title="{title}">{outcomes}
 <testPart identifier="sheet" navigationMode="nonlinear" submissionMode="individual">{sections}</testPart>
@@ -43,12 +56,18 @@ impl ClassSheets {
 <metadata><schema>QTIv2.1 Package</schema><schemaversion>1.0.0</schemaversion></metadata>
 <organizations/><resources>{resources}</resources></manifest>"#
         );
-        files.extend([("test.xml".into(), test), ("imsmanifest.xml".into(), manifest)]);
+        files.extend([
+            ("test.xml".into(), test),
+            ("imsmanifest.xml".into(), manifest),
+        ]);
         zip(&files)
     }
 
     fn assessment_item(&self, task: usize, id: &str, exercise: &Exercise) -> String {
-        let (points, count) = (self.spec.tasks[task].points, exercise.questions.len() as u64);
+        let (points, count) = (
+            self.spec.tasks[task].points,
+            exercise.questions.len() as u64,
+        );
         let (mut responses, mut scores) = (String::new(), String::new());
         for (question, i) in exercise.questions.iter().zip(0..) {
             // Shares in hundredths that add up to the task's points exactly.
@@ -56,9 +75,13 @@ impl ClassSheets {
             responses += &response_declaration(exercise, question, &share);
             scores += &format!(r#"<mapResponse identifier="{}"/>"#, question.id);
         }
-        let body =
-            self.task_xhtml(task, exercise, &format!("{id}.svg"), &|question| interaction_element(exercise, question));
-        let (title, outcomes) = (escape(&self.task_heading(task)), outcome_declarations(points));
+        let body = self.task_xhtml(task, exercise, &format!("{id}.svg"), &|question| {
+            interaction_element(exercise, question)
+        });
+        let (title, outcomes) = (
+            escape(&self.task_heading(task)),
+            outcome_declarations(points),
+        );
         format!(
             r#"{XML_DECLARATION}<assessmentItem {QTI_NAMESPACE} identifier="{id}" title="{title}" adaptive="false" timeDependent="false">
 {responses}{outcomes}
@@ -89,12 +112,20 @@ fn outcome_declarations(points: u64) -> String {
 fn response_declaration(exercise: &Exercise, question: &Question, points: &str) -> String {
     let (kind, accepted) = match AnswerGap::for_question(exercise, question) {
         AnswerGap::Choice(_, correct) => ("identifier", vec![format!("{}-{correct}", question.id)]),
-        AnswerGap::Text(spellings) => ("string", spellings.iter().map(|text| escape(text)).collect()),
+        AnswerGap::Text(spellings) => (
+            "string",
+            spellings.iter().map(|text| escape(text)).collect(),
+        ),
     };
-    let entry = |key: &String| format!(r#"<mapEntry mapKey="{key}" mappedValue="{points}" caseSensitive="false"/>"#);
+    let entry = |key: &String| {
+        format!(r#"<mapEntry mapKey="{key}" mappedValue="{points}" caseSensitive="false"/>"#)
+    };
     let (id, entries) = (&question.id, accepted.iter().map(entry).collect::<String>());
     // Canvas ignores the mapping, and accepts exactly these values.
-    let correct: String = accepted.iter().map(|value| format!("<value>{value}</value>")).collect();
+    let correct: String = accepted
+        .iter()
+        .map(|value| format!("<value>{value}</value>"))
+        .collect();
     format!(
         r#"<responseDeclaration identifier="{id}" cardinality="single" baseType="{kind}">
 <correctResponse>{correct}</correctResponse>
@@ -105,9 +136,18 @@ fn response_declaration(exercise: &Exercise, question: &Question, points: &str) 
 fn interaction_element(exercise: &Exercise, question: &Question) -> String {
     let id = &question.id;
     let AnswerGap::Choice(options, _) = AnswerGap::for_question(exercise, question) else {
-        return format!(r#"<textEntryInteraction responseIdentifier="{id}" expectedLength="{GAP_CHARS_MIN}"/>"#);
+        return format!(
+            r#"<textEntryInteraction responseIdentifier="{id}" expectedLength="{GAP_CHARS_MIN}"/>"#
+        );
     };
-    let choice = |i: usize| format!(r#"<inlineChoice identifier="{id}-{i}">{}</inlineChoice>"#, escape(&options[i]));
+    let choice = |i: usize| {
+        format!(
+            r#"<inlineChoice identifier="{id}-{i}">{}</inlineChoice>"#,
+            escape(&options[i])
+        )
+    };
     let choices: String = (0..options.len()).map(choice).collect();
-    format!(r#"<inlineChoiceInteraction responseIdentifier="{id}" shuffle="false">{choices}</inlineChoiceInteraction>"#)
+    format!(
+        r#"<inlineChoiceInteraction responseIdentifier="{id}" shuffle="false">{choices}</inlineChoiceInteraction>"#
+    )
 }

@@ -1,7 +1,7 @@
 //! Reads a class list: typed, pasted from a spreadsheet, or exported from a learning platform.
 //!
-//! Lecturers keep printed keys, so a list keeps the seeds that [`StudentLine`] gives it unless they are clearly not meant as
-//! seeds.
+//! Lecturers keep printed keys, so a list keeps the seeds that [`StudentLine`] gives it unless they
+//! are clearly not meant as seeds.
 
 mod code_pages;
 mod file;
@@ -22,7 +22,8 @@ use table::RosterTable;
 const STUDENTS_MAX: usize = 2_000;
 /// Anything longer is not one student's name.
 const LINE_CHARS_MAX: usize = 300;
-/// This many students at the top show what a column holds. Later rows may differ without affecting the others.
+/// This many students at the top show what a column holds. Later rows may differ without affecting
+/// the others.
 const LEADING_ROWS: usize = 2;
 
 /// Someone who gets a sheet.
@@ -71,7 +72,9 @@ impl Roster {
         let entries = match RosterTable::find(&list, selected)? {
             Some(table) if table.is_plain() && *selected == RosterColumns::default() => {
                 let line = table.header_line();
-                roster.summary = table.has_title().then(|| format!("the list starts after the header in line {line}"));
+                roster.summary = table
+                    .has_title()
+                    .then(|| format!("the list starts after the header in line {line}"));
                 parse_plain_list(&list, line, &mut roster.warnings)?
             }
             Some(table) => table.students(selected, &mut roster)?,
@@ -80,15 +83,18 @@ impl Roster {
                 match first_line_without_data(&list) {
                     Some((line, text)) if is_title(&text, line, &entries) => {
                         entries.retain(|(other, _)| *other != line);
-                        roster.summary = Some(format!("the list starts after the title in line {line}"));
+                        roster.summary =
+                            Some(format!("the list starts after the title in line {line}"));
                     }
-                    Some((line, text)) => roster
-                        .warnings
-                        .push(format!("line {line}: “{text}” gets a sheet; if it is a title or a header, delete it")),
+                    Some((line, text)) => roster.warnings.push(format!(
+                        "line {line}: “{text}” gets a sheet; if it is a title or a header, delete \
+                         it"
+                    )),
                     None => {}
                 }
-                roster.headers =
-                    Some(numbered_headers(&list)).filter(|h| h.len() >= TABLE_COLUMNS_MIN).unwrap_or_default();
+                roster.headers = Some(numbered_headers(&list))
+                    .filter(|h| h.len() >= TABLE_COLUMNS_MIN)
+                    .unwrap_or_default();
                 entries
             }
         };
@@ -98,42 +104,57 @@ impl Roster {
     /// The columns to choose from when [`Roster::read`] fails, since other columns may work.
     pub fn column_choices(list: &str) -> Vec<String> {
         let list = normalise_lines(list);
-        let table = RosterTable::find(&list, &RosterColumns::default()).ok().flatten();
+        let table = RosterTable::find(&list, &RosterColumns::default())
+            .ok()
+            .flatten();
         let headers = table.map_or_else(|| numbered_headers(&list), |table| table.headers());
-        if headers.len() > 1 { headers } else { Vec::new() }
+        if headers.len() > 1 {
+            headers
+        } else {
+            Vec::new()
+        }
     }
 
     /// Adds students, each with their line.
     fn add_students(&mut self, entries: Vec<(usize, Student)>) -> Result<(), String> {
-        let (mut listed, mut first_with_seed, mut shared) = (BTreeSet::new(), BTreeMap::new(), Vec::new());
+        let (mut listed, mut first_with_seed, mut shared) =
+            (BTreeSet::new(), BTreeMap::new(), Vec::new());
         for (line, student) in entries {
             let Student { name, seed } = &student;
             if self.students.len() == STUDENTS_MAX {
-                return Err(format!("line {line}: the list can have at most {STUDENTS_MAX} names"));
+                return Err(format!(
+                    "line {line}: the list can have at most {STUDENTS_MAX} names"
+                ));
             }
             if !name.is_empty() {
                 if !listed.insert((name.clone(), *seed)) {
-                    return Err(format!("line {line}: {name} is listed twice; give each a different seed"));
+                    return Err(format!(
+                        "line {line}: {name} is listed twice; give each a different seed"
+                    ));
                 }
                 let first = first_with_seed.entry(*seed).or_insert_with(|| name.clone());
                 if first != name {
                     shared.push(format!(
-                        "line {line}: {first} and {name} have the same seed, so they get the same sheet"
+                        "line {line}: {first} and {name} have the same seed, so they get the same \
+                         sheet"
                     ));
                 }
             }
             self.students.push(student);
         }
-        self.warnings.extend(shared.first().map(|first| match shared.len() - 1 {
-            0 => first.clone(),
-            more => format!("{first} (and {more} more like this)"),
-        }));
+        self.warnings
+            .extend(shared.first().map(|first| match shared.len() - 1 {
+                0 => first.clone(),
+                more => format!("{first} (and {more} more like this)"),
+            }));
         Ok(())
     }
 }
 
 fn normalise_lines(list: &str) -> String {
-    list.trim_start_matches('\u{feff}').replace("\r\n", "\n").replace('\r', "\n")
+    list.trim_start_matches('\u{feff}')
+        .replace("\r\n", "\n")
+        .replace('\r', "\n")
 }
 
 /// One student, read without regard to any header.
@@ -147,43 +168,75 @@ struct StudentLine {
 impl StudentLine {
     fn parse(text: &str) -> Result<StudentLine, String> {
         if text.chars().nth(LINE_CHARS_MAX).is_some() {
-            return Err(format!("this is longer than {LINE_CHARS_MAX} characters; put each name on its own line"));
+            return Err(format!(
+                "this is longer than {LINE_CHARS_MAX} characters; put each name on its own line"
+            ));
         }
-        let separates = |byte: &u8| text.split('"').step_by(2).any(|unquoted| unquoted.as_bytes().contains(byte));
+        let separates = |byte: &u8| {
+            text.split('"')
+                .step_by(2)
+                .any(|unquoted| unquoted.as_bytes().contains(byte))
+        };
         let delimiter = b"\t;,".iter().copied().find(separates).unwrap_or(b'\t');
         // Setting up a CSV reader takes much longer than splitting a line.
         let mut cells: Vec<String> = if text.contains('"') {
-            read_csv(text, delimiter).into_iter().flat_map(|row| row.cells).collect()
+            read_csv(text, delimiter)
+                .into_iter()
+                .flat_map(|row| row.cells)
+                .collect()
         } else {
-            text.split(char::from(delimiter)).map(|cell| cell.trim().into()).collect()
+            text.split(char::from(delimiter))
+                .map(|cell| cell.trim().into())
+                .collect()
         };
         cells.retain(|cell| !cell.is_empty());
-        if cells.iter().filter(|cell| name_before_address(cell).is_some()).count() > 1 {
+        if cells
+            .iter()
+            .filter(|cell| name_before_address(cell).is_some())
+            .count()
+            > 1
+        {
             return Err("this line has several people; put each name on its own line".into());
         }
         let ends = [cells.len().saturating_sub(1), 0];
-        let seed_index = ends.into_iter().find(|&i| cells.get(i).is_some_and(|cell| is_number(cell)));
+        let seed_index = ends
+            .into_iter()
+            .find(|&i| cells.get(i).is_some_and(|cell| is_number(cell)));
         Ok(StudentLine { cells, seed_index })
     }
 
-    /// If a date beside a name stands in the seed's place, returns it and looks for the seed in the other cells.
+    /// If a date beside a name stands in the seed's place, returns it and looks for the seed in the
+    /// other cells.
     fn skip_date(&mut self) -> Option<String> {
-        let date =
-            self.seed_index.map(|i| &self.cells[i]).filter(|cell| is_date(cell) && !self.name().is_empty())?.clone();
+        let date = self
+            .seed_index
+            .map(|i| &self.cells[i])
+            .filter(|cell| is_date(cell) && !self.name().is_empty())?
+            .clone();
         let others = || (0..self.cells.len()).filter(|&i| !is_date(&self.cells[i]));
-        self.seed_index =
-            [others().next_back(), others().next()].into_iter().flatten().find(|&i| is_number(&self.cells[i]));
+        self.seed_index = [others().next_back(), others().next()]
+            .into_iter()
+            .flatten()
+            .find(|&i| is_number(&self.cells[i]));
         Some(date)
     }
 
-    /// Without a number, the seed follows from the text, so that editing the list changes nobody else's sheet.
+    /// Without a number, the seed follows from the text, so that editing the list changes nobody
+    /// else's sheet.
     fn seed(&self) -> Result<u64, String> {
-        self.seed_index.map_or_else(|| Ok(seed_from_text(&self.cells.join(", "))), |i| parse_seed(&self.cells[i]))
+        self.seed_index.map_or_else(
+            || Ok(seed_from_text(&self.cells.join(", "))),
+            |i| parse_seed(&self.cells[i]),
+        )
     }
 
     /// Numbers and addresses are not printed, unless an address is all there is.
     fn name(&self) -> String {
-        let texts = self.cells.iter().map(String::as_str).filter(|cell| !is_number(cell));
+        let texts = self
+            .cells
+            .iter()
+            .map(String::as_str)
+            .filter(|cell| !is_number(cell));
         let texts = texts.map(|cell| name_before_address(cell).unwrap_or(cell));
         let (addresses, names): (Vec<&str>, Vec<&str>) = texts.partition(|cell| is_email(cell));
         if names.is_empty() { addresses } else { names }.join(", ")
@@ -191,21 +244,39 @@ impl StudentLine {
 }
 
 /// Reads one student per line, after the first `skipped` lines.
-fn parse_plain_list(list: &str, skipped: usize, warnings: &mut Vec<String>) -> Result<Vec<(usize, Student)>, String> {
+fn parse_plain_list(
+    list: &str,
+    skipped: usize,
+    warnings: &mut Vec<String>,
+) -> Result<Vec<(usize, Student)>, String> {
     let (mut entries, mut date_warning) = (Vec::new(), None);
     for (text, number) in list.lines().zip(1..).skip(skipped) {
         let locate = |error: String| format!("line {number}: {error}");
         let mut line = StudentLine::parse(text).map_err(locate)?;
         if let Some(date) = line.skip_date() {
-            date_warning.get_or_insert_with(|| locate(format!("dates such as {date} are not used as seeds")));
+            date_warning.get_or_insert_with(|| {
+                locate(format!("dates such as {date} are not used as seeds"))
+            });
         }
-        let is_header = || text.starts_with("sep=") || line.cells.iter().any(|cell| headers::is_certain_header(cell));
+        let is_header = || {
+            text.starts_with("sep=")
+                || line
+                    .cells
+                    .iter()
+                    .any(|cell| headers::is_certain_header(cell))
+        };
         let name = line.name();
         if text.contains(char::is_alphanumeric)
             && !headers::is_summary_row(&name)
             && !(entries.is_empty() && is_header())
         {
-            entries.push((number, Student { name, seed: line.seed().map_err(locate)? }));
+            entries.push((
+                number,
+                Student {
+                    name,
+                    seed: line.seed().map_err(locate)?,
+                },
+            ));
         }
     }
     warnings.extend(date_warning);
@@ -215,13 +286,20 @@ fn parse_plain_list(list: &str, skipped: usize, warnings: &mut Vec<String>) -> R
 /// Whether the text in `line` reads like a title, unlike the names in the other lines.
 fn is_title(text: &str, line: usize, entries: &[(usize, Student)]) -> bool {
     headers::is_label(text)
-        && entries.iter().all(|(other, student)| *other == line || !headers::is_label(&student.name))
+        && entries
+            .iter()
+            .all(|(other, student)| *other == line || !headers::is_label(&student.name))
 }
 
-/// The number and text of the first line, if only that has neither a number nor an address. It may still be a student.
+/// The number and text of the first line, if only that has neither a number nor an address. It may
+/// still be a student.
 fn first_line_without_data(list: &str) -> Option<(usize, String)> {
-    let lines = list.lines().zip(1..).filter_map(|(text, number)| Some((StudentLine::parse(text).ok()?, text, number)));
-    let mut lines = lines.filter(|(line, text, _)| !line.cells.is_empty() && !text.starts_with("sep="));
+    let lines = list
+        .lines()
+        .zip(1..)
+        .filter_map(|(text, number)| Some((StudentLine::parse(text).ok()?, text, number)));
+    let mut lines =
+        lines.filter(|(line, text, _)| !line.cells.is_empty() && !text.starts_with("sep="));
     let has_data = |line: &StudentLine| line.cells.iter().any(|cell| is_number_or_email(cell));
     let (first, _, number) = lines.next().filter(|(line, ..)| !has_data(line))?;
     let rest: Vec<bool> = lines.map(|(line, ..)| has_data(&line)).collect();
@@ -229,16 +307,21 @@ fn first_line_without_data(list: &str) -> Option<(usize, String)> {
 }
 
 fn seed_from_text(text: &str) -> u64 {
-    text.chars().fold(0, |hash, c| random_u64(hash, Purpose::Explore, c.into(), 0, 0)) % 100_000_000
+    text.chars().fold(0, |hash, c| {
+        random_u64(hash, Purpose::Explore, c.into(), 0, 0)
+    }) % 100_000_000
 }
 
 fn parse_seed(cell: &str) -> Result<u64, String> {
-    cell.parse().map_err(|_| format!("the seed {cell} is not a whole number of up to 19 digits"))
+    cell.parse()
+        .map_err(|_| format!("the seed {cell} is not a whole number of up to 19 digits"))
 }
 
 /// Includes the forms in which spreadsheets round long numbers.
 fn is_number(cell: &str) -> bool {
-    cell.chars().all(|c| c.is_ascii_digit() || "+-.,E".contains(c)) && cell.contains(char::is_numeric)
+    cell.chars()
+        .all(|c| c.is_ascii_digit() || "+-.,E".contains(c))
+        && cell.contains(char::is_numeric)
 }
 
 /// Whether a cell is like 2001-04-19 or 19.4.2001.
@@ -248,7 +331,10 @@ fn is_date(cell: &str) -> bool {
 }
 
 fn is_email(cell: &str) -> bool {
-    !cell.contains(' ') && cell.split_once('@').is_some_and(|(user, host)| !user.is_empty() && !host.is_empty())
+    !cell.contains(' ')
+        && cell
+            .split_once('@')
+            .is_some_and(|(user, host)| !user.is_empty() && !host.is_empty())
 }
 
 /// The name in a mail program's `Ada Lovelace <ada@example.edu>`.

@@ -59,7 +59,9 @@ impl SheetSpec {
         let mut object = JsonValue::parse(json)?.object()?;
         let format = object.need("format")?;
         if format.string()? != FORMAT {
-            return format.error(format!("expected \"{FORMAT}\", the format of an exercise sheet"));
+            return format.error(format!(
+                "expected \"{FORMAT}\", the format of an exercise sheet"
+            ));
         }
         let tasks = object.need("tasks")?;
         if !(1..=TASKS_MAX).contains(&tasks.list()?.len()) {
@@ -68,13 +70,24 @@ impl SheetSpec {
         let spec = SheetSpec {
             title: take_text(&mut object, "title")?,
             text: take_text(&mut object, "text")?,
-            seed: object.take("seed").map_or(Ok(0), |seed| seed.int(0, u64::MAX))?,
-            duplex: object.take("duplex").map_or(Ok(false), |duplex| duplex.bool())?,
-            tasks: tasks.list()?.iter().map(Task::parse).collect::<Result<_, _>>()?,
+            seed: object
+                .take("seed")
+                .map_or(Ok(0), |seed| seed.int(0, u64::MAX))?,
+            duplex: object
+                .take("duplex")
+                .map_or(Ok(false), |duplex| duplex.bool())?,
+            tasks: tasks
+                .list()?
+                .iter()
+                .map(Task::parse)
+                .collect::<Result<_, _>>()?,
             names: take_text_list(&mut object, "names")?.join("\n"),
             columns: RosterColumns {
                 name: take_text_list(&mut object, "name_columns")?,
-                seed: object.take("seed_column").map(|header| header.string()).transpose()?,
+                seed: object
+                    .take("seed_column")
+                    .map(|header| header.string())
+                    .transpose()?,
             },
         };
         object.finish().map(|()| spec)
@@ -83,11 +96,17 @@ impl SheetSpec {
     /// Writes a sheet file.
     pub fn to_json(&self) -> String {
         let mut json = JsonObject::new();
-        json.text("format", FORMAT).text("title", &self.title).text("text", &self.text);
+        json.text("format", FORMAT)
+            .text("title", &self.title)
+            .text("text", &self.text);
         json.int("seed", self.seed).bool("duplex", self.duplex);
-        json.list("tasks", self.tasks.iter().map(Task::to_json)).list("names", self.names.lines().map(quote));
+        json.list("tasks", self.tasks.iter().map(Task::to_json))
+            .list("names", self.names.lines().map(quote));
         if !self.columns.name.is_empty() {
-            json.list("name_columns", self.columns.name.iter().map(|header| quote(header)));
+            json.list(
+                "name_columns",
+                self.columns.name.iter().map(|header| quote(header)),
+            );
         }
         if let Some(header) = &self.columns.seed {
             json.text("seed_column", header);
@@ -99,7 +118,13 @@ impl SheetSpec {
 impl Task {
     /// A task with one point for each of the usual number of questions.
     pub fn new(source: TaskSource, kind: ExerciseKind, level: Level) -> Task {
-        Task { source, kind, level, points: crate::QUESTIONS_MAX as u64, text: String::new() }
+        Task {
+            source,
+            kind,
+            level,
+            points: crate::QUESTIONS_MAX as u64,
+            text: String::new(),
+        }
     }
 
     fn parse(doc: &JsonValue) -> Result<Task, InputError> {
@@ -111,12 +136,22 @@ impl Task {
         };
         let kind = object.need("kind")?;
         let name = kind.string()?;
-        let Some(kind) = ExerciseKind::ALL.into_iter().find(|kind| kind.name() == name) else {
-            return kind.error(format!("expected one of {}", ExerciseKind::ALL.map(ExerciseKind::name).join(", ")));
+        let Some(kind) = ExerciseKind::ALL
+            .into_iter()
+            .find(|kind| kind.name() == name)
+        else {
+            return kind.error(format!(
+                "expected one of {}",
+                ExerciseKind::ALL.map(ExerciseKind::name).join(", ")
+            ));
         };
-        let level = object.take("level").map_or(Ok(1), |level| level.int(1, Level::ALL.len() as u64))?;
+        let level = object
+            .take("level")
+            .map_or(Ok(1), |level| level.int(1, Level::ALL.len() as u64))?;
         let mut task = Task::new(source, kind, Level::ALL[level as usize - 1]);
-        task.points = object.take("points").map_or(Ok(task.points), |points| points.int(0, POINTS_MAX))?;
+        task.points = object
+            .take("points")
+            .map_or(Ok(task.points), |points| points.int(0, POINTS_MAX))?;
         task.text = take_text(&mut object, "text")?;
         object.finish().map(|()| task)
     }
@@ -127,15 +162,22 @@ impl Task {
             TaskSource::Lab(id) => json.text("lab", id),
             TaskSource::Run(scenario) => json.raw("run", scenario),
         };
-        json.text("kind", self.kind.name()).int("level", u8::from(self.level));
-        json.int("points", self.points).text("text", &self.text).end()
+        json.text("kind", self.kind.name())
+            .int("level", u8::from(self.level));
+        json.int("points", self.points)
+            .text("text", &self.text)
+            .end()
     }
 }
 
 fn take_text(object: &mut ObjectReader, key: &str) -> Result<String, InputError> {
-    object.take(key).map_or(Ok(String::new()), |text| text.string())
+    object
+        .take(key)
+        .map_or(Ok(String::new()), |text| text.string())
 }
 
 fn take_text_list(object: &mut ObjectReader, key: &str) -> Result<Vec<String>, InputError> {
-    object.take(key).map_or(Ok(Vec::new()), |list| list.list()?.iter().map(JsonValue::string).collect())
+    object.take(key).map_or(Ok(Vec::new()), |list| {
+        list.list()?.iter().map(JsonValue::string).collect()
+    })
 }

@@ -5,7 +5,10 @@ const SHEET_JSON: &str = r#"{"format": "lightcone-sheet/1", "title": "A/B <i>", 
     "tasks": [{"lab": "vector-clocks", "kind": "clocks", "points": 12}, {"lab": "vector-clocks", "kind": "relation"}]}"#;
 
 fn generate_sheets(names: &str) -> ClassSheets {
-    let spec = SheetSpec { names: names.into(), ..SheetSpec::parse(SHEET_JSON).expect("a plan") };
+    let spec = SheetSpec {
+        names: names.into(),
+        ..SheetSpec::parse(SHEET_JSON).expect("a plan")
+    };
     assert_eq!(SheetSpec::parse(&spec.to_json()).as_ref(), Ok(&spec));
     let mut sheets = ClassSheets::new(spec, LABS).expect("a handout");
     while sheets.generate_next().expect("a sheet") {}
@@ -14,7 +17,10 @@ fn generate_sheets(names: &str) -> ClassSheets {
 
 #[test]
 fn a_sheet_depends_only_on_its_own_student() {
-    let (class, alone) = (generate_sheets("Ada\nBob, 7\nCy;7"), generate_sheets("Bob, 7").key().rows);
+    let (class, alone) = (
+        generate_sheets("Ada\nBob, 7\nCy;7"),
+        generate_sheets("Bob, 7").key().rows,
+    );
     let rows = class.key().rows;
     assert_eq!((rows.len(), class.pages().len()), (6, 6));
     assert_eq!(rows[2..4], alone);
@@ -24,14 +30,23 @@ fn a_sheet_depends_only_on_its_own_student() {
 
 #[test]
 fn names_are_read_as_people_and_spreadsheets_write_them() {
-    let list = "\u{feff}sep=;\r\nName;Seed\r\n\"O\"\"Neil; Pat\";1\r\n;\r\nDoe, Jane, 2\r3\t李\t明\n4";
-    let read: Vec<String> =
-        parse_students(list).expect("a list").iter().map(|s| format!("{}={}", s.name, s.seed)).collect();
+    let list =
+        "\u{feff}sep=;\r\nName;Seed\r\n\"O\"\"Neil; Pat\";1\r\n;\r\nDoe, Jane, 2\r3\t李\t明\n4";
+    let read: Vec<String> = parse_students(list)
+        .expect("a list")
+        .iter()
+        .map(|s| format!("{}={}", s.name, s.seed))
+        .collect();
     assert_eq!(read, ["O\"Neil; Pat=1", "Doe, Jane=2", "李, 明=3", "=4"]);
-    for (list, error) in
-        [("A\n\nA", "line 3: A is listed twice"), ("A;1,2E+11", "line 1: the seed"), ("A, -1", "line 1")]
-    {
-        assert!(parse_students(list).is_err_and(|message| message.starts_with(error)), "{list}");
+    for (list, error) in [
+        ("A\n\nA", "line 3: A is listed twice"),
+        ("A;1,2E+11", "line 1: the seed"),
+        ("A, -1", "line 1"),
+    ] {
+        assert!(
+            parse_students(list).is_err_and(|message| message.starts_with(error)),
+            "{list}"
+        );
     }
 }
 
@@ -39,10 +54,18 @@ fn names_are_read_as_people_and_spreadsheets_write_them() {
 fn moodle_gets_the_answers_of_the_key_and_no_markup_from_the_text() {
     let sheets = generate_sheets("Ada Lovelace, 7\nBob, 7");
     let (xml, key) = (sheets.moodle(), sheets.key());
-    let gaps: Vec<&str> = xml.split('{').skip(1).filter_map(|rest| Some(rest.split_once('}')?.0)).collect();
+    let gaps: Vec<&str> = xml
+        .split('{')
+        .skip(1)
+        .filter_map(|rest| Some(rest.split_once('}')?.0))
+        .collect();
     assert_eq!(gaps.len(), 12);
     for (gap, answer) in gaps.iter().zip(key.rows.iter().flat_map(|row| &row[4..])) {
-        assert_eq!(gap.split([':', '~']).find_map(|part| part.strip_prefix('=')), Some(answer.as_str()));
+        assert_eq!(
+            gap.split([':', '~'])
+                .find_map(|part| part.strip_prefix('=')),
+            Some(answer.as_str())
+        );
     }
     assert!(gaps[0].starts_with("2:SHORTANSWER:") && gaps[6].starts_with("1:MULTICHOICE:"));
     assert!(xml.contains("/A//B &lt;i&gt;/Task 1") && !xml.contains("Lovelace"));
@@ -51,23 +74,36 @@ fn moodle_gets_the_answers_of_the_key_and_no_markup_from_the_text() {
 fn cut_sheets() -> ClassSheets {
     let file = r#"{"format": "lightcone-sheet/1", "names": ["Ada, 7654321", "Bob, 7654322"],
         "tasks": [{"lab": "vector-clocks", "kind": "cut", "points": 9}, {"lab": "vector-clocks", "kind": "clocks"}]}"#;
-    let mut sheets = ClassSheets::new(SheetSpec::parse(file).expect("a plan"), LABS).expect("a handout");
+    let mut sheets =
+        ClassSheets::new(SheetSpec::parse(file).expect("a plan"), LABS).expect("a handout");
     while sheets.generate_next().expect("a sheet") {}
     sheets
 }
 
 /// The texts between each `start` and the next `end`.
 fn texts_between<'a>(text: &'a str, start: &str, end: &str) -> Vec<&'a str> {
-    text.split(start).skip(1).filter_map(|rest| Some(rest.split_once(end)?.0)).collect()
+    text.split(start)
+        .skip(1)
+        .filter_map(|rest| Some(rest.split_once(end)?.0))
+        .collect()
 }
 
 #[test]
 fn the_width_of_a_gap_in_moodle_says_nothing_about_its_answer() {
     let xml = cut_sheets().moodle();
     let gaps = texts_between(&xml, ":SHORTANSWER:", "}");
-    assert!(gaps.iter().any(|gap| gap.starts_with("=consistent")) && gaps.iter().any(|gap| gap.starts_with("=m")));
+    assert!(
+        gaps.iter().any(|gap| gap.starts_with("=consistent"))
+            && gaps.iter().any(|gap| gap.starts_with("=m"))
+    );
     for gap in gaps {
-        assert_eq!(gap.split('~').map(|answer| answer.trim_start_matches('=').len()).max(), Some(24), "{gap}");
+        assert_eq!(
+            gap.split('~')
+                .map(|answer| answer.trim_start_matches('=').len())
+                .max(),
+            Some(24),
+            "{gap}"
+        );
     }
     assert!(!xml.contains("765432"));
 }
@@ -79,16 +115,29 @@ fn canvas_finds_the_gaps_every_spelling_and_the_points_but_no_student_number() {
     let (mut entries, mut all) = (archive.entries(), String::new());
     while let Some(entry) = entries.next_entry().expect("an entry") {
         let data = archive.get_entry(entry.wayfinder()).expect("its data");
-        all += &std::io::read_to_string(flate2::read::DeflateDecoder::new(data.data())).expect("text");
+        all +=
+            &std::io::read_to_string(flate2::read::DeflateDecoder::new(data.data())).expect("text");
     }
     assert!(!all.contains("765432") && !String::from_utf8_lossy(&bytes).contains("765432"));
-    assert_eq!(texts_between(&all, r#"<weight identifier="points" value=""#, "\""), ["9", "9", "6", "6"]);
+    assert_eq!(
+        texts_between(&all, r#"<weight identifier="points" value=""#, "\""),
+        ["9", "9", "6", "6"]
+    );
     let bodies = texts_between(&all, "<itemBody>", "</itemBody>");
     assert_eq!(bodies.len(), 4);
     for body in bodies {
-        assert_eq!(texts_between(body, "</p><div>", "</div>").concat().matches("<textEntryInteraction").count(), 6);
+        assert_eq!(
+            texts_between(body, "</p><div>", "</div>")
+                .concat()
+                .matches("<textEntryInteraction")
+                .count(),
+            6
+        );
     }
     for response in texts_between(&all, "<responseDeclaration", "</responseDeclaration>") {
-        assert_eq!(texts_between(response, "<value>", "<"), texts_between(response, "mapKey=\"", "\""));
+        assert_eq!(
+            texts_between(response, "<value>", "<"),
+            texts_between(response, "mapKey=\"", "\"")
+        );
     }
 }

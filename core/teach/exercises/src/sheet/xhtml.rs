@@ -1,5 +1,5 @@
-//! What the exports for learning platforms share: a task as XHTML with gaps. They contain no names, and no
-//! seeds, which are often student numbers.
+//! What the exports for learning platforms share: a task as XHTML with gaps. They contain no names,
+//! and no seeds, which are often student numbers.
 
 use super::{ClassSheets, TaskVariant};
 use crate::{Exercise, Question};
@@ -28,7 +28,11 @@ impl AnswerGap {
         let mut spellings = Vec::new();
         for answer in &question.accept {
             let bare = answer.trim_matches(['(', ')']).to_string();
-            for form in [answer.clone(), bare, answer.replace('(', "[").replace(')', "]")] {
+            for form in [
+                answer.clone(),
+                bare,
+                answer.replace('(', "[").replace(')', "]"),
+            ] {
                 for spelling in [", ", ",", " "].map(|separator| form.replace(", ", separator)) {
                     if !spellings.contains(&spelling) {
                         spellings.push(spelling);
@@ -53,14 +57,21 @@ impl TaskVariant {
 
 impl ClassSheets {
     /// A task's distinct variants, each with its number, counted from 1.
-    pub(super) fn distinct_variants(&self, task: usize) -> impl Iterator<Item = (u64, &TaskVariant)> {
+    pub(super) fn distinct_variants(
+        &self,
+        task: usize,
+    ) -> impl Iterator<Item = (u64, &TaskVariant)> {
         let all = self.students.iter().zip(&self.variants).enumerate();
-        let distinct =
-            all.filter(|(i, (student, _))| self.students[..*i].iter().all(|other| other.seed != student.seed));
+        let distinct = all.filter(|(i, (student, _))| {
+            self.students[..*i]
+                .iter()
+                .all(|other| other.seed != student.seed)
+        });
         (1..).zip(distinct.map(move |(_, (_, variants))| &variants[task]))
     }
 
-    /// A task's text, the picture at `image_url`, and the questions, each followed by the markup from `gap`.
+    /// A task's text, the picture at `image_url`, and the questions, each followed by the markup
+    /// from `gap`.
     pub(super) fn task_xhtml(
         &self,
         task: usize,
@@ -70,17 +81,32 @@ impl ClassSheets {
     ) -> String {
         let format = match exercise.kind {
             ExerciseKind::Relation => String::new(),
-            ExerciseKind::HoldBack => format!("Answer format: in alphabetical order, {}", exercise.hint()),
+            ExerciseKind::HoldBack => {
+                format!("Answer format: in alphabetical order, {}", exercise.hint())
+            }
             _ => format!("Answer format: {}", exercise.hint()),
         };
         let mut body = String::new();
-        for text in [&self.spec.text, &self.spec.tasks[task].text, &exercise.task(), &format] {
-            text.lines().for_each(|line| body += &format!("<p>{}</p>", escape_html(line)));
+        for text in [
+            &self.spec.text,
+            &self.spec.tasks[task].text,
+            &exercise.task(),
+            &format,
+        ] {
+            text.lines()
+                .for_each(|line| body += &format!("<p>{}</p>", escape_html(line)));
         }
         // Canvas drops everything at the top level except `p` and `div`.
-        body += &format!("<p><img src=\"{image_url}\" alt=\"{}\"/></p><div><ol>", escape_html(&exercise.description()));
+        body += &format!(
+            "<p><img src=\"{image_url}\" alt=\"{}\"/></p><div><ol>",
+            escape_html(&exercise.description())
+        );
         for question in &exercise.questions {
-            body += &format!("<li>{} {}</li>", escape_html(&exercise.prompt(question)), gap(question));
+            body += &format!(
+                "<li>{} {}</li>",
+                escape_html(&exercise.prompt(question)),
+                gap(question)
+            );
         }
         body + "</ol></div>"
     }

@@ -1,7 +1,7 @@
 //! LibreOffice's workbooks (OpenDocument). Their cells hold the text as it is shown.
 //!
-//! calamine gives neither that text, from which seeds follow, nor hyperlinks. It also expands up to 100 million repeated
-//! cells before its caller can refuse them.
+//! calamine gives neither that text, from which seeds follow, nor hyperlinks. It also expands up to
+//! 100 million repeated cells before its caller can refuse them.
 
 use super::WorkbookBuilder;
 use super::package::{Node, Package};
@@ -26,7 +26,10 @@ struct SheetReader {
     is_in_comment: bool,
 }
 
-pub(super) fn read(package: &mut Package<'_>, workbook: &mut WorkbookBuilder) -> Result<(), String> {
+pub(super) fn read(
+    package: &mut Package<'_>,
+    workbook: &mut WorkbookBuilder,
+) -> Result<(), String> {
     let mut reader = SheetReader::default();
     package.walk("content.xml", &mut |node| reader.visit(node, workbook))
 }
@@ -42,15 +45,25 @@ impl SheetReader {
             Node::End("annotation") => self.is_in_comment = false,
             _ if self.is_in_comment => {}
             Node::Start("style", style) => self.style = style.get("name").unwrap_or_default(),
-            Node::Start("table-properties", properties) if properties.get("display").as_deref() == Some("false") => {
+            Node::Start("table-properties", properties)
+                if properties.get("display").as_deref() == Some("false") =>
+            {
                 self.hidden_styles.insert(std::mem::take(&mut self.style));
             }
             Node::Start("table", table) => {
-                let is_hidden = table.get("style-name").is_some_and(|style| self.hidden_styles.contains(&style));
-                (self.name, self.rows) = ((!is_hidden).then(|| table.get("name").unwrap_or_default()), 0..0);
+                let is_hidden = table
+                    .get("style-name")
+                    .is_some_and(|style| self.hidden_styles.contains(&style));
+                (self.name, self.rows) = (
+                    (!is_hidden).then(|| table.get("name").unwrap_or_default()),
+                    0..0,
+                );
             }
             Node::Start("table-row", row) => {
-                (self.rows, self.columns) = (following(&self.rows, row.number("number-rows-repeated")), 0..0);
+                (self.rows, self.columns) = (
+                    following(&self.rows, row.number("number-rows-repeated")),
+                    0..0,
+                );
             }
             Node::Start("table-cell" | "covered-table-cell", cell) => {
                 self.columns = following(&self.columns, cell.number("number-columns-repeated"));
@@ -70,7 +83,10 @@ impl SheetReader {
             Node::Start("s" | "tab" | "line-break", _) => self.text.push(' '),
             Node::Text(text) if self.is_in_paragraph => self.text += text,
             Node::End("table-cell") if self.name.is_some() => self.finish_cell(workbook)?,
-            Node::End("table") => self.name.take().map_or(Ok(()), |name| workbook.finish_sheet(name))?,
+            Node::End("table") => self
+                .name
+                .take()
+                .map_or(Ok(()), |name| workbook.finish_sheet(name))?,
             _ => {}
         }
         Ok(())
@@ -79,9 +95,13 @@ impl SheetReader {
     fn finish_cell(&self, workbook: &mut WorkbookBuilder) -> Result<(), String> {
         let texts = [&self.text].into_iter().chain(&self.value);
         // Empty cells are repeated up to the end of the sheet.
-        let Some(text) = texts.map(|text| text.trim()).find(|text| !text.is_empty()) else { return Ok(()) };
+        let Some(text) = texts.map(|text| text.trim()).find(|text| !text.is_empty()) else {
+            return Ok(());
+        };
         for row in self.rows.clone().take_while(|_| !self.columns.is_empty()) {
-            self.columns.clone().try_for_each(|column| workbook.set_cell(row, column, text))?;
+            self.columns
+                .clone()
+                .try_for_each(|column| workbook.set_cell(row, column, text))?;
         }
         Ok(())
     }

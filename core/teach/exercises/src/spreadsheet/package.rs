@@ -26,12 +26,18 @@ impl<'a> Package<'a> {
         let archive = ZipArchive::from_slice(bytes).map_err(damaged)?;
         let (mut files, mut entries) = (Vec::new(), archive.entries());
         while let Some(entry) = entries.next_entry().map_err(damaged)? {
-            let path = String::from_utf8_lossy(entry.file_path().as_bytes()).replace('\\', "/").to_ascii_lowercase();
+            let path = String::from_utf8_lossy(entry.file_path().as_bytes())
+                .replace('\\', "/")
+                .to_ascii_lowercase();
             if !path.ends_with('/') {
                 files.push((path, (entry.wayfinder(), entry.compression_method())));
             }
         }
-        Ok(Package { archive, files, bytes_left: UNPACKED_BYTES_MAX })
+        Ok(Package {
+            archive,
+            files,
+            bytes_left: UNPACKED_BYTES_MAX,
+        })
     }
 
     pub(super) fn contains(&self, path: &str) -> bool {
@@ -39,8 +45,12 @@ impl<'a> Package<'a> {
     }
 
     pub(super) fn read(&mut self, path: &str) -> Result<Option<String>, String> {
-        let Some(&(_, location)) = self.files.iter().rfind(|(other, _)| other == path) else { return Ok(None) };
-        String::from_utf8(self.unpack(location)?).map(Some).map_err(damaged)
+        let Some(&(_, location)) = self.files.iter().rfind(|(other, _)| other == path) else {
+            return Ok(None);
+        };
+        String::from_utf8(self.unpack(location)?)
+            .map(Some)
+            .map_err(damaged)
     }
 
     pub(super) fn unpack(&mut self, (wayfinder, compression): Location) -> Result<Vec<u8>, String> {
@@ -50,8 +60,15 @@ impl<'a> Package<'a> {
             _ => Box::new(DeflateDecoder::new(entry.data())),
         };
         let mut bytes = Vec::new();
-        entry.verifying_reader(reader).take(self.bytes_left + 1).read_to_end(&mut bytes).map_err(damaged)?;
-        self.bytes_left = self.bytes_left.checked_sub(bytes.len() as u64).ok_or(TOO_LARGE)?;
+        entry
+            .verifying_reader(reader)
+            .take(self.bytes_left + 1)
+            .read_to_end(&mut bytes)
+            .map_err(damaged)?;
+        self.bytes_left = self
+            .bytes_left
+            .checked_sub(bytes.len() as u64)
+            .ok_or(TOO_LARGE)?;
         Ok(bytes)
     }
 
@@ -66,11 +83,15 @@ impl<'a> Package<'a> {
         reader.config_mut().expand_empty_elements = true;
         loop {
             match reader.read_event().map_err(damaged)? {
-                Event::Start(tag) => visit(Node::Start(local_name(tag.name().0), Attributes(&tag)))?,
+                Event::Start(tag) => {
+                    visit(Node::Start(local_name(tag.name().0), Attributes(&tag)))?
+                }
                 Event::End(tag) => visit(Node::End(local_name(tag.name().0)))?,
                 Event::Text(text) => visit(Node::Text(&text))?,
                 Event::CData(text) => visit(Node::Text(&text))?,
-                Event::GeneralRef(name) => visit(Node::Text(&unescape(&format!("&{};", &*name)).map_err(damaged)?))?,
+                Event::GeneralRef(name) => visit(Node::Text(
+                    &unescape(&format!("&{};", &*name)).map_err(damaged)?,
+                ))?,
                 Event::Eof => return Ok(()),
                 _ => {}
             }
@@ -89,7 +110,12 @@ pub(super) struct Attributes<'a>(&'a BytesStart<'a>);
 
 impl Attributes<'_> {
     pub(super) fn get(&self, name: &str) -> Option<String> {
-        let found = self.0.attributes().with_checks(false).flatten().find(|found| local_name(found.key.0) == name)?;
+        let found = self
+            .0
+            .attributes()
+            .with_checks(false)
+            .flatten()
+            .find(|found| local_name(found.key.0) == name)?;
         unescape(&found.value).ok().map(String::from)
     }
 

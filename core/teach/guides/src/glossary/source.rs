@@ -15,8 +15,10 @@ const MARKDOWN_CHARS: [char; 5] = ['*', '`', '[', '<', '_'];
 /// Builds the JSON that the page fetches. Errors name the file and line.
 pub fn build_glossary(labs: Labs) -> Result<String, String> {
     let name = format!("{GLOSSARY_STEM}.md");
-    let source = std::fs::read_to_string(guides_folder().join(&name)).map_err(|e| format!("guides/{name}: {e}"))?;
-    let glossary = parse_glossary(labs, &source).map_err(|e| format!("guides/{name}:{}: {}", e.line, e.message))?;
+    let source = std::fs::read_to_string(guides_folder().join(&name))
+        .map_err(|e| format!("guides/{name}: {e}"))?;
+    let glossary = parse_glossary(labs, &source)
+        .map_err(|e| format!("guides/{name}:{}: {}", e.line, e.message))?;
     let json = list(glossary.entries.iter().map(entry_json));
     Glossary::parse(&json).map_err(|e| format!("guides/{name}: {e}"))?;
     Ok(json)
@@ -33,16 +35,28 @@ pub fn parse_glossary(labs: Labs, source: &str) -> Result<Glossary, GuideError> 
         if let Some(heading) = line.strip_prefix("## ") {
             group = Some(heading.trim());
         } else if let Some(item) = line.strip_prefix("- ") {
-            let Some(group) = group else { return fail_at(number, "an entry must be under a heading (##)") };
-            let continuation_lines = lines[at..].iter().take_while(|l| l.starts_with("  ")).count();
-            let rest = lines[at..at + continuation_lines].iter().map(|l| format!(" {}", l.trim()));
+            let Some(group) = group else {
+                return fail_at(number, "an entry must be under a heading (##)");
+            };
+            let continuation_lines = lines[at..]
+                .iter()
+                .take_while(|l| l.starts_with("  "))
+                .count();
+            let rest = lines[at..at + continuation_lines]
+                .iter()
+                .map(|l| format!(" {}", l.trim()));
             let item: String = std::iter::once(item.to_string()).chain(rest).collect();
-            let entry = parse_entry(labs, &item, group).or_else(|message| fail_at(number, message))?;
-            check_not_defined(labs, &glossary, &entry).or_else(|message| fail_at(number, message))?;
+            let entry =
+                parse_entry(labs, &item, group).or_else(|message| fail_at(number, message))?;
+            check_not_defined(labs, &glossary, &entry)
+                .or_else(|message| fail_at(number, message))?;
             glossary.entries.push(entry);
             at += continuation_lines;
         } else if group.is_some() && !line.trim().is_empty() {
-            return fail_at(number, "only entries may follow a heading: - **term** (also: …; labs: …): …");
+            return fail_at(
+                number,
+                "only entries may follow a heading: - **term** (also: …; labs: …): …",
+            );
         }
     }
     if glossary.entries.is_empty() {
@@ -54,8 +68,12 @@ pub fn parse_glossary(labs: Labs, source: &str) -> Result<Glossary, GuideError> 
 
 /// Parses `**term** (also: a, b; labs: x, y): One sentence.` The parentheses are optional.
 fn parse_entry(labs: Labs, item: &str, group: &str) -> Result<GlossaryEntry, String> {
-    const SYNTAX_ERROR: &str = "an entry is written as - **term** (also: …; labs: …): One sentence.";
-    let (term, rest) = item.strip_prefix("**").and_then(|rest| rest.split_once("**")).ok_or(SYNTAX_ERROR)?;
+    const SYNTAX_ERROR: &str =
+        "an entry is written as - **term** (also: …; labs: …): One sentence.";
+    let (term, rest) = item
+        .strip_prefix("**")
+        .and_then(|rest| rest.split_once("**"))
+        .ok_or(SYNTAX_ERROR)?;
     let (mut aliases, mut lab_ids) = (Vec::new(), Vec::new());
     let text = if let Some(rest) = rest.strip_prefix(" (") {
         let (fields, text) = rest.split_once("): ").ok_or(SYNTAX_ERROR)?;
@@ -65,36 +83,57 @@ fn parse_entry(labs: Labs, item: &str, group: &str) -> Result<GlossaryEntry, Str
             match key {
                 "also" if aliases.is_empty() && lab_ids.is_empty() => aliases = values,
                 "labs" if lab_ids.is_empty() => lab_ids = values,
-                _ => return Err(format!("the parentheses may contain also: … followed by labs: …, not {key}")),
+                _ => {
+                    return Err(format!(
+                        "the parentheses may contain also: … followed by labs: …, not {key}"
+                    ));
+                }
             }
         }
         text
     } else {
         rest.strip_prefix(": ").ok_or(SYNTAX_ERROR)?
     };
-    if let Some(empty) =
-        std::iter::once(term).chain(aliases.iter().map(String::as_str)).find(|s| s.trim() != *s || s.is_empty())
+    if let Some(empty) = std::iter::once(term)
+        .chain(aliases.iter().map(String::as_str))
+        .find(|s| s.trim() != *s || s.is_empty())
     {
-        return Err(format!("a term must not be empty or have surrounding spaces: “{empty}”"));
+        return Err(format!(
+            "a term must not be empty or have surrounding spaces: “{empty}”"
+        ));
     }
     if let Some(id) = lab_ids.iter().find(|id| labs.find(id).is_none()) {
-        return Err(format!("there is no lab {id} (available: {})", labs.native_ids().join(", ")));
+        return Err(format!(
+            "there is no lab {id} (available: {})",
+            labs.native_ids().join(", ")
+        ));
     }
     check_definition(text.trim())?;
-    Ok(GlossaryEntry { term: term.into(), also: aliases, labs: lab_ids, text: text.trim().into(), group: group.into() })
+    Ok(GlossaryEntry {
+        term: term.into(),
+        also: aliases,
+        labs: lab_ids,
+        text: text.trim().into(),
+        group: group.into(),
+    })
 }
 
 /// Checks that a text is one short sentence without markup.
 fn check_definition(text: &str) -> Result<(), String> {
     let words = text.split_whitespace().count();
     if words > WORDS_MAX {
-        return Err(format!("the definition has {words} words; the limit is {WORDS_MAX}"));
+        return Err(format!(
+            "the definition has {words} words; the limit is {WORDS_MAX}"
+        ));
     }
     if let Some(mark) = text.chars().find(|c| MARKDOWN_CHARS.contains(c)) {
         return Err(format!("the definition must be plain text, without {mark}"));
     }
     // A full stop before a capital counts as the end of a sentence, so avoid "et al." there.
-    let ends: Vec<usize> = text.match_indices(['.', '?', '!']).map(|(i, _)| i + 1).collect();
+    let ends: Vec<usize> = text
+        .match_indices(['.', '?', '!'])
+        .map(|(i, _)| i + 1)
+        .collect();
     let inside = ends.iter().any(|end| {
         let mut rest = text[*end..].chars();
         rest.next() == Some(' ') && rest.next().is_some_and(char::is_uppercase)
@@ -114,10 +153,20 @@ fn check_not_defined(labs: Labs, glossary: &Glossary, entry: &GlossaryEntry) -> 
             return Err(format!("{spelling} is listed twice"));
         }
         spellings.push(spelling);
-        for lab in labs.native_ids().into_iter().filter(|lab| entry.applies_to(lab)) {
-            let mut others = glossary.entries.iter().filter(|other| other.applies_to(lab));
+        for lab in labs
+            .native_ids()
+            .into_iter()
+            .filter(|lab| entry.applies_to(lab))
+        {
+            let mut others = glossary
+                .entries
+                .iter()
+                .filter(|other| other.applies_to(lab));
             if let Some(other) = others.find(|other| other.spellings().any(|s| s == spelling)) {
-                return Err(format!("in {lab}, {spelling} is already defined under {}", other.term));
+                return Err(format!(
+                    "in {lab}, {spelling} is already defined under {}",
+                    other.term
+                ));
             }
         }
     }
@@ -126,6 +175,10 @@ fn check_not_defined(labs: Labs, glossary: &Glossary, entry: &GlossaryEntry) -> 
 
 fn entry_json(entry: &GlossaryEntry) -> String {
     let mut o = JsonObject::new();
-    o.text("term", &entry.term).list("also", entry.also.iter().map(|s| quote(s)));
-    o.list("labs", entry.labs.iter().map(|s| quote(s))).text("text", &entry.text).text("group", &entry.group).end()
+    o.text("term", &entry.term)
+        .list("also", entry.also.iter().map(|s| quote(s)));
+    o.list("labs", entry.labs.iter().map(|s| quote(s)))
+        .text("text", &entry.text)
+        .text("group", &entry.group)
+        .end()
 }

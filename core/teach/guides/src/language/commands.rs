@@ -36,7 +36,8 @@ pub enum SeekTarget {
     At(u64),
     /// Just after an event.
     Behind(EventRef),
-    /// Just before the step that contains an event, since a step changes a process's state all at once.
+    /// Just before the step that contains an event, since a step changes a process's state all at
+    /// once.
     Before(EventRef),
 }
 
@@ -72,18 +73,39 @@ pub enum StepCommand {
 impl StepCommand {
     /// Parses one command.
     pub fn parse(line: &str) -> Result<StepCommand, String> {
-        let (word, rest) = line.trim().split_once(char::is_whitespace).unwrap_or((line.trim(), ""));
+        let (word, rest) = line
+            .trim()
+            .split_once(char::is_whitespace)
+            .unwrap_or((line.trim(), ""));
         let rest = rest.trim();
-        let argument = || if rest.is_empty() { Err(format!("{word} needs an argument")) } else { Ok(rest) };
+        let argument = || {
+            if rest.is_empty() {
+                Err(format!("{word} needs an argument"))
+            } else {
+                Ok(rest)
+            }
+        };
         Ok(match word {
             "load" => StepCommand::Load(argument()?.to_string()),
             "act" => StepCommand::Act(argument()?.to_string()),
             "seek" => StepCommand::Seek(SeekTarget::parse(argument()?)?),
-            "play" => StepCommand::Play(SeekTarget::parse(rest.strip_prefix("to ").unwrap_or(argument()?))?),
+            "play" => StepCommand::Play(SeekTarget::parse(
+                rest.strip_prefix("to ").unwrap_or(argument()?),
+            )?),
             "ring" => StepCommand::Ring(EventRef::parse_list(&tokenize(argument()?)?)?),
             "cut" => StepCommand::Cut(EventRef::parse_list(&tokenize(argument()?)?)?),
-            "point" => StepCommand::Point(argument()?.split_whitespace().map(parse_panel).collect::<Result<_, _>>()?),
-            "view" => StepCommand::View(argument()?.split(',').map(|title| title.trim().to_string()).collect()),
+            "point" => StepCommand::Point(
+                argument()?
+                    .split_whitespace()
+                    .map(parse_panel)
+                    .collect::<Result<_, _>>()?,
+            ),
+            "view" => StepCommand::View(
+                argument()?
+                    .split(',')
+                    .map(|title| title.trim().to_string())
+                    .collect(),
+            ),
             "choose" => {
                 let mut events = EventRef::parse_list(&tokenize(argument()?)?)?.into_iter();
                 match (events.next(), events.next(), events.next()) {
@@ -101,8 +123,11 @@ impl StepCommand {
             "hide" | "show" => StepCommand::Hide(argument()?.to_string(), word == "hide"),
             "fit" => StepCommand::Fit,
             _ => {
-                let known = "load, act, seek, play, ring, point, view, choose, cut, labels, axis, hide, show, fit";
-                return Err(format!("unknown step command {word}; expected one of {known}"));
+                let known = "load, act, seek, play, ring, point, view, choose, cut, labels, axis, \
+                             hide, show, fit";
+                return Err(format!(
+                    "unknown step command {word}; expected one of {known}"
+                ));
             }
         })
     }
@@ -123,7 +148,12 @@ impl StepCommand {
 
 fn parse_panel(word: &str) -> Result<&'static str, String> {
     let known = PANELS.into_iter().find(|p| *p == word);
-    known.ok_or_else(|| format!("there is no panel {word} to point at; expected one of {}", PANELS.join(", ")))
+    known.ok_or_else(|| {
+        format!(
+            "there is no panel {word} to point at; expected one of {}",
+            PANELS.join(", ")
+        )
+    })
 }
 
 fn parse_clock_labels(word: &str) -> Result<ClockLabels, String> {
@@ -133,7 +163,11 @@ fn parse_clock_labels(word: &str) -> Result<ClockLabels, String> {
         "vector" => ClockLabels::Vector,
         "both" => ClockLabels::Both,
         "own" => ClockLabels::Own,
-        _ => return Err(format!("labels takes none, lamport, vector, both or own, not {word}")),
+        _ => {
+            return Err(format!(
+                "labels takes none, lamport, vector, both or own, not {word}"
+            ));
+        }
     })
 }
 
@@ -141,7 +175,9 @@ impl SeekTarget {
     /// Parses `start`, `end`, `12.5 ms`, `EVENT` or `before EVENT`.
     pub fn parse(text: &str) -> Result<SeekTarget, String> {
         if let Some(ms) = text.strip_suffix("ms") {
-            let at = JsonValue::parse(ms.trim()).and_then(|doc| doc.millis(0, TIME_US_MAX)).map_err(|e| e.what)?;
+            let at = JsonValue::parse(ms.trim())
+                .and_then(|doc| doc.millis(0, TIME_US_MAX))
+                .map_err(|e| e.what)?;
             return Ok(SeekTarget::At(at));
         }
         Ok(match (text, text.strip_prefix("before ")) {
@@ -152,8 +188,8 @@ impl SeekTarget {
         })
     }
 
-    /// Resolves the position in a complete run: the time in µs and, for an event, the number of records before the
-    /// cursor.
+    /// Resolves the position in a complete run: the time in µs and, for an event, the number of
+    /// records before the cursor.
     ///
     /// # Errors
     /// If there is no such event.
@@ -163,10 +199,12 @@ impl SeekTarget {
             SeekTarget::Start => (0, None),
             SeekTarget::End => (complete_run.scenario().until_us, None),
             SeekTarget::At(us) => (*us, None),
-            SeekTarget::Behind(event) => event.require(complete_run).map(|id| (at(id), Some(id + 1)))?,
-            SeekTarget::Before(event) => {
-                event.require(complete_run).map(|id| (at(id), Some(step_start(complete_run, id))))?
-            }
+            SeekTarget::Behind(event) => event
+                .require(complete_run)
+                .map(|id| (at(id), Some(id + 1)))?,
+            SeekTarget::Before(event) => event
+                .require(complete_run)
+                .map(|id| (at(id), Some(step_start(complete_run, id))))?,
         })
     }
 }
@@ -174,6 +212,10 @@ impl SeekTarget {
 /// The first record of the step that contains `id`.
 fn step_start(run: &Run, id: RecordId) -> RecordId {
     let (trace, record) = (run.trace(), run.trace().record(id));
-    let input = Some(record.cause).filter(|&cause| cause != NONE).map(|cause| (cause, trace.record(cause)));
-    input.filter(|(_, input)| (input.node, input.at_us) == (record.node, record.at_us)).map_or(id, |(cause, _)| cause)
+    let input = Some(record.cause)
+        .filter(|&cause| cause != NONE)
+        .map(|cause| (cause, trace.record(cause)));
+    input
+        .filter(|(_, input)| (input.node, input.at_us) == (record.node, record.at_us))
+        .map_or(id, |(cause, _)| cause)
 }

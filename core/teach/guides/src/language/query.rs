@@ -46,13 +46,19 @@ pub enum Answer {
 }
 
 /// The choices of a relation question.
-const RELATION_CHOICES: [&str; 3] =
-    ["a → b: a happened before b", "b → a: b happened before a", "a ∥ b: a and b are concurrent"];
+const RELATION_CHOICES: [&str; 3] = [
+    "a → b: a happened before b",
+    "b → a: b happened before a",
+    "a ∥ b: a and b are concurrent",
+];
 
 impl Query {
     /// Parses a query such as `clock receive P2 #1`.
     pub fn parse(line: &str) -> Result<Query, String> {
-        let (word, rest) = line.trim().split_once(char::is_whitespace).unwrap_or((line.trim(), ""));
+        let (word, rest) = line
+            .trim()
+            .split_once(char::is_whitespace)
+            .unwrap_or((line.trim(), ""));
         let one = || EventRef::parse(rest);
         Ok(match word {
             "clock" => Query::Clock(one()?),
@@ -63,16 +69,22 @@ impl Query {
             "node" => Query::Node(one()?),
             "count" => Query::Count(one()?),
             "exists" => Query::Exists(one()?),
-            "relation" => match <[EventRef; 2]>::try_from(EventRef::parse_list(&tokenize(rest)?)?) {
-                Ok([a, b]) => Query::Relation(a, b),
-                Err(_) => return Err("relation takes two events separated by a comma".into()),
-            },
+            "relation" => {
+                match <[EventRef; 2]>::try_from(EventRef::parse_list(&tokenize(rest)?)?) {
+                    Ok([a, b]) => Query::Relation(a, b),
+                    Err(_) => return Err("relation takes two events separated by a comma".into()),
+                }
+            }
             "value" => {
-                let (path, event) = rest.split_once(" of ").ok_or("expected value PATH of EVENT")?;
+                let (path, event) = rest
+                    .split_once(" of ")
+                    .ok_or("expected value PATH of EVENT")?;
                 Query::Value(EventRef::parse(event)?, path.trim().to_string())
             }
             "field" => {
-                let (field, event) = rest.split_once(" after ").ok_or("expected field PROCESS NAME after EVENT")?;
+                let (field, event) = rest
+                    .split_once(" after ")
+                    .ok_or("expected field PROCESS NAME after EVENT")?;
                 match tokenize(field)?.as_slice() {
                     [Token::Word(node), name] => {
                         Query::Field(EventRef::parse(event)?, node.clone(), unquoted_text(name))
@@ -81,7 +93,8 @@ impl Query {
                 }
             }
             _ => {
-                let known = "clock, stamp, lamport, relation, label, order, node, count, exists, value, field";
+                let known = "clock, stamp, lamport, relation, label, order, node, count, exists, \
+                             value, field";
                 return Err(format!("unknown query {word}; expected one of {known}"));
             }
         })
@@ -92,7 +105,11 @@ impl Query {
         match self {
             Query::Relation(a, b) => vec![a, b],
             Query::Exists(_) | Query::Count(_) | Query::Order(_) => Vec::new(),
-            Query::Clock(e) | Query::Stamp(e) | Query::Lamport(e) | Query::Label(e) | Query::Node(e) => vec![e],
+            Query::Clock(e)
+            | Query::Stamp(e)
+            | Query::Lamport(e)
+            | Query::Label(e)
+            | Query::Node(e) => vec![e],
             Query::Value(e, _) | Query::Field(e, ..) => vec![e],
         }
     }
@@ -105,15 +122,27 @@ impl Query {
     /// Computes the answer from a complete run.
     pub fn answer(&self, complete_run: &Run, choices: &[String]) -> Result<Answer, String> {
         let trace = complete_run.trace();
-        let stamp = |id: RecordId| complete_run.observer_clock(id).ok_or("this event has no timestamp");
+        let stamp = |id: RecordId| {
+            complete_run
+                .observer_clock(id)
+                .ok_or("this event has no timestamp")
+        };
         let text = match self {
             Query::Clock(e) => {
                 let id = e.require(complete_run)?;
-                let clock = complete_run.own_clock(id).map_or_else(|| stamp(id), |(_, after)| Ok(after))?;
+                let clock = complete_run
+                    .own_clock(id)
+                    .map_or_else(|| stamp(id), |(_, after)| Ok(after))?;
                 return Ok(clock_answer(complete_run, clock));
             }
-            Query::Stamp(e) => return Ok(clock_answer(complete_run, stamp(e.require(complete_run)?)?)),
-            Query::Lamport(e) => return Ok(Answer::Number(trace.record(e.require(complete_run)?).lamport.into())),
+            Query::Stamp(e) => {
+                return Ok(clock_answer(complete_run, stamp(e.require(complete_run)?)?));
+            }
+            Query::Lamport(e) => {
+                return Ok(Answer::Number(
+                    trace.record(e.require(complete_run)?).lamport.into(),
+                ));
+            }
             Query::Relation(a, b) => {
                 let found = relation(trace, a.require(complete_run)?, b.require(complete_run)?)
                     .ok_or("one of the events has no timestamp")?;
@@ -123,10 +152,17 @@ impl Query {
                     Relation::Concurrent => 2,
                     Relation::Equal => return Err("relation needs two different events".into()),
                 };
-                return Ok(Answer::Choice(RELATION_CHOICES.map(String::from).to_vec(), correct));
+                return Ok(Answer::Choice(
+                    RELATION_CHOICES.map(String::from).to_vec(),
+                    correct,
+                ));
             }
             Query::Order(e) => {
-                let labels: Vec<String> = e.all(complete_run).into_iter().map(|id| complete_run.label(id)).collect();
+                let labels: Vec<String> = e
+                    .all(complete_run)
+                    .into_iter()
+                    .map(|id| complete_run.label(id))
+                    .collect();
                 let mut distinct = labels.clone();
                 distinct.sort();
                 distinct.dedup();
@@ -144,8 +180,13 @@ impl Query {
                 if choices.is_empty() {
                     // A client is not a plausible answer to a question about servers.
                     let is_only = processes.iter().filter(|p| p.role == correct.role).count() == 1;
-                    let plausible = processes.iter().filter(|p| is_only || p.role == correct.role);
-                    return choice_answer(plausible.map(|p| p.name.clone()).collect(), &correct.name);
+                    let plausible = processes
+                        .iter()
+                        .filter(|p| is_only || p.role == correct.role);
+                    return choice_answer(
+                        plausible.map(|p| p.name.clone()).collect(),
+                        &correct.name,
+                    );
                 }
                 correct.name.clone()
             }
@@ -157,16 +198,23 @@ impl Query {
             Query::Label(e) => {
                 let correct = complete_run.label(e.require(complete_run)?);
                 if choices.is_empty() {
-                    let mut labels: Vec<String> =
-                        e.all(complete_run).into_iter().map(|id| complete_run.label(id)).collect();
+                    let mut labels: Vec<String> = e
+                        .all(complete_run)
+                        .into_iter()
+                        .map(|id| complete_run.label(id))
+                        .collect();
                     labels.sort();
                     labels.dedup();
                     return choice_answer(labels, &correct);
                 }
                 correct
             }
-            Query::Value(e, path) => value_at_path(&complete_run.data(e.require(complete_run)?), path)?,
-            Query::Field(e, node, name) => process_field_after(complete_run, e.require(complete_run)?, node, name)?,
+            Query::Value(e, path) => {
+                value_at_path(&complete_run.data(e.require(complete_run)?), path)?
+            }
+            Query::Field(e, node, name) => {
+                process_field_after(complete_run, e.require(complete_run)?, node, name)?
+            }
         };
         match text.parse() {
             _ if !choices.is_empty() => choice_answer(choices.to_vec(), &text),
@@ -186,35 +234,67 @@ fn unquoted_text(token: &Token) -> String {
 fn clock_answer(run: &Run, clock: Vec<u32>) -> Answer {
     match clock.as_slice() {
         [one] => Answer::Number((*one).into()),
-        _ => Answer::Clock(run.names().iter().take(clock.len()).cloned().collect(), clock),
+        _ => Answer::Clock(
+            run.names().iter().take(clock.len()).cloned().collect(),
+            clock,
+        ),
     }
 }
 
 fn choice_answer(options: Vec<String>, correct: &str) -> Result<Answer, String> {
     let position = options.iter().position(|o| o == correct);
-    let position =
-        position.ok_or_else(|| format!("the answer “{correct}” is not among the choices {}", options.join(", ")))?;
+    let position = position.ok_or_else(|| {
+        format!(
+            "the answer “{correct}” is not among the choices {}",
+            options.join(", ")
+        )
+    })?;
     Ok(Answer::Choice(options, position))
 }
 
 fn value_at_path(data: &str, path: &str) -> Result<String, String> {
     let mut doc = JsonValue::parse(data).map_err(|e| e.to_string())?;
     for key in path.split('.') {
-        doc = doc.object().and_then(|mut o| o.need(key)).map_err(|e| e.to_string())?;
+        doc = doc
+            .object()
+            .and_then(|mut o| o.need(key))
+            .map_err(|e| e.to_string())?;
     }
-    doc.payload().map(|p: Payload| p.display_text()).map_err(|e| e.to_string())
+    doc.payload()
+        .map(|p: Payload| p.display_text())
+        .map_err(|e| e.to_string())
 }
 
-fn process_field_after(complete_run: &Run, id: RecordId, node: &str, name: &str) -> Result<String, String> {
+fn process_field_after(
+    complete_run: &Run,
+    id: RecordId,
+    node: &str,
+    name: &str,
+) -> Result<String, String> {
     let mut replay = complete_run.fork();
     replay.seek(id + 1);
     let frame = replay.with_ids().frame();
-    let process =
-        frame.processes.iter().find(|p| p.name == node).ok_or_else(|| format!("there is no process {node}"))?;
-    let names = || process.fields.iter().map(|f| f.name.as_str()).collect::<Vec<_>>().join(", ");
+    let process = frame
+        .processes
+        .iter()
+        .find(|p| p.name == node)
+        .ok_or_else(|| format!("there is no process {node}"))?;
+    let names = || {
+        process
+            .fields
+            .iter()
+            .map(|f| f.name.as_str())
+            .collect::<Vec<_>>()
+            .join(", ")
+    };
     let spec = complete_run.scenario().lab.spec();
-    let found = process.fields.iter().find(|f| f.name == name || spec.legacy_field_name(&f.name) == Some(name));
-    found.map(|f| f.value.clone()).ok_or_else(|| format!("{node} has no field {name}; expected one of {}", names()))
+    let found = process
+        .fields
+        .iter()
+        .find(|f| f.name == name || spec.legacy_field_name(&f.name) == Some(name));
+    found
+        .map(|f| f.value.clone())
+        .ok_or_else(|| format!("{node} has no field {name}; expected one of {}", names()))
 }
 
 impl Answer {
@@ -235,10 +315,17 @@ impl Answer {
         let number = |text: &String| text.trim().parse::<u64>().ok();
         match self {
             Answer::Clock(_, numbers) => {
-                input.len() == numbers.len() && input.iter().zip(numbers).all(|(g, n)| number(g) == Some((*n).into()))
+                input.len() == numbers.len()
+                    && input
+                        .iter()
+                        .zip(numbers)
+                        .all(|(g, n)| number(g) == Some((*n).into()))
             }
             Answer::Number(n) => input.len() == 1 && number(&input[0]) == Some(*n),
-            _ => input.iter().map(plain).eq(self.correct_input().iter().map(plain)),
+            _ => input
+                .iter()
+                .map(plain)
+                .eq(self.correct_input().iter().map(plain)),
         }
     }
 

@@ -1,7 +1,7 @@
 //! Writes the URL fragment that holds a whole run.
 //!
-//! Version 2 is `v=2&lab=…&z=…&t=…&…&k=…`. `z` is the scenario's JSON, as [`pack`] writes it. Readable fields follow.
-//! `k` is the xxHash32 of everything before it, as eight hex digits.
+//! Version 2 is `v=2&lab=…&z=…&t=…&…&k=…`. `z` is the scenario's JSON, as [`pack`] writes it.
+//! Readable fields follow. `k` is the xxHash32 of everything before it, as eight hex digits.
 
 use super::pack;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};

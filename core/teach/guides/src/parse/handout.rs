@@ -14,23 +14,38 @@ fn content(text: &str) -> &str {
 
 /// Whether a line looks like `show: COMMAND`, however it is indented.
 pub(super) fn is_solution_line(text: &str) -> bool {
-    content(text)
-        .split_once(':')
-        .is_some_and(|(key, value)| key.trim().eq_ignore_ascii_case("show") && StepCommand::parse(value.trim()).is_ok())
+    content(text).split_once(':').is_some_and(|(key, value)| {
+        key.trim().eq_ignore_ascii_case("show") && StepCommand::parse(value.trim()).is_ok()
+    })
 }
 
-/// In a check block, such a line would continue the value above. A mistyped command gives the solution away too.
+/// In a check block, such a line would continue the value above. A mistyped command gives the
+/// solution away too.
 pub(super) fn is_indented_show(text: &str) -> bool {
     text.starts_with([' ', '\t']) && (content(text).starts_with("show:") || is_solution_line(text))
 }
 
 /// Checks a line that goes into the handout of an assignment.
-pub(super) fn check_public_line(&SourceLine { line, text }: &SourceLine<'_>) -> Result<(), GuideError> {
-    let tag = content(text).strip_prefix(FENCE).filter(|_| !text.starts_with(FENCE)).map(str::trim);
+pub(super) fn check_public_line(
+    &SourceLine { line, text }: &SourceLine<'_>,
+) -> Result<(), GuideError> {
+    let tag = content(text)
+        .strip_prefix(FENCE)
+        .filter(|_| !text.starts_with(FENCE))
+        .map(str::trim);
     if let Some(tag) = tag.filter(|tag| PRIVATE_TAGS.contains(tag)) {
-        fail_at(line, format!("students would see this block; start it with {FENCE}{tag} at the start of the line"))
+        fail_at(
+            line,
+            format!(
+                "students would see this block; start it with {FENCE}{tag} at the start of the \
+                 line"
+            ),
+        )
     } else if is_solution_line(text) {
-        fail_at(line, "students would see this solution; put show: at the start of a line in a check block")
+        fail_at(
+            line,
+            "students would see this solution; put show: at the start of a line in a check block",
+        )
     } else {
         Ok(())
     }

@@ -17,7 +17,10 @@ pub(super) struct ProgramBlocks<'a>(Vec<Block<'a>>);
 impl<'a> ProgramBlocks<'a> {
     pub(super) fn add(&mut self, block: Block<'a>) -> Result<(), GuideError> {
         if self.find(block.tag).is_some() {
-            return fail_at(block.line, format!("a step may have only one {} block", block.tag));
+            return fail_at(
+                block.line,
+                format!("a step may have only one {} block", block.tag),
+            );
         }
         self.0.push(block);
         Ok(())
@@ -27,40 +30,71 @@ impl<'a> ProgramBlocks<'a> {
         self.0.iter().find(|block| block.tag == tag)
     }
 
-    /// Makes a programming task open its starter code, and its solution command open the lecturer's program.
+    /// Makes a programming task open its starter code, and its solution command open the lecturer's
+    /// program.
     pub(super) fn add_commands(&self, step: &mut GuideStep) -> Result<(), GuideError> {
-        let Some(check) = step.check.as_mut().filter(|check| check.condition == TaskCondition::Tests) else {
+        let Some(check) = step
+            .check
+            .as_mut()
+            .filter(|check| check.condition == TaskCondition::Tests)
+        else {
             return self.0.first().map_or(Ok(()), |Block { line, tag, .. }| {
-                fail_at(*line, format!("a {tag} block needs a check block with until: tests"))
+                fail_at(
+                    *line,
+                    format!("a {tag} block needs a check block with until: tests"),
+                )
             });
         };
         let (Some(starter), Some(tests)) = (self.find("program"), self.find("tests")) else {
-            return fail_at(check.line, "until: tests needs a program block with the starter code, and a tests block");
+            return fail_at(
+                check.line,
+                "until: tests needs a program block with the starter code, and a tests block",
+            );
         };
-        if let Some(other) = step.commands.iter().find(|c| matches!(c.command, StepCommand::Load(_))) {
-            return fail_at(other.line, "a programming task opens its starter code, so it cannot open a scenario");
+        if let Some(other) = step
+            .commands
+            .iter()
+            .find(|c| matches!(c.command, StepCommand::Load(_)))
+        {
+            return fail_at(
+                other.line,
+                "a programming task opens its starter code, so it cannot open a scenario",
+            );
         }
         let tests_source = source(tests);
         list_tests(&tests_source).map_err(|error| locate(tests, error))?;
         let load = |block: &Block<'_>| {
-            let json =
-                first_scenario_json(&source(block), &tests_source).map_err(|error| match error_in_tests(&error) {
+            let json = first_scenario_json(&source(block), &tests_source).map_err(|error| {
+                match error_in_tests(&error) {
                     Some(error) => locate(tests, error),
                     None => locate(block, error),
-                })?;
-            Ok(LocatedCommand { line: block.line, command: StepCommand::Load(json) })
+                }
+            })?;
+            Ok(LocatedCommand {
+                line: block.line,
+                command: StepCommand::Load(json),
+            })
         };
         step.commands.insert(0, load(starter)?);
-        check.solution_commands.extend(self.find("solution").map(load).transpose()?);
+        check
+            .solution_commands
+            .extend(self.find("solution").map(load).transpose()?);
         Ok(())
     }
 }
 
 fn source(block: &Block<'_>) -> String {
-    block.lines.iter().flat_map(|line| [line.text, "\n"]).collect()
+    block
+        .lines
+        .iter()
+        .flat_map(|line| [line.text, "\n"])
+        .collect()
 }
 
 /// Converts a line of a block to a line of the guide.
 fn locate(block: &Block<'_>, error: ProgramError) -> GuideError {
-    GuideError { line: block.line + block.lines.len().min(error.line as usize), message: error.message }
+    GuideError {
+        line: block.line + block.lines.len().min(error.line as usize),
+        message: error.message,
+    }
 }

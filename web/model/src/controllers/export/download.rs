@@ -9,32 +9,51 @@ use lightcone_export::ExportFormat;
 
 /// Downloads a PNG, or reports that it is too large.
 pub(crate) fn save_png(page: &Page, scene: &Scene, theme: Theme, scale: f64, name: String) {
-    let Some(image) = png_image(page, scene, theme, scale) else { return };
+    let Some(image) = png_image(page, scene, theme, scale) else {
+        return;
+    };
     warn_about_text(page, &[scene], ExportFormat::Png);
-    page.platform.download_png(image, name, page.callback(|()| png_too_large_notice()));
+    page.platform
+        .download_png(image, name, page.callback(|()| png_too_large_notice()));
 }
 
 pub(super) fn copy_png(page: &Page, scene: &Scene, theme: Theme, scale: f64) {
-    let Some(image) = png_image(page, scene, theme, scale) else { return };
-    page.platform.copy_png(image, on_copied(page, "image", scene, ExportFormat::Png));
+    let Some(image) = png_image(page, scene, theme, scale) else {
+        return;
+    };
+    page.platform
+        .copy_png(image, on_copied(page, "image", scene, ExportFormat::Png));
 }
 
 /// Downloads a scene's text in SVG, TikZ or Typst.
-pub(crate) fn save_source(page: &Page, scene: &Scene, format: ExportFormat, text: &str, name: &str) {
+pub(crate) fn save_source(
+    page: &Page,
+    scene: &Scene,
+    format: ExportFormat,
+    text: &str,
+    name: &str,
+) {
     warn_about_text(page, &[scene], format);
     page.platform.download_text(text, name, format.mime());
 }
 
 pub(super) fn copy_source(page: &Page, scene: &Scene, format: ExportFormat, text: &str) {
-    page.platform.copy_to_clipboard(text, on_copied(page, "text", scene, format));
+    page.platform
+        .copy_to_clipboard(text, on_copied(page, "text", scene, format));
 }
 
-fn on_copied(page: &Page, subject: &'static str, scene: &Scene, format: ExportFormat) -> Callback<bool> {
+fn on_copied(
+    page: &Page,
+    subject: &'static str,
+    scene: &Scene,
+    format: ExportFormat,
+) -> Callback<bool> {
     let warning = text_notice(&[scene], format, &|c| page.platform.has_glyph(c));
     page.callback(move |succeeded| match warning {
-        Some(warning) if succeeded => {
-            Message::Notice { text: format!("Copied the {subject}. {warning}"), is_error: true }
-        }
+        Some(warning) if succeeded => Message::Notice {
+            text: format!("Copied the {subject}. {warning}"),
+            is_error: true,
+        },
         _ => clipboard_notice(subject, succeeded),
     })
 }
@@ -42,13 +61,20 @@ fn on_copied(page: &Page, subject: &'static str, scene: &Scene, format: ExportFo
 /// The platform does this for a PDF, because reports and sheets do not pass through the model.
 pub(super) fn warn_about_text(page: &Page, scenes: &[&Scene], format: ExportFormat) {
     if let Some(text) = text_notice(scenes, format, &|c| page.platform.has_glyph(c)) {
-        page.platform.send(Message::Notice { text, is_error: true });
+        page.platform.send(Message::Notice {
+            text,
+            is_error: true,
+        });
     }
 }
 
 pub(crate) fn save_pdf(page: &Page, scene: Scene, theme: Theme, title: String, name: String) {
-    let on_error = page.callback(|text| Message::Notice { text, is_error: true });
-    page.platform.download_pdf(scene, theme, title, name, on_error);
+    let on_error = page.callback(|text| Message::Notice {
+        text,
+        is_error: true,
+    });
+    page.platform
+        .download_pdf(scene, theme, title, name, on_error);
 }
 
 /// Tells the user if the image is too large.
@@ -58,12 +84,21 @@ fn png_image<'a>(page: &Page, scene: &'a Scene, theme: Theme, scale: f64) -> Opt
         page.platform.send(png_too_large_notice());
         return None;
     }
-    Some(PngImage { scene, theme, scale, size_px: (width as u32, height as u32) })
+    Some(PngImage {
+        scene,
+        theme,
+        scale,
+        size_px: (width as u32, height as u32),
+    })
 }
 
 fn png_too_large_notice() -> Message {
-    let text = "This image is too large for a PNG. Select a lower resolution or a shorter range.".into();
-    Message::Notice { text, is_error: true }
+    let text =
+        "This image is too large for a PNG. Select a lower resolution or a shorter range.".into();
+    Message::Notice {
+        text,
+        is_error: true,
+    }
 }
 
 /// The notice after copying to the clipboard.
@@ -73,5 +108,8 @@ pub(crate) fn clipboard_notice(subject: &str, succeeded: bool) -> Message {
     } else {
         format!("The browser did not allow the {subject} to be copied. Save a file instead.")
     };
-    Message::Notice { text, is_error: !succeeded }
+    Message::Notice {
+        text,
+        is_error: !succeeded,
+    }
 }

@@ -13,7 +13,12 @@ use lightcone_export::picture::{tex, typst};
 use lightcone_figures::ViewName;
 use lightcone_figures::slides::SlideFormat;
 
-pub(super) fn export_view(page: &mut Page, options: &ExportOptions, choice: &ViewChoice, destination: Destination) {
+pub(super) fn export_view(
+    page: &mut Page,
+    options: &ExportOptions,
+    choice: &ViewChoice,
+    destination: Destination,
+) {
     let scene = match lay_out_view(&page.store.read(), options, choice) {
         Ok(scene) => scene,
         Err(problem) => return page.notices.error(problem),
@@ -22,7 +27,12 @@ pub(super) fn export_view(page: &mut Page, options: &ExportOptions, choice: &Vie
     let stem = format!("{}-{id}", file_stem(&page.store.read()));
     deliver(
         page,
-        Figure { scene, title, stem, write_svg: &|scene| write_plain(scene, options.theme, title) },
+        Figure {
+            scene,
+            title,
+            stem,
+            write_svg: &|scene| write_plain(scene, options.theme, title),
+        },
         options,
         destination,
     );
@@ -30,17 +40,36 @@ pub(super) fn export_view(page: &mut Page, options: &ExportOptions, choice: &Vie
 }
 
 pub(super) fn export_file(page: &mut Page, options: &ExportOptions, destination: Destination) {
-    let Some(file) = page.export.file_kind.map(|kind| page.file_of_kind(kind)) else { return };
-    let format = if destination == Destination::ClipboardImage { ExportFormat::Png } else { options.format };
+    let Some(file) = page.export.file_kind.map(|kind| page.file_of_kind(kind)) else {
+        return;
+    };
+    let format = if destination == Destination::ClipboardImage {
+        ExportFormat::Png
+    } else {
+        options.format
+    };
     let scene = match file.lay_out_figure(&ExportOptions { format, ..*options }) {
         Ok((scene, _)) => scene,
         Err(problem) => return page.notices.error(problem),
     };
     let limited = options.limited_to(&scene);
     let write_svg = &|scene: &Scene| file.write_svg(scene, options.theme);
-    deliver(page, Figure { scene, title: &file.caption(), stem: file.file_stem(), write_svg }, &limited, destination);
+    deliver(
+        page,
+        Figure {
+            scene,
+            title: &file.caption(),
+            stem: file.file_stem(),
+            write_svg,
+        },
+        &limited,
+        destination,
+    );
     // A file's range means nothing for a run.
-    page.export.last_options = Some(ExportOptions { range: ExportOptions::figure().range, ..*options });
+    page.export.last_options = Some(ExportOptions {
+        range: ExportOptions::figure().range,
+        ..*options
+    });
 }
 
 struct Figure<'a> {
@@ -52,7 +81,15 @@ struct Figure<'a> {
 }
 
 fn deliver(page: &Page, figure: Figure<'_>, options: &ExportOptions, destination: Destination) {
-    let (Figure { scene, title, stem, write_svg }, ExportOptions { format, theme, .. }) = (figure, *options);
+    let (
+        Figure {
+            scene,
+            title,
+            stem,
+            write_svg,
+        },
+        ExportOptions { format, theme, .. },
+    ) = (figure, *options);
     let name = format!("{stem}.{}", format.extension());
     let text = || match format {
         ExportFormat::Tex => tex::write(&scene, theme, title),
@@ -60,9 +97,13 @@ fn deliver(page: &Page, figure: Figure<'_>, options: &ExportOptions, destination
         _ => write_svg(&scene),
     };
     match (destination, format) {
-        (Destination::ClipboardImage, _) => copy_png(page, &scene, theme, options.png_scale(&scene)),
+        (Destination::ClipboardImage, _) => {
+            copy_png(page, &scene, theme, options.png_scale(&scene))
+        }
         (Destination::ClipboardText, _) => copy_source(page, &scene, format, &text()),
-        (Destination::File, ExportFormat::Png) => save_png(page, &scene, theme, options.png_scale(&scene), name),
+        (Destination::File, ExportFormat::Png) => {
+            save_png(page, &scene, theme, options.png_scale(&scene), name)
+        }
         (Destination::File, ExportFormat::Pdf) => save_pdf(page, scene, theme, title.into(), name),
         (Destination::File, _) => save_source(page, &scene, format, &text(), &name),
     }
@@ -73,10 +114,26 @@ pub(super) fn save_slides(page: &mut Page, format: SlideFormat, theme: Theme, vi
     match lay_out_deck(&s, view) {
         Ok(slides) => {
             if format != SlideFormat::Pdf {
-                warn_about_text(page, &Vec::from_iter(slides.iter().map(|slide| &slide.scene)), ExportFormat::Png);
+                warn_about_text(
+                    page,
+                    &Vec::from_iter(slides.iter().map(|slide| &slide.scene)),
+                    ExportFormat::Png,
+                );
             }
-            let deck = DeckFile { slides, format, theme, title: s.title(), stem: format!("{}-slides", file_stem(&s)) };
-            page.platform.download_slides(deck, page.callback(|text| Message::Notice { text, is_error: true }));
+            let deck = DeckFile {
+                slides,
+                format,
+                theme,
+                title: s.title(),
+                stem: format!("{}-slides", file_stem(&s)),
+            };
+            page.platform.download_slides(
+                deck,
+                page.callback(|text| Message::Notice {
+                    text,
+                    is_error: true,
+                }),
+            );
         }
         Err(problem) => page.notices.error(problem),
     }

@@ -3,7 +3,9 @@
 use super::programming::open_task_program;
 use super::{ensure_lab_open, enter_step, show_step_panels, with_player};
 use crate::command::Command;
-use crate::guide::{GuideCommand, GuidePlayer, GuideResults, GuideSource, SharedGuidePlayer, require_same_origin};
+use crate::guide::{
+    GuideCommand, GuidePlayer, GuideResults, GuideSource, SharedGuidePlayer, require_same_origin,
+};
 use crate::page::{Message, Page};
 use crate::share_link::{WRITTEN_CHARS_MAX, percent_encode, truncate_for_error};
 use crate::storage::{Storage, StorageArea};
@@ -24,7 +26,11 @@ const ERROR_NOTICE_MS: u32 = 600_000;
 
 pub(super) fn store_results(storage: &dyn Storage, player: &GuidePlayer) {
     let text = player.results.to_text();
-    storage.write(StorageArea::Local, &GuideResults::storage_key(&player.source), &text);
+    storage.write(
+        StorageArea::Local,
+        &GuideResults::storage_key(&player.source),
+        &text,
+    );
     // Someone else's answer is not the user's work.
     if let Some(key) = GuideResults::storage_key_by_title(&player.guide)
         && (matches!(player.source, GuideSource::File(_))
@@ -35,13 +41,25 @@ pub(super) fn store_results(storage: &dyn Storage, player: &GuidePlayer) {
 }
 
 /// Whose answer this is, and which tasks it does not solve.
-fn grade_summary(guide: &Guide, answer: &AnswerFile, grades: &[Result<Solution, String>]) -> String {
+fn grade_summary(
+    guide: &Guide,
+    answer: &AnswerFile,
+    grades: &[Result<Solution, String>],
+) -> String {
     let solved = grades.iter().flatten().count();
-    let failures = (1..).zip(grades).filter_map(|(n, grade)| Some(format!(" Task {n}: {}", grade.as_ref().err()?)));
-    let (name, tasks) = (shorten(&answer.name, 100), pluralize(grades.len() as u64, "task", "tasks"));
+    let failures = (1..)
+        .zip(grades)
+        .filter_map(|(n, grade)| Some(format!(" Task {n}: {}", grade.as_ref().err()?)));
+    let (name, tasks) = (
+        shorten(&answer.name, 100),
+        pluralize(grades.len() as u64, "task", "tasks"),
+    );
     let programs = match answer.programs(guide).iter().flatten().count() {
         0 => String::new(),
-        count => format!(", not counting {}", pluralize(count as u64, "untested program", "untested programs")),
+        count => format!(
+            ", not counting {}",
+            pluralize(count as u64, "untested program", "untested programs")
+        ),
     };
     let failures: String = failures.take(ERRORS_MAX).collect();
     format!("The answer from {name} solves {solved} of {tasks}{programs}.{failures}")
@@ -53,7 +71,12 @@ pub(super) fn load_guide(page: &Page, source: GuideSource, step: usize, restored
     let from = Some(source.clone());
     let on_loaded = move |text: Result<String, String>| {
         platform.send(match text {
-            Ok(text) => Message::Command(Command::Guide(GuideCommand::Loaded { source: from, text, step, restored })),
+            Ok(text) => Message::Command(Command::Guide(GuideCommand::Loaded {
+                source: from,
+                text,
+                step,
+                restored,
+            })),
             Err(error) => Message::Command(Command::Guide(GuideCommand::LoadFailed(error))),
         });
     };
@@ -63,9 +86,9 @@ pub(super) fn load_guide(page: &Page, source: GuideSource, step: usize, restored
             Ok(path) => fetch_text(page, path, on_loaded),
             Err(error) => on_loaded(Err(error)),
         },
-        GuideSource::Packed(packed) => {
-            on_loaded(link_packing::unpack(packed).ok_or_else(|| "the link is damaged or incomplete".into()))
-        }
+        GuideSource::Packed(packed) => on_loaded(
+            link_packing::unpack(packed).ok_or_else(|| "the link is damaged or incomplete".into()),
+        ),
         GuideSource::Stored(_) => {
             let text = page
                 .platform
@@ -73,17 +96,25 @@ pub(super) fn load_guide(page: &Page, source: GuideSource, step: usize, restored
                 .load_saved(CUSTOM_GUIDE_STORAGE_KEY)
                 .into_iter()
                 .find(|text| GuideSource::from_text(text) == source);
-            on_loaded(
-                text.ok_or_else(|| "it was too long for this link; use Copy link in the guide, or its file".into()),
-            );
+            on_loaded(text.ok_or_else(|| {
+                "it was too long for this link; use Copy link in the guide, or its file".into()
+            }));
         }
     }
 }
 
 fn fetch_text(page: &Page, path: &str, on_loaded: impl FnOnce(Result<String, String>) + 'static) {
-    let missing = format!("the file “{}” is missing, or you are offline", truncate_for_error(path));
-    let on_done =
-        move |bytes: Option<Vec<u8>>| on_loaded(bytes.ok_or(missing).and_then(|bytes| Ok(decode(&bytes)?.text)));
+    let missing = format!(
+        "the file “{}” is missing, or you are offline",
+        truncate_for_error(path)
+    );
+    let on_done = move |bytes: Option<Vec<u8>>| {
+        on_loaded(
+            bytes
+                .ok_or(missing)
+                .and_then(|bytes| Ok(decode(&bytes)?.text)),
+        )
+    };
     page.platform.fetch(path, Box::new(on_done));
 }
 
@@ -93,7 +124,9 @@ fn parse_guide_or_answer(
     source: Option<&GuideSource>,
     text: &str,
 ) -> Result<(Guide, Option<AnswerFile>), String> {
-    let answer = Submission::is_answer_file(text).then(|| AnswerFile::parse(text)).transpose();
+    let answer = Submission::is_answer_file(text)
+        .then(|| AnswerFile::parse(text))
+        .transpose();
     let answer = answer.map_err(|e| format!("The answer cannot be opened. {e}"))?;
     let markdown = answer.as_ref().map_or(text, |answer| &answer.handout);
     // The build has rehearsed the built-in guides.
@@ -103,20 +136,40 @@ fn parse_guide_or_answer(
         check_guide(labs, markdown)
     };
     // An author sees what students will, so that no link can give the solutions away.
-    let guide = guide.and_then(|guide| if guide.is_assignment { students_copy(labs, &guide) } else { Ok(guide) });
+    let guide = guide.and_then(|guide| {
+        if guide.is_assignment {
+            students_copy(labs, &guide)
+        } else {
+            Ok(guide)
+        }
+    });
     Ok((guide.map_err(|errors| format_errors(&errors))?, answer))
 }
 
 fn students_copy(labs: Labs, checked: &Guide) -> Result<Guide, Vec<GuideError>> {
     let copy = Guide::parse(labs, &checked.handout)?;
     // The check may have chosen an earlier edition of a gallery program.
-    let has_same_starts = copy.steps.iter().zip(&checked.steps).all(|(a, b)| a.start == b.start);
-    if has_same_starts { Ok(copy) } else { check_guide(labs, &checked.handout) }
+    let has_same_starts = copy
+        .steps
+        .iter()
+        .zip(&checked.steps)
+        .all(|(a, b)| a.start == b.start);
+    if has_same_starts {
+        Ok(copy)
+    } else {
+        check_guide(labs, &checked.handout)
+    }
 }
 
 fn format_errors(errors: &[GuideError]) -> String {
     let mut lines = vec!["The guide cannot be opened.".to_string()];
-    let line = |e: &GuideError| format!("Line {}: {}.", e.line, shorten(e.message.trim_end_matches('.'), 300));
+    let line = |e: &GuideError| {
+        format!(
+            "Line {}: {}.",
+            e.line,
+            shorten(e.message.trim_end_matches('.'), 300)
+        )
+    };
     lines.extend(errors.iter().take(ERRORS_MAX).map(line));
     if errors.len() > ERRORS_MAX {
         lines.push(format!("There are {} errors in all.", errors.len()));
@@ -141,26 +194,43 @@ pub(super) fn open_guide_text(
             return Ok(());
         }
     };
-    let public_text = if answer.is_some() { text } else { &guide.handout };
-    let source =
-        source.filter(|s| !matches!(s, GuideSource::Packed(_))).unwrap_or_else(|| GuideSource::from_text(public_text));
+    let public_text = if answer.is_some() {
+        text
+    } else {
+        &guide.handout
+    };
+    let source = source
+        .filter(|s| !matches!(s, GuideSource::Packed(_)))
+        .unwrap_or_else(|| GuideSource::from_text(public_text));
     let may_store = !page.mode.is_embedded();
     if may_store && matches!(source, GuideSource::Stored(_)) {
-        page.platform.storage().save(CUSTOM_GUIDE_STORAGE_KEY, public_text);
+        page.platform
+            .storage()
+            .save(CUSTOM_GUIDE_STORAGE_KEY, public_text);
     }
-    let stored = page.platform.storage().read(StorageArea::Local, &GuideResults::storage_key(&source));
+    let stored = page
+        .platform
+        .storage()
+        .read(StorageArea::Local, &GuideResults::storage_key(&source));
     let earlier = || {
         page.platform
             .storage()
-            .read(StorageArea::Local, &GuideResults::storage_key_by_title(&guide)?)
+            .read(
+                StorageArea::Local,
+                &GuideResults::storage_key_by_title(&guide)?,
+            )
             .filter(|_| answer.is_none())
     };
-    let mut results = GuideResults::parse(&guide, &stored.clone().or_else(earlier).unwrap_or_default());
+    let mut results =
+        GuideResults::parse(&guide, &stored.clone().or_else(earlier).unwrap_or_default());
     // An answer opens as it was handed in. Only a reload keeps the changes made since.
-    let answer =
-        answer.filter(|_| !restored || stored.is_none()).map(|answer| (answer.verify_without_programs(&guide), answer));
-    let summary =
-        answer.as_ref().filter(|_| !restored).map(|(verdicts, answer)| grade_summary(&guide, answer, verdicts));
+    let answer = answer
+        .filter(|_| !restored || stored.is_none())
+        .map(|answer| (answer.verify_without_programs(&guide), answer));
+    let summary = answer
+        .as_ref()
+        .filter(|_| !restored)
+        .map(|(verdicts, answer)| grade_summary(&guide, answer, verdicts));
     if let Some((verdicts, answer)) = answer {
         results.adopt_submission(&guide, &answer, &verdicts);
     }
@@ -185,8 +255,14 @@ pub(super) fn open_guide_text(
 
 pub(super) fn copy_guide_link(page: &mut Page) {
     let link = with_player(page, |player, _| match &player.source {
-        GuideSource::File(path) => Ok(format!("{}#guide={}", page.platform.base_url(), percent_encode(path))),
-        _ if let Some(leak) = &player.guide.leak => Err(format!("line {}: {}", leak.line, leak.message)),
+        GuideSource::File(path) => Ok(format!(
+            "{}#guide={}",
+            page.platform.base_url(),
+            percent_encode(path)
+        )),
+        _ if let Some(leak) = &player.guide.leak => {
+            Err(format!("line {}: {}", leak.line, leak.message))
+        }
         _ => link_packing::link_with_content(&page.platform.base_url(), &player.guide.handout),
     });
     copy_or_save_link(page, link);
@@ -195,21 +271,26 @@ pub(super) fn copy_guide_link(page: &mut Page) {
 pub(super) fn copy_answer_link(page: &mut Page) {
     copy_or_save_link(
         page,
-        name_and_answer(page).map(|(_, json)| link_packing::link_with_content(&page.platform.base_url(), &json)),
+        name_and_answer(page)
+            .map(|(_, json)| link_packing::link_with_content(&page.platform.base_url(), &json)),
     );
 }
 
 pub(super) fn save_answer(page: &Page) {
     if let Some((name, json)) = name_and_answer(page) {
         let name = name.trim().replace(|c: char| !c.is_alphanumeric(), "-");
-        page.platform.download_text(&json, &format!("{name}.answer.json"), "application/json");
+        page.platform
+            .download_text(&json, &format!("{name}.answer.json"), "application/json");
     }
 }
 
 /// The student's name and the text of the answer file.
 fn name_and_answer(page: &Page) -> Option<(String, String)> {
     with_player(page, |player, _| {
-        Some((player.results.submission.as_ref()?.name.clone(), player.results.answer_json()?))
+        Some((
+            player.results.submission.as_ref()?.name.clone(),
+            player.results.answer_json()?,
+        ))
     })?
 }
 
@@ -231,7 +312,11 @@ fn copy_or_save_link(page: &mut Page, link: Option<Result<String, String>>) {
         } else {
             "Copied the link to the clipboard."
         };
-        platform.send(Message::Notice { text: text.into(), is_error: false });
+        platform.send(Message::Notice {
+            text: text.into(),
+            is_error: false,
+        });
     };
-    page.platform.copy_to_clipboard(&clipboard_text, Box::new(on_done));
+    page.platform
+        .copy_to_clipboard(&clipboard_text, Box::new(on_done));
 }

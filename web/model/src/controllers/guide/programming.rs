@@ -10,7 +10,8 @@ use lightcone_protocol::Lab;
 use lightcone_spec::Program;
 use lightcone_split::split_point;
 
-/// Keeps the results of one task's tests from being shown beside another task. `lab` is about to open.
+/// Keeps the results of one task's tests from being shown beside another task. `lab` is about to
+/// open.
 pub(super) fn close_other_test_results(page: &mut Page, lab: Option<&'static dyn Lab>) {
     let tests = |lab: &dyn Lab| lab.spec().program?.tests;
     let open_tests = tests(page.store.read().lab());
@@ -21,7 +22,9 @@ pub(super) fn close_other_test_results(page: &mut Page, lab: Option<&'static dyn
 
 /// Puts the student's program into the editor, if the current step is a programming task.
 pub(super) fn open_task_program(page: &mut Page) {
-    let Some(text) = with_player(page, |player, s| player.program_to_edit(s)).flatten() else { return };
+    let Some(text) = with_player(page, |player, s| player.program_to_edit(s)).flatten() else {
+        return;
+    };
     // A text that hangs must leave the page usable.
     let _non_blocking = page.platform.limit_program_time(PROGRAM_COMMAND_BUDGET_MS);
     // Undo must not lead to the starter code, which would replace the student's program.

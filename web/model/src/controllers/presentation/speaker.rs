@@ -22,28 +22,49 @@ impl SpeakerCue {
 
     fn from_guide(player: &GuidePlayer) -> SpeakerCue {
         let next = match &player.correct_answer {
-            _ if !player.has_unrevealed_solution() => {
-                player.guide.steps.get(player.current_step + 1).map(|step| step.title.clone())
-            }
+            _ if !player.has_unrevealed_solution() => player
+                .guide
+                .steps
+                .get(player.current_step + 1)
+                .map(|step| step.title.clone()),
             Some(answer) => Some(format!("The answer: {}", answer.text())),
             None => Some("The solution of the task".into()),
         };
-        SpeakerCue { notes: player.guide.steps[player.current_step].notes.clone(), next }
+        SpeakerCue {
+            notes: player.guide.steps[player.current_step].notes.clone(),
+            next,
+        }
     }
 
     fn from_run(plan: &PresentationPlan, s: &Session) -> SpeakerCue {
-        let (done, upcoming) = plan.steps.events.split_at(plan.steps.count_before(s.run().position()));
+        let (done, upcoming) = plan
+            .steps
+            .events
+            .split_at(plan.steps.count_before(s.run().position()));
         // Without notes of their own, speakers get the lab's explanation of the event.
-        let explanation = || plan.run.rule_for_event(plan.current_stop(s)?).map(|(text, _)| text);
-        let notes = done.last().map(|event| event.step.notes.clone()).filter(|notes| !notes.is_empty());
+        let explanation = || {
+            plan.run
+                .rule_for_event(plan.current_stop(s)?)
+                .map(|(text, _)| text)
+        };
+        let notes = done
+            .last()
+            .map(|event| event.step.notes.clone())
+            .filter(|notes| !notes.is_empty());
         let next = upcoming.first().map(|event| event.step.says.clone());
-        SpeakerCue { notes: notes.or_else(explanation).unwrap_or_default(), next }
+        SpeakerCue {
+            notes: notes.or_else(explanation).unwrap_or_default(),
+            next,
+        }
     }
 }
 
 pub(crate) fn open_speaker_view(page: &mut Page) {
     if !page.platform.open_speaker_view() {
-        page.notices.error("The browser blocked the speaker view. Allow pop-ups for this page and try again.".into());
+        page.notices.error(
+            "The browser blocked the speaker view. Allow pop-ups for this page and try again."
+                .into(),
+        );
     }
     // Otherwise the next Space would press the button again.
     page.platform.focus(Region::PresentationText);

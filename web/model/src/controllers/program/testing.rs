@@ -29,7 +29,10 @@ pub struct TestRun {
 impl TestRun {
     pub fn summary(&self) -> String {
         let report = &self.report;
-        let has_points = report.tests.iter().any(|test| test.max_points != 1.0 && !test.is_unchecked());
+        let has_points = report
+            .tests
+            .iter()
+            .any(|test| test.max_points != 1.0 && !test.is_unchecked());
         let points = if has_points {
             format!(" ({} of {} points)", report.points(), report.max_points())
         } else {
@@ -38,11 +41,11 @@ impl TestRun {
         match &self.error {
             Some(error) => format!("The tests did not finish. {error}"),
             None if self.is_running => "Testing…".into(),
-            None if self.has_hidden_tests => {
-                "The assignment’s rules were not checked, because this run does not include them. \
-                Open the tests file to check them. The results below are only for the program’s own scenarios."
-                    .into()
-            }
+            None if self.has_hidden_tests => "The assignment’s rules were not checked, because \
+                                              this run does not include them. Open the tests file \
+                                              to check them. The results below are only for the \
+                                              program’s own scenarios."
+                .into(),
             None => format!("{}{points}.", report.summary()),
         }
     }
@@ -50,21 +53,36 @@ impl TestRun {
 
 /// The link to a graded run has a tests file without tests.
 pub(super) fn has_hidden_tests(lab: &dyn Lab) -> bool {
-    lab.spec().program.is_some_and(|program| program.tests.is_some()) && test_cases(lab).is_empty()
+    lab.spec()
+        .program
+        .is_some_and(|program| program.tests.is_some())
+        && test_cases(lab).is_empty()
 }
 
 pub(super) fn start(page: &mut Page) {
     let lab = page.store.read().lab();
-    let Some(program) = lab.spec().program else { return };
+    let Some(program) = lab.spec().program else {
+        return;
+    };
     let has_hidden_tests = has_hidden_tests(lab);
     let tests = program.tests.filter(|_| !has_hidden_tests);
     let [processes, tests] = [program.processes, tests].map(|text| text.map(String::from));
     page.store.change(Session::pause);
     page.notices.dismiss();
     let report = TestReport::default();
-    page.program.tests =
-        Some(Rc::new(TestRun { program, report, is_running: true, has_hidden_tests, error: None, opened: None }));
-    let job = Job::Test(TestJob { program: program.source.into(), processes, tests });
+    page.program.tests = Some(Rc::new(TestRun {
+        program,
+        report,
+        is_running: true,
+        has_hidden_tests,
+        error: None,
+        opened: None,
+    }));
+    let job = Job::Test(TestJob {
+        program: program.source.into(),
+        processes,
+        tests,
+    });
     page.program.tests_worker = WorkerRole::Tests.spawn(page, &job);
     if page.program.tests_worker.is_none() {
         on_tests_message(page, WorkerMessage::Error(NO_WORKERS_MESSAGE.into()));
@@ -72,7 +90,9 @@ pub(super) fn start(page: &mut Page) {
 }
 
 pub(crate) fn on_tests_message(page: &mut Page, message: WorkerMessage) {
-    let Some(run) = page.program.tests.as_mut().map(Rc::make_mut) else { return };
+    let Some(run) = page.program.tests.as_mut().map(Rc::make_mut) else {
+        return;
+    };
     run.is_running = !message.is_final();
     match message {
         WorkerMessage::Testing(report) | WorkerMessage::Tested(report) => run.report = report,
@@ -80,17 +100,24 @@ pub(crate) fn on_tests_message(page: &mut Page, message: WorkerMessage) {
         _ => {}
     }
     if !run.is_running {
-        let TestRun { program, report, .. } = run.clone();
+        let TestRun {
+            program, report, ..
+        } = run.clone();
         page.program.tests_worker = None;
         guide::on_tests_finished(page, program, &report);
     }
 }
 
-/// Opens a failing run with the code that is in the editor now, so that it also shows whether a change has helped.
+/// Opens a failing run with the code that is in the editor now, so that it also shows whether a
+/// change has helped.
 pub(super) fn open_failure(page: &mut Page, index: usize) {
     let labs = page.labs();
-    let Some(run) = page.program.tests.as_mut().map(Rc::make_mut) else { return };
-    let Some(TestStatus::Failed { run: Some(failing), .. }) = run.report.tests.get(index).map(|test| &test.status)
+    let Some(run) = page.program.tests.as_mut().map(Rc::make_mut) else {
+        return;
+    };
+    let Some(TestStatus::Failed {
+        run: Some(failing), ..
+    }) = run.report.tests.get(index).map(|test| &test.status)
     else {
         return;
     };

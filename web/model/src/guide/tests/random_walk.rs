@@ -1,4 +1,5 @@
-//! A random walk through labs, scenarios and guides. Checks that no state leaks between runs and that playback works.
+//! A random walk through labs, scenarios and guides. Checks that no state leaks between runs and
+//! that playback works.
 
 use crate::command::SessionCommand;
 use crate::guide::{GuideCommand, GuidePlayer, GuideResults, GuideSource, PlaybackTarget};
@@ -26,17 +27,34 @@ impl RandomWalker {
     fn new() -> RandomWalker {
         let guide = |(id, path): (String, std::path::PathBuf)| {
             let name = crate::guide::find_name(&id).expect("a guide");
-            (name, lightcone_guides::build_guide(BUILT_IN, &path).expect("a guide"))
+            (
+                name,
+                lightcone_guides::build_guide(BUILT_IN, &path).expect("a guide"),
+            )
         };
-        let guides = lightcone_guides::guide_files().expect("the guides are there").into_iter().map(guide).collect();
+        let guides = lightcone_guides::guide_files()
+            .expect("the guides are there")
+            .into_iter()
+            .map(guide)
+            .collect();
         let session = crate::session::default_session();
-        RandomWalker { session, guides, player: None, target: None, random_counter: 0 }
+        RandomWalker {
+            session,
+            guides,
+            player: None,
+            target: None,
+            random_counter: 0,
+        }
     }
 
     /// A random index below `count`.
     fn random_index(&mut self, count: usize) -> usize {
         self.random_counter += 1;
-        in_range(random_u64(18, Purpose::Explore, 0, 0, self.random_counter), 0, count as u64 - 1) as usize
+        in_range(
+            random_u64(18, Purpose::Explore, 0, 0, self.random_counter),
+            0,
+            count as u64 - 1,
+        ) as usize
     }
 
     /// Opens a random scenario.
@@ -46,7 +64,8 @@ impl RandomWalker {
         let builtin = &spec.scenarios[self.random_index(spec.scenarios.len())];
         let scenario = labs::parse(&builtin.json()).expect("a scenario");
         self.target = None;
-        self.session.replace(Session::new(BUILT_IN, scenario), "open".into());
+        self.session
+            .replace(Session::new(BUILT_IN, scenario), "open".into());
         self.assert_fresh_session(&format!("{} {}", spec.id, builtin.id));
     }
 
@@ -57,7 +76,10 @@ impl RandomWalker {
             s.highlighted_events().is_empty() && s.clocks_hidden_from().is_none(),
             "{context}: a guide's signs live on"
         );
-        assert!(s.selected() == [None, None] && s.hover().is_none(), "{context}: something is chosen");
+        assert!(
+            s.selected() == [None, None] && s.hover().is_none(),
+            "{context}: something is chosen"
+        );
         assert!(
             s.comparison().is_none() && s.load_test().is_none() && s.long_seek_progress().is_none(),
             "{context}: work goes on"
@@ -73,8 +95,16 @@ impl RandomWalker {
         }
         assert!(s.view_us() > before, "{context}: the clock does not run");
         if let Some(player) = &self.player {
-            let is_same_lab = s.lab().spec().id == player.lab_at_step(player.current_step).expect("a lab").spec().id;
-            assert!(is_same_lab || player.is_other_scenario_open(s), "{context}: a guide speaks of another lab");
+            let is_same_lab = s.lab().spec().id
+                == player
+                    .lab_at_step(player.current_step)
+                    .expect("a lab")
+                    .spec()
+                    .id;
+            assert!(
+                is_same_lab || player.is_other_scenario_open(s),
+                "{context}: a guide speaks of another lab"
+            );
         }
     }
 
@@ -91,12 +121,16 @@ impl RandomWalker {
 
     /// Handles a command as the page does.
     fn handle(&mut self, command: GuideCommand) {
-        let Some(player) = &mut self.player else { return };
+        let Some(player) = &mut self.player else {
+            return;
+        };
         let s = &mut self.session;
         let step = match command {
             GuideCommand::GoToStep(step) => step.min(player.guide.steps.len() - 1),
             GuideCommand::ShowSolution if !player.is_other_scenario_open(s) => {
-                self.target = player.show_solution(s, true).expect("the step has a solution");
+                self.target = player
+                    .show_solution(s, true)
+                    .expect("the step has a solution");
                 return;
             }
             GuideCommand::Leave => {
@@ -111,7 +145,9 @@ impl RandomWalker {
             let first = labs::parse(&lab.spec().scenarios[0].json()).expect("a scenario");
             s.replace(Session::new(BUILT_IN, first), String::new());
         }
-        self.target = player.go_to_step(s, step, true).expect("the guide has this step");
+        self.target = player
+            .go_to_step(s, step, true)
+            .expect("the guide has this step");
         assert!(!player.is_other_scenario_open(s) && player.current_step == step);
     }
 
@@ -130,7 +166,10 @@ impl RandomWalker {
             SessionCommand::SetAxis(Axis::Story),
             SessionCommand::SetClockLabels(ClockLabels::Vector),
             SessionCommand::Speed { faster: true },
-            SessionCommand::Zoom { factor: 0.5, centre: 0.3 },
+            SessionCommand::Zoom {
+                factor: 0.5,
+                centre: 0.3,
+            },
             SessionCommand::Settle,
         ];
         match self.random_index(commands.len() + 3) {

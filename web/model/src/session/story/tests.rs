@@ -9,8 +9,15 @@ use lightcone_spec::LinkChange;
 use lightcone_trace::Action;
 
 fn open(lab: &str, scenario: &str) -> Session {
-    let builtin = labs::find(lab).expect("a lab").spec().scenario(scenario).expect("a scenario");
-    let mut session = Session::new(BUILT_IN, labs::parse(&builtin.json()).expect("a valid scenario"));
+    let builtin = labs::find(lab)
+        .expect("a lab")
+        .spec()
+        .scenario(scenario)
+        .expect("a scenario");
+    let mut session = Session::new(
+        BUILT_IN,
+        labs::parse(&builtin.json()).expect("a valid scenario"),
+    );
     session.update_framing();
     session
 }
@@ -22,7 +29,11 @@ fn open_at_end(lab: &str, scenario: &str) -> Session {
 }
 
 fn texts(session: &Session) -> Vec<&str> {
-    session.steps().iter().map(|step| step.event.step.says.as_str()).collect()
+    session
+        .steps()
+        .iter()
+        .map(|step| step.event.step.says.as_str())
+        .collect()
 }
 
 fn play_to_end(session: &mut Session) {
@@ -40,11 +51,19 @@ fn perform(session: &mut Session, action: Action) {
 
 fn leaders(session: &Session) -> Vec<&str> {
     let processes = session.frame().processes.iter();
-    processes.filter(|p| p.band.as_ref().is_some_and(|band| band.word == "leader")).map(|p| p.name.as_str()).collect()
+    processes
+        .filter(|p| p.band.as_ref().is_some_and(|band| band.word == "leader"))
+        .map(|p| p.name.as_str())
+        .collect()
 }
 
 fn action_of(options: Vec<FaultOption>, label: &str) -> Action {
-    match options.into_iter().find(|option| option.label == label).expect(label).command {
+    match options
+        .into_iter()
+        .find(|option| option.label == label)
+        .expect(label)
+        .command
+    {
         Command::Action(action) => action,
         other => panic!("{label} is {other:?}"),
     }
@@ -77,10 +96,19 @@ fn playback_rests_for_a_second_at_each_step() {
     let mut frames_at_step = vec![0; session.steps().len()];
     while session.is_playing() {
         session.tick(0.05);
-        let step = session.steps().iter().position(|step| step.at_us as f64 == session.view_us());
-        step.into_iter().for_each(|index| frames_at_step[index] += 1);
+        let step = session
+            .steps()
+            .iter()
+            .position(|step| step.at_us as f64 == session.view_us());
+        step.into_iter()
+            .for_each(|index| frames_at_step[index] += 1);
     }
-    assert!(frames_at_step.iter().all(|frames| (19..=30).contains(frames)), "{frames_at_step:?}");
+    assert!(
+        frames_at_step
+            .iter()
+            .all(|frames| (19..=30).contains(frames)),
+        "{frames_at_step:?}"
+    );
     assert!(session.is_at_end());
 }
 
@@ -90,29 +118,52 @@ fn an_isolated_leader_is_replaced_beyond_the_scenarios_end() {
     let end_us = session.end_us();
     session.seek_time(840_000.0);
     let old_leader = leaders(&session)[0].to_string();
-    let isolate = action_of(partition_options(&session), &format!("Isolate {old_leader}"));
+    let isolate = action_of(
+        partition_options(&session),
+        &format!("Isolate {old_leader}"),
+    );
     perform(&mut session, isolate);
     assert!(session.end_us() > end_us && session.is_at_end());
-    let new_leader = leaders(&session).into_iter().find(|name| *name != old_leader).expect("a new leader");
+    let new_leader = leaders(&session)
+        .into_iter()
+        .find(|name| *name != old_leader)
+        .expect("a new leader");
     let sentences = texts(&session);
     let expected = format!("{old_leader} is cut off from the others. {new_leader} wins term 2");
-    assert!(sentences.iter().any(|text| text.starts_with(&expected)), "{sentences:?}");
-    let reason = session.run().rule_for_event(session.steps()[0].explained).map(|(text, _)| text);
-    assert_eq!(reason, Some(format!("A majority has voted for {old_leader} in term 1.")));
+    assert!(
+        sentences.iter().any(|text| text.starts_with(&expected)),
+        "{sentences:?}"
+    );
+    let reason = session
+        .run()
+        .rule_for_event(session.steps()[0].explained)
+        .map(|(text, _)| text);
+    assert_eq!(
+        reason,
+        Some(format!("A majority has voted for {old_leader} in term 1."))
+    );
 }
 
 #[test]
 fn a_users_own_steps_stay_and_later_actions_add_theirs() {
     let mut session = open_at_end("raft-lock", "intro");
-    session.edit_steps(StepEdit::Delete(1)).expect("there is such a step");
+    session
+        .edit_steps(StepEdit::Delete(1))
+        .expect("there is such a step");
     let before: Vec<String> = texts(&session).into_iter().map(String::from).collect();
     let crash = action_of(crash_options(&session), "Crash S1");
     perform(&mut session, crash);
     assert_eq!(texts(&session)[..before.len()], before);
     assert!(texts(&session)[before.len()].starts_with("S1 crashes. "));
-    let reopened = Session::new(BUILT_IN, labs::parse(&session.scenario().to_json()).expect("a saved scenario"));
+    let reopened = Session::new(
+        BUILT_IN,
+        labs::parse(&session.scenario().to_json()).expect("a saved scenario"),
+    );
     assert_eq!(texts(&reopened), texts(&session));
-    let offered: Vec<String> = recovery_options(&session).into_iter().map(|option| option.label).collect();
+    let offered: Vec<String> = recovery_options(&session)
+        .into_iter()
+        .map(|option| option.label)
+        .collect();
     assert_eq!(offered, ["Restart S1"]);
 }
 
@@ -120,8 +171,14 @@ fn a_users_own_steps_stay_and_later_actions_add_theirs() {
 fn a_minority_has_the_leader_and_a_client() {
     let session = open_at_end("raft-lock", "intro");
     let options = partition_options(&session);
-    let minority = options.iter().find(|option| option.label == "Cut off a minority").expect("five servers have one");
-    assert_eq!((leaders(&session), minority.note.as_str()), (vec!["S1"], "S1, S2, client_A"));
+    let minority = options
+        .iter()
+        .find(|option| option.label == "Cut off a minority")
+        .expect("five servers have one");
+    assert_eq!(
+        (leaders(&session), minority.note.as_str()),
+        (vec!["S1"], "S1, S2, client_A")
+    );
 }
 
 #[test]
@@ -129,14 +186,30 @@ fn a_network_setting_at_the_end_replays_the_run_as_a_branch() {
     let mut session = open_at_end("total-order", "intro");
     let hash = session.run().hash();
     assert!(session.has_nothing_left_to_send());
-    session.replay_with_network(LinkChange { loss_ppm: Some(500_000), ..LinkChange::default() }, "50% loss");
-    assert_eq!((session.view_us(), session.is_playing(), session.tree().branches().len()), (0.0, true, 2));
+    session.replay_with_network(
+        LinkChange {
+            loss_ppm: Some(500_000),
+            ..LinkChange::default()
+        },
+        "50% loss",
+    );
+    assert_eq!(
+        (
+            session.view_us(),
+            session.is_playing(),
+            session.tree().branches().len()
+        ),
+        (0.0, true, 2)
+    );
     assert!(!session.has_nothing_left_to_send());
     play_to_end(&mut session);
     let trace = session.run().trace();
     assert!((0..trace.len()).any(|id| trace.record(id).kind == RecordKind::Drop));
     session.undo();
-    assert_eq!((session.tree().branches().len(), session.run().hash()), (1, hash));
+    assert_eq!(
+        (session.tree().branches().len(), session.run().hash()),
+        (1, hash)
+    );
 }
 
 #[test]
@@ -144,7 +217,10 @@ fn edited_steps_are_stored_in_the_scenario_and_leave_the_run_alone() {
     let mut session = open_at_end("raft-lock", "intro-crash");
     let (hash, original) = (session.run().hash(), session.steps().to_vec());
     let first_send = (0..).find(|id| session.run().trace().record(*id).kind == RecordKind::Send);
-    assert_eq!(session.edit_steps(StepEdit::Add), Err("Select an event that has no step yet.".into()));
+    assert_eq!(
+        session.edit_steps(StepEdit::Add),
+        Err("Select an event that has no step yet.".into())
+    );
     session.handle(SessionCommand::Select(first_send));
     for edit in [
         StepEdit::Add,
@@ -155,13 +231,31 @@ fn edited_steps_are_stored_in_the_scenario_and_leave_the_run_alone() {
     ] {
         session.edit_steps(edit).expect("the edit is valid");
     }
-    assert!(session.edit_steps(StepEdit::SetText(0, " ".into())).is_err());
-    let mut reopened = Session::new(BUILT_IN, labs::parse(&session.scenario().to_json()).expect("a saved scenario"));
+    assert!(
+        session
+            .edit_steps(StepEdit::SetText(0, " ".into()))
+            .is_err()
+    );
+    let mut reopened = Session::new(
+        BUILT_IN,
+        labs::parse(&session.scenario().to_json()).expect("a saved scenario"),
+    );
     reopened.update_framing();
     let says = |index: usize| original[index].event.step.says.as_str();
-    assert_eq!(texts(&reopened), ["S1 asks <b>for</b> votes.", says(1), says(0), says(2)]);
+    assert_eq!(
+        texts(&reopened),
+        ["S1 asks <b>for</b> votes.", says(1), says(0), says(2)]
+    );
     let events: Vec<RecordId> = reopened.steps().iter().map(|step| step.event.id).collect();
-    assert_eq!(events, [first_send.unwrap(), original[0].event.id, original[1].event.id, original[2].event.id]);
+    assert_eq!(
+        events,
+        [
+            first_send.unwrap(),
+            original[0].event.id,
+            original[1].event.id,
+            original[2].event.id
+        ]
+    );
     assert_eq!(reopened.steps()[0].event.step.notes, "Ask the class.");
     reopened.seek_edge(true);
     assert_eq!(reopened.run().hash(), hash);

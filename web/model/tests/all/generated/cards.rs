@@ -45,5 +45,7 @@ fn write_svg(scene: &Scene, width: i32) -> String {
 
 /// A nested `<svg>` clips its content, and needs no id as a `<clipPath>` would.
 fn clipped(x: f32, width: f32, content: &str) -> String {
-    format!(r#"<svg x="{x}" width="{width}" height="{HEIGHT_PX}" viewBox="{x} 0 {width} {HEIGHT_PX}">{content}</svg>"#)
+    format!(
+        r#"<svg x="{x}" width="{width}" height="{HEIGHT_PX}" viewBox="{x} 0 {width} {HEIGHT_PX}">{content}</svg>"#
+    )
 }

@@ -1,4 +1,5 @@
-//! Records every answer of the interpreter that a visitor needs to watch a program's scenarios and to step through them.
+//! Records every answer of the interpreter that a visitor needs to watch a program's scenarios and
+//! to step through them.
 
 use super::{Files, assert_current, committed};
 use lightcone_core::labs::{self, BUILT_IN, program};
@@ -13,17 +14,25 @@ thread_local! {
     static RECORDING: RefCell<Recording> = RefCell::default();
 }
 
-/// A process has one interpreter and loads each program once, so these tests must not share theirs with others.
+/// A process has one interpreter and loads each program once, so these tests must not share theirs
+/// with others.
 fn in_own_process(name: &str, test: fn()) {
     const VARIABLE: &str = "LIGHTCONE_OWN_PROCESS";
     if std::env::var_os(VARIABLE).is_some() {
         return test();
     }
     let mut child = Command::new(std::env::current_exe().unwrap());
-    let output =
-        child.args(["--exact", &format!("generated::recordings::{name}")]).env(VARIABLE, "1").output().unwrap();
+    let output = child
+        .args(["--exact", &format!("generated::recordings::{name}")])
+        .env(VARIABLE, "1")
+        .output()
+        .unwrap();
     let printed = String::from_utf8_lossy(&output.stdout);
-    assert!(printed.contains(" 1 passed;"), "{}", printed.replace("test result", "result"));
+    assert!(
+        printed.contains(" 1 passed;"),
+        "{}",
+        printed.replace("test result", "result")
+    );
 }
 
 fn call_and_record(request: &[u8]) -> Option<Vec<u8>> {
@@ -33,10 +42,18 @@ fn call_and_record(request: &[u8]) -> Option<Vec<u8>> {
 }
 
 fn record_gallery() -> Files {
-    program::install(program::Interpreter { is_available: || true, call: call_and_record });
+    program::install(program::Interpreter {
+        is_available: || true,
+        call: call_and_record,
+    });
     let (mut files, mut index) = (Files::new(), BTreeMap::new());
     for example in program::examples::ALL {
-        let links = visit_program(&format!("{}/{}", labs::PROGRAMMABLE[0].spec().id, example.id)).unwrap();
+        let links = visit_program(&format!(
+            "{}/{}",
+            labs::PROGRAMMABLE[0].spec().id,
+            example.id
+        ))
+        .unwrap();
         let recording = RECORDING.take();
         if links.is_empty() {
             continue;
@@ -44,20 +61,33 @@ fn record_gallery() -> Files {
         // Hosts compress by extension, and would send a .bin file as it is.
         let file = format!("{}.txt", example.id);
         files.insert(format!("{file}.gz"), recording.to_bytes());
-        index.extend(links.iter().filter_map(link_key).map(|key| (key, file.clone())));
+        index.extend(
+            links
+                .iter()
+                .filter_map(link_key)
+                .map(|key| (key, file.clone())),
+        );
     }
-    files.insert(format!("{INDEX_FILE}.gz"), serde_json::to_vec(&index).unwrap());
+    files.insert(
+        format!("{INDEX_FILE}.gz"),
+        serde_json::to_vec(&index).unwrap(),
+    );
     files
 }
 
 /// Visits a program's scenarios. Returns the links that lead to them.
 fn visit_program(lab: &str) -> Result<Vec<LinkTarget>, String> {
-    let spec = labs::find(lab).ok_or(format!("{lab} does not load"))?.spec();
+    let spec = labs::find(lab)
+        .ok_or(format!("{lab} does not load"))?
+        .spec();
     let mut links = vec![LinkTarget::Builtin(lab.into(), None)];
     for builtin in spec.scenarios {
         let scenario = labs::parse(&builtin.json()).map_err(|error| format!("{lab}: {error}"))?;
         links.push(LinkTarget::Builtin(lab.into(), Some(builtin.id.into())));
-        for session in [Session::new(BUILT_IN, scenario.clone()), Session::open_ended(BUILT_IN, scenario)] {
+        for session in [
+            Session::new(BUILT_IN, scenario.clone()),
+            Session::open_ended(BUILT_IN, scenario),
+        ] {
             if !session.is_gallery_algorithm() {
                 // It opens with the editor, and so waits for everything.
                 return Ok(Vec::new());
@@ -92,7 +122,9 @@ fn look_at_views(session: &Session) {
 
 #[test]
 fn all_are_current() {
-    in_own_process("all_are_current", || assert_current("recordings", &record_gallery()));
+    in_own_process("all_are_current", || {
+        assert_current("recordings", &record_gallery())
+    });
 }
 
 #[test]
@@ -108,11 +140,15 @@ fn replay(request: &[u8]) -> Option<Vec<u8>> {
 
 fn play_paxos() {
     let files = committed("recordings");
-    let index: serde_json::Value = serde_json::from_slice(&files[&format!("{INDEX_FILE}.gz")]).unwrap();
+    let index: serde_json::Value =
+        serde_json::from_slice(&files[&format!("{INDEX_FILE}.gz")]).unwrap();
     let file = |link| index[link_key(&Link::parse(BUILT_IN, link).target).unwrap()].as_str();
     assert_eq!(file("lab=program/first"), None);
     let recording = &files[&format!("{}.gz", file("lab=program/paxos").unwrap())];
-    program::install(program::Interpreter { is_available: || true, call: replay });
+    program::install(program::Interpreter {
+        is_available: || true,
+        call: replay,
+    });
     // The program has another number here than when it was recorded.
     RECORDING.set(Recording::from_bytes(recording).unwrap());
 
@@ -123,7 +159,17 @@ fn play_paxos() {
         session.seek_time(session.end_us() * fraction);
         assert!(!session.panels().is_empty());
     }
-    let sentences: Vec<&str> = session.steps().iter().map(|step| step.event.step.says.as_str()).collect();
-    assert_eq!(sentences, ["A majority has promised, so P2 proposes x.", "A majority has accepted. P2 learns x."]);
+    let sentences: Vec<&str> = session
+        .steps()
+        .iter()
+        .map(|step| step.event.step.says.as_str())
+        .collect();
+    assert_eq!(
+        sentences,
+        [
+            "A majority has promised, so P2 proposes x.",
+            "A majority has accepted. P2 learns x."
+        ]
+    );
     assert!(!session.run().is_violated());
 }

@@ -35,7 +35,11 @@ fn midpoint(a: Point, b: Point) -> Point {
 
 impl DrawGesture {
     pub(super) fn new(scene: &Scene, at: Point) -> DrawGesture {
-        DrawGesture { scene: scene.clone(), start: at, current: at }
+        DrawGesture {
+            scene: scene.clone(),
+            start: at,
+            current: at,
+        }
     }
 
     fn is_click(&self) -> bool {
@@ -44,56 +48,107 @@ impl DrawGesture {
 
     fn lane_point(&self, s: &Session, node: NodeId, at: Point) -> LanePoint {
         let (first, length) = self.scene.plot_span();
-        s.first_free_point(node, px_to_us(s, (first, length), self.scene.along(at).0.clamp(first, first + length)))
+        s.first_free_point(
+            node,
+            px_to_us(
+                s,
+                (first, length),
+                self.scene.along(at).0.clamp(first, first + length),
+            ),
+        )
     }
 
     /// The event under the press. A request's flag stands for the event below it.
     fn pressed_event(&self, s: &Session) -> Option<RecordId> {
         let trace = s.run().trace();
-        let id = self.scene.event_at(self.start).filter(|id| *id < trace.len() && s.lane_point_of(*id).is_some())?;
-        Some(id + RecordId::from(trace.record(id).kind == RecordKind::Request && id + 1 < trace.len()))
+        let id = self
+            .scene
+            .event_at(self.start)
+            .filter(|id| *id < trace.len() && s.lane_point_of(*id).is_some())?;
+        Some(
+            id + RecordId::from(
+                trace.record(id).kind == RecordKind::Request && id + 1 < trace.len(),
+            ),
+        )
     }
 
     /// The message or move that the drag would make.
     fn draw_command(&self, s: &Session) -> Option<DrawCommand> {
-        let (first, last) = (self.scene.nearest_lane(self.start)?, self.scene.nearest_lane(self.current)?);
+        let (first, last) = (
+            self.scene.nearest_lane(self.start)?,
+            self.scene.nearest_lane(self.current)?,
+        );
         let end = self.lane_point(s, last, self.current);
         if first == last {
-            return Some(DrawCommand::Move(s.lane_point_of(self.pressed_event(s)?)?, end.at_us));
+            return Some(DrawCommand::Move(
+                s.lane_point_of(self.pressed_event(s)?)?,
+                end.at_us,
+            ));
         }
         let start = self.lane_point(s, first, self.start);
-        let is_backwards = self.scene.along(self.current).0 < self.scene.along(self.start).0 - BACKWARDS_PX;
-        let (from, to) = if is_backwards { (end, start) } else { (start, end) };
-        Some(DrawCommand::AddMessage { from, to, text: s.unused_message_text() })
+        let is_backwards =
+            self.scene.along(self.current).0 < self.scene.along(self.start).0 - BACKWARDS_PX;
+        let (from, to) = if is_backwards {
+            (end, start)
+        } else {
+            (start, end)
+        };
+        Some(DrawCommand::AddMessage {
+            from,
+            to,
+            text: s.unused_message_text(),
+        })
     }
 
     pub(super) fn outcome(&self, s: &Session) -> GestureOutcome {
-        let command = |command| GestureOutcome { command: Some(command), label: None };
+        let command = |command| GestureOutcome {
+            command: Some(command),
+            label: None,
+        };
         if !self.is_click() {
             let Some(edit) = self.draw_command(s) else {
                 let delta = self.scene.along(self.start).0 - self.scene.along(self.current).0;
-                return command(Command::Session(SessionCommand::Pan((delta / self.scene.plot_span().1).into())));
+                return command(Command::Session(SessionCommand::Pan(
+                    (delta / self.scene.plot_span().1).into(),
+                )));
             };
             let label = match &edit {
-                DrawCommand::AddMessage { from, text, .. } => {
-                    Some(MessageLabel { send_point: *from, at: midpoint(self.start, self.current), text: text.clone() })
-                }
+                DrawCommand::AddMessage { from, text, .. } => Some(MessageLabel {
+                    send_point: *from,
+                    at: midpoint(self.start, self.current),
+                    text: text.clone(),
+                }),
                 _ => None,
             };
-            return GestureOutcome { label, ..command(Command::Draw(edit)) };
+            return GestureOutcome {
+                label,
+                ..command(Command::Draw(edit))
+            };
         }
-        let lane =
-            self.scene.lane_at(self.start).filter(|_| self.scene.plot.is_some_and(|plot| plot.contains(self.start)));
-        let arrow = self.scene.arrow_at(self.start).filter(|arrow| arrow.origin < s.run().trace().len());
+        let lane = self.scene.lane_at(self.start).filter(|_| {
+            self.scene
+                .plot
+                .is_some_and(|plot| plot.contains(self.start))
+        });
+        let arrow = self
+            .scene
+            .arrow_at(self.start)
+            .filter(|arrow| arrow.origin < s.run().trace().len());
         match (self.pressed_event(s), lane, arrow) {
-            (None, Some(node), _) => {
-                command(Command::Draw(DrawCommand::AddLocalEvent(self.lane_point(s, node, self.start))))
-            }
+            (None, Some(node), _) => command(Command::Draw(DrawCommand::AddLocalEvent(
+                self.lane_point(s, node, self.start),
+            ))),
             (None, _, Some(arrow)) => {
-                let label = s.lane_point_of(arrow.origin).zip(s.message_text(arrow.origin));
+                let label = s
+                    .lane_point_of(arrow.origin)
+                    .zip(s.message_text(arrow.origin));
                 GestureOutcome {
                     command: None,
-                    label: label.map(|(send, text)| MessageLabel { send_point: send, at: self.start, text }),
+                    label: label.map(|(send, text)| MessageLabel {
+                        send_point: send,
+                        at: self.start,
+                        text,
+                    }),
                 }
             }
             (event, ..) => command(Command::Session(SessionCommand::Select(event))),
@@ -104,25 +159,34 @@ impl DrawGesture {
         let name = |lane_point: LanePoint| &s.run().display_names()[usize::from(lane_point.node)];
         let point = |lane_point: LanePoint| {
             self.scene.along((
-                fraction_to_px(self.scene.plot_span(), s.fraction_of_time(lane_point.at_us as f64)),
+                fraction_to_px(
+                    self.scene.plot_span(),
+                    s.fraction_of_time(lane_point.at_us as f64),
+                ),
                 self.scene.lanes[usize::from(lane_point.node)],
             ))
         };
         let (from, to, caption) = match self.draw_command(s) {
             _ if self.is_click() => return html! {},
-            Some(DrawCommand::AddMessage { from, to, .. }) => {
-                (point(from), point(to), format!("{} → {}", name(from), name(to)))
-            }
-            Some(DrawCommand::Move(from, at_us)) => {
-                (point(from), point(LanePoint { at_us, ..from }), format!("{} ms", at_us / 1_000))
-            }
+            Some(DrawCommand::AddMessage { from, to, .. }) => (
+                point(from),
+                point(to),
+                format!("{} → {}", name(from), name(to)),
+            ),
+            Some(DrawCommand::Move(from, at_us)) => (
+                point(from),
+                point(LanePoint { at_us, ..from }),
+                format!("{} ms", at_us / 1_000),
+            ),
             _ => (self.start, self.current, String::new()),
         };
         let [x1, y1, x2, y2, above] = [from.0, from.1, to.0, to.1, to.1 - 14.0].map(format_number);
-        html! { <>
-            <line class="moved" {x1} {y1} x2={x2.clone()} y2={y2.clone()} />
-            <circle class="handle" cx={x2.clone()} cy={y2} r="6" />
-            <@{"text"} x={x2} y={above} text-anchor="middle">{ caption }</@>
-        </> }
+        html! {
+            <>
+                <line class="moved" {x1} {y1} x2={x2.clone()} y2={y2.clone()} />
+                <circle class="handle" cx={x2.clone()} cy={y2} r="6" />
+                <@{"text"} x={x2} y={above} text-anchor="middle">{ caption }</@>
+            </>
+        }
     }
 }

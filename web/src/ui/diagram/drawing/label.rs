@@ -24,7 +24,13 @@ pub(super) struct Props {
 
 /// Saves the text when it loses the focus.
 #[component]
-pub(super) fn MessageLabelField(Props { label, on_command, on_close }: &Props) -> Html {
+pub(super) fn MessageLabelField(
+    Props {
+        label,
+        on_command,
+        on_close,
+    }: &Props,
+) -> Html {
     let field = use_node_ref();
     use_effect_with((label.clone(), field.clone()), |(label, field)| {
         if let Some(field) = field.cast::<HtmlInputElement>() {
@@ -49,7 +55,8 @@ pub(super) fn MessageLabelField(Props { label, on_command, on_close }: &Props) -
         move |e: KeyboardEvent| {
             let field: HtmlInputElement = e.target_unchecked_into();
             // Until the user types or moves the caret, keys apply to the arrow.
-            let untouched = field.value() == text && field.selection_start() != field.selection_end();
+            let untouched =
+                field.value() == text && field.selection_start() != field.selection_end();
             match e.key().as_str() {
                 "Enter" if !e.is_composing() => {}
                 "Escape" => field.set_value(&text),
@@ -69,9 +76,23 @@ pub(super) fn MessageLabelField(Props { label, on_command, on_close }: &Props) -
     });
     html! {
         <div class="arrow-label" style={format!("--x:{}px;top:{}px", label.at.0, label.at.1)}>
-            <input type="text" ref={field} aria-label="Message text" autocomplete="off" autocapitalize="off" {onblur} {onkeydown} />
+            <input
+                type="text"
+                ref={field}
+                aria-label="Message text"
+                autocomplete="off"
+                autocapitalize="off"
+                {onblur}
+                {onkeydown}
+            />
             // Taking the focus would close the field before the click arrives.
-            <button aria-label="Delete message" onmousedown={|e: MouseEvent| e.prevent_default()} {onclick}>{ "Delete" }</button>
+            <button
+                aria-label="Delete message"
+                onmousedown={|e: MouseEvent| e.prevent_default()}
+                {onclick}
+            >
+                { "Delete" }
+            </button>
         </div>
     }
 }

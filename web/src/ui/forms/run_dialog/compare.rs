@@ -30,24 +30,43 @@ pub(crate) fn CompareDialog(props: &ControlProps) -> Html {
     let (selected, typed) = (use_state(|| 0), use_state(|| None::<String>));
     let option = &options[*selected];
     let target = match (&option.target, &*typed) {
-        (CompareTarget::Setting(field, _), Some(json)) => CompareTarget::Setting(field, json.clone()),
+        (CompareTarget::Setting(field, _), Some(json)) => {
+            CompareTarget::Setting(field, json.clone())
+        }
         (target, _) => target.clone(),
     };
-    let (set_selected, clear_typed, set_typed) = (selected.setter(), typed.setter(), typed.setter());
+    let (set_selected, clear_typed, set_typed) =
+        (selected.setter(), typed.setter(), typed.setter());
     let onchange = move |e: Event| {
         set_selected.set(event_value(&e).parse().unwrap_or(0));
         clear_typed.set(None);
     };
-    let values = render_value_rows(&scenario, &target, Callback::from(move |json| set_typed.set(Some(json))));
+    let values = render_value_rows(
+        &scenario,
+        &target,
+        Callback::from(move |json| set_typed.set(Some(json))),
+    );
     let lab = scenario.lab;
     let submit = Callback::from(move |()| compare_commands(&scenario, &target));
     html! {
-        <FormDialog title="Compare runs" manual_page="using.html#compare-runs" {lab} submit_label="Compare" {submit} on_command={&props.on_command}>
-            <label class="row"><span>{ "What differs" }</span>
+        <FormDialog
+            title="Compare runs"
+            manual_page="using.html#compare-runs"
+            {lab}
+            submit_label="Compare"
+            {submit}
+            on_command={&props.on_command}
+        >
+            <label class="row">
+                <span>{ "What differs" }</span>
                 <select {onchange}>
                     for label in GROUPS {
                         <optgroup {label}>
-                            { for options.iter().enumerate().filter(|(_, o)| o.group == label).map(|(n, o)| select_option(n, n == *selected, &o.name)) }
+                            { for options
+                                .iter()
+                                .enumerate()
+                                .filter(|(_, o)| o.group == label)
+                                .map(|(n, o)| select_option(n, n == *selected, &o.name)) }
                         </optgroup>
                     }
                 </select>
@@ -60,7 +79,11 @@ pub(crate) fn CompareDialog(props: &ControlProps) -> Html {
 
 fn compare_options(current: &Scenario) -> Vec<CompareOption> {
     let spec = current.lab.spec();
-    let mut params: Vec<&Param> = spec.setup.iter().filter(|param| spec.shows != Some(param.name)).collect();
+    let mut params: Vec<&Param> = spec
+        .setup
+        .iter()
+        .filter(|param| spec.shows != Some(param.name))
+        .collect();
     // Variants of the protocol come before numbers.
     params.sort_by_key(|param| !matches!(param.takes, ParamType::Choice(_) | ParamType::Bool));
     let settings = params.into_iter().filter_map(|param| {
@@ -68,7 +91,12 @@ fn compare_options(current: &Scenario) -> Vec<CompareOption> {
             param.name,
             suggest_other_value(param, &compare_settings::setting_value(current, param))?,
         );
-        Some(CompareOption { group: GROUPS[0], name: param.label(), description: param.says, target })
+        Some(CompareOption {
+            group: GROUPS[0],
+            name: param.label(),
+            description: param.says,
+            target,
+        })
     });
     let switches = spec.switches.iter().map(|switch| CompareOption {
         group: GROUPS[1],
@@ -77,9 +105,16 @@ fn compare_options(current: &Scenario) -> Vec<CompareOption> {
         target: CompareTarget::Switch(switch.name),
     });
     let scenarios = spec.scenarios.iter().map(|builtin| {
-        let name =
-            labs::parse(&builtin.json()).map_or_else(|_| identifier_to_words(builtin.id), |scenario| scenario.title);
-        CompareOption { group: GROUPS[2], name, description: builtin.watch, target: CompareTarget::Builtin(builtin.id) }
+        let name = labs::parse(&builtin.json()).map_or_else(
+            |_| identifier_to_words(builtin.id),
+            |scenario| scenario.title,
+        );
+        CompareOption {
+            group: GROUPS[2],
+            name,
+            description: builtin.watch,
+            target: CompareTarget::Builtin(builtin.id),
+        }
     });
     settings.chain(switches).chain(scenarios).collect()
 }
@@ -88,35 +123,68 @@ fn compare_options(current: &Scenario) -> Vec<CompareOption> {
 fn suggest_other_value(param: &Param, value: &Value) -> Option<String> {
     Some(match (param.takes, value) {
         (_, Value::Bool(enabled)) => (!enabled).to_string(),
-        (ParamType::Choice(words), Value::Text(word)) => quote(words.iter().find(|other| *other != word)?),
-        (ParamType::Int { max, .. }, Value::Int(n)) => if *n < max { n + 1 } else { n.saturating_sub(1) }.to_string(),
+        (ParamType::Choice(words), Value::Text(word)) => {
+            quote(words.iter().find(|other| *other != word)?)
+        }
+        (ParamType::Int { max, .. }, Value::Int(n)) => {
+            if *n < max { n + 1 } else { n.saturating_sub(1) }.to_string()
+        }
         (ParamType::Millis { max_us, .. }, Value::Int(us)) => millis_text((us * 2).min(max_us)),
         (_, Value::Range(min, max)) => format!("[{},{}]", millis_text(*min), millis_text(max * 2)),
         _ => return None,
     })
 }
 
-fn render_value_rows(scenario: &Scenario, target: &CompareTarget, on_change: Callback<String>) -> Html {
-    let CompareTarget::Setting(field, json) = target else { return Html::default() };
-    let Some(param) = scenario.lab.spec().setup.iter().find(|param| param.name == *field) else {
+fn render_value_rows(
+    scenario: &Scenario,
+    target: &CompareTarget,
+    on_change: Callback<String>,
+) -> Html {
+    let CompareTarget::Setting(field, json) = target else {
+        return Html::default();
+    };
+    let Some(param) = scenario
+        .lab
+        .spec()
+        .setup
+        .iter()
+        .find(|param| param.name == *field)
+    else {
         return Html::default();
     };
     let current_value = compare_settings::setting_value(scenario, param);
     let value = JsonValue::parse(json)
         .and_then(|doc| param.takes.read(&doc, &[], &[]))
         .unwrap_or_else(|_| current_value.clone());
-    html! { <>
-        <div class="row"><span>{ "This run" }</span><b>{ compare_settings::format_value(BUILT_IN, param, &current_value) }</b></div>
-        <SettingInput key={*field} {param} {value} {on_change} label="Other run" />
-    </> }
+    html! {
+        <>
+            <div class="row">
+                <span>{ "This run" }</span>
+                <b>{ compare_settings::format_value(BUILT_IN, param, &current_value) }</b>
+            </div>
+            <SettingInput key={*field} {param} {value} {on_change} label="Other run" />
+        </>
+    }
 }
 
-fn compare_commands(scenario: &Scenario, target: &CompareTarget) -> Result<Vec<Command>, InputError> {
+fn compare_commands(
+    scenario: &Scenario,
+    target: &CompareTarget,
+) -> Result<Vec<Command>, InputError> {
     if let CompareTarget::Setting(field, json) = target
-        && compare_settings::describe_differences(BUILT_IN, scenario, &scenario.with_setup_field(field, json)?)
-            .is_empty()
+        && compare_settings::describe_differences(
+            BUILT_IN,
+            scenario,
+            &scenario.with_setup_field(field, json)?,
+        )
+        .is_empty()
     {
-        return Err(InputError::new("other run", "choose a value that differs from this run's"));
+        return Err(InputError::new(
+            "other run",
+            "choose a value that differs from this run's",
+        ));
     }
-    Ok(vec![Command::Branch(BranchCommand::CompareWithNew(target.clone()))])
+    Ok(vec![Command::Branch(BranchCommand::CompareWithNew(
+        target.clone(),
+    ))])
 }

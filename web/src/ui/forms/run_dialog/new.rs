@@ -11,9 +11,13 @@ use yew::prelude::*;
 fn select_row(name: &'static str, options: Vec<&str>, selected: &UseStateHandle<usize>) -> Html {
     let set = selected.setter();
     html! {
-        <label class="row"><span>{ name }</span>
+        <label class="row">
+            <span>{ name }</span>
             <select onchange={move |e: Event| set.set(event_value(&e).parse().unwrap_or(0))}>
-                { for options.iter().enumerate().map(|(n, text)| select_option(n, n == **selected, text)) }
+                { for options
+                    .iter()
+                    .enumerate()
+                    .map(|(n, text)| select_option(n, n == **selected, text)) }
             </select>
         </label>
     }
@@ -21,19 +25,38 @@ fn select_row(name: &'static str, options: Vec<&str>, selected: &UseStateHandle<
 
 #[component]
 pub(crate) fn NewRunDialog(props: &ControlProps) -> Html {
-    let lab_index = use_state(|| LABS.iter().position(|lab| *lab == props.model.get().lab()).unwrap_or(0));
+    let lab_index = use_state(|| {
+        LABS.iter()
+            .position(|lab| *lab == props.model.get().lab())
+            .unwrap_or(0)
+    });
     let (lab, example_index) = (LABS[*lab_index], use_state(|| 0));
     let examples = lab.script_profile().examples;
-    let text = examples
-        .get(*example_index)
-        .map_or_else(|| format!("lab {}\ntitle My run\n", lab.spec().id), |text| text.to_string());
-    let submit = Callback::from(move |()| Ok(vec![Command::Script(ScriptCommand::Start(text.clone()))]));
-    let titles = examples.iter().map(|text| script::title(text).unwrap_or("Example")).chain(["Empty script"]);
+    let text = examples.get(*example_index).map_or_else(
+        || format!("lab {}\ntitle My run\n", lab.spec().id),
+        |text| text.to_string(),
+    );
+    let submit =
+        Callback::from(move |()| Ok(vec![Command::Script(ScriptCommand::Start(text.clone()))]));
+    let titles = examples
+        .iter()
+        .map(|text| script::title(text).unwrap_or("Example"))
+        .chain(["Empty script"]);
     html! {
-        <FormDialog title="New run" manual_page="using.html#your-own-run" {lab} submit_label="Create run" {submit} on_command={&props.on_command}>
+        <FormDialog
+            title="New run"
+            manual_page="using.html#your-own-run"
+            {lab}
+            submit_label="Create run"
+            {submit}
+            on_command={&props.on_command}
+        >
             { select_row("Lab", LABS.iter().map(|lab| lab.spec().title).collect(), &lab_index) }
             { select_row("Start from", titles.collect(), &example_index) }
-            <p class="says">{ "You write the events in order, or click them. The textbook’s protocol fills in the rest." }</p>
+            <p class="says">
+                { "You write the events in order, or click them. The textbook’s protocol fills \
+                 in the rest." }
+            </p>
         </FormDialog>
     }
 }

@@ -10,21 +10,38 @@ const CHARS_MAX: usize = 200;
 const DEPTH_MAX: usize = 4;
 
 pub(super) fn render_details(spec: &LabSpec, json: &str) -> Html {
-    let fields = JsonValue::parse(json).map(|doc| format_fields(&doc, 0)).unwrap_or_default();
+    let fields = JsonValue::parse(json)
+        .map(|doc| format_fields(&doc, 0))
+        .unwrap_or_default();
     if fields.is_empty() {
         return html! {};
     }
-    let row = |(name, value): &(String, String)| html! { <><dt>{ spec.plain_name(&name.replace(' ', "_")) }</dt><dd>{ shorten(value, CHARS_MAX) }</dd></> };
+    let row = |(name, value): &(String, String)| {
+        html! {
+            <>
+                <dt>{ spec.plain_name(&name.replace(' ', "_")) }</dt>
+                <dd>{ shorten(value, CHARS_MAX) }</dd>
+            </>
+        }
+    };
     html! {
         <>
-            <details class="data state" open=true><summary>{ "Data" }</summary><dl>{ for fields.iter().map(row) }</dl></details>
-            <details class="data"><summary>{ "JSON" }</summary><pre tabindex="0">{ pretty(json) }</pre></details>
+            <details class="data state" open=true>
+                <summary>{ "Data" }</summary>
+                <dl>{ for fields.iter().map(row) }</dl>
+            </details>
+            <details class="data">
+                <summary>{ "JSON" }</summary>
+                <pre tabindex="0">{ pretty(json) }</pre>
+            </details>
         </>
     }
 }
 
 fn format_fields(doc: &JsonValue<'_>, depth: usize) -> Vec<(String, String)> {
-    let Ok(mut object) = doc.object() else { return Vec::new() };
+    let Ok(mut object) = doc.object() else {
+        return Vec::new();
+    };
     let keys = object.keys();
     let field = |key: String| {
         let value = object.take(&key)?;
@@ -42,13 +59,23 @@ fn format_value(doc: &JsonValue<'_>, depth: usize) -> String {
     let parts: Vec<String> = if depth > DEPTH_MAX {
         return "…".into();
     } else if let Ok(items) = doc.list() {
-        items.iter().take(CHARS_MAX).map(|item| format_value(item, depth + 1)).collect()
+        items
+            .iter()
+            .take(CHARS_MAX)
+            .map(|item| format_value(item, depth + 1))
+            .collect()
     } else if doc.is_object() || doc.is_null() {
-        format_fields(doc, depth + 1).iter().map(|(name, value)| format!("{name}: {value}")).collect()
+        format_fields(doc, depth + 1)
+            .iter()
+            .map(|(name, value)| format!("{name}: {value}"))
+            .collect()
     } else if let Ok(yes) = doc.bool() {
         return if yes { "yes" } else { "no" }.into();
     } else {
-        return doc.payload().map(|value| value.display_text()).unwrap_or_default();
+        return doc
+            .payload()
+            .map(|value| value.display_text())
+            .unwrap_or_default();
     };
     match (parts.is_empty(), depth) {
         (true, _) => "none".into(),

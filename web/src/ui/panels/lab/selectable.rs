@@ -1,4 +1,5 @@
-//! Selectable items such as cache lines. A click shows one on the lanes; hovering highlights it in all panels.
+//! Selectable items such as cache lines. A click shows one on the lanes; hovering highlights it in
+//! all panels.
 
 use lightcone_core::base::json::quote;
 use lightcone_core::trace::frame::SelectableRow;
@@ -23,21 +24,46 @@ const ITEM_KEY_ATTRIBUTE: &str = "data-thing";
 impl SelectionContext {
     /// A button that toggles an item's selection.
     fn render_item_button(&self, name: Html, key: &str, selected: bool) -> Html {
-        let Some(field) = self.setup_field else { return name };
+        let Some(field) = self.setup_field else {
+            return name;
+        };
         let json = quote(if selected { "" } else { key });
-        let onclick = self.on_command.reform(move |_: MouseEvent| Command::SetSetupField(field, json.clone()));
-        let title = if selected { "Shown on the lanes. Click to deselect." } else { "Show on the lanes" };
-        html! { <button class="thing" aria-pressed={selected.to_string()} {title} {onclick}>{ name }</button> }
+        let onclick = self
+            .on_command
+            .reform(move |_: MouseEvent| Command::SetSetupField(field, json.clone()));
+        let title = if selected {
+            "Shown on the lanes. Click to deselect."
+        } else {
+            "Show on the lanes"
+        };
+        html! {
+            <button class="thing" aria-pressed={selected.to_string()} {title} {onclick}>
+                { name }
+            </button>
+        }
     }
 
     /// The same button, invisible over a drawing.
     pub(super) fn render_hotspot(&self, label: &str, key: &str, selected: bool) -> Html {
-        let button = self.render_item_button(html! { <span class="sr">{ label }</span> }, key, selected);
-        html! { <span class={self.item_classes(key, selected)} data-thing={key.to_string()}>{ button }</span> }
+        let button = self.render_item_button(
+            html! {
+                <span class="sr">{ label }</span>
+            },
+            key,
+            selected,
+        );
+        html! {
+            <span class={self.item_classes(key, selected)} data-thing={key.to_string()}>
+                { button }
+            </span>
+        }
     }
 
     fn item_classes(&self, key: &str, selected: bool) -> Classes {
-        classes!((!key.is_empty() && *self.hovered == key).then_some("lit"), selected.then_some("chosen"))
+        classes!(
+            (!key.is_empty() && *self.hovered == key).then_some("lit"),
+            selected.then_some("chosen")
+        )
     }
 
     /// Wraps a panel to track the hovered item.
@@ -46,7 +72,8 @@ impl SelectionContext {
             let row = e
                 .and_then(|t| t.dyn_into::<Element>().ok())
                 .and_then(|t| t.closest(&format!("[{ITEM_KEY_ATTRIBUTE}]")).ok()?);
-            row.and_then(|row| row.get_attribute(ITEM_KEY_ATTRIBUTE)).unwrap_or_default()
+            row.and_then(|row| row.get_attribute(ITEM_KEY_ATTRIBUTE))
+                .unwrap_or_default()
         };
         let set = {
             let hovered = self.hovered.clone();
@@ -72,18 +99,32 @@ impl SelectionContext {
         };
         let (out, blur) = (set.clone(), set);
         html! {
-            <div class="panel" onpointerover={over} onpointerleave={move |_: PointerEvent| out(hovered_or_focused(None))}
-                onfocusin={focus} onfocusout={move |_: FocusEvent| blur(String::new())}>
+            <div
+                class="panel"
+                onpointerover={over}
+                onpointerleave={move |_: PointerEvent| out(hovered_or_focused(None))}
+                onfocusin={focus}
+                onfocusout={move |_: FocusEvent| blur(String::new())}
+            >
                 { content }
             </div>
         }
     }
 
     pub(super) fn render_row(&self, row: &SelectableRow) -> Html {
-        let cell = |c: &lightcone_core::trace::frame::Cell| html! { <td class={super::highlight_class(c.mark)}>{ super::text_with_why_link(&c.text, c.why, &self.on_command) }</td> };
+        let cell = |c: &lightcone_core::trace::frame::Cell| {
+            html! {
+                <td class={super::highlight_class(c.mark)}>
+                    { super::text_with_why_link(&c.text, c.why, &self.on_command) }
+                </td>
+            }
+        };
         html! {
             <tr class={self.item_classes(&row.key, row.chosen)} data-thing={row.key.clone()}>
-                <th scope="row">{ self.render_item_button(row.name.as_str().into(), &row.key, row.chosen) }</th>{ for row.cells.iter().map(cell) }
+                <th scope="row">
+                    { self.render_item_button(row.name.as_str().into(), &row.key, row.chosen) }
+                </th>
+                { for row.cells.iter().map(cell) }
             </tr>
         }
     }

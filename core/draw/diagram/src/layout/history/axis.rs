@@ -28,12 +28,24 @@ pub(super) struct HistoryAxis {
 }
 
 impl HistoryAxis {
-    pub(super) fn new(history: &History, judgements: &[CheckResult], bars: &[OperationBar]) -> HistoryAxis {
+    pub(super) fn new(
+        history: &History,
+        judgements: &[CheckResult],
+        bars: &[OperationBar],
+    ) -> HistoryAxis {
         let mut endpoints: Vec<Endpoint> = Vec::with_capacity(2 * bars.len());
         for (bar, place) in bars.iter().enumerate() {
             let operation = &history.operations[place.operation];
-            endpoints.push(Endpoint { position: operation.invoked.place, bar, is_return: false });
-            endpoints.extend(operation.returned.map(|mark| Endpoint { position: mark.place, bar, is_return: true }));
+            endpoints.push(Endpoint {
+                position: operation.invoked.place,
+                bar,
+                is_return: false,
+            });
+            endpoints.extend(operation.returned.map(|mark| Endpoint {
+                position: mark.place,
+                bar,
+                is_return: true,
+            }));
         }
         endpoints.sort_by_key(|end| (end.position, end.is_return));
         // Per operation: the indices of its call and return in `endpoints`.
@@ -44,19 +56,29 @@ impl HistoryAxis {
                 span.1 = Some(n);
             }
         }
-        let slots: Vec<Vec<(usize, usize)>> =
-            judgements.iter().map(|judgement| linearization_slots(judgement, &spans)).collect();
+        let slots: Vec<Vec<(usize, usize)>> = judgements
+            .iter()
+            .map(|judgement| linearization_slots(judgement, &spans))
+            .collect();
         let mut counts = vec![0; endpoints.len()];
         for order in &slots {
             let mut own: BTreeMap<usize, usize> = BTreeMap::new();
-            order.iter().for_each(|(_, slot)| *own.entry(*slot).or_default() += 1);
-            own.into_iter().for_each(|(slot, count)| counts[slot] = counts[slot].max(count));
+            order
+                .iter()
+                .for_each(|(_, slot)| *own.entry(*slot).or_default() += 1);
+            own.into_iter()
+                .for_each(|(slot, count)| counts[slot] = counts[slot].max(count));
         }
         let xs = endpoint_xs(&endpoints, bars, &counts, &spans);
         let last = xs.last().copied().unwrap_or(0.0);
         let slot_range = |slot: usize| {
             let from = xs[slot];
-            (from, xs.get(slot + 1).copied().unwrap_or(from + counts[slot] as f32 * POINT_WIDTH_PX + STEP_PX))
+            (
+                from,
+                xs.get(slot + 1)
+                    .copied()
+                    .unwrap_or(from + counts[slot] as f32 * POINT_WIDTH_PX + STEP_PX),
+            )
         };
         let mut linearization_xs = BTreeMap::new();
         for order in &slots {
@@ -72,13 +94,25 @@ impl HistoryAxis {
         for bar in bars {
             let (call, returned) = spans[&bar.operation];
             let from = xs[call];
-            let open = (from + bar.label_width())
-                .max(linearization_xs.get(&bar.operation).map_or(0.0, |x| x + POINT_RADIUS_PX + 3.0));
+            let open = (from + bar.label_width()).max(
+                linearization_xs
+                    .get(&bar.operation)
+                    .map_or(0.0, |x| x + POINT_RADIUS_PX + 3.0),
+            );
             ranges.insert(bar.operation, (from, returned.map_or(open, |n| xs[n])));
         }
         let width = ranges.values().map(|(_, to)| *to).fold(last, f32::max) + TAIL_PX + MARGIN_PX;
-        let endpoints = endpoints.iter().zip(xs).map(|(end, x)| (end.position, x)).collect();
-        HistoryAxis { endpoints, ranges, linearization_xs, width }
+        let endpoints = endpoints
+            .iter()
+            .zip(xs)
+            .map(|(end, x)| (end.position, x))
+            .collect();
+        HistoryAxis {
+            endpoints,
+            ranges,
+            linearization_xs,
+            width,
+        }
     }
 
     pub(super) fn x_range(&self, operation: usize) -> (f32, f32) {
@@ -93,7 +127,10 @@ impl HistoryAxis {
     /// The x halfway between the calls or returns on either side of a history position.
     pub(super) fn x_at_position(&self, place: usize) -> f32 {
         let next = self.endpoints.partition_point(|(other, _)| *other <= place);
-        match (next.checked_sub(1).map(|n| self.endpoints[n].1), self.endpoints.get(next)) {
+        match (
+            next.checked_sub(1).map(|n| self.endpoints[n].1),
+            self.endpoints.get(next),
+        ) {
             (Some(before), Some((_, after))) => f32::midpoint(before, *after),
             (None, Some((_, after))) => after - STEP_PX / 2.0,
             (Some(before), None) => before + STEP_PX / 2.0,
@@ -102,7 +139,8 @@ impl HistoryAxis {
     }
 }
 
-/// Pairs each operation with the call or return after which it took effect, as near its middle as the order allows.
+/// Pairs each operation with the call or return after which it took effect, as near its middle as
+/// the order allows.
 fn linearization_slots(
     judgement: &CheckResult,
     spans: &BTreeMap<usize, (usize, Option<usize>)>,
@@ -121,7 +159,9 @@ fn linearization_slots(
     let mut latest = usize::MAX;
     for (n, slot) in slots.iter_mut().rev() {
         // An operation that never returned takes its earliest slot.
-        latest = latest.min(spans[n].1.map_or(*slot, |returned| returned - 1)).max(*slot);
+        latest = latest
+            .min(spans[n].1.map_or(*slot, |returned| returned - 1))
+            .max(*slot);
         *slot = usize::midpoint(*slot, latest);
     }
     slots
@@ -136,9 +176,15 @@ fn endpoint_xs(
 ) -> Vec<f32> {
     let mut xs: Vec<f32> = Vec::with_capacity(endpoints.len());
     for (n, end) in endpoints.iter().enumerate() {
-        let before = xs.last().map_or(STEP_PX, |x| x + (counts[n - 1] as f32 * POINT_WIDTH_PX + 4.0).max(STEP_PX));
+        let before = xs.last().map_or(STEP_PX, |x| {
+            x + (counts[n - 1] as f32 * POINT_WIDTH_PX + 4.0).max(STEP_PX)
+        });
         let bar = &bars[end.bar];
-        let label_end = if end.is_return { xs[spans[&bar.operation].0] + bar.label_width() } else { 0.0 };
+        let label_end = if end.is_return {
+            xs[spans[&bar.operation].0] + bar.label_width()
+        } else {
+            0.0
+        };
         xs.push(before.max(label_end));
     }
     xs

@@ -1,8 +1,8 @@
 //! Draws the part of a history that is in a viewport, or in one row of a figure.
 
 use super::{
-    BAR_PX, BAR_TOP_PX, FAULT_ROW_PX, HistoryGeometry, HistoryViewport, KEY_ROW_PX, OperationBar, POINT_RADIUS_PX,
-    ROW_PX, VIOLATION_ROW_PX, ViolationRole,
+    BAR_PX, BAR_TOP_PX, FAULT_ROW_PX, HistoryGeometry, HistoryViewport, KEY_ROW_PX, OperationBar,
+    POINT_RADIUS_PX, ROW_PX, VIOLATION_ROW_PX, ViolationRole,
 };
 use crate::font::text_width;
 use crate::label_placer::{FORBIDDEN, Size};
@@ -20,10 +20,26 @@ const STRETCH_MAX: Point = (6.0, 2.0);
 const UNREACHED_ALPHA: f32 = 0.4;
 const CORNER_RADIUS: f32 = 4.0;
 const BAR_KEYS: [BandKey; 4] = [
-    BandKey { letter: "", meaning: "Update", hue: Hue::Blue },
-    BandKey { letter: "", meaning: "Read", hue: Hue::Grey },
-    BandKey { letter: "×", meaning: "Fails the check", hue: Hue::Red },
-    BandKey { letter: "", meaning: "Conflicts with it (bold)", hue: Hue::Amber },
+    BandKey {
+        letter: "",
+        meaning: "Update",
+        hue: Hue::Blue,
+    },
+    BandKey {
+        letter: "",
+        meaning: "Read",
+        hue: Hue::Grey,
+    },
+    BandKey {
+        letter: "×",
+        meaning: "Fails the check",
+        hue: Hue::Red,
+    },
+    BandKey {
+        letter: "",
+        meaning: "Conflicts with it (bold)",
+        hue: Hue::Amber,
+    },
 ];
 
 impl OperationBar {
@@ -63,7 +79,14 @@ impl<'a> Window<'a> {
         );
         let above = ((plot.h - geometry.height * stretch.1) / 2.0).clamp(0.0, 2.0 * ROW_PX);
         let origin = (plot.x - viewport.scroll.0, top + above - viewport.scroll.1);
-        Window { geometry, viewport, names, plot, origin, stretch }
+        Window {
+            geometry,
+            viewport,
+            names,
+            plot,
+            origin,
+            stretch,
+        }
     }
 
     /// Starts the window at a position of the axis.
@@ -99,27 +122,44 @@ impl<'a> Window<'a> {
     /// An operation's bar and label.
     pub(super) fn area(&self, bar: &OperationBar) -> Rect {
         let rect = self.bar_rect(bar);
-        Rect { y: rect.y - BAR_TOP_PX, h: BAR_TOP_PX + BAR_PX, ..rect }
+        Rect {
+            y: rect.y - BAR_TOP_PX,
+            h: BAR_TOP_PX + BAR_PX,
+            ..rect
+        }
     }
 
     pub(super) fn draw(&self) -> Scene {
         let ((width, height), clip) = (self.viewport.size, self.plot.padded(2.0, 0.0));
-        let scene = Scene { width, height, plot: Some(self.plot), clip: Some(clip), ..Scene::default() };
+        let scene = Scene {
+            width,
+            height,
+            plot: Some(self.plot),
+            clip: Some(clip),
+            ..Scene::default()
+        };
         let mut painter = Painter::new(scene, clip, Vec::new(), ROW_PX);
         self.draw_header(&mut painter);
         self.draw_lanes(&mut painter);
         let is_visible = |bar: &&OperationBar| {
             let area = self.area(bar);
-            Rect { w: self.x(bar.tail.unwrap_or(bar.to)) - area.x, ..area }.overlaps(&self.plot)
+            Rect {
+                w: self.x(bar.tail.unwrap_or(bar.to)) - area.x,
+                ..area
+            }
+            .overlaps(&self.plot)
         };
         let bars: Vec<&OperationBar> = self.geometry.bars.iter().filter(is_visible).collect();
         bars.iter().for_each(|bar| self.draw_bar(&mut painter, bar));
         self.draw_orders(&mut painter);
         self.draw_violation(&mut painter);
         // The label of a bar that an edge cuts takes what room the others leave.
-        let is_cut = |bar: &OperationBar| self.x(bar.from) < self.plot.x || self.x(bar.to) > self.right();
+        let is_cut =
+            |bar: &OperationBar| self.x(bar.from) < self.plot.x || self.x(bar.to) > self.right();
         for cut in [false, true] {
-            bars.iter().filter(|bar| is_cut(bar) == cut).for_each(|bar| self.label_bar(&mut painter, bar));
+            bars.iter()
+                .filter(|bar| is_cut(bar) == cut)
+                .for_each(|bar| self.label_bar(&mut painter, bar));
         }
         self.describe(&mut painter.scene);
         painter.finish()
@@ -134,12 +174,18 @@ impl<'a> Window<'a> {
             }
         }
         for (from, to, line, label) in &self.geometry.faults {
-            let (x, y) = (self.x(*from).max(self.plot.x), RULER_HEIGHT + *line as f32 * FAULT_ROW_PX);
+            let (x, y) = (
+                self.x(*from).max(self.plot.x),
+                RULER_HEIGHT + *line as f32 * FAULT_ROW_PX,
+            );
             let w = self.x(*to).min(self.right()) - x;
             if w < 2.0 {
                 continue;
             }
-            for (h, alpha) in [((self.viewport.size.1 - y - 8.0).max(0.0), 0.08), (FAULT_ROW_PX - 2.0, 0.2)] {
+            for (h, alpha) in [
+                ((self.viewport.size.1 - y - 8.0).max(0.0), 0.08),
+                (FAULT_ROW_PX - 2.0, 0.2),
+            ] {
                 painter.add_unclipped(Shape::Fill(Rect { x, y, w, h }), ColourRole::Hatch, alpha);
             }
             let label = truncate_to_width(label, SMALL_FONT, false, w - 8.0);
@@ -170,41 +216,67 @@ impl<'a> Window<'a> {
     }
 
     fn draw_bar(&self, painter: &mut Painter, bar: &OperationBar) {
-        let (rect, id, ink) = (self.bar_rect(bar), bar.operation as u32, ColourRole::ink(bar.hue()));
+        let (rect, id, ink) = (
+            self.bar_rect(bar),
+            bar.operation as u32,
+            ColourRole::ink(bar.hue()),
+        );
         let alpha = if bar.reached { 1.0 } else { UNREACHED_ALPHA };
         painter.owner = Some(ShapeOwner::Event(id));
         // Otherwise the lane would show through a pale bar.
-        painter.add(Shape::Fill(rect.padded(0.0, -CORNER_RADIUS)), ColourRole::Paper, 1.0);
+        painter.add(
+            Shape::Fill(rect.padded(0.0, -CORNER_RADIUS)),
+            ColourRole::Paper,
+            1.0,
+        );
         painter.draw_box(rect, CORNER_RADIUS, bar.hue(), alpha);
         if let Some(tail) = bar.tail {
             for y in [rect.y, rect.y + rect.h] {
-                painter.line([(rect.x + rect.w, y), (self.x(tail), y)], 1.1, Some((4.0, 3.0)), ink, alpha);
+                painter.line(
+                    [(rect.x + rect.w, y), (self.x(tail), y)],
+                    1.1,
+                    Some((4.0, 3.0)),
+                    ink,
+                    alpha,
+                );
             }
         }
         if bar.role == ViolationRole::Unplaceable {
             let centre = (rect.x + rect.w / 2.0, rect.y + rect.h / 2.0);
-            cross(centre, 5.0, 2.4).into_iter().for_each(|stroke| painter.add(stroke, ink, 1.0));
+            cross(centre, 5.0, 2.4)
+                .into_iter()
+                .for_each(|stroke| painter.add(stroke, ink, 1.0));
         }
         painter.owner = None;
         if self.viewport.chosen == Some(bar.operation) {
             painter.draw_outline(rect.padded(3.0, 3.0), 6.0, ColourRole::Accent);
         }
-        painter.scene.events.push(EventHitbox { id, at: (rect.x, rect.y), folded: false });
+        painter.scene.events.push(EventHitbox {
+            id,
+            at: (rect.x, rect.y),
+            folded: false,
+        });
         painter.scene.ballots.push((self.area(bar), id));
     }
 
     fn label_bar(&self, painter: &mut Painter, bar: &OperationBar) {
         let style = match bar.role {
-            ViolationRole::Uninvolved if bar.reached => TextStyle { ink: ColourRole::Text, ..TextStyle::MUTED },
+            ViolationRole::Uninvolved if bar.reached => TextStyle {
+                ink: ColourRole::Text,
+                ..TextStyle::MUTED
+            },
             ViolationRole::Uninvolved => TextStyle::MUTED,
             _ => TextStyle::bold(SMALL_FONT, ColourRole::ink(bar.hue())),
         };
         let text = truncate_to_width(&bar.label, style.size, style.bold, self.plot.w);
         let (rect, Size { w, h }) = (self.bar_rect(bar), painter.text_size(&text, style));
-        let [left, right] = [rect.x + 1.0, rect.x + rect.w - w - 3.0].map(|x| x.min(self.right() - w).max(self.plot.x));
+        let [left, right] = [rect.x + 1.0, rect.x + rect.w - w - 3.0]
+            .map(|x| x.min(self.right() - w).max(self.plot.x));
         let (above, below) = (rect.y - h - 3.0, rect.y + rect.h + 1.0);
         let places = [(left, above, 0.0), (right, above, 0.1), (left, below, 9.0)];
-        let mut places = places.into_iter().map(|(x, y, cost)| (Rect { x, y, w, h }, cost));
+        let mut places = places
+            .into_iter()
+            .map(|(x, y, cost)| (Rect { x, y, w, h }, cost));
         if rect.overlaps(&self.plot)
             && let Some(place) = painter.placer.place(&mut places, FORBIDDEN)
         {
@@ -216,7 +288,10 @@ impl<'a> Window<'a> {
     fn draw_orders(&self, painter: &mut Painter) {
         let place = |(x, y): Point| (self.x(x), self.y(y));
         for order in &self.geometry.linearization_points {
-            for [from, to] in order.windows(2).map(|pair| [place(pair[0].0), place(pair[1].0)]) {
+            for [from, to] in order
+                .windows(2)
+                .map(|pair| [place(pair[0].0), place(pair[1].0)])
+            {
                 if from.0.max(to.0) > self.plot.x && from.0.min(to.0) < self.right() {
                     painter.line([from, to], 1.3, None, ColourRole::Text, 0.55);
                     painter.placer.add_line(from, to, 1.0, 0);
@@ -231,28 +306,71 @@ impl<'a> Window<'a> {
     }
 
     fn draw_violation(&self, painter: &mut Painter) {
-        let Some((at, label)) = &self.geometry.violation else { return };
-        let (x, style) = (self.x(*at), TextStyle::bold(SMALL_FONT, ColourRole::Bad).with_halo());
+        let Some((at, label)) = &self.geometry.violation else {
+            return;
+        };
+        let (x, style) = (
+            self.x(*at),
+            TextStyle::bold(SMALL_FONT, ColourRole::Bad).with_halo(),
+        );
         if x <= self.plot.x || x > self.right() {
             return;
         }
-        let (from, to) = ((x, self.plot.y - VIOLATION_ROW_PX), (x, self.viewport.size.1 - 8.0));
-        painter.add_unclipped(Shape::Line { from, to, width: 1.6, dash: Some((5.0, 4.0)) }, style.ink, 1.0);
+        let (from, to) = (
+            (x, self.plot.y - VIOLATION_ROW_PX),
+            (x, self.viewport.size.1 - 8.0),
+        );
+        painter.add_unclipped(
+            Shape::Line {
+                from,
+                to,
+                width: 1.6,
+                dash: Some((5.0, 4.0)),
+            },
+            style.ink,
+            1.0,
+        );
         let fits_before = x > text_width(label, style.size, true) + 6.0;
-        let (x, anchor) = if fits_before { (x - 6.0, TextAnchor::End) } else { (x + 6.0, TextAnchor::Start) };
-        painter.add_unclipped(style.shape((x, self.plot.y - 6.0), anchor, label.clone()), style.ink, 1.0);
+        let (x, anchor) = if fits_before {
+            (x - 6.0, TextAnchor::End)
+        } else {
+            (x + 6.0, TextAnchor::Start)
+        };
+        painter.add_unclipped(
+            style.shape((x, self.plot.y - 6.0), anchor, label.clone()),
+            style.ink,
+            1.0,
+        );
     }
 
     fn describe(&self, scene: &mut Scene) {
-        let HistoryGeometry { bars, linearization_points, .. } = self.geometry;
-        let used = BAR_KEYS.into_iter().filter(|key| bars.iter().any(|bar| bar.hue() == key.hue));
-        scene.legend = used.map(|key| (LegendSymbol::Band(key), key.meaning)).collect();
+        let HistoryGeometry {
+            bars,
+            linearization_points,
+            ..
+        } = self.geometry;
+        let used = BAR_KEYS
+            .into_iter()
+            .filter(|key| bars.iter().any(|bar| bar.hue() == key.hue));
+        scene.legend = used
+            .map(|key| (LegendSymbol::Band(key), key.meaning))
+            .collect();
         let remarks = [
             (true, "Not to scale."),
-            (linearization_points.iter().any(|order| !order.is_empty()), "Numbers: a valid order."),
-            (bars.iter().any(|bar| bar.tail.is_some()), "Dashed: no reply."),
+            (
+                linearization_points.iter().any(|order| !order.is_empty()),
+                "Numbers: a valid order.",
+            ),
+            (
+                bars.iter().any(|bar| bar.tail.is_some()),
+                "Dashed: no reply.",
+            ),
             (bars.iter().any(|bar| !bar.reached), "Pale: not placed."),
         ];
-        scene.note.remarks = remarks.into_iter().filter(|(applies, _)| *applies).map(|(_, text)| text.into()).collect();
+        scene.note.remarks = remarks
+            .into_iter()
+            .filter(|(applies, _)| *applies)
+            .map(|(_, text)| text.into())
+            .collect();
     }
 }

@@ -26,7 +26,8 @@ pub struct HistoryFigure {
 }
 
 impl HistoryFigure {
-    /// Lays out the figure, with its legend and note. A long history is cut down to its start, or to its violation.
+    /// Lays out the figure, with its legend and note. A long history is cut down to its start, or
+    /// to its violation.
     pub fn lay_out(&self, history: &History, judgements: &[CheckResult]) -> ImportedFigure {
         sheet::fill(self.preset, self.width, &self.title, &mut |sheet| {
             let mut count = OPERATIONS_MAX;
@@ -34,15 +35,27 @@ impl HistoryFigure {
                 let (shown, omitted) = trim_judgements(history, judgements, count);
                 let geometry = HistoryGeometry::new(history, &shown);
                 let natural = geometry.extent(sheet.width);
-                let width = if natural.0 <= sheet.width_max { natural.0.max(sheet.width) } else { sheet.width };
-                let breaks = geometry.row_breaks(width - geometry.names(width).width - RIGHT_MARGIN);
+                let width = if natural.0 <= sheet.width_max {
+                    natural.0.max(sheet.width)
+                } else {
+                    sheet.width
+                };
+                let breaks =
+                    geometry.row_breaks(width - geometry.names(width).width - RIGHT_MARGIN);
                 if breaks.len() == 2
                     || (breaks.len() - 1) as f32 * natural.1 <= sheet.height_max
                     || count <= OPERATIONS_MIN
                 {
                     let mut scene = geometry.draw_rows(Sheet { width, ..sheet }, &breaks);
-                    scene.note.remarks.extend((omitted > 0).then(|| format!("Operations not shown: {omitted}.")));
-                    return ImportedFigure { scene, omitted, next_step: None };
+                    scene
+                        .note
+                        .remarks
+                        .extend((omitted > 0).then(|| format!("Operations not shown: {omitted}.")));
+                    return ImportedFigure {
+                        scene,
+                        omitted,
+                        next_step: None,
+                    };
                 }
                 count = count * 4 / 5;
             }
@@ -55,16 +68,39 @@ impl HistoryGeometry {
     fn row_breaks(&self, length: f32) -> Vec<f32> {
         // Cutting a label or a number is worse than cutting a bar.
         let cost = |x: &f32| {
-            let cut = self.bars.iter().filter(|bar| (bar.from - 2.0..bar.to + 2.0).contains(x));
-            let points =
-                self.linearization_points.iter().flatten().filter(|(at, _)| (at.0 - x).abs() < POINT_RADIUS_PX);
-            cut.map(|bar| if *x < bar.from + bar.label_width() { 4 } else { 1 }).sum::<usize>() + 4 * points.count()
+            let cut = self
+                .bars
+                .iter()
+                .filter(|bar| (bar.from - 2.0..bar.to + 2.0).contains(x));
+            let points = self
+                .linearization_points
+                .iter()
+                .flatten()
+                .filter(|(at, _)| (at.0 - x).abs() < POINT_RADIUS_PX);
+            cut.map(|bar| {
+                if *x < bar.from + bar.label_width() {
+                    4
+                } else {
+                    1
+                }
+            })
+            .sum::<usize>()
+                + 4 * points.count()
         };
         let (mut breaks, mut start, length) = (vec![0.0], 0.0, length.max(100.0));
-        let end = self.bars.iter().map(|bar| bar.to + POINT_RADIUS_PX).fold(0.0, f32::max);
+        let end = self
+            .bars
+            .iter()
+            .map(|bar| bar.to + POINT_RADIUS_PX)
+            .fold(0.0, f32::max);
         while end - start > length {
-            let candidates = (0..(length * SLACK_SHARE) as u32).step_by(3).map(|back| start + length - back as f32);
-            start = candidates.filter(|x| *x < end - 2.0 * POINT_RADIUS_PX).min_by_key(cost).unwrap_or(start + length);
+            let candidates = (0..(length * SLACK_SHARE) as u32)
+                .step_by(3)
+                .map(|back| start + length - back as f32);
+            start = candidates
+                .filter(|x| *x < end - 2.0 * POINT_RADIUS_PX)
+                .min_by_key(cost)
+                .unwrap_or(start + length);
             breaks.push(start);
         }
         breaks.push(self.width.min(start + length));
@@ -73,12 +109,23 @@ impl HistoryGeometry {
 
     fn draw_rows(&self, sheet: Sheet, breaks: &[f32]) -> Scene {
         let count = breaks.len() - 1;
-        let height = self.extent(sheet.width).1.max(if sheet.is_slide { sheet.height_max / count as f32 } else { 0.0 });
-        let viewport = HistoryViewport { scroll: (0.0, 0.0), size: (sheet.width, height), chosen: None };
+        let height = self.extent(sheet.width).1.max(if sheet.is_slide {
+            sheet.height_max / count as f32
+        } else {
+            0.0
+        });
+        let viewport = HistoryViewport {
+            scroll: (0.0, 0.0),
+            size: (sheet.width, height),
+            chosen: None,
+        };
         sheet::stack(&mut breaks.windows(2).map(|ends| {
             let mut window = Window::new(self, &viewport);
             if count > 1 {
-                window.show(ends[0], (window.plot.w / (ends[1] - ends[0])).min(1.0 / (1.0 - SLACK_SHARE)));
+                window.show(
+                    ends[0],
+                    (window.plot.w / (ends[1] - ends[0])).min(1.0 / (1.0 - SLACK_SHARE)),
+                );
             }
             window.draw()
         }))

@@ -7,7 +7,8 @@ use std::rc::Rc;
 
 /// Minimum distance between two bars of a row.
 const BAR_SPACING_PX: f32 = 8.0;
-/// With more processes than this, a new process reuses the row of one whose last operation never returned.
+/// With more processes than this, a new process reuses the row of one whose last operation never
+/// returned.
 const PROCESSES_MAX: usize = 8;
 
 struct Row {
@@ -20,12 +21,23 @@ struct Row {
 
 /// Whether processes reuse rows.
 pub(super) fn shares_rows(history: &History, operations: &[usize]) -> bool {
-    let processes: BTreeSet<&str> = operations.iter().map(|n| &*history.operations[*n].process).collect();
-    processes.len() > PROCESSES_MAX && operations.iter().any(|n| history.operations[*n].returned.is_none())
+    let processes: BTreeSet<&str> = operations
+        .iter()
+        .map(|n| &*history.operations[*n].process)
+        .collect();
+    processes.len() > PROCESSES_MAX
+        && operations
+            .iter()
+            .any(|n| history.operations[*n].returned.is_none())
 }
 
-/// Gives each process a row, or several if its operations overlap. Returns each row's label and top.
-pub(super) fn assign_rows(history: &History, bars: &mut [OperationBar], width: f32) -> Vec<(String, f32)> {
+/// Gives each process a row, or several if its operations overlap. Returns each row's label and
+/// top.
+pub(super) fn assign_rows(
+    history: &History,
+    bars: &mut [OperationBar],
+    width: f32,
+) -> Vec<(String, f32)> {
     let operations: Vec<usize> = bars.iter().map(|bar| bar.operation).collect();
     let shared_rows = shares_rows(history, &operations);
     let mut rows: Vec<Row> = Vec::new();
@@ -33,11 +45,22 @@ pub(super) fn assign_rows(history: &History, bars: &mut [OperationBar], width: f
         let operation = &history.operations[bar.operation];
         let process = &operation.process;
         let free = |row: &Row| row.end + BAR_SPACING_PX <= bar.from;
-        let own = rows.iter().position(|row| row.processes.last() == Some(process) && free(row));
+        let own = rows
+            .iter()
+            .position(|row| row.processes.last() == Some(process) && free(row));
         let is_new = || !rows.iter().any(|row| row.processes.contains(process));
-        let reusable_row = || rows.iter().position(|row| row.open && free(row)).filter(|_| shared_rows && is_new());
+        let reusable_row = || {
+            rows.iter()
+                .position(|row| row.open && free(row))
+                .filter(|_| shared_rows && is_new())
+        };
         let at = own.or_else(reusable_row).unwrap_or_else(|| {
-            rows.push(Row { processes: Vec::new(), end: 0.0, open: false, bars: Vec::new() });
+            rows.push(Row {
+                processes: Vec::new(),
+                end: 0.0,
+                open: false,
+                bars: Vec::new(),
+            });
             rows.len() - 1
         });
         let row = &mut rows[at];
@@ -53,7 +76,10 @@ pub(super) fn assign_rows(history: &History, bars: &mut [OperationBar], width: f
     for (place, row) in rows.iter().enumerate() {
         let top = place as f32 * ROW_PX;
         for (i, &n) in row.bars.iter().enumerate() {
-            let next = row.bars.get(i + 1).map_or(width, |next| bars[*next].from - BAR_SPACING_PX);
+            let next = row
+                .bars
+                .get(i + 1)
+                .map_or(width, |next| bars[*next].from - BAR_SPACING_PX);
             let bar = &mut bars[n];
             bar.y = top;
             let open = history.operations[bar.operation].returned.is_none();
@@ -61,7 +87,14 @@ pub(super) fn assign_rows(history: &History, bars: &mut [OperationBar], width: f
         }
         let is_repeat = place > 0 && rows[place - 1].processes == row.processes;
         let names: Vec<&str> = row.processes.iter().map(|name| &**name).collect();
-        labels.push((if is_repeat { String::new() } else { names.join(", ") }, top));
+        labels.push((
+            if is_repeat {
+                String::new()
+            } else {
+                names.join(", ")
+            },
+            top,
+        ));
     }
     labels
 }

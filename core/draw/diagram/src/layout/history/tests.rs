@@ -4,7 +4,8 @@ use crate::theme::Theme;
 use lightcone_base::random::Rng;
 use lightcone_consistency::{Model, SearchLimits, check_history, parse_history};
 
-/// A mostly correct history of concurrent reads and writes of one register. Some operations never return.
+/// A mostly correct history of concurrent reads and writes of one register. Some operations never
+/// return.
 fn random_history(seed: u64) -> String {
     let mut rng = Rng::new(seed);
     let mut open: [Option<(u64, &str, u64)>; 4] = [None; 4];
@@ -16,14 +17,21 @@ fn random_history(seed: u64) -> String {
                 let call = if rng.percent(50) { "write" } else { "read" };
                 let argument = value + 1;
                 value += u64::from(call == "write");
-                text += &format!("{{:process {client}, :type :invoke, :f :{call}, :value {argument}}}\n");
+                text += &format!(
+                    "{{:process {client}, :type :invoke, :f :{call}, :value {argument}}}\n"
+                );
                 open[client as usize] = Some((client, call, argument));
             }
             Some((client, call, argument)) => {
                 let end = if rng.percent(12) { "info" } else { "ok" };
                 let old = if rng.percent(5) { 1 } else { 0 };
-                let answer = if call == "read" { value.saturating_sub(old).max(1) } else { argument };
-                text += &format!("{{:process {client}, :type :{end}, :f :{call}, :value {answer}}}\n");
+                let answer = if call == "read" {
+                    value.saturating_sub(old).max(1)
+                } else {
+                    argument
+                };
+                text +=
+                    &format!("{{:process {client}, :type :{end}, :f :{call}, :value {answer}}}\n");
             }
         }
     }
@@ -35,11 +43,20 @@ fn points_ascend_within_their_bars_and_labels_do_not_overlap() {
     let mut verdicts = [0, 0];
     for seed in 0..200 {
         let history = parse_history(&random_history(seed), Model::Register).expect("a history");
-        let judgement = check_history(&history, Model::Register, Consistency::Linearizable, SearchLimits::default())
-            .expect("reads and writes");
+        let judgement = check_history(
+            &history,
+            Model::Register,
+            Consistency::Linearizable,
+            SearchLimits::default(),
+        )
+        .expect("reads and writes");
         verdicts[usize::from(judgement.verdict == Verdict::Yes)] += 1;
         let geometry = HistoryGeometry::new(&history, std::slice::from_ref(&judgement));
-        assert_eq!(geometry.linearization_points[0].len(), judgement.order.len(), "seed {seed}");
+        assert_eq!(
+            geometry.linearization_points[0].len(),
+            judgement.order.len(),
+            "seed {seed}"
+        );
         let mut last = f32::MIN;
         for ((x, y), number) in &geometry.linearization_points[0] {
             let bar = geometry
@@ -47,13 +64,25 @@ fn points_ascend_within_their_bars_and_labels_do_not_overlap() {
                 .iter()
                 .find(|bar| bar.operation == judgement.order[number - 1])
                 .expect("every operation has a bar");
-            assert!(*x > last && (bar.from..=bar.to).contains(x) && (bar.y..bar.y + ROW_PX).contains(y), "seed {seed}");
+            assert!(
+                *x > last && (bar.from..=bar.to).contains(x) && (bar.y..bar.y + ROW_PX).contains(y),
+                "seed {seed}"
+            );
             last = *x;
         }
         for (n, a) in geometry.bars.iter().enumerate() {
-            assert!(a.to - a.from >= text_width(&a.label, SMALL_FONT, true), "seed {seed}: {}", a.label);
+            assert!(
+                a.to - a.from >= text_width(&a.label, SMALL_FONT, true),
+                "seed {seed}: {}",
+                a.label
+            );
             for b in geometry.bars[n + 1..].iter().filter(|b| b.y == a.y) {
-                assert!(a.to <= b.from || b.to <= a.from, "seed {seed}: {} and {}", a.label, b.label);
+                assert!(
+                    a.to <= b.from || b.to <= a.from,
+                    "seed {seed}: {} and {}",
+                    a.label,
+                    b.label
+                );
             }
         }
     }
@@ -68,21 +97,43 @@ fn chart_labels_the_violation_and_hit_tests_operations() {
                 {:process 1, :type :invoke, :f :read, :value nil}\n{:process 1, :type :ok, :f :read, :value 1}\n\
                 {:process 2, :type :invoke, :f :write, :value 9}\n";
     let history = parse_history(text, Model::Register).expect("a history");
-    let judgement = check_history(&history, Model::Register, Consistency::Linearizable, SearchLimits::default())
-        .expect("reads and writes");
+    let judgement = check_history(
+        &history,
+        Model::Register,
+        Consistency::Linearizable,
+        SearchLimits::default(),
+    )
+    .expect("reads and writes");
     let scene = lay_out_history(&history, std::slice::from_ref(&judgement));
     let svg = svg::write_history(&scene, &history, Theme::Light, "Stale");
-    for words in ["read → 1", "write 9", "linearizable up to here", "partition", "data-operation=\"3\" data-line=\"8\""]
-    {
+    for words in [
+        "read → 1",
+        "write 9",
+        "linearizable up to here",
+        "partition",
+        "data-operation=\"3\" data-line=\"8\"",
+    ] {
         assert!(svg.contains(words), "{words}: {svg}");
     }
     assert_eq!(svg.matches("data-operation=").count(), 4);
     assert_eq!(svg.matches("<g ").count(), svg.matches("</g>").count());
     let geometry = HistoryGeometry::new(&history, &[judgement]);
-    let viewport = HistoryViewport { scroll: (30.0, 5.0), size: (600.0, 300.0), chosen: None };
+    let viewport = HistoryViewport {
+        scroll: (30.0, 5.0),
+        size: (600.0, 300.0),
+        chosen: None,
+    };
     for n in 0..4 {
-        let place = geometry.place(&viewport, n).expect("every operation has a bar");
-        assert_eq!(geometry.operation_at(&viewport, (place.x + place.w / 2.0, place.y + place.h - 3.0)), Some(n));
+        let place = geometry
+            .place(&viewport, n)
+            .expect("every operation has a bar");
+        assert_eq!(
+            geometry.operation_at(
+                &viewport,
+                (place.x + place.w / 2.0, place.y + place.h - 3.0)
+            ),
+            Some(n)
+        );
     }
     assert_eq!(geometry.operation_at(&viewport, (595.0, 295.0)), None);
 }
@@ -91,15 +142,37 @@ fn chart_labels_the_violation_and_hit_tests_operations() {
 fn a_wrapped_figure_labels_every_operation() {
     for seed in 0..40 {
         let history = parse_history(&random_history(seed), Model::Register).expect("a history");
-        let judgement = check_history(&history, Model::Register, Consistency::Linearizable, SearchLimits::default());
+        let judgement = check_history(
+            &history,
+            Model::Register,
+            Consistency::Linearizable,
+            SearchLimits::default(),
+        );
         let judgements = [judgement.expect("reads and writes")];
         for preset in crate::FigurePreset::ALL.map(Some) {
-            let figure = HistoryFigure { preset, ..HistoryFigure::default() }.lay_out(&history, &judgements);
-            let drawn = BTreeSet::from_iter(figure.scene.events.iter().map(|event| event.id as usize));
-            assert_eq!(drawn.len() + figure.omitted, judgements[0].operations.len(), "{seed} {preset:?}");
+            let figure = HistoryFigure {
+                preset,
+                ..HistoryFigure::default()
+            }
+            .lay_out(&history, &judgements);
+            let drawn =
+                BTreeSet::from_iter(figure.scene.events.iter().map(|event| event.id as usize));
+            assert_eq!(
+                drawn.len() + figure.omitted,
+                judgements[0].operations.len(),
+                "{seed} {preset:?}"
+            );
             let mut texts = crate::layout::log::tests::separate_texts(&figure.scene);
-            for label in drawn.into_iter().map(|n| operation_label(&history.operations[n])) {
-                texts.remove(texts.iter().position(|text| *text == label).expect("each operation has its own label"));
+            for label in drawn
+                .into_iter()
+                .map(|n| operation_label(&history.operations[n]))
+            {
+                texts.remove(
+                    texts
+                        .iter()
+                        .position(|text| *text == label)
+                        .expect("each operation has its own label"),
+                );
             }
         }
     }

@@ -14,7 +14,8 @@ use std::ops::RangeInclusive;
 
 /// The pattern of an arrow that the log does not prove.
 const UNCERTAIN_DASH: (f32, f32) = (5.0, 4.0);
-/// An arrow with one logged end is this many steps long, and stops this share of a lane's distance short of the other.
+/// An arrow with one logged end is this many steps long, and stops this share of a lane's distance
+/// short of the other.
 const OPEN_LENGTH_STEPS: f32 = 0.8;
 const OPEN_GAP_LANES: f32 = 0.3;
 const LABEL_WIDTH_MAX_PX: f32 = 160.0;
@@ -22,7 +23,8 @@ const REPLY_ENDINGS: [&str; 4] = ["_ok", "reply", "response", "resp"];
 /// More arrows than this that only pass through a viewport would hide its events.
 const PASSING_MAX: usize = 100;
 pub(super) const PASSING_ARROWS: &str = "the middle of long arrows";
-/// How far beyond a row's edge an arrow aims if its end is more than a row away. Otherwise it would lie on its lane.
+/// How far beyond a row's edge an arrow aims if its end is more than a row away. Otherwise it would
+/// lie on its lane.
 const BEYOND_PX: f32 = 70.0;
 
 #[derive(Clone, Debug)]
@@ -48,7 +50,10 @@ impl LogArrow {
 /// The lower-case kind without an ending that marks a reply, and whether it had one.
 fn request_kind(kind: &str) -> (String, bool) {
     let kind = kind.to_lowercase();
-    match REPLY_ENDINGS.iter().find_map(|ending| kind.strip_suffix(ending)) {
+    match REPLY_ENDINGS
+        .iter()
+        .find_map(|ending| kind.strip_suffix(ending))
+    {
         Some(request) => (request.trim_end().into(), true),
         None => (kind, false),
     }
@@ -62,9 +67,16 @@ impl LogGeometry {
         let mut add = |events: [Option<u32>; 2], hosts: [u32; 2], is_certain: bool, kind: &str| {
             // A reply has the colour of its request, and needs no label of its own.
             let (request, is_reply) = request_kind(kind);
-            let next = if kind == "error" { Hue::Red } else { Hue::of_kind(hues.len()) };
-            let ink =
-                if kind.is_empty() { ColourRole::Text } else { ColourRole::ink(*hues.entry(request).or_insert(next)) };
+            let next = if kind == "error" {
+                Hue::Red
+            } else {
+                Hue::of_kind(hues.len())
+            };
+            let ink = if kind.is_empty() {
+                ColourRole::Text
+            } else {
+                ColourRole::ink(*hues.entry(request).or_insert(next))
+            };
             let label = (!kind.is_empty() && !is_reply)
                 .then(|| truncate_to_width(kind, LABEL_FONT, true, LABEL_WIDTH_MAX_PX).into());
             arrows.extend(events[0].or(events[1]).map(|origin| LogArrow {
@@ -80,19 +92,35 @@ impl LogGeometry {
         let is_inferred = execution.clocks == ClockKind::Inferred;
         for message in &execution.inferred {
             if is_inferred || message.send.is_none() || message.receive.is_none() {
-                let hosts = [message.send.map_or(message.from, host), message.receive.map_or(message.to, host)];
+                let hosts = [
+                    message.send.map_or(message.from, host),
+                    message.receive.map_or(message.to, host),
+                ];
                 add([message.send, message.receive], hosts, false, &message.kind);
             }
         }
         for &(from, to, is_exact) in self.arrows.iter().filter(|_| !is_inferred) {
-            add([Some(from), Some(to)], [host(from), host(to)], is_exact, execution.message_kind(from));
+            add(
+                [Some(from), Some(to)],
+                [host(from), host(to)],
+                is_exact,
+                execution.message_kind(from),
+            );
         }
         for &(send, to) in &execution.lost {
-            add([Some(send), None], [host(send), to], true, execution.message_kind(send));
+            add(
+                [Some(send), None],
+                [host(send), to],
+                true,
+                execution.message_kind(send),
+            );
         }
         // Arrows share a label only if they follow each other in the list.
         arrows.sort_unstable_by_key(|arrow| (self.step(arrow.origin), arrow.events, arrow.hosts));
-        for (end, kind) in [RecordKind::Send, RecordKind::Receive].into_iter().enumerate() {
+        for (end, kind) in [RecordKind::Send, RecordKind::Receive]
+            .into_iter()
+            .enumerate()
+        {
             for (number, arrow) in (0..).zip(&arrows) {
                 if let Some(event) = arrow.events[end] {
                     (self.kinds[event as usize], self.inks[event as usize]) = (kind, arrow.ink);
@@ -117,14 +145,22 @@ impl LogGeometry {
 
     /// The sorted indices of the arrows with an end in these steps.
     pub(super) fn arrows_ending_in(&self, steps: &RangeInclusive<u32>) -> Vec<u32> {
-        let later = &self.arrow_ends[self.arrow_ends.partition_point(|(step, _)| step < steps.start())..];
-        let mut numbers = Vec::from_iter(later.iter().take_while(|(step, _)| step <= steps.end()).map(|(_, n)| *n));
+        let later = &self.arrow_ends[self
+            .arrow_ends
+            .partition_point(|(step, _)| step < steps.start())..];
+        let mut numbers = Vec::from_iter(
+            later
+                .iter()
+                .take_while(|(step, _)| step <= steps.end())
+                .map(|(_, n)| *n),
+        );
         numbers.sort_unstable();
         numbers.dedup();
         numbers
     }
 
-    /// The arrows in view. A row of a figure has only those with an end in it, so that no arrow is drawn more than twice.
+    /// The arrows in view. A row of a figure has only those with an end in it, so that no arrow is
+    /// drawn more than twice.
     pub(super) fn arrow_lines(
         &self,
         execution: &Execution,
@@ -134,9 +170,12 @@ impl LogGeometry {
     ) -> Vec<ArrowLine> {
         let mut numbers = Vec::new();
         if !screen.is_figure {
-            let earlier =
-                (0..).zip(&self.drawn_arrows).take_while(|(_, arrow)| self.step(arrow.origin) < *steps.start());
-            let passing = earlier.filter(|(_, arrow)| arrow.events[1].is_some_and(|end| self.step(end) > *steps.end()));
+            let earlier = (0..)
+                .zip(&self.drawn_arrows)
+                .take_while(|(_, arrow)| self.step(arrow.origin) < *steps.start());
+            let passing = earlier.filter(|(_, arrow)| {
+                arrow.events[1].is_some_and(|end| self.step(end) > *steps.end())
+            });
             numbers.extend(passing.map(|(n, _)| n).take(PASSING_MAX + 1));
         }
         if numbers.len() > PASSING_MAX {
@@ -144,7 +183,11 @@ impl LogGeometry {
             note.hidden.push(PASSING_ARROWS.into());
         }
         numbers.extend(self.arrows_ending_in(steps));
-        let mut lines = Vec::from_iter(numbers.into_iter().map(|n| self.arrow_line(execution, screen, n)));
+        let mut lines = Vec::from_iter(
+            numbers
+                .into_iter()
+                .map(|n| self.arrow_line(execution, screen, n)),
+        );
         lines.retain(|line| {
             let ArrowHitbox { from, to, .. } = line.hitbox;
             from.1.max(to.1) >= screen.clip.y && from.1.min(to.1) <= screen.clip.y + screen.clip.h
@@ -152,29 +195,70 @@ impl LogGeometry {
         lines
     }
 
-    fn end_points(&self, execution: &Execution, screen: &ScreenGeometry<'_>, arrow: &LogArrow) -> [Point; 2] {
-        let (at, plot) = (screen.event_position(self, execution, arrow.origin), screen.plot);
+    fn end_points(
+        &self,
+        execution: &Execution,
+        screen: &ScreenGeometry<'_>,
+        arrow: &LogArrow,
+    ) -> [Point; 2] {
+        let (at, plot) = (
+            screen.event_position(self, execution, arrow.origin),
+            screen.plot,
+        );
         if let [Some(_), Some(end)] = arrow.events {
             return [at, screen.event_position(self, execution, end)].map(|(x, y)| {
-                let is_far = screen.is_figure && !(plot.x - plot.w..plot.x + 2.0 * plot.w).contains(&x);
-                (if is_far { x.clamp(plot.x - BEYOND_PX, plot.x + plot.w + BEYOND_PX) } else { x }, y)
+                let is_far =
+                    screen.is_figure && !(plot.x - plot.w..plot.x + 2.0 * plot.w).contains(&x);
+                (
+                    if is_far {
+                        x.clamp(plot.x - BEYOND_PX, plot.x + plot.w + BEYOND_PX)
+                    } else {
+                        x
+                    },
+                    y,
+                )
             });
         }
         // It stops short of the other lane, since no event there is known to belong to it.
         let is_send = arrow.events[0].is_some();
         let lane_y = screen.y(arrow.hosts[usize::from(is_send)]);
-        let gap = (OPEN_GAP_LANES * screen.viewport.lane_px).min((lane_y - at.1).abs() / 2.0).copysign(lane_y - at.1);
-        let x = at.0 + OPEN_LENGTH_STEPS * screen.viewport.step_px * if is_send { 1.0 } else { -1.0 };
-        let open = (if screen.is_figure { x.clamp(plot.x, plot.x + plot.w) } else { x }, lane_y - gap);
+        let gap = (OPEN_GAP_LANES * screen.viewport.lane_px)
+            .min((lane_y - at.1).abs() / 2.0)
+            .copysign(lane_y - at.1);
+        let x =
+            at.0 + OPEN_LENGTH_STEPS * screen.viewport.step_px * if is_send { 1.0 } else { -1.0 };
+        let open = (
+            if screen.is_figure {
+                x.clamp(plot.x, plot.x + plot.w)
+            } else {
+                x
+            },
+            lane_y - gap,
+        );
         if is_send { [at, open] } else { [open, at] }
     }
 
-    fn arrow_line(&self, execution: &Execution, screen: &ScreenGeometry<'_>, message: u32) -> ArrowLine {
+    fn arrow_line(
+        &self,
+        execution: &Execution,
+        screen: &ScreenGeometry<'_>,
+        message: u32,
+    ) -> ArrowLine {
         let arrow = &self.drawn_arrows[message as usize];
-        let ([from, to], origin, end) = (self.end_points(execution, screen, arrow), arrow.origin, arrow.events[1]);
+        let ([from, to], origin, end) = (
+            self.end_points(execution, screen, arrow),
+            arrow.origin,
+            arrow.events[1],
+        );
         let last = end.unwrap_or(origin);
-        let (sent, received) = (screen.event_style(execution, origin), screen.event_style(execution, last));
-        let is_backwards = screen.viewport.cut.is_some_and(|cut| cut.is_backwards(self, execution, origin, last));
+        let (sent, received) = (
+            screen.event_style(execution, origin),
+            screen.event_style(execution, last),
+        );
+        let is_backwards = screen
+            .viewport
+            .cut
+            .is_some_and(|cut| cut.is_backwards(self, execution, origin, last));
         let (ink, alpha) = match screen.viewport.chosen[0] {
             _ if is_backwards => (ColourRole::Bad, 1.0),
             Some(selected) if selected == origin => received,
@@ -183,10 +267,27 @@ impl LogGeometry {
             None => (arrow.ink, 1.0),
         };
         ArrowLine {
-            hitbox: ArrowHitbox { message, copy: 1, origin, end, from, to, in_flight: false, link: false },
-            end: if arrow.is_lost() { ArrowEnd::Lost } else { ArrowEnd::Head(end.map_or(0.0, |_| MARK_RADIUS + 0.8)) },
+            hitbox: ArrowHitbox {
+                message,
+                copy: 1,
+                origin,
+                end,
+                from,
+                to,
+                in_flight: false,
+                link: false,
+            },
+            end: if arrow.is_lost() {
+                ArrowEnd::Lost
+            } else {
+                ArrowEnd::Head(end.map_or(0.0, |_| MARK_RADIUS + 0.8))
+            },
             ink,
-            stroke: if arrow.is_reply { Stroke::Faint } else { Stroke::Strong },
+            stroke: if arrow.is_reply {
+                Stroke::Faint
+            } else {
+                Stroke::Strong
+            },
             alpha,
             dash: (!arrow.is_certain).then_some(UNCERTAIN_DASH),
             is_heavy: is_backwards,
@@ -197,7 +298,10 @@ impl LogGeometry {
     /// Adds the kinds of arrows in a scene to its legend.
     pub(super) fn describe_arrows(&self, execution: &Execution, scene: &mut Scene) {
         let has = |test: fn(&LogArrow) -> bool| {
-            scene.arrows.iter().any(|arrow| test(&self.drawn_arrows[arrow.message as usize]))
+            scene
+                .arrows
+                .iter()
+                .any(|arrow| test(&self.drawn_arrows[arrow.message as usize]))
         };
         let lacks_send = execution.clocks == ClockKind::Vector && has(|arrow| !arrow.is_certain);
         let entries = [

@@ -1,4 +1,5 @@
-//! Positions of a log's steps. The compressed axis folds steps in which no message is sent or received.
+//! Positions of a log's steps. The compressed axis folds steps in which no message is sent or
+//! received.
 
 use std::iter::repeat_n;
 
@@ -29,21 +30,32 @@ pub(super) struct StepAxis {
 
 impl StepAxis {
     pub(super) fn even(count: u32) -> StepAxis {
-        StepAxis { length: count as f32, ..StepAxis::default() }
+        StepAxis {
+            length: count as f32,
+            ..StepAxis::default()
+        }
     }
 
     /// Folds runs of idle steps, except those that start at a step in `opened`. Steps count from 1.
     pub(super) fn compressed(busy: &[bool], opened: &[u32]) -> StepAxis {
-        let mut axis = StepAxis { positions: vec![0.0], ..StepAxis::default() };
+        let mut axis = StepAxis {
+            positions: vec![0.0],
+            ..StepAxis::default()
+        };
         while axis.positions.len() < busy.len() {
             let first = axis.positions.len();
             let idle = busy[first..].iter().take_while(|busy| !**busy).count();
             let open = opened.contains(&(first as u32));
             if idle >= GAP_STEPS_MIN {
-                axis.gaps.push(StepGap { from: first as u32, to: (first + idle - 1) as u32, expanded: open });
+                axis.gaps.push(StepGap {
+                    from: first as u32,
+                    to: (first + idle - 1) as u32,
+                    expanded: open,
+                });
             }
             if idle >= GAP_STEPS_MIN && !open {
-                axis.positions.extend(repeat_n(axis.length + (GAP_WIDTH + 1.0) / 2.0, idle));
+                axis.positions
+                    .extend(repeat_n(axis.length + (GAP_WIDTH + 1.0) / 2.0, idle));
                 axis.length += GAP_WIDTH;
             } else {
                 for _ in 0..idle.max(1) {
@@ -69,7 +81,10 @@ impl StepAxis {
         if self.positions.is_empty() {
             return step as f32;
         }
-        self.positions.get(step as usize).copied().unwrap_or(self.length + 1.0)
+        self.positions
+            .get(step as usize)
+            .copied()
+            .unwrap_or(self.length + 1.0)
     }
 
     /// The first step after a position.
@@ -87,7 +102,10 @@ impl StepAxis {
     /// The collapsed fold that contains a step.
     pub(super) fn collapsed_gap_at(&self, step: u32) -> Option<StepGap> {
         let n = self.gaps.partition_point(|gap| gap.to < step);
-        self.gaps.get(n).copied().filter(|gap| gap.from <= step && !gap.expanded)
+        self.gaps
+            .get(n)
+            .copied()
+            .filter(|gap| gap.from <= step && !gap.expanded)
     }
 }
 
@@ -99,10 +117,23 @@ mod tests {
     fn idle_steps_become_gaps_and_keep_their_order() {
         let busy: Vec<bool> = "-x.....xx..x......".chars().map(|c| c == 'x').collect();
         let axis = StepAxis::compressed(&busy, &[]);
-        assert_eq!(axis.gaps().iter().map(|f| (f.from, f.to)).collect::<Vec<_>>(), [(2, 6), (12, 17)]);
-        assert_eq!([1, 2, 6, 7, 11, 12].map(|step| axis.position(step)), [1.0, 2.25, 2.25, 3.5, 7.5, 8.75]);
         assert_eq!(
-            (axis.length(), axis.collapsed_gap_at(4).map(|f| f.from), axis.collapsed_gap_at(9)),
+            axis.gaps()
+                .iter()
+                .map(|f| (f.from, f.to))
+                .collect::<Vec<_>>(),
+            [(2, 6), (12, 17)]
+        );
+        assert_eq!(
+            [1, 2, 6, 7, 11, 12].map(|step| axis.position(step)),
+            [1.0, 2.25, 2.25, 3.5, 7.5, 8.75]
+        );
+        assert_eq!(
+            (
+                axis.length(),
+                axis.collapsed_gap_at(4).map(|f| f.from),
+                axis.collapsed_gap_at(9)
+            ),
             (9.0, Some(2), None)
         );
         assert_eq!(
@@ -115,8 +146,18 @@ mod tests {
             (1, 2, 7, 18)
         );
         let opened = StepAxis::compressed(&busy, &[2]);
-        assert_eq!((opened.position(6), opened.collapsed_gap_at(4), opened.gaps().len()), (6.0, None, 2));
+        assert_eq!(
+            (
+                opened.position(6),
+                opened.collapsed_gap_at(4),
+                opened.gaps().len()
+            ),
+            (6.0, None, 2)
+        );
         let even = StepAxis::even(17);
-        assert_eq!((even.position(9), even.first_step_after(9.5), even.length()), (9.0, 10, 17.0));
+        assert_eq!(
+            (even.position(9), even.first_step_after(9.5), even.length()),
+            (9.0, 10, 17.0)
+        );
     }
 }

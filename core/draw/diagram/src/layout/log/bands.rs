@@ -20,16 +20,39 @@ impl LogGeometry {
         let lead_px = LEAD_PX.min(screen.viewport.step_px / 2.0);
         let start = |band: &&Band| screen.x(self.place_of(self.step(band.event))) - lead_px;
         let mut spans = Vec::new();
-        for (host, y) in screen.visible_lanes().filter(|(host, _)| !screen.is_collapsed(*host)) {
+        for (host, y) in screen
+            .visible_lanes()
+            .filter(|(host, _)| !screen.is_collapsed(*host))
+        {
             let bands = &screen.shared.bands[host as usize];
-            let bands = &bands[bands.partition_point(|band| start(band) <= left).saturating_sub(1)..];
-            for (n, band) in bands.iter().enumerate().take_while(|(_, band)| start(band) < right) {
-                let to = bands.get(n + 1).map_or(screen.x(self.length() + 0.5), start);
+            let bands = &bands[bands
+                .partition_point(|band| start(band) <= left)
+                .saturating_sub(1)..];
+            for (n, band) in bands
+                .iter()
+                .enumerate()
+                .take_while(|(_, band)| start(band) < right)
+            {
+                let to = bands
+                    .get(n + 1)
+                    .map_or(screen.x(self.length() + 0.5), start);
                 let (from, to) = (start(band).max(left - lead_px), to.min(right + lead_px));
                 let mut wordings = band.wordings.clone();
-                wordings.pop_if(|last| to - from >= WIDE_PX && last.len() == 1 && band.wordings.len() > 1);
-                let hint = BandHint { wordings, hue: hue(band.tone), ..BandHint::default() };
-                spans.push(BandSpan { y, from, to, hint: Arc::new(hint), is_darker: false });
+                wordings.pop_if(|last| {
+                    to - from >= WIDE_PX && last.len() == 1 && band.wordings.len() > 1
+                });
+                let hint = BandHint {
+                    wordings,
+                    hue: hue(band.tone),
+                    ..BandHint::default()
+                };
+                spans.push(BandSpan {
+                    y,
+                    from,
+                    to,
+                    hint: Arc::new(hint),
+                    is_darker: false,
+                });
             }
         }
         spans
@@ -41,9 +64,21 @@ pub(super) fn label_band(painter: &mut Painter, span: &BandSpan) {
     let count = painter.scene.items.len();
     painter.label_band(span);
     if painter.scene.items.len() == count && span.to - span.from >= WIDE_PX {
-        let ink = if span.hint.hue == Hue::Grey { ColourRole::Muted } else { ColourRole::ink(span.hint.hue) };
-        let at = (span.from.max(painter.placer.bounds.x) + WIDE_PX / 2.0, span.y);
-        painter.write_beside(at, &span.hint.wordings[0], TextStyle::bold(SMALL_FONT, ink), FORBIDDEN);
+        let ink = if span.hint.hue == Hue::Grey {
+            ColourRole::Muted
+        } else {
+            ColourRole::ink(span.hint.hue)
+        };
+        let at = (
+            span.from.max(painter.placer.bounds.x) + WIDE_PX / 2.0,
+            span.y,
+        );
+        painter.write_beside(
+            at,
+            &span.hint.wordings[0],
+            TextStyle::bold(SMALL_FONT, ink),
+            FORBIDDEN,
+        );
     }
 }
 

@@ -36,7 +36,10 @@ pub(super) fn wrong_clocks(execution: &Execution) -> BTreeMap<u32, usize> {
     // A JSON array may have all events on one line, which then identifies none.
     let mut by_line: BTreeMap<usize, Option<u32>> = BTreeMap::new();
     for (n, event) in (0..).zip(&execution.events) {
-        by_line.entry(event.line).and_modify(|only| *only = None).or_insert(Some(n));
+        by_line
+            .entry(event.line)
+            .and_modify(|only| *only = None)
+            .or_insert(Some(n));
     }
     let mut wrong = BTreeMap::new();
     for (position, warning) in execution.impossible.iter().enumerate() {
@@ -53,31 +56,50 @@ impl LogGeometry {
         match labels {
             ClockLabels::None => true,
             ClockLabels::Own => has_logged_vectors(execution) || !execution.lamport.is_empty(),
-            ClockLabels::Lamport => execution.clocks != ClockKind::Inferred || !execution.lamport.is_empty(),
+            ClockLabels::Lamport => {
+                execution.clocks != ClockKind::Inferred || !execution.lamport.is_empty()
+            }
             ClockLabels::Vector | ClockLabels::Both => {
                 matches!(execution.clocks, ClockKind::Vector | ClockKind::Messages)
             }
         }
     }
 
-    /// Chooses the clocks beside the events. The default is the logged clocks, unless they are long.
+    /// Chooses the clocks beside the events. The default is the logged clocks, unless they are
+    /// long.
     pub fn set_labels(&mut self, execution: &Execution, labels: Option<ClockLabels>) {
-        let (has_lamport, has_vectors) = (!execution.lamport.is_empty(), has_logged_vectors(execution));
-        let (shows_lamport, shows_vectors) = match labels.filter(|labels| Self::can_show(execution, *labels)) {
-            None => (has_lamport && !has_vectors, has_vectors && execution.hosts.len() <= ENTRIES_MAX),
-            Some(ClockLabels::Own) => (has_lamport, has_vectors),
-            Some(ClockLabels::None) => (false, false),
-            Some(ClockLabels::Lamport) => (true, false),
-            Some(ClockLabels::Vector) => (false, true),
-            Some(ClockLabels::Both) => (true, true),
-        };
+        let (has_lamport, has_vectors) =
+            (!execution.lamport.is_empty(), has_logged_vectors(execution));
+        let (shows_lamport, shows_vectors) =
+            match labels.filter(|labels| Self::can_show(execution, *labels)) {
+                None => (
+                    has_lamport && !has_vectors,
+                    has_vectors && execution.hosts.len() <= ENTRIES_MAX,
+                ),
+                Some(ClockLabels::Own) => (has_lamport, has_vectors),
+                Some(ClockLabels::None) => (false, false),
+                Some(ClockLabels::Lamport) => (true, false),
+                Some(ClockLabels::Vector) => (false, true),
+                Some(ClockLabels::Both) => (true, true),
+            };
         // The lanes have the order of a logged list, so a vector reads as it does in the log.
-        let entries: Vec<u32> = (0..execution.hosts.len() as u32).filter(|_| shows_vectors).collect();
-        let lamport = if shows_lamport { self.lamport_clocks(execution) } else { Vec::new() };
-        self.clocks = ShownClocks { lamport, entries, are_versions: execution.has_version_vectors() };
+        let entries: Vec<u32> = (0..execution.hosts.len() as u32)
+            .filter(|_| shows_vectors)
+            .collect();
+        let lamport = if shows_lamport {
+            self.lamport_clocks(execution)
+        } else {
+            Vec::new()
+        };
+        self.clocks = ShownClocks {
+            lamport,
+            entries,
+            are_versions: execution.has_version_vectors(),
+        };
     }
 
-    /// Sets the name and first line of each file of the log, so that a wrong clock names the line in its own file.
+    /// Sets the name and first line of each file of the log, so that a wrong clock names the line
+    /// in its own file.
     pub fn set_files(&mut self, files: &[(String, usize)]) {
         self.files = files.to_vec();
     }
@@ -88,8 +110,16 @@ impl LogGeometry {
         }
         let mut clocks = vec![0; self.placed.len()];
         for &n in &self.by_step {
-            let causes = self.message_sources(n).iter().map(|(send, _)| *send).chain(self.slots[n as usize].previous);
-            clocks[n as usize] = causes.map(|cause| clocks[cause as usize]).max().unwrap_or(0) + 1;
+            let causes = self
+                .message_sources(n)
+                .iter()
+                .map(|(send, _)| *send)
+                .chain(self.slots[n as usize].previous);
+            clocks[n as usize] = causes
+                .map(|cause| clocks[cause as usize])
+                .max()
+                .unwrap_or(0)
+                + 1;
         }
         clocks
     }
@@ -98,12 +128,19 @@ impl LogGeometry {
         let mut runs = Vec::new();
         if let Some(after) = self.vector(execution, n) {
             let before = match self.slots[n as usize].previous {
-                Some(previous) => self.vector(execution, previous).unwrap_or_else(|| after.clone()),
+                Some(previous) => self
+                    .vector(execution, previous)
+                    .unwrap_or_else(|| after.clone()),
                 None => vec![0; after.len()],
             };
             runs = mark_changes(&before, &after, ",");
         }
-        if let Some(lamport) = self.clocks.lamport.get(n as usize).filter(|clock| **clock > 0) {
+        if let Some(lamport) = self
+            .clocks
+            .lamport
+            .get(n as usize)
+            .filter(|clock| **clock > 0)
+        {
             match runs.first_mut() {
                 Some((text, _)) => *text = format!("{lamport} {text}"),
                 None => runs.push((lamport.to_string(), true)),
@@ -122,18 +159,38 @@ impl LogGeometry {
     fn vector(&self, execution: &Execution, n: u32) -> Option<Vec<u64>> {
         let entries = Some(&self.clocks.entries).filter(|entries| !entries.is_empty())?;
         if !self.clocks.are_versions {
-            return Some(entries.iter().map(|host| execution.events[n as usize].entry(*host)).collect());
+            return Some(
+                entries
+                    .iter()
+                    .map(|host| execution.events[n as usize].entry(*host))
+                    .collect(),
+            );
         }
-        let (_, text) = execution.events[n as usize].fields.iter().find(|(name, _)| name == "clock")?;
+        let (_, text) = execution.events[n as usize]
+            .fields
+            .iter()
+            .find(|(name, _)| name == "clock")?;
         let by_host = Vec::from_iter(text.trim_matches(['(', ')']).split(','));
-        entries.iter().map(|host| by_host.get(*host as usize)?.trim().parse().ok()).collect()
+        entries
+            .iter()
+            .map(|host| by_host.get(*host as usize)?.trim().parse().ok())
+            .collect()
     }
 
     /// Such as "line 7", or "line 7 of b.log" if there are several files.
     pub(super) fn locate(&self, line: usize) -> String {
-        match self.files.iter().rfind(|(_, first)| *first <= line).filter(|_| self.files.len() > 1) {
+        match self
+            .files
+            .iter()
+            .rfind(|(_, first)| *first <= line)
+            .filter(|_| self.files.len() > 1)
+        {
             Some((path, first)) => {
-                format!("line {} of {}", line + 1 - first, path.rsplit(['/', '\\']).next().unwrap_or(path))
+                format!(
+                    "line {} of {}",
+                    line + 1 - first,
+                    path.rsplit(['/', '\\']).next().unwrap_or(path)
+                )
             }
             None => format!("line {line}"),
         }
@@ -143,10 +200,19 @@ impl LogGeometry {
     pub(super) fn explain_clocks(&self, execution: &Execution) -> Vec<String> {
         let mut remarks = Vec::new();
         if !self.clocks.lamport.is_empty() {
-            let source = if execution.lamport.is_empty() { "computed from the arrows" } else { "as logged" };
+            let source = if execution.lamport.is_empty() {
+                "computed from the arrows"
+            } else {
+                "as logged"
+            };
             remarks.push(format!("Lamport clocks {source}."));
         }
-        let names = Vec::from_iter(self.clocks.entries.iter().map(|host| execution.hosts[*host as usize].as_str()));
+        let names = Vec::from_iter(
+            self.clocks
+                .entries
+                .iter()
+                .map(|host| execution.hosts[*host as usize].as_str()),
+        );
         let entries = match names[..] {
             [] => return remarks,
             [first, .., last] if names.len() > ENTRIES_MAX => format!("{first}, …, {last}"),
@@ -155,19 +221,36 @@ impl LogGeometry {
         if execution.clocks != ClockKind::Vector && !self.clocks.are_versions {
             remarks.push("Vector clocks computed from the arrows.".into());
         }
-        remarks.push(format!("Clocks read ({entries}). Bold: changed by this event."));
+        remarks.push(format!(
+            "Clocks read ({entries}). Bold: changed by this event."
+        ));
         remarks
     }
 
     /// Says what is wrong with the clocks of some events.
-    pub(super) fn explain_wrong_clocks(&self, execution: &Execution, events: &[u32]) -> Vec<String> {
-        let mut warnings = events.iter().filter_map(|n| Some(&execution.impossible[*self.wrong.get(n)?]));
+    pub(super) fn explain_wrong_clocks(
+        &self,
+        execution: &Execution,
+        events: &[u32],
+    ) -> Vec<String> {
+        let mut warnings = events
+            .iter()
+            .filter_map(|n| Some(&execution.impossible[*self.wrong.get(n)?]));
         let explained = warnings.by_ref().take(EXPLAINED_MAX);
-        let mut remarks = Vec::from_iter(
-            explained.map(|warning| format!("{}: {}.", capitalised(&self.locate(warning.line)), warning.what)),
-        );
+        let mut remarks = Vec::from_iter(explained.map(|warning| {
+            format!(
+                "{}: {}.",
+                capitalised(&self.locate(warning.line)),
+                warning.what
+            )
+        }));
         let more = warnings.count() as u64;
-        remarks.extend((more > 0).then(|| format!("{} wrong.", pluralize(more, "more clock is", "more clocks are"))));
+        remarks.extend((more > 0).then(|| {
+            format!(
+                "{} wrong.",
+                pluralize(more, "more clock is", "more clocks are")
+            )
+        }));
         remarks
     }
 }

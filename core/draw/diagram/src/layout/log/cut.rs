@@ -29,7 +29,12 @@ pub struct LogCutReport {
 impl LogCut {
     /// A straight cut at a position in step widths.
     pub fn straight(geometry: &LogGeometry, execution: &Execution, position: f32) -> LogCut {
-        LogCut { first_step_outside: vec![geometry.axis.first_step_after(position); execution.hosts.len()] }
+        LogCut {
+            first_step_outside: vec![
+                geometry.axis.first_step_after(position);
+                execution.hosts.len()
+            ],
+        }
     }
 
     /// Moves the cut on one host's lane.
@@ -41,18 +46,29 @@ impl LogCut {
 
     /// Moves the cut on an event's lane to just after that event.
     pub fn move_after_event(&mut self, geometry: &LogGeometry, execution: &Execution, event: u32) {
-        if let Some(outside) = self.first_step_outside.get_mut(execution.events[event as usize].host as usize) {
+        if let Some(outside) = self
+            .first_step_outside
+            .get_mut(execution.events[event as usize].host as usize)
+        {
             *outside = geometry.step(event) + 1;
         }
     }
 
     fn contains(&self, geometry: &LogGeometry, execution: &Execution, event: u32) -> bool {
         let host = execution.events[event as usize].host as usize;
-        self.first_step_outside.get(host).is_some_and(|outside| geometry.step(event) < *outside)
+        self.first_step_outside
+            .get(host)
+            .is_some_and(|outside| geometry.step(event) < *outside)
     }
 
     /// Whether a message is received inside, but sent outside.
-    pub(super) fn is_backwards(&self, geometry: &LogGeometry, execution: &Execution, from: u32, to: u32) -> bool {
+    pub(super) fn is_backwards(
+        &self,
+        geometry: &LogGeometry,
+        execution: &Execution,
+        from: u32,
+        to: u32,
+    ) -> bool {
         self.contains(geometry, execution, to) && !self.contains(geometry, execution, from)
     }
 
@@ -60,7 +76,10 @@ impl LogCut {
     pub fn report(&self, geometry: &LogGeometry, execution: &Execution) -> LogCutReport {
         let mut report = LogCutReport::default();
         for &(from, to, _) in &geometry.arrows {
-            match (self.contains(geometry, execution, from), self.contains(geometry, execution, to)) {
+            match (
+                self.contains(geometry, execution, from),
+                self.contains(geometry, execution, to),
+            ) {
                 (true, false) => report.in_flight.push((from, to)),
                 (false, true) => report.backwards.push((from, to)),
                 _ => {}
@@ -76,22 +95,48 @@ impl LogCut {
         screen: &ScreenGeometry<'_>,
         painter: &mut Painter,
     ) {
-        let consistent = !geometry.arrows.iter().any(|&(from, to, _)| self.is_backwards(geometry, execution, from, to));
-        let ink = if consistent { ColourRole::Accent } else { ColourRole::Bad };
+        let consistent = !geometry
+            .arrows
+            .iter()
+            .any(|&(from, to, _)| self.is_backwards(geometry, execution, from, to));
+        let ink = if consistent {
+            ColourRole::Accent
+        } else {
+            ColourRole::Bad
+        };
         let handles: Vec<Point> = (0..self.first_step_outside.len())
             .map(|host| self.handle_position(geometry, execution, screen, &painter.scene, host))
             .collect();
         for pair in handles.windows(2) {
             let dash = (!consistent).then_some((7.0, 4.0));
-            painter.add(Shape::Line { from: pair[0], to: pair[1], width: 2.4, dash }, ink, 0.9);
+            painter.add(
+                Shape::Line {
+                    from: pair[0],
+                    to: pair[1],
+                    width: 2.4,
+                    dash,
+                },
+                ink,
+                0.9,
+            );
         }
         for &at in &handles {
-            painter.add(Shape::Ring { at, r: HANDLE_RADIUS_PX, width: 2.4, filled: true }, ink, 1.0);
+            painter.add(
+                Shape::Ring {
+                    at,
+                    r: HANDLE_RADIUS_PX,
+                    width: 2.4,
+                    filled: true,
+                },
+                ink,
+                1.0,
+            );
         }
         painter.scene.handles = handles;
     }
 
-    /// Where the cut crosses a lane: just before the first step outside, clamped between the events that it separates.
+    /// Where the cut crosses a lane: just before the first step outside, clamped between the events
+    /// that it separates.
     fn handle_position(
         &self,
         geometry: &LogGeometry,
@@ -101,7 +146,10 @@ impl LogCut {
         host: usize,
     ) -> Point {
         let outside = self.first_step_outside[host];
-        let lane_events = scene.events.iter().filter(|event| execution.events[event.id as usize].host as usize == host);
+        let lane_events = scene
+            .events
+            .iter()
+            .filter(|event| execution.events[event.id as usize].host as usize == host);
         let (mut before, mut after) = (f32::MIN, f32::MAX);
         for event in lane_events {
             if geometry.step(event.id) < outside {
@@ -112,7 +160,10 @@ impl LogCut {
         }
         let clearance = MARK_CLEARANCE_PX.min((after - before) / 2.0).max(0.0);
         (
-            screen.x(geometry.axis.position(outside) - 0.5).max(before + clearance).min(after - clearance),
+            screen
+                .x(geometry.axis.position(outside) - 0.5)
+                .max(before + clearance)
+                .min(after - clearance),
             screen.lanes[host],
         )
     }

@@ -72,14 +72,23 @@ impl Row {
     }
 
     fn length(&self) -> f32 {
-        self.columns.iter().map(|column| column.x + column.half_width).fold(0.0, f32::max)
+        self.columns
+            .iter()
+            .map(|column| column.x + column.half_width)
+            .fold(0.0, f32::max)
     }
 
     /// The factor that makes it fill a length.
     fn stretch(&self, length: f32) -> f32 {
         let first_x = self.columns.first().map_or(0.0, |column| column.x);
-        let limit = |column: &Column| ((length - column.half_width) / column.x).min(length / (column.x + first_x));
-        self.columns.iter().map(limit).fold(f32::MAX, f32::min).max(1.0)
+        let limit = |column: &Column| {
+            ((length - column.half_width) / column.x).min(length / (column.x + first_x))
+        };
+        self.columns
+            .iter()
+            .map(limit)
+            .fold(f32::MAX, f32::min)
+            .max(1.0)
     }
 }
 
@@ -91,11 +100,27 @@ impl LogFigure {
         geometry.set_files(&self.files);
         geometry.set_compression(self.folds_gaps.then_some(&[]));
         let (first, last) = self.range.unwrap_or((1, u32::MAX));
-        let (first, last) = (first.clamp(1, geometry.steps() + 1), last.min(geometry.steps()));
-        let mut planner = Planner { in_transit: geometry.arrows_in_transit(), geometry, execution, first, last };
+        let (first, last) = (
+            first.clamp(1, geometry.steps() + 1),
+            last.min(geometry.steps()),
+        );
+        let mut planner = Planner {
+            in_transit: geometry.arrows_in_transit(),
+            geometry,
+            execution,
+            first,
+            last,
+        };
         sheet::fill(self.preset, self.width, &self.title, &mut |sheet| {
-            let height_max = if self.is_unbounded && !sheet.is_slide { f32::MAX } else { sheet.height_max };
-            planner.draw(Sheet { height_max, ..sheet })
+            let height_max = if self.is_unbounded && !sheet.is_slide {
+                f32::MAX
+            } else {
+                sheet.height_max
+            };
+            planner.draw(Sheet {
+                height_max,
+                ..sheet
+            })
         })
     }
 }
@@ -120,16 +145,31 @@ impl Planner<'_> {
             let fold = geometry.axis.collapsed_gap_at(step);
             let own_half = if fold.is_some() { FOLD_PX } else { LOG_STEP_PX } / 2.0;
             let steps = step..=fold.map_or(step, |fold| fold.to.min(self.last));
-            let mut column = Column { steps, x: edge + own_half, half_width: own_half, reach: 0.0 };
+            let mut column = Column {
+                steps,
+                x: edge + own_half,
+                half_width: own_half,
+                reach: 0.0,
+            };
             let mut halves = Vec::new();
-            for &n in geometry.events_in(&(step..=step)).iter().filter(|_| fold.is_none()) {
+            for &n in geometry
+                .events_in(&(step..=step))
+                .iter()
+                .filter(|_| fold.is_none())
+            {
                 let label = geometry.label(self.execution, n, length - LABEL_GAP_PX, f32::MAX);
-                let side = (self.execution.events[n as usize].host, geometry.slots[n as usize].is_below);
+                let side = (
+                    self.execution.events[n as usize].host,
+                    geometry.slots[n as usize].is_below,
+                );
                 let half = f32::midpoint(label.width(), LABEL_GAP_PX);
-                let [same, opposite] =
-                    [side, (side.0, !side.1)].map(|side| latest.get(&side).copied().unwrap_or_default());
+                let [same, opposite] = [side, (side.0, !side.1)]
+                    .map(|side| latest.get(&side).copied().unwrap_or_default());
                 // A label must not reach over the next mark, or it could be read as that one's.
-                column.x = column.x.max(same.0 + same.1 + half).max(opposite.0 + opposite.1.max(half));
+                column.x = column
+                    .x
+                    .max(same.0 + same.1 + half)
+                    .max(opposite.0 + opposite.1.max(half));
                 column.half_width = column.half_width.max(half);
                 column.reach = column.reach.max(label.reach());
                 halves.push((side, half));
@@ -137,11 +177,17 @@ impl Planner<'_> {
             if column.x + column.half_width > length && !columns.is_empty() {
                 // Give up as much as a fifth of the row to cut fewer arrows.
                 let counts = ((4 * columns.len()).div_ceil(5)..=columns.len()).rev();
-                let best = counts.min_by_key(|count| self.in_transit[*columns[count - 1].steps.end() as usize].min(3));
+                let best = counts.min_by_key(|count| {
+                    self.in_transit[*columns[count - 1].steps.end() as usize].min(3)
+                });
                 columns.truncate(best.unwrap_or(1));
                 break;
             }
-            latest.extend(halves.into_iter().map(|(side, half)| (side, (column.x, half))));
+            latest.extend(
+                halves
+                    .into_iter()
+                    .map(|(side, half)| (side, (column.x, half))),
+            );
             (edge, step) = (column.x + own_half, column.steps.end() + 1);
             columns.push(column);
         }
@@ -150,24 +196,47 @@ impl Planner<'_> {
 
     fn row(&self, first: u32, length: f32) -> Row {
         let (geometry, columns) = (&self.geometry, self.columns(first, length));
-        let steps = first..=columns.last().map_or(self.last, |column| *column.steps.end());
+        let steps = first
+            ..=columns
+                .last()
+                .map_or(self.last, |column| *column.steps.end());
         let mut hosts = BTreeSet::new();
         if self.execution.hosts.len() <= CONSTANT_LANES_MAX || steps == (1..=geometry.steps()) {
             hosts.extend(0..self.execution.hosts.len() as u32);
         } else {
-            hosts.extend(geometry.events_in(&steps).iter().map(|n| self.execution.events[*n as usize].host));
             hosts.extend(
-                geometry.arrows_ending_in(&steps).into_iter().flat_map(|n| geometry.drawn_arrows[n as usize].hosts),
+                geometry
+                    .events_in(&steps)
+                    .iter()
+                    .map(|n| self.execution.events[*n as usize].host),
+            );
+            hosts.extend(
+                geometry
+                    .arrows_ending_in(&steps)
+                    .into_iter()
+                    .flat_map(|n| geometry.drawn_arrows[n as usize].hosts),
             );
         }
-        let margin_px = columns.iter().map(|column| column.reach).fold(2.0 * CLEARANCE_PX, f32::max);
+        let margin_px = columns
+            .iter()
+            .map(|column| column.reach)
+            .fold(2.0 * CLEARANCE_PX, f32::max);
         let lane_px = (2.0 * margin_px + CLEARANCE_PX).max(LOG_LANE_PX);
-        Row { columns, steps, hosts: hosts.into_iter().collect(), margin_px, lane_px }
+        Row {
+            columns,
+            steps,
+            hosts: hosts.into_iter().collect(),
+            margin_px,
+            lane_px,
+        }
     }
 
     /// The rows that have room, and their length. `frame_px` is the width that the axis cannot use.
     fn rows(&self, sheet: Sheet, frame_px: f32) -> (Vec<Row>, f32) {
-        let (length, mut only) = (sheet.width - frame_px, self.row(self.first, sheet.width_max - frame_px));
+        let (length, mut only) = (
+            sheet.width - frame_px,
+            self.row(self.first, sheet.width_max - frame_px),
+        );
         if *only.steps.end() >= self.last {
             if !sheet.is_slide {
                 let lanes_px = LANES_HEIGHT_PX.min(sheet.width / 4.0);
@@ -194,14 +263,23 @@ impl Planner<'_> {
         let (mut positions, mut stretch) = (vec![place(-FOLD_PX); self.first as usize], f32::MAX);
         for (n, row) in rows.iter().enumerate() {
             // Like the last line of a paragraph, the last row need not be full.
-            stretch = row.stretch(length).min(if n + 1 == rows.len() { 1.5 * stretch } else { f32::MAX });
+            stretch = row.stretch(length).min(if n + 1 == rows.len() {
+                1.5 * stretch
+            } else {
+                f32::MAX
+            });
             for column in &row.columns {
-                positions.resize(*column.steps.end() as usize + 1, place(n as f32 * length + column.x * stretch));
+                positions.resize(
+                    *column.steps.end() as usize + 1,
+                    place(n as f32 * length + column.x * stretch),
+                );
             }
         }
         let total = rows.len() as f32 * length;
         positions.resize(self.geometry.steps() as usize + 1, place(total + FOLD_PX));
-        self.geometry.axis.set_positions(positions, total / LOG_STEP_PX);
+        self.geometry
+            .axis
+            .set_positions(positions, total / LOG_STEP_PX);
     }
 
     fn draw(&mut self, sheet: Sheet) -> ImportedFigure {
@@ -210,33 +288,62 @@ impl Planner<'_> {
         let (rows, length) = self.rows(sheet, frame_px);
         self.set_axis(&rows, length);
         let (geometry, execution) = (&self.geometry, self.execution);
-        let spare_px = if sheet.is_slide { sheet.height_max - rows.iter().map(Row::height).sum::<f32>() } else { 0.0 };
+        let spare_px = if sheet.is_slide {
+            sheet.height_max - rows.iter().map(Row::height).sum::<f32>()
+        } else {
+            0.0
+        };
         let spare_px = spare_px.max(0.0) / rows.len() as f32;
         let mut scene = sheet::stack(&mut rows.iter().enumerate().map(|(n, row)| {
-            let lane_px = (row.lane_px + spare_px / row.lane_gaps().max(1.0)).min(LANE_SPACING_MAX[0]).max(row.lane_px);
+            let lane_px = (row.lane_px + spare_px / row.lane_gaps().max(1.0))
+                .min(LANE_SPACING_MAX[0])
+                .max(row.lane_px);
             let viewport = LogViewport {
                 scroll: (n as f32 * length, 0.0),
-                ..LogViewport::plain(LOG_STEP_PX, lane_px, (frame_px + length, row.height() + spare_px))
+                ..LogViewport::plain(
+                    LOG_STEP_PX,
+                    lane_px,
+                    (frame_px + length, row.height() + spare_px),
+                )
             };
-            let screen = ScreenGeometry::of_row(&lanes, &viewport, row.hosts.clone(), row.margin_px);
+            let screen =
+                ScreenGeometry::of_row(&lanes, &viewport, row.hosts.clone(), row.margin_px);
             geometry.draw(execution, &screen, &row.steps)
         }));
         let end = rows.last().map_or(self.last, |row| *row.steps.end());
         geometry.describe(execution, &mut scene);
         let remarks = &mut scene.note.remarks;
-        remarks.extend(geometry.explain_wrong_clocks(execution, geometry.events_in(&(self.first..=end))));
+        remarks.extend(
+            geometry.explain_wrong_clocks(execution, geometry.events_in(&(self.first..=end))),
+        );
         if self.first > 1 || end < geometry.steps() {
-            let [first, end, all] = [self.first, end, geometry.steps()].map(|step| with_thousands(step.into()));
+            let [first, end, all] =
+                [self.first, end, geometry.steps()].map(|step| with_thousands(step.into()));
             remarks.push(format!("Steps {first} to {end} of {all}."));
         }
-        if rows.iter().any(|row| row.hosts.len() < execution.hosts.len()) {
-            scene.note.hidden.push("lanes that a row does not use".into());
+        if rows
+            .iter()
+            .any(|row| row.hosts.len() < execution.hosts.len())
+        {
+            scene
+                .note
+                .hidden
+                .push("lanes that a row does not use".into());
         }
-        let row_of = |event: u32| rows.partition_point(|row| *row.steps.end() < geometry.step(event));
-        if geometry.arrows.iter().any(|&(from, to, _)| row_of(to) > row_of(from) + 1) {
+        let row_of =
+            |event: u32| rows.partition_point(|row| *row.steps.end() < geometry.step(event));
+        if geometry
+            .arrows
+            .iter()
+            .any(|&(from, to, _)| row_of(to) > row_of(from) + 1)
+        {
             scene.note.hidden.push(PASSING_ARROWS.into());
         }
         let omitted = geometry.events_in(&(end + 1..=self.last)).len();
-        ImportedFigure { scene, omitted, next_step: (omitted > 0).then_some(end + 1) }
+        ImportedFigure {
+            scene,
+            omitted,
+            next_step: (omitted > 0).then_some(end + 1),
+        }
     }
 }

@@ -1,6 +1,8 @@
-//! The label of a log's event: its clock and its text, on the side of the lane that its arrows leave free.
+//! The label of a log's event: its clock and its text, on the side of the lane that its arrows
+//! leave free.
 //!
-//! A label's place follows from its neighbours alone. So it needs no search, and does not jump when the view scrolls.
+//! A label's place follows from its neighbours alone. So it needs no search, and does not jump when
+//! the view scrolls.
 
 use super::{LogGeometry, ScreenGeometry};
 use crate::content::Clock;
@@ -20,7 +22,8 @@ pub(super) const LABEL_GAP_PX: f32 = 12.0;
 const ONE_LINE_PX: f32 = 140.0;
 pub(super) const TEXT_MAX_PX: f32 = 190.0;
 const TEXT_LINES_MAX: usize = 3;
-/// A line breaks at punctuation only if the nearest space is this many bytes further from the ideal place.
+/// A line breaks at punctuation only if the nearest space is this many bytes further from the ideal
+/// place.
 const PUNCTUATION_PENALTY: usize = 8;
 /// A text is left out rather than shortened to less than this.
 const TEXT_MIN_PX: f32 = 52.0;
@@ -42,8 +45,13 @@ pub(super) struct EventLabel {
 
 impl EventLabel {
     pub(super) fn width(&self) -> f32 {
-        let lines = self.lines.iter().map(|(text, style)| text_width(text, style.size, style.bold));
-        lines.chain(self.clock.as_ref().map(Clock::width)).fold(0.0, f32::max)
+        let lines = self
+            .lines
+            .iter()
+            .map(|(text, style)| text_width(text, style.size, style.bold));
+        lines
+            .chain(self.clock.as_ref().map(Clock::width))
+            .fold(0.0, f32::max)
     }
 
     /// How far it reaches from its lane.
@@ -55,21 +63,42 @@ impl EventLabel {
 /// Breaks a text into lines of similar length.
 fn break_text(text: &str, width: f32, lines_max: usize) -> Vec<String> {
     let text = text.replace(char::is_control, " ");
-    let mut rest = fitting_prefix(text.trim(), SMALL_FONT, false, (TEXT_LINES_MAX + 1) as f32 * TEXT_MAX_PX);
+    let mut rest = fitting_prefix(
+        text.trim(),
+        SMALL_FONT,
+        false,
+        (TEXT_LINES_MAX + 1) as f32 * TEXT_MAX_PX,
+    );
     let mut lines = Vec::new();
     if width < text_width(rest, SMALL_FONT, false).min(TEXT_MIN_PX) {
         return lines;
     }
     while !rest.is_empty() && lines.len() < lines_max {
-        let line_px = if lines.is_empty() { width.min(ONE_LINE_PX) } else { width };
-        let count = ((text_width(rest, SMALL_FONT, false) / line_px).ceil() as usize).min(lines_max - lines.len());
+        let line_px = if lines.is_empty() {
+            width.min(ONE_LINE_PX)
+        } else {
+            width
+        };
+        let count = ((text_width(rest, SMALL_FONT, false) / line_px).ceil() as usize)
+            .min(lines_max - lines.len());
         let longest = fitting_prefix(rest, SMALL_FONT, false, width).len();
-        let breaks = rest.match_indices([' ', '(', ',', '/', '=', '{']).take_while(|(at, _)| *at < longest);
+        let breaks = rest
+            .match_indices([' ', '(', ',', '/', '=', '{'])
+            .take_while(|(at, _)| *at < longest);
         let cost = |(at, sign): &(usize, &str)| {
             at.abs_diff(rest.len() / count) + usize::from(*sign != " ") * PUNCTUATION_PENALTY
         };
-        let end = if count <= 1 { rest.len() } else { breaks.min_by_key(cost).map_or(longest, |(at, _)| at + 1) };
-        lines.push(truncate_to_width(rest[..end].trim_end(), SMALL_FONT, false, width));
+        let end = if count <= 1 {
+            rest.len()
+        } else {
+            breaks.min_by_key(cost).map_or(longest, |(at, _)| at + 1)
+        };
+        lines.push(truncate_to_width(
+            rest[..end].trim_end(),
+            SMALL_FONT,
+            false,
+            width,
+        ));
         rest = rest[end..].trim_start();
     }
     lines
@@ -82,7 +111,11 @@ impl LogGeometry {
         for arrow in &self.drawn_arrows {
             for (own, other) in [(0, 1), (1, 0)] {
                 if let Some(event) = arrow.events[own] {
-                    above[event as usize] += if arrow.hosts[other] <= arrow.hosts[own] { 1 } else { -1 };
+                    above[event as usize] += if arrow.hosts[other] <= arrow.hosts[own] {
+                        1
+                    } else {
+                        -1
+                    };
                 }
             }
         }
@@ -91,13 +124,19 @@ impl LogGeometry {
             let (mut previous, mut last_on_side) = (None::<u32>, [None; 2]);
             for n in events {
                 let is_below = match above[n as usize] {
-                    // Labels take turns, unless the arrow of the previous event would run through this one.
-                    0 => previous
-                        .is_some_and(|n| slots[n as usize].is_below == (self.kinds[n as usize] == RecordKind::Send)),
+                    // Labels take turns, unless the arrow of the previous event would run through
+                    // this one.
+                    0 => previous.is_some_and(|n| {
+                        slots[n as usize].is_below == (self.kinds[n as usize] == RecordKind::Send)
+                    }),
                     balance => balance > 0,
                 };
                 let before = last_on_side[usize::from(is_below)].replace(n);
-                slots[n as usize] = LabelSlot { is_below, previous: previous.replace(n), neighbours: [before, None] };
+                slots[n as usize] = LabelSlot {
+                    is_below,
+                    previous: previous.replace(n),
+                    neighbours: [before, None],
+                };
                 if let Some(before) = before {
                     slots[before as usize].neighbours[1] = Some(n);
                 }
@@ -107,17 +146,38 @@ impl LogGeometry {
     }
 
     /// As much of an event's label as fits into a width, and within `reach` of its lane.
-    pub(super) fn label(&self, execution: &Execution, n: u32, width: f32, reach: f32) -> EventLabel {
+    pub(super) fn label(
+        &self,
+        execution: &Execution,
+        n: u32,
+        width: f32,
+        reach: f32,
+    ) -> EventLabel {
         let (event, text_px) = (&execution.events[n as usize], width.min(TEXT_MAX_PX));
-        let clock = self.clock(execution, n).filter(|clock| clock.width() <= width);
-        let line_count = (((reach - OFFSET_PX) / LINE_PX) as usize).max(1) - usize::from(clock.is_some());
+        let clock = self
+            .clock(execution, n)
+            .filter(|clock| clock.width() <= width);
+        let line_count =
+            (((reach - OFFSET_PX) / LINE_PX) as usize).max(1) - usize::from(clock.is_some());
         let mut lines = Vec::new();
         if self.wrong.contains_key(&n) && width >= TEXT_MIN_PX {
             let place = truncate_to_width(&self.locate(event.line), SMALL_FONT, true, text_px);
             lines.push((place, TextStyle::bold(SMALL_FONT, ColourRole::Bad)));
         }
-        let texts = break_text(&event.text, text_px, line_count.saturating_sub(lines.len()).min(TEXT_LINES_MAX));
-        lines.extend(texts.into_iter().map(|text| (text, TextStyle { ink: ColourRole::Text, ..TextStyle::MUTED })));
+        let texts = break_text(
+            &event.text,
+            text_px,
+            line_count.saturating_sub(lines.len()).min(TEXT_LINES_MAX),
+        );
+        lines.extend(texts.into_iter().map(|text| {
+            (
+                text,
+                TextStyle {
+                    ink: ColourRole::Text,
+                    ..TextStyle::MUTED
+                },
+            )
+        }));
         lines.truncate(line_count);
         EventLabel { clock, lines }
     }
@@ -127,7 +187,9 @@ impl LogGeometry {
         let place = self.place_of(self.step(n));
         let neighbours = self.slots[n as usize].neighbours.into_iter().flatten();
         let to_ends = 2.0 * (place - 0.5).min(self.length() + 0.5 - place);
-        neighbours.map(|other| (self.place_of(self.step(other)) - place).abs()).fold(to_ends, f32::min)
+        neighbours
+            .map(|other| (self.place_of(self.step(other)) - place).abs())
+            .fold(to_ends, f32::min)
     }
 
     /// Draws an event's label, and returns whether its text had room.
@@ -145,12 +207,22 @@ impl LogGeometry {
                 self.label(execution, n, width, screen.viewport.lane_px / 2.0)
             }
         };
-        let ((x, y), is_below) = (screen.event_position(self, execution, n), self.slots[n as usize].is_below);
-        let (alpha, has_text) = (screen.event_style(execution, n).1.max(0.5), !label.lines.is_empty());
+        let ((x, y), is_below) = (
+            screen.event_position(self, execution, n),
+            self.slots[n as usize].is_below,
+        );
+        let (alpha, has_text) = (
+            screen.event_style(execution, n).1.max(0.5),
+            !label.lines.is_empty(),
+        );
         // Lines are counted from the lane.
         let line_rect = |line: usize, w: f32| {
             let distance = OFFSET_PX + LINE_PX * (line as f32 + 0.5);
-            Rect::around((x, if is_below { y + distance } else { y - distance }), w, LINE_PX)
+            Rect::around(
+                (x, if is_below { y + distance } else { y - distance }),
+                w,
+                LINE_PX,
+            )
         };
         if let Some(clock) = &label.clock {
             let rect = line_rect(0, clock.width());
@@ -161,10 +233,19 @@ impl LogGeometry {
         }
         let (first, count) = (usize::from(label.clock.is_some()), label.lines.len());
         for (i, (text, style)) in label.lines.into_iter().enumerate() {
-            let rect =
-                line_rect(first + if is_below { i } else { count - 1 - i }, text_width(&text, style.size, style.bold));
+            let rect = line_rect(
+                first + if is_below { i } else { count - 1 - i },
+                text_width(&text, style.size, style.bold),
+            );
             painter.placer.reserve(rect);
-            painter.write(rect, text, TextStyle { alpha, ..style.with_halo() });
+            painter.write(
+                rect,
+                text,
+                TextStyle {
+                    alpha,
+                    ..style.with_halo()
+                },
+            );
         }
         has_text
     }

@@ -14,7 +14,8 @@ use std::ops::RangeInclusive;
 const COLLAPSED_PX: f32 = 26.0;
 /// The most room that labels need beyond the outer lanes.
 const LANE_MARGIN_MAX_PX: f32 = 72.0;
-/// Steps between ticks. A multiple is used if ticks would be closer than the distances for numbers and for times.
+/// Steps between ticks. A multiple is used if ticks would be closer than the distances for numbers
+/// and for times.
 const TICK_STEPS: u32 = 5;
 const TICK_DISTANCES_PX: [f32; 2] = [60.0, 130.0];
 
@@ -28,8 +29,17 @@ pub(super) struct HostLanes<'a> {
 impl HostLanes<'_> {
     pub(super) fn new(execution: &Execution, width: f32) -> HostLanes<'_> {
         let mut bands = vec![Vec::new(); execution.hosts.len()];
-        execution.bands.iter().for_each(|band| bands[execution.events[band.event as usize].host as usize].push(band));
-        HostLanes { names: NameColumn::new(&Vec::from_iter(execution.hosts.iter().map(String::as_str)), width), bands }
+        execution
+            .bands
+            .iter()
+            .for_each(|band| bands[execution.events[band.event as usize].host as usize].push(band));
+        HostLanes {
+            names: NameColumn::new(
+                &Vec::from_iter(execution.hosts.iter().map(String::as_str)),
+                width,
+            ),
+            bands,
+        }
     }
 }
 
@@ -49,10 +59,16 @@ pub(super) struct ScreenGeometry<'a> {
 }
 
 impl<'a> ScreenGeometry<'a> {
-    pub(super) fn new(shared: &'a HostLanes<'a>, viewport: &'a LogViewport<'a>) -> ScreenGeometry<'a> {
+    pub(super) fn new(
+        shared: &'a HostLanes<'a>,
+        viewport: &'a LogViewport<'a>,
+    ) -> ScreenGeometry<'a> {
         let hosts = (0..shared.bands.len() as u32).collect();
         let margin_px = (viewport.lane_px / 2.0).clamp(COLLAPSED_PX, LANE_MARGIN_MAX_PX);
-        ScreenGeometry { is_figure: false, ..ScreenGeometry::of_row(shared, viewport, hosts, margin_px) }
+        ScreenGeometry {
+            is_figure: false,
+            ..ScreenGeometry::of_row(shared, viewport, hosts, margin_px)
+        }
     }
 
     pub(super) fn of_row(
@@ -64,13 +80,22 @@ impl<'a> ScreenGeometry<'a> {
         let (mut lanes, mut y) = (Vec::with_capacity(hosts.len()), RULER_HEIGHT + margin_px);
         for host in &hosts {
             lanes.push(y);
-            y += if viewport.collapsed.contains(host) { COLLAPSED_PX } else { viewport.lane_px };
+            y += if viewport.collapsed.contains(host) {
+                COLLAPSED_PX
+            } else {
+                viewport.lane_px
+            };
         }
         let ((width, height), left) = (viewport.size, shared.names.width);
         let full_height = lanes.last().unwrap_or(&y) + margin_px;
-        // Centre the lanes as if all were open, so that a name stays under the pointer that collapses it.
-        let open_height = full_height + viewport.collapsed.len() as f32 * (viewport.lane_px - COLLAPSED_PX);
-        let shift = ((height - open_height) / 2.0).min(2.0 * viewport.lane_px).max(0.0) - viewport.scroll.1;
+        // Centre the lanes as if all were open, so that a name stays under the pointer that
+        // collapses it.
+        let open_height =
+            full_height + viewport.collapsed.len() as f32 * (viewport.lane_px - COLLAPSED_PX);
+        let shift = ((height - open_height) / 2.0)
+            .min(2.0 * viewport.lane_px)
+            .max(0.0)
+            - viewport.scroll.1;
         lanes.iter_mut().for_each(|y| *y += shift);
         let plot = Rect {
             x: left,
@@ -100,7 +125,10 @@ impl<'a> ScreenGeometry<'a> {
     }
 
     pub(super) fn y(&self, host: u32) -> f32 {
-        self.lanes[self.hosts.binary_search(&host).expect("a row has the lanes of its events and arrows")]
+        self.lanes[self
+            .hosts
+            .binary_search(&host)
+            .expect("a row has the lanes of its events and arrows")]
     }
 
     /// The hosts whose lanes are in view, with their positions.
@@ -112,8 +140,16 @@ impl<'a> ScreenGeometry<'a> {
             .filter(|(_, y)| self.clip.contains((self.plot.x, *y)))
     }
 
-    pub(super) fn event_position(&self, geometry: &LogGeometry, execution: &Execution, event: u32) -> Point {
-        (self.x(geometry.place_of(geometry.step(event))), self.y(execution.events[event as usize].host))
+    pub(super) fn event_position(
+        &self,
+        geometry: &LogGeometry,
+        execution: &Execution,
+        event: u32,
+    ) -> Point {
+        (
+            self.x(geometry.place_of(geometry.step(event))),
+            self.y(execution.events[event as usize].host),
+        )
     }
 
     /// The colour and opacity of an event.
@@ -122,33 +158,69 @@ impl<'a> ScreenGeometry<'a> {
         match self.viewport.chosen[0] {
             None => (own, 1.0),
             Some(selected) if selected == event => (own, 1.0),
-            Some(selected) if execution.is_before(event, selected) => (ColourRole::ink(Hue::Blue), 1.0),
-            Some(selected) if execution.is_before(selected, event) => (ColourRole::ink(Hue::Green), 1.0),
+            Some(selected) if execution.is_before(event, selected) => {
+                (ColourRole::ink(Hue::Blue), 1.0)
+            }
+            Some(selected) if execution.is_before(selected, event) => {
+                (ColourRole::ink(Hue::Green), 1.0)
+            }
             Some(_) => (own, CONCURRENT_ALPHA),
         }
     }
 
-    /// Draws each fold as a grey column with its number of events. Returns the x ranges of the labels.
-    fn draw_gaps(&self, painter: &mut Painter, geometry: &LogGeometry, steps: &RangeInclusive<u32>) -> Vec<(f32, f32)> {
+    /// Draws each fold as a grey column with its number of events. Returns the x ranges of the
+    /// labels.
+    fn draw_gaps(
+        &self,
+        painter: &mut Painter,
+        geometry: &LogGeometry,
+        steps: &RangeInclusive<u32>,
+    ) -> Vec<(f32, f32)> {
         let (gaps, mut label_ranges) = (geometry.axis.gaps(), Vec::<(f32, f32)>::new());
         let later = &gaps[gaps.partition_point(|gap| gap.to < *steps.start())..];
         for gap in later.iter().take_while(|gap| gap.from <= *steps.end()) {
             // An expanded fold keeps a mark at its start, so that it can be collapsed again.
             let (place, w) = match gap.expanded {
                 true => (geometry.place_of(gap.from) - 0.5, 4.0),
-                false => (geometry.place_of(gap.from.max(*steps.start())), self.viewport.step_px.min(28.0)),
+                false => (
+                    geometry.place_of(gap.from.max(*steps.start())),
+                    self.viewport.step_px.min(28.0),
+                ),
             };
             let x = self.x(place);
             if !self.plot.contains((x, self.plot.y)) {
                 continue;
             }
-            painter.add(Shape::Fill(Rect { x: x - w / 2.0, w, ..self.plot }), ColourRole::tint(Hue::Grey), 1.0);
+            painter.add(
+                Shape::Fill(Rect {
+                    x: x - w / 2.0,
+                    w,
+                    ..self.plot
+                }),
+                ColourRole::tint(Hue::Grey),
+                1.0,
+            );
             let count = geometry.events_in(&(gap.from..=gap.to)).len();
-            let label = if gap.expanded { format!("› {count} ‹") } else { format!("{count} events") };
+            let label = if gap.expanded {
+                format!("› {count} ‹")
+            } else {
+                format!("{count} events")
+            };
             let half = text_width(&label, SMALL_FONT, false) / 2.0 + 4.0;
-            let rect = Rect { x: x - half, y: 0.0, w: 2.0 * half, h: RULER_HEIGHT + 14.0 };
-            painter.scene.folds.push(GapHitbox { from_us: u64::from(gap.from), rect });
-            if label_ranges.last().is_none_or(|(_, right)| *right <= x - half) {
+            let rect = Rect {
+                x: x - half,
+                y: 0.0,
+                w: 2.0 * half,
+                h: RULER_HEIGHT + 14.0,
+            };
+            painter.scene.folds.push(GapHitbox {
+                from_us: u64::from(gap.from),
+                rect,
+            });
+            if label_ranges
+                .last()
+                .is_none_or(|(_, right)| *right <= x - half)
+            {
                 painter.write_in_ruler(x, label);
                 label_ranges.push((x - half, x + half));
             }
@@ -166,29 +238,50 @@ impl<'a> ScreenGeometry<'a> {
     ) {
         let mut taken = self.draw_gaps(painter, geometry, steps);
         // The times of a trace come from clocks that may disagree.
-        let has_times = execution.order == EventOrder::Times && execution.clocks == ClockKind::Inferred;
+        let has_times =
+            execution.order == EventOrder::Times && execution.clocks == ClockKind::Inferred;
         let distance_px = TICK_DISTANCES_PX[usize::from(has_times)];
-        let every = TICK_STEPS
-            .saturating_mul((distance_px / (TICK_STEPS as f32 * self.viewport.step_px)).ceil().max(1.0) as u32);
+        let every = TICK_STEPS.saturating_mul(
+            (distance_px / (TICK_STEPS as f32 * self.viewport.step_px))
+                .ceil()
+                .max(1.0) as u32,
+        );
         let first = if self.is_figure { *steps.start() } else { 1 };
-        for step in steps.clone().filter(|step| *step == first || step.is_multiple_of(every)) {
-            let Some(&event) = geometry.events_in(&(step..=step)).first() else { continue };
-            let label = match execution.events[event as usize].short_time().filter(|_| has_times) {
+        for step in steps
+            .clone()
+            .filter(|step| *step == first || step.is_multiple_of(every))
+        {
+            let Some(&event) = geometry.events_in(&(step..=step)).first() else {
+                continue;
+            };
+            let label = match execution.events[event as usize]
+                .short_time()
+                .filter(|_| has_times)
+            {
                 Some(time) => truncate_to_width(time, SMALL_FONT, false, distance_px),
                 None if step == first => format!("step {step}"),
                 None => step.to_string(),
             };
-            let (x, half) = (self.x(geometry.place_of(step)), text_width(&label, SMALL_FONT, false) / 2.0 + 4.0);
-            let is_free = !taken.iter().any(|(left, right)| x + half > *left && x - half < *right);
+            let (x, half) = (
+                self.x(geometry.place_of(step)),
+                text_width(&label, SMALL_FONT, false) / 2.0 + 4.0,
+            );
+            let is_free = !taken
+                .iter()
+                .any(|(left, right)| x + half > *left && x - half < *right);
             let is_inside = x >= self.plot.x.max(half) && x + half <= self.viewport.size.0;
             if is_free && is_inside && geometry.axis.collapsed_gap_at(step).is_none() {
                 painter.draw_tick(x, label);
                 taken.extend((step == first).then_some((x - half, x + half)));
             }
         }
-        let end = self.x(geometry.length() + 0.5).clamp(self.plot.x, self.plot.x + self.plot.w);
+        let end = self
+            .x(geometry.length() + 0.5)
+            .clamp(self.plot.x, self.plot.x + self.plot.w);
         // Each change between clipped and unclipped shapes costs a layer in a PNG.
-        self.visible_lanes().for_each(|(host, y)| painter.draw_name(&self.shared.names, host as usize, y));
-        self.visible_lanes().for_each(|(_, y)| painter.draw_lane(y, self.plot.x, end, 1.0));
+        self.visible_lanes()
+            .for_each(|(host, y)| painter.draw_name(&self.shared.names, host as usize, y));
+        self.visible_lanes()
+            .for_each(|(_, y)| painter.draw_lane(y, self.plot.x, end, 1.0));
     }
 }

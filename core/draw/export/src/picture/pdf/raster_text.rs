@@ -1,7 +1,8 @@
 //! Lines of text in scripts that the bundled font lacks.
 //!
-//! The platform draws such a line with its own fonts, which also takes care of ligatures and writing direction. The
-//! PDF shows the result as a bitmap, over invisible text for searching and copying.
+//! The platform draws such a line with its own fonts, which also takes care of ligatures and
+//! writing direction. The PDF shows the result as a bitmap, over invisible text for searching and
+//! copying.
 
 use super::{FontFiles, anchor_fraction, deflate};
 use lightcone_diagram::font::text_width;
@@ -12,10 +13,12 @@ use pdf_writer::{Filter, Pdf, Ref};
 /// Bitmap pixels per scene unit: 576 dpi.
 const PIXELS_PER_UNIT: f32 = 6.0;
 
-/// A pixel whose channels differ by more than this belongs to an emoji, since text is painted in grey.
+/// A pixel whose channels differ by more than this belongs to an emoji, since text is painted in
+/// grey.
 const GREY_SPREAD_MAX: u8 = 12;
 
-/// Paints a scene black on white at a scale, with the platform's fonts. Returns the rows of RGBA pixels.
+/// Paints a scene black on white at a scale, with the platform's fonts. Returns the rows of RGBA
+/// pixels.
 pub type Rasterise = fn(&Scene, f32) -> Option<Vec<u8>>;
 
 /// The images of a text, and their area relative to the text's anchor.
@@ -34,27 +37,67 @@ impl RasterText {
         fonts: FontFiles,
         theme: Theme,
     ) -> Option<RasterText> {
-        let Shape::Text { size, bold, anchor, text, .. } = shape else { return None };
+        let Shape::Text {
+            size,
+            bold,
+            anchor,
+            text,
+            ..
+        } = shape
+        else {
+            return None;
+        };
         // The widths of foreign characters are only estimates, so leave room.
-        let (w, h) = ((text_width(text, *size, *bold) * 1.3 + 2.0 * size).ceil(), (2.0 * size).ceil());
-        let at = (size / 2.0 + (w - size) * anchor_fraction(*anchor), 1.4 * size);
-        let shape =
-            Shape::Text { at, size: *size, bold: *bold, anchor: *anchor, text: text.clone(), halo: false, along: None };
-        let items = vec![SceneItem { shape, ink: ColourRole::Text, alpha: 1.0, clipped: false, part: None }];
-        let pixels = (fonts.rasterise)(&Scene { width: w, height: h, items, ..Scene::default() }, PIXELS_PER_UNIT)?;
+        let (w, h) = (
+            (text_width(text, *size, *bold) * 1.3 + 2.0 * size).ceil(),
+            (2.0 * size).ceil(),
+        );
+        let at = (
+            size / 2.0 + (w - size) * anchor_fraction(*anchor),
+            1.4 * size,
+        );
+        let shape = Shape::Text {
+            at,
+            size: *size,
+            bold: *bold,
+            anchor: *anchor,
+            text: text.clone(),
+            halo: false,
+            along: None,
+        };
+        let items = vec![SceneItem {
+            shape,
+            ink: ColourRole::Text,
+            alpha: 1.0,
+            clipped: false,
+            part: None,
+        }];
+        let pixels = (fonts.rasterise)(
+            &Scene {
+                width: w,
+                height: h,
+                items,
+                ..Scene::default()
+            },
+            PIXELS_PER_UNIT,
+        )?;
         // Subpixel antialiasing can colour the edges of letters too.
-        let has_emoji =
-            text.chars().any(|c| !c.is_ascii() && !c.is_alphanumeric()) && pixels.chunks(4).any(is_coloured);
+        let has_emoji = text.chars().any(|c| !c.is_ascii() && !c.is_alphanumeric())
+            && pixels.chunks(4).any(is_coloured);
         // A set bit leaves the paper unpainted.
         let byte = |eight: &[u8]| {
             eight
                 .chunks(4)
                 .zip(0..)
-                .map(|(rgba, i)| u8::from(rgba[2] > 140 || has_emoji && is_coloured(rgba)) << (7 - i))
+                .map(|(rgba, i)| {
+                    u8::from(rgba[2] > 140 || has_emoji && is_coloured(rgba)) << (7 - i)
+                })
                 .sum()
         };
-        let bits: Vec<u8> =
-            pixels.chunks(4 * (w * PIXELS_PER_UNIT) as usize).flat_map(|row| row.chunks(32).map(byte)).collect();
+        let bits: Vec<u8> = pixels
+            .chunks(4 * (w * PIXELS_PER_UNIT) as usize)
+            .flat_map(|row| row.chunks(32).map(byte))
+            .collect();
         let (id, data) = (next.bump(), deflate(&bits));
         let [width, height] = [w, h].map(|side| (side * PIXELS_PER_UNIT) as i32);
         pdf.image_xobject(id, &data)
@@ -65,7 +108,15 @@ impl RasterText {
             .filter(Filter::FlateDecode);
         let mut images = vec![id];
         images.extend(has_emoji.then(|| write_colours(pdf, next, &pixels, [width, height], theme)));
-        Some(RasterText { images, area: Rect { x: -at.0, y: -at.1, w, h } })
+        Some(RasterText {
+            images,
+            area: Rect {
+                x: -at.0,
+                y: -at.1,
+                w,
+                h,
+            },
+        })
     }
 }
 
@@ -79,17 +130,31 @@ fn is_coloured(rgba: &[u8]) -> bool {
 }
 
 /// Writes an image that is transparent except for the coloured pixels.
-fn write_colours(pdf: &mut Pdf, next: &mut Ref, pixels: &[u8], [width, height]: [i32; 2], theme: Theme) -> Ref {
+fn write_colours(
+    pdf: &mut Pdf,
+    next: &mut Ref,
+    pixels: &[u8],
+    [width, height]: [i32; 2],
+    theme: Theme,
+) -> Ref {
     let (mut colours, mut opacities) = (Vec::new(), Vec::new());
     for rgba in pixels.chunks(4) {
         let grey = rgba[0] / 4 + rgba[1] / 2 + rgba[2] / 4;
-        colours.extend(if theme == Theme::Print { [grey; 3] } else { [rgba[0], rgba[1], rgba[2]] });
+        colours.extend(if theme == Theme::Print {
+            [grey; 3]
+        } else {
+            [rgba[0], rgba[1], rgba[2]]
+        });
         opacities.push(if is_coloured(rgba) { u8::MAX } else { 0 });
     }
     let (id, mask) = (next.bump(), next.bump());
     for (object, data) in [(id, deflate(&colours)), (mask, deflate(&opacities))] {
         let mut image = pdf.image_xobject(object, &data);
-        image.width(width).height(height).bits_per_component(8).filter(Filter::FlateDecode);
+        image
+            .width(width)
+            .height(height)
+            .bits_per_component(8)
+            .filter(Filter::FlateDecode);
         if object == mask {
             image.color_space().device_gray();
         } else {

@@ -1,8 +1,9 @@
 //! Greek and Cyrillic without language packages, which a basic TeX installation lacks.
 
-/// Selects the Cyrillic font of the AMS. A group for each letter prevents its ligatures, which transliterate.
-const CYRILLIC_MACRO: &str =
-    "\\providecommand\\lccyrillic[1]{{\\font\\lcfont=wncyss10 at\\csname f@size\\endcsname pt\\relax\\lcfont#1}}\n";
+/// Selects the Cyrillic font of the AMS. A group for each letter prevents its ligatures, which
+/// transliterate.
+const CYRILLIC_MACRO: &str = "\\providecommand\\lccyrillic[1]{{\\font\\lcfont=wncyss10 at\\csname \
+                              f@size\\endcsname pt\\relax\\lcfont#1}}\n";
 
 /// Consecutive letters of that font, each run with its first code.
 const CYRILLIC: [(usize, &str); 5] = [
@@ -30,8 +31,10 @@ const GREEK_COMMANDS: &str = r"\alpha \beta \gamma \delta \varepsilon \zeta \eta
     \xi o \pi \rho \varsigma \sigma \tau \upsilon \varphi \chi \psi \omega
     A B \Gamma \Delta E Z H \Theta I K \Lambda M N \Xi O \Pi P \Sigma T \Upsilon \Phi X \Psi \Omega";
 /// A maths accent, the letters with it, and the same letters without it.
-const GREEK_ACCENTS: [(&str, &str, &str); 2] =
-    [("acute", "άέήίόύώΐΰΆΈΉΊΌΎΏ", "αεηιουωϊϋΑΕΗΙΟΥΩ"), ("ddot", "ϊϋΪΫ", "ιυΙΥ")];
+const GREEK_ACCENTS: [(&str, &str, &str); 2] = [
+    ("acute", "άέήίόύώΐΰΆΈΉΊΌΎΏ", "αεηιουωϊϋΑΕΗΙΟΥΩ"),
+    ("ddot", "ϊϋΪΫ", "ιυΙΥ"),
+];
 
 pub(in crate::picture) fn escape_letter(c: char) -> Option<String> {
     let in_cyrillic = cyrillic(c).map(|glyph| format!("\\lccyrillic{{{glyph}}}"));
@@ -40,7 +43,11 @@ pub(in crate::picture) fn escape_letter(c: char) -> Option<String> {
 
 /// The definition that escaped text needs; empty unless it has Cyrillic letters.
 pub(crate) fn alphabet_macros(escaped: &str) -> &'static str {
-    if escaped.contains(r"\lccyrillic") { CYRILLIC_MACRO } else { "" }
+    if escaped.contains(r"\lccyrillic") {
+        CYRILLIC_MACRO
+    } else {
+        ""
+    }
 }
 
 fn position(letters: &str, c: char) -> Option<usize> {
@@ -51,12 +58,19 @@ fn cyrillic(c: char) -> Option<String> {
     if let Some((_, accent, base)) = CYRILLIC_ACCENTED.iter().find(|(letter, ..)| *letter == c) {
         return Some(format!("\\accent{accent}\\char{base}"));
     }
-    CYRILLIC.iter().find_map(|(first, letters)| Some(format!("\\char{}", first + position(letters, c)?)))
+    CYRILLIC
+        .iter()
+        .find_map(|(first, letters)| Some(format!("\\char{}", first + position(letters, c)?)))
 }
 
 fn greek(c: char) -> Option<String> {
-    if let Some(command) = position(GREEK, c).and_then(|i| GREEK_COMMANDS.split_whitespace().nth(i)) {
-        return Some(if c.is_uppercase() { format!("\\mathsf{{{command}}}") } else { command.into() });
+    if let Some(command) = position(GREEK, c).and_then(|i| GREEK_COMMANDS.split_whitespace().nth(i))
+    {
+        return Some(if c.is_uppercase() {
+            format!("\\mathsf{{{command}}}")
+        } else {
+            command.into()
+        });
     }
     GREEK_ACCENTS.iter().find_map(|(accent, letters, bases)| {
         let base = bases.chars().nth(position(letters, c)?)?;

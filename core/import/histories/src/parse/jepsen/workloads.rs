@@ -23,9 +23,20 @@ impl JepsenEvent {
         let (is_ok, is_final) = (self.phase == EventType::Ok, self.is_final);
         let unexpected = |expected: &str| {
             let found = excerpt(&self.value.canonical_text());
-            LineError::new(self.line, format!(":value of :{}: expected {expected}, found {found}", self.function))
+            LineError::new(
+                self.line,
+                format!(
+                    ":value of :{}: expected {expected}, found {found}",
+                    self.function
+                ),
+            )
         };
-        let integer = || self.value.canonical_text().parse().map_err(|_| unexpected("an integer"));
+        let integer = || {
+            self.value
+                .canonical_text()
+                .parse()
+                .map_err(|_| unexpected("an integer"))
+        };
         Ok(Some(match (model, self.function.as_str()) {
             (Model::Broadcast, "broadcast") => Call::Broadcast(self.value.to_value()),
             (Model::GSet, "add") => Call::AddElement(self.value.to_value()),
@@ -38,14 +49,18 @@ impl JepsenEvent {
                 Call::ReadSet { values, is_final }
             }
             (Model::Counter, "add") => Call::Add(integer()?),
-            (Model::Counter, "read") => Call::ReadSum { sum: if is_ok { integer()? } else { 0 }, is_final },
+            (Model::Counter, "read") => Call::ReadSum {
+                sum: if is_ok { integer()? } else { 0 },
+                is_final,
+            },
             (Model::UniqueIds, "generate") => Call::Generate(is_ok.then(|| self.value.to_value())),
             _ => return Ok(None),
         }))
     }
 }
 
-/// What Maelstrom's verdict depends on but the operations do not show, since failed ones are left out.
+/// What Maelstrom's verdict depends on but the operations do not show, since failed ones are left
+/// out.
 #[derive(Default)]
 pub(super) struct WorkloadTally {
     /// For each kind of operation that has completed, whether it has ever succeeded.
@@ -63,17 +78,24 @@ impl WorkloadTally {
     pub(super) fn add(&mut self, event: &JepsenEvent, place: usize) {
         self.has_final_marks |= event.is_final;
         if !event.is_call() {
-            *self.has_succeeded.entry(event.function.clone()).or_default() |= event.phase == EventType::Ok;
+            *self
+                .has_succeeded
+                .entry(event.function.clone())
+                .or_default() |= event.phase == EventType::Ok;
         }
         if event.function != "read" {
             self.final_phase = Some(place);
         } else if event.is_call() {
-            self.final_phase = self.final_phase.max(self.latest_reads.insert(Rc::clone(&event.process), place));
+            self.final_phase = self
+                .final_phase
+                .max(self.latest_reads.insert(Rc::clone(&event.process), place));
         }
     }
 
     pub(super) fn share_values(&mut self, call: &mut Call) {
-        let Call::ReadSet { values, .. } = call else { return };
+        let Call::ReadSet { values, .. } = call else {
+            return;
+        };
         for value in values {
             match self.values.get(value) {
                 Some(shared) => value.clone_from(shared),
@@ -82,11 +104,23 @@ impl WorkloadTally {
         }
     }
 
-    /// `history.txt` lacks the mark `:final?`. But a test ends with one read by each client, after all other operations.
+    /// `history.txt` lacks the mark `:final?`. But a test ends with one read by each client, after
+    /// all other operations.
     pub(super) fn finish(self, history: &mut History) {
-        history.never_succeeded = self.has_succeeded.into_iter().filter(|(_, ok)| !ok).map(|(name, _)| name).collect();
-        for operation in history.operations.iter_mut().filter(|_| !self.has_final_marks) {
-            if let Call::ReadSet { is_final, .. } | Call::ReadSum { is_final, .. } = &mut operation.call {
+        history.never_succeeded = self
+            .has_succeeded
+            .into_iter()
+            .filter(|(_, ok)| !ok)
+            .map(|(name, _)| name)
+            .collect();
+        for operation in history
+            .operations
+            .iter_mut()
+            .filter(|_| !self.has_final_marks)
+        {
+            if let Call::ReadSet { is_final, .. } | Call::ReadSum { is_final, .. } =
+                &mut operation.call
+            {
                 *is_final = Some(operation.invoked.place) > self.final_phase;
             }
         }

@@ -18,11 +18,30 @@ use std::collections::BTreeSet;
 /// The words of the libraries, directly before a message.
 const LIBRARY_WORDS: [&str; 4] = ["Sent", "Sending", "Received", "Got"];
 /// The words of people who log messages themselves, in lower case.
-const SEND_WORDS: [&str; 7] = ["sent", "sending", "send", "sends", "outbound", "outgoing", "replying"];
-const RECEIVE_WORDS: [&str; 9] =
-    ["received", "recieved", "receiving", "receive", "receives", "recv", "got", "inbound", "incoming"];
+const SEND_WORDS: [&str; 7] = [
+    "sent", "sending", "send", "sends", "outbound", "outgoing", "replying",
+];
+const RECEIVE_WORDS: [&str; 9] = [
+    "received",
+    "recieved",
+    "receiving",
+    "receive",
+    "receives",
+    "recv",
+    "got",
+    "inbound",
+    "incoming",
+];
 /// A line with one of these before the message reports a problem with it.
-const PROBLEM_WORDS: [&str; 7] = ["error", "failed", "exception", "ignoring", "not", "cannot", "unable"];
+const PROBLEM_WORDS: [&str; 7] = [
+    "error",
+    "failed",
+    "exception",
+    "ignoring",
+    "not",
+    "cannot",
+    "unable",
+];
 /// The keys of a body that are not its arguments.
 const HEADER_KEYS: [&str; 3] = ["type", "msg_id", "in_reply_to"];
 /// Limits that keep an event's text short.
@@ -60,7 +79,8 @@ impl LoggedMessage {
     }
 }
 
-/// Whether a text has a line about a message to or from a Maelstrom node. A clock before it means another format.
+/// Whether a text has a line about a message to or from a Maelstrom node. A clock before it means
+/// another format.
 pub(crate) fn is_node_log(text: &str) -> bool {
     let mut offset = 0;
     text.split_inclusive('\n').any(|line| {
@@ -86,14 +106,22 @@ pub(super) fn read_messages(text: &str, first_line: usize) -> (Vec<LoggedMessage
             continue;
         };
         (message.line, parsed_to) = (number, start + length);
-        // A node may forward a client's message unchanged, and it has no name until it has handled `init`.
+        // A node may forward a client's message unchanged, and it has no name until it has handled
+        // `init`.
         if message.is_sent && (message.src.is_empty() || is_client(&message.src)) {
-            message.node = messages.last().map(|last| last.node.clone()).unwrap_or_default();
+            message.node = messages
+                .last()
+                .map(|last| last.node.clone())
+                .unwrap_or_default();
         }
         if message.src.is_empty() {
             message.src.clone_from(&message.node);
         }
-        if message.node.is_empty() { other_lines.push(number) } else { messages.push(message) }
+        if message.node.is_empty() {
+            other_lines.push(number)
+        } else {
+            messages.push(message)
+        }
     }
     drop_repetitions(&mut messages, &mut other_lines);
     continue_past_midnight(&mut messages);
@@ -108,9 +136,13 @@ fn is_start_notice(line: &str) -> bool {
 
 /// If a node's library logs every message, the program's own lines about them are repetitions.
 fn drop_repetitions(messages: &mut Vec<LoggedMessage>, other_lines: &mut Vec<usize>) {
-    let complete: BTreeSet<(&str, bool)> =
-        messages.iter().filter(|m| m.is_from_library).map(|m| (m.node.as_str(), m.is_sent)).collect();
-    let is_repetition = |m: &&LoggedMessage| !m.is_from_library && complete.contains(&(m.node.as_str(), m.is_sent));
+    let complete: BTreeSet<(&str, bool)> = messages
+        .iter()
+        .filter(|m| m.is_from_library)
+        .map(|m| (m.node.as_str(), m.is_sent))
+        .collect();
+    let is_repetition =
+        |m: &&LoggedMessage| !m.is_from_library && complete.contains(&(m.node.as_str(), m.is_sent));
     other_lines.extend(messages.iter().filter(is_repetition).map(|m| m.line));
     other_lines.sort_unstable();
     messages.retain(|m| other_lines.binary_search(&m.line).is_err());
@@ -118,13 +150,18 @@ fn drop_repetitions(messages: &mut Vec<LoggedMessage>, other_lines: &mut Vec<usi
 
 fn continue_past_midnight(messages: &mut [LoggedMessage]) {
     let latest = messages.iter().filter_map(|m| m.at_us).max().unwrap_or(0);
-    for at_us in messages.iter_mut().filter_map(|m| m.at_us.as_mut()).filter(|at_us| **at_us + DAY_US / 2 < latest) {
+    for at_us in messages
+        .iter_mut()
+        .filter_map(|m| m.at_us.as_mut())
+        .filter(|at_us| **at_us + DAY_US / 2 < latest)
+    {
         *at_us += DAY_US;
     }
 }
 
 fn words(text: &str) -> impl Iterator<Item = &str> {
-    text.split(|c: char| !c.is_ascii_alphabetic()).filter(|word| !word.is_empty())
+    text.split(|c: char| !c.is_ascii_alphabetic())
+        .filter(|word| !word.is_empty())
 }
 
 fn is_one_of(word: &str, known: &[&str]) -> bool {
@@ -133,7 +170,8 @@ fn is_one_of(word: &str, known: &[&str]) -> bool {
 
 /// The offset of the first word that says whether a message is sent or received, and that word.
 fn find_direction(line: &str) -> Option<(usize, &str)> {
-    let word = words(line).find(|word| is_one_of(word, &SEND_WORDS) || is_one_of(word, &RECEIVE_WORDS))?;
+    let word =
+        words(line).find(|word| is_one_of(word, &SEND_WORDS) || is_one_of(word, &RECEIVE_WORDS))?;
     Some((word.as_ptr().addr() - line.as_ptr().addr(), word))
 }
 
@@ -141,11 +179,18 @@ fn find_direction(line: &str) -> Option<(usize, &str)> {
 fn parse_line(line: &str, text: &str) -> Option<(LoggedMessage, usize)> {
     let (word_start, word) = find_direction(line)?;
     let word_end = word_start + word.len();
-    let brace = line[word_end..].find('{').map_or(line.len(), |offset| word_end + offset);
-    let start = line[word_end..brace].find("(msg ").map_or(brace, |offset| word_end + offset);
+    let brace = line[word_end..]
+        .find('{')
+        .map_or(line.len(), |offset| word_end + offset);
+    let start = line[word_end..brace]
+        .find("(msg ")
+        .map_or(brace, |offset| word_end + offset);
     let between = line[word_end..start].trim();
     let is_from_library = LIBRARY_WORDS.contains(&word) && matches!(between, "" | "\"");
-    if !is_from_library && (start == line.len() || words(&line[..start]).any(|word| is_one_of(word, &PROBLEM_WORDS))) {
+    if !is_from_library
+        && (start == line.len()
+            || words(&line[..start]).any(|word| is_one_of(word, &PROBLEM_WORDS)))
+    {
         return None;
     }
     // Ruby's `inspect` and Rust's `{:?}` print a line of input as a string.
@@ -157,9 +202,22 @@ fn parse_line(line: &str, text: &str) -> Option<(LoggedMessage, usize)> {
         parse_message(&mut reader)
     }?;
     let is_sent = is_one_of(word, &SEND_WORDS);
-    let node = if is_sent { message.src.clone() } else { message.dest.clone() };
+    let node = if is_sent {
+        message.src.clone()
+    } else {
+        message.dest.clone()
+    };
     let at_us = time_of_day_us(&line[..word_start]);
-    Some((LoggedMessage { node, is_sent, at_us, is_from_library, ..message }, text.len() - reader.rest.len()))
+    Some((
+        LoggedMessage {
+            node,
+            is_sent,
+            at_us,
+            is_from_library,
+            ..message
+        },
+        text.len() - reader.rest.len(),
+    ))
 }
 
 fn parse_message(reader: &mut LiteralReader<'_>) -> Option<LoggedMessage> {
@@ -173,21 +231,40 @@ fn parse_message(reader: &mut LiteralReader<'_>) -> Option<LoggedMessage> {
         *reader = fields;
         (src.to_string(), dest.to_string(), body)
     } else {
-        let Literal::Map(mut map) = reader.value()? else { return None };
+        let Literal::Map(mut map) = reader.value()? else {
+            return None;
+        };
         let name = |key: &str| map.get(key).and_then(Literal::as_text).map(str::to_string);
-        (name("src").unwrap_or_default(), name("dest").filter(|dest| !dest.is_empty())?, map.remove("body")?)
+        (
+            name("src").unwrap_or_default(),
+            name("dest").filter(|dest| !dest.is_empty())?,
+            map.remove("body")?,
+        )
     };
-    let Literal::Map(pairs) = &body else { return None };
+    let Literal::Map(pairs) = &body else {
+        return None;
+    };
     let id = |key: &str| match pairs.get(key) {
         Some(Literal::Word(number)) => number.parse().ok(),
         _ => None,
     };
-    let kind = pairs.get("type").and_then(Literal::as_text).unwrap_or("message").to_string();
-    let arguments: Vec<_> = pairs.iter().filter(|(key, _)| !HEADER_KEYS.contains(&key.as_ref())).collect();
+    let kind = pairs
+        .get("type")
+        .and_then(Literal::as_text)
+        .unwrap_or("message")
+        .to_string();
+    let arguments: Vec<_> = pairs
+        .iter()
+        .filter(|(key, _)| !HEADER_KEYS.contains(&key.as_ref()))
+        .collect();
     let arguments = match arguments[..] {
         _ if matches!(&*kind, "init" | "topology") => String::new(),
         [(_, only)] => summarise(only),
-        _ => arguments.iter().map(|(key, value)| format!("{key}={}", summarise(value))).collect::<Vec<_>>().join(", "),
+        _ => arguments
+            .iter()
+            .map(|(key, value)| format!("{key}={}", summarise(value)))
+            .collect::<Vec<_>>()
+            .join(", "),
     };
     let name = shorten(&kind, ARGUMENTS_CHARS_MAX);
     Some(LoggedMessage {
@@ -216,12 +293,23 @@ fn summarise(value: &Literal<'_>) -> String {
 
 /// The first time such as `10:00:59` or `10:00:59.123` in a line's prefix.
 fn time_of_day_us(prefix: &str) -> Option<u64> {
-    let is_time =
-        |w: &[u8]| w.iter().zip(b"00:00:00").all(|(b, form)| b == form || b.is_ascii_digit() && *form == b'0');
+    let is_time = |w: &[u8]| {
+        w.iter()
+            .zip(b"00:00:00")
+            .all(|(b, form)| b == form || b.is_ascii_digit() && *form == b'0')
+    };
     let time = &prefix.as_bytes()[prefix.as_bytes().windows(8).position(is_time)?..];
     let append = |number: u64, digit: &u8| 10 * number + u64::from(digit - b'0');
-    let seconds = time[..8].chunks(3).fold(0, |sum, part| 60 * sum + part[..2].iter().fold(0, append));
-    let fraction = time[8..].strip_prefix(b".").or_else(|| time[8..].strip_prefix(b",")).unwrap_or_default();
-    let digits = fraction.iter().take_while(|b| b.is_ascii_digit()).chain(std::iter::repeat(&b'0'));
+    let seconds = time[..8]
+        .chunks(3)
+        .fold(0, |sum, part| 60 * sum + part[..2].iter().fold(0, append));
+    let fraction = time[8..]
+        .strip_prefix(b".")
+        .or_else(|| time[8..].strip_prefix(b","))
+        .unwrap_or_default();
+    let digits = fraction
+        .iter()
+        .take_while(|b| b.is_ascii_digit())
+        .chain(std::iter::repeat(&b'0'));
     Some(seconds * SECOND_US + digits.take(6).fold(0, append))
 }

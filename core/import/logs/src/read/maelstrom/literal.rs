@@ -1,6 +1,7 @@
 //! Data as JSON, Ruby's `inspect`, Python's `repr` and Node's `console` print it.
 //!
-//! A node may log what it sends in one notation and what it receives in another, so all become JSON with sorted keys.
+//! A node may log what it sends in one notation and what it receives in another, so all become JSON
+//! with sorted keys.
 
 use lightcone_base::json::quote;
 use std::borrow::Cow;
@@ -67,18 +68,26 @@ pub(super) struct LiteralReader<'a> {
 
 impl<'a> LiteralReader<'a> {
     pub(super) fn new(text: &'a str) -> LiteralReader<'a> {
-        LiteralReader { rest: text, is_abbreviated: false }
+        LiteralReader {
+            rest: text,
+            is_abbreviated: false,
+        }
     }
 
     /// Skips white space, and `token` if it comes next.
     pub(super) fn eat(&mut self, token: &str) -> bool {
         self.rest = self.rest.trim_ascii_start();
-        self.rest.strip_prefix(token).map(|rest| self.rest = rest).is_some()
+        self.rest
+            .strip_prefix(token)
+            .map(|rest| self.rest = rest)
+            .is_some()
     }
 
     pub(super) fn word(&mut self) -> Option<&'a str> {
         let text = self.rest.trim_ascii_start();
-        let end = text.bytes().position(|b| !b.is_ascii_alphanumeric() && !b"_-+.$".contains(&b));
+        let end = text
+            .bytes()
+            .position(|b| !b.is_ascii_alphanumeric() && !b"_-+.$".contains(&b));
         let (word, rest) = text.split_at(end.unwrap_or(text.len()));
         self.rest = rest;
         (!word.is_empty()).then_some(word)
@@ -97,7 +106,9 @@ impl<'a> LiteralReader<'a> {
             [b'[', ..] => self.list(["[", "]"], depth),
             [b'(', ..] => self.list(["(", ")"], depth),
             [b'.', b'.', b'.', ..] => {
-                self.rest = self.rest.trim_start_matches(|c: char| c.is_alphanumeric() || matches!(c, '.' | ' '));
+                self.rest = self
+                    .rest
+                    .trim_start_matches(|c: char| c.is_alphanumeric() || matches!(c, '.' | ' '));
                 Some(self.omitted())
             }
             [b'"' | b'\'' | b':', ..] | [b'u', b'\'', ..] => self.name().map(Literal::Text),
@@ -144,7 +155,11 @@ impl<'a> LiteralReader<'a> {
         if self.rest.starts_with("u'") {
             self.eat("u");
         }
-        if self.rest.starts_with(['"', '\'']) { self.string() } else { self.word().map(Into::into) }
+        if self.rest.starts_with(['"', '\'']) {
+            self.string()
+        } else {
+            self.word().map(Into::into)
+        }
     }
 
     fn string(&mut self) -> Option<Cow<'a, str>> {
@@ -158,7 +173,11 @@ impl<'a> LiteralReader<'a> {
         if !inside.contains('\\') {
             return Some(inside.into());
         }
-        Some(serde_json::from_str(source).unwrap_or_else(|_| unescape(inside)).into())
+        Some(
+            serde_json::from_str(source)
+                .unwrap_or_else(|_| unescape(inside))
+                .into(),
+        )
     }
 }
 

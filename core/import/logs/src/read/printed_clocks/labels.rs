@@ -11,8 +11,10 @@ pub(super) const BEFORE_WORDS: Words = Words("before old previous prev pre initi
 pub(super) const AFTER_WORDS: Words = Words("after now updated merged post becomes");
 /// These count only next to a clock, since "new message" and "local event" say nothing about it.
 pub(super) const OWN_WORDS: Words = Words("new my own local current");
-const MESSAGE_WORDS: Words =
-    Words("timestamp ts stamp msg message incoming received recv sender remote piggybacked attached with deps");
+const MESSAGE_WORDS: Words = Words(
+    "timestamp ts stamp msg message incoming received recv sender remote piggybacked attached \
+     with deps",
+);
 /// Words that say that a list is a vector clock.
 const VECTOR_WORDS: [&str; 6] = ["clock", "vector", "vc", "timestamp", "before", "after"];
 const ARROWS: [&str; 6] = ["->", "-->", "=>", "==>", "→", "to"];
@@ -54,11 +56,20 @@ fn width_of(clock: &ParsedClock<'_>) -> Option<usize> {
 
 /// The text between each clock and the one before it.
 fn gaps<'a>(line: &'a str, ranges: &[Range<usize>]) -> Vec<&'a str> {
-    ranges.iter().scan(0, |end, range| Some(&line[std::mem::replace(end, range.end)..range.start])).collect()
+    ranges
+        .iter()
+        .scan(0, |end, range| {
+            Some(&line[std::mem::replace(end, range.end)..range.start])
+        })
+        .collect()
 }
 
 fn is_named(gap: &str) -> bool {
-    letter_runs(gap).any(|word| VECTOR_WORDS.iter().any(|name| word.to_lowercase().ends_with(name)))
+    letter_runs(gap).any(|word| {
+        VECTOR_WORDS
+            .iter()
+            .any(|name| word.to_lowercase().ends_with(name))
+    })
 }
 
 /// Whether a word stands before a clock, and has no number of its own, as in `lamport=3`.
@@ -73,8 +84,9 @@ fn is_arrow(gap: &str) -> bool {
 
 fn read_label(gap: &str) -> Label {
     let phrase = gap.rsplit([',', '|']).next().unwrap_or_default();
-    let is_own =
-        letter_runs(phrase).rfind(|word| !CLOCK_WORDS.contains(word)).is_some_and(|word| OWN_WORDS.contains(word));
+    let is_own = letter_runs(phrase)
+        .rfind(|word| !CLOCK_WORDS.contains(word))
+        .is_some_and(|word| OWN_WORDS.contains(word));
     let nearest = || letter_runs(gap).rev().take(2);
     match letter_runs(gap).rfind(|word| BEFORE_WORDS.contains(word) || AFTER_WORDS.contains(word)) {
         Some(word) if BEFORE_WORDS.contains(word) => Label::Before,
@@ -85,14 +97,28 @@ fn read_label(gap: &str) -> Label {
     }
 }
 
-/// The rule that chooses the clock at an index among those of a line: a word that introduces only it, or its position.
+/// The rule that chooses the clock at an index among those of a line: a word that introduces only
+/// it, or its position.
 pub(crate) fn rule_for_clock(line: &str, ranges: &[Range<usize>], index: usize) -> String {
     let gaps = gaps(line, ranges);
-    let is_unique = |word: &&str| gaps.iter().filter(|gap| letter_runs(gap).any(|other| other == *word)).count() == 1;
-    let words = || letter_runs(gaps[index]).rev().filter(is_unique).filter(|word| introduces(gaps[index], word));
-    let known =
-        [AFTER_WORDS, BEFORE_WORDS, CLOCK_WORDS].iter().find_map(|known| words().find(|word| known.contains(word)));
-    known.or_else(|| words().next()).map_or_else(|| (index + 1).to_string(), str::to_lowercase)
+    let is_unique = |word: &&str| {
+        gaps.iter()
+            .filter(|gap| letter_runs(gap).any(|other| other == *word))
+            .count()
+            == 1
+    };
+    let words = || {
+        letter_runs(gaps[index])
+            .rev()
+            .filter(is_unique)
+            .filter(|word| introduces(gaps[index], word))
+    };
+    let known = [AFTER_WORDS, BEFORE_WORDS, CLOCK_WORDS]
+        .iter()
+        .find_map(|known| words().find(|word| known.contains(word)));
+    known
+        .or_else(|| words().next())
+        .map_or_else(|| (index + 1).to_string(), str::to_lowercase)
 }
 
 impl Notation {
@@ -104,7 +130,8 @@ impl Notation {
         for line in text.lines() {
             let (ranges, clocks): (Vec<_>, Vec<_>) = find_clocks(line).into_iter().unzip();
             for (gap, clock) in gaps(line, &ranges).into_iter().zip(clocks) {
-                let ((named, all), is_named) = (counts.entry(width_of(&clock)).or_default(), is_named(gap));
+                let ((named, all), is_named) =
+                    (counts.entry(width_of(&clock)).or_default(), is_named(gap));
                 *named += usize::from(is_named);
                 *all += 1;
                 let keys: &mut Vec<String> = if is_named { &mut named_keys } else { &mut keys };
@@ -116,16 +143,28 @@ impl Notation {
             }
         }
         // A list grows when a process joins.
-        let longest = counts.iter().filter(|(_, (named, all))| named == all).filter_map(|(width, _)| *width).max();
-        let (width, (named, all)) = counts.into_iter().max_by_key(|(_, (named, all))| 3 * named + all)?;
+        let longest = counts
+            .iter()
+            .filter(|(_, (named, all))| named == all)
+            .filter_map(|(width, _)| *width)
+            .max();
+        let (width, (named, all)) = counts
+            .into_iter()
+            .max_by_key(|(_, (named, all))| 3 * named + all)?;
         let width = width.map(|width| width.max(longest.unwrap_or(0)));
         let is_named = 10 * named >= all;
         let keys = match width {
-            Some(width) => (1..=width).map(|position| format!("position {position}")).collect(),
+            Some(width) => (1..=width)
+                .map(|position| format!("position {position}"))
+                .collect(),
             None if is_named => named_keys,
             None => keys,
         };
-        (2..=ENTRIES_MAX).contains(&keys.len()).then_some(Notation { width, keys, is_named })
+        (2..=ENTRIES_MAX).contains(&keys.len()).then_some(Notation {
+            width,
+            keys,
+            is_named,
+        })
     }
 
     pub(crate) fn has_names(&self) -> bool {
@@ -138,8 +177,18 @@ impl Notation {
                 clock.counters.resize(width, 0);
                 Some(clock.counters)
             }
-            (None, None) if clock.names.iter().all(|name| self.keys.iter().any(|key| key == name)) => {
-                Some(self.keys.iter().map(|key| clock.counter(key).unwrap_or(0)).collect())
+            (None, None)
+                if clock
+                    .names
+                    .iter()
+                    .all(|name| self.keys.iter().any(|key| key == name)) =>
+            {
+                Some(
+                    self.keys
+                        .iter()
+                        .map(|key| clock.counter(key).unwrap_or(0))
+                        .collect(),
+                )
             }
             _ => None,
         }
@@ -147,7 +196,12 @@ impl Notation {
 
     /// Chooses among the clocks of a line, unless `only` has the index of one.
     /// The clock after an event is at least as large as any that led to it.
-    pub(super) fn read(&self, line: &str, rule: Option<ValueRule<'_>>, only: Option<usize>) -> Option<PrintedClock> {
+    pub(super) fn read(
+        &self,
+        line: &str,
+        rule: Option<ValueRule<'_>>,
+        only: Option<usize>,
+    ) -> Option<PrintedClock> {
         let (ranges, clocks): (Vec<_>, Vec<_>) = find_clocks(line).into_iter().unzip();
         let gaps = gaps(line, &ranges);
         let label = |index: usize| match rule {
@@ -158,14 +212,15 @@ impl Notation {
             None if only.is_some() => read_label(gaps[0]),
             None => read_label(gaps[index]),
         };
-        let fitting = Vec::from_iter(
-            clocks
-                .into_iter()
-                .enumerate()
-                .filter_map(|(index, clock)| Some((label(index), self.counters(clock, gaps[index])?, index))),
-        );
+        let fitting =
+            Vec::from_iter(clocks.into_iter().enumerate().filter_map(|(index, clock)| {
+                Some((label(index), self.counters(clock, gaps[index])?, index))
+            }));
         let has_before = fitting.iter().any(|(label, ..)| *label == Label::Before);
-        let own_ranges = fitting.iter().map(|(.., index)| ranges[*index].clone()).collect();
+        let own_ranges = fitting
+            .iter()
+            .map(|(.., index)| ranges[*index].clone())
+            .collect();
         let rank = |(label, counters, _): &(Label, Vec<u64>, usize)| {
             (
                 *label == Label::After,
@@ -174,13 +229,24 @@ impl Notation {
                 *label,
             )
         };
-        let (label, counters, index) =
-            fitting.into_iter().filter(|(.., index)| only.is_none_or(|only| only == *index)).max_by_key(rank)?;
-        Some(PrintedClock { counters, label, range: ranges[index].clone(), ranges: own_ranges, has_before })
+        let (label, counters, index) = fitting
+            .into_iter()
+            .filter(|(.., index)| only.is_none_or(|only| only == *index))
+            .max_by_key(rank)?;
+        Some(PrintedClock {
+            counters,
+            label,
+            range: ranges[index].clone(),
+            ranges: own_ranges,
+            has_before,
+        })
     }
 
     /// Whether a rule finds a clock in some line.
     pub(crate) fn matches(&self, text: &str, rule: ValueRule<'_>) -> bool {
-        text.lines().any(|line| self.read(line, Some(rule), None).is_some_and(|clock| clock.label == Label::After))
+        text.lines().any(|line| {
+            self.read(line, Some(rule), None)
+                .is_some_and(|clock| clock.label == Label::After)
+        })
     }
 }

@@ -5,12 +5,25 @@ use super::tree::{Node, SpanTree, intern};
 use std::collections::BTreeMap;
 use std::net::IpAddr;
 
-// Attributes from the semantic conventions of OpenTelemetry and OpenTracing, with the current name first.
+// Attributes from the semantic conventions of OpenTelemetry and OpenTracing, with the current name
+// first.
 const PEER_SERVICE_KEYS: [&str; 2] = ["service.peer.name", "peer.service"];
-const PEER_HOST_KEYS: [&str; 4] = ["server.address", "net.peer.name", "net.sock.peer.name", "peer.hostname"];
+const PEER_HOST_KEYS: [&str; 4] = [
+    "server.address",
+    "net.peer.name",
+    "net.sock.peer.name",
+    "peer.hostname",
+];
 const PEER_PORT_KEYS: [&str; 3] = ["server.port", "net.peer.port", "peer.port"];
-const DATABASE_KEYS: [&str; 5] = ["db.system.name", "db.system", "db.type", "db.namespace", "db.name"];
-/// The gRPC statuses that prove a reply, by number and name. A client's library may produce others itself.
+const DATABASE_KEYS: [&str; 5] = [
+    "db.system.name",
+    "db.system",
+    "db.type",
+    "db.namespace",
+    "db.name",
+];
+/// The gRPC statuses that prove a reply, by number and name. A client's library may produce others
+/// itself.
 const GRPC_REPLY_STATUSES: [[&str; 2]; 9] = [
     ["3", "INVALID_ARGUMENT"],
     ["5", "NOT_FOUND"],
@@ -22,7 +35,8 @@ const GRPC_REPLY_STATUSES: [[&str; 2]; 9] = [
     ["12", "UNIMPLEMENTED"],
     ["15", "DATA_LOSS"],
 ];
-/// Parts of the errors with which a driver says that it did not reach its database, or gave up waiting.
+/// Parts of the errors with which a driver says that it did not reach its database, or gave up
+/// waiting.
 const NO_REPLY_WORDS: [&str; 14] = [
     "econn",
     "connect",
@@ -67,7 +81,11 @@ pub(super) fn find(tree: &SpanTree) -> Vec<Call> {
         let (span, node) = (&tree.spans[to], &tree.nodes[to]);
         let is_remote = |from: &usize| tree.nodes[*from].lane != node.lane;
         if let Some(from) = node.parent.filter(is_remote) {
-            calls.push(Call { from, to, kind: kind_of_call(&tree.spans[from], span) });
+            calls.push(Call {
+                from,
+                to,
+                kind: kind_of_call(&tree.spans[from], span),
+            });
         }
         for from in node.links.iter().copied().filter(is_remote) {
             // A link may also point to an effect, as from a client to the server that answered it.
@@ -76,7 +94,11 @@ pub(super) fn find(tree: &SpanTree) -> Vec<Call> {
                 || node.parent.is_none() && !span.kind.sends()
                 || tree.nodes[from].start < node.start;
             if is_cause {
-                calls.push(Call { from, to, kind: CallKind::Linked });
+                calls.push(Call {
+                    from,
+                    to,
+                    kind: CallKind::Linked,
+                });
             }
         }
     }
@@ -84,7 +106,10 @@ pub(super) fn find(tree: &SpanTree) -> Vec<Call> {
 }
 
 fn kind_of_call(caller: &Span, callee: &Span) -> CallKind {
-    if caller.kind == Kind::Producer || callee.kind == Kind::Consumer || is_asynchronous(caller, callee) {
+    if caller.kind == Kind::Producer
+        || callee.kind == Kind::Consumer
+        || is_asynchronous(caller, callee)
+    {
         return CallKind::Message;
     }
     // Durations can be compared even if the clocks disagree.
@@ -99,43 +124,68 @@ fn kind_of_call(caller: &Span, callee: &Span) -> CallKind {
 
 /// Whether a parent ended without waiting for its child. Only a client span promises to wait.
 fn is_asynchronous(parent: &Span, child: &Span) -> bool {
-    let Some(duration) = parent.duration.filter(|_| parent.kind != Kind::Client) else { return false };
+    let Some(duration) = parent.duration.filter(|_| parent.kind != Kind::Client) else {
+        return false;
+    };
     let is_longer = child.duration > Some(duration);
-    let starts_late = parent.start.is_some_and(|start| child.start > Some(start + duration));
-    // A server span answers a request, so one sign alone is more likely clock skew, or work after the reply.
-    if child.kind == Kind::Server { is_longer && starts_late } else { is_longer || starts_late }
+    let starts_late = parent
+        .start
+        .is_some_and(|start| child.start > Some(start + duration));
+    // A server span answers a request, so one sign alone is more likely clock skew, or work after
+    // the reply.
+    if child.kind == Kind::Server {
+        is_longer && starts_late
+    } else {
+        is_longer || starts_late
+    }
 }
 
 /// Whether a client's error came from the other side.
 fn is_error_reply(client: &Span) -> bool {
     if let Some(status) = client.status() {
         let is_http = matches!(status.parse(), Ok(100..600));
-        return is_http || GRPC_REPLY_STATUSES.as_flattened().iter().any(|known| known.eq_ignore_ascii_case(status));
+        return is_http
+            || GRPC_REPLY_STATUSES
+                .as_flattened()
+                .iter()
+                .any(|known| known.eq_ignore_ascii_case(status));
     }
-    let reason =
-        format!("{} {}", client.tag(&["error.type"]).unwrap_or_default(), client.error.as_deref().unwrap_or_default());
+    let reason = format!(
+        "{} {}",
+        client.tag(&["error.type"]).unwrap_or_default(),
+        client.error.as_deref().unwrap_or_default()
+    );
     let reason = reason.trim().to_lowercase();
     // A driver may make up a status code, so its words count for more.
     let is_explained = !reason.is_empty() || client.tag(&["db.response.status_code"]).is_some();
-    client.tag(&DATABASE_KEYS).is_some() && is_explained && !NO_REPLY_WORDS.iter().any(|word| reason.contains(word))
+    client.tag(&DATABASE_KEYS).is_some()
+        && is_explained
+        && !NO_REPLY_WORDS.iter().any(|word| reason.contains(word))
 }
 
 /// Adds a span for each named service that was called but recorded nothing.
 pub(super) fn add_untraced_peers(tree: &mut SpanTree) {
     let mut lanes: BTreeMap<String, usize> = tree.services.iter().cloned().zip(0..).collect();
-    // Whether the other side is known, also through a nested span: an SDK's client span often wraps an HTTP client's.
+    // Whether the other side is known, also through a nested span: an SDK's client span often wraps
+    // an HTTP client's.
     let mut has_receiver = vec![false; tree.spans.len()];
-    tree.nodes.iter().flat_map(|node| &node.links).for_each(|link| has_receiver[*link] = true);
+    tree.nodes
+        .iter()
+        .flat_map(|node| &node.links)
+        .for_each(|link| has_receiver[*link] = true);
     let mut peers = Vec::new();
     for &n in tree.top_down.iter().rev() {
         let (span, node) = (&tree.spans[n], &tree.nodes[n]);
-        let peer = (span.kind.sends() && !has_receiver[n]).then(|| peer_name(span)).flatten();
+        let peer = (span.kind.sends() && !has_receiver[n])
+            .then(|| peer_name(span))
+            .flatten();
         if let Some(peer) = peer.filter(|peer| !peer.eq_ignore_ascii_case(&span.service)) {
             peers.push((n, peer));
             has_receiver[n] = true;
         }
         if let Some(parent) = node.parent {
-            has_receiver[parent] |= has_receiver[n] || span.kind.receives() || tree.nodes[parent].lane != node.lane;
+            has_receiver[parent] |=
+                has_receiver[n] || span.kind.receives() || tree.nodes[parent].lane != node.lane;
         }
     }
     for (n, service) in peers.into_iter().rev() {
@@ -144,24 +194,46 @@ pub(super) fn add_untraced_peers(tree: &mut SpanTree) {
             tree.services.push(service.clone());
         }
         let caller = &tree.spans[n];
-        let kind = if caller.kind == Kind::Client { Kind::Server } else { Kind::Consumer };
-        let span = Span { service, kind, is_inferred: true, ..caller.clone() };
+        let kind = if caller.kind == Kind::Client {
+            Kind::Server
+        } else {
+            Kind::Consumer
+        };
+        let span = Span {
+            service,
+            kind,
+            is_inferred: true,
+            ..caller.clone()
+        };
         tree.top_down.push(tree.spans.len());
         tree.spans.push(span);
-        tree.nodes.push(Node { parent: Some(n), links: Vec::new(), lane, ..tree.nodes[n] });
+        tree.nodes.push(Node {
+            parent: Some(n),
+            links: Vec::new(),
+            lane,
+            ..tree.nodes[n]
+        });
     }
 }
 
-/// The best name for the service that a span calls. `postgresql` says more than `localhost` or an IP address.
+/// The best name for the service that a span calls. `postgresql` says more than `localhost` or an
+/// IP address.
 fn peer_name(span: &Span) -> Option<String> {
     if let Some(service) = span.tag(&PEER_SERVICE_KEYS) {
         return Some(service.into());
     }
     let url = || span.tag(&["url.full", "http.url"]).and_then(host_and_port);
-    let address = span.tag(&PEER_HOST_KEYS).map(|host| (host, span.tag(&PEER_PORT_KEYS))).or_else(url);
+    let address = span
+        .tag(&PEER_HOST_KEYS)
+        .map(|host| (host, span.tag(&PEER_PORT_KEYS)))
+        .or_else(url);
     let is_name = |host: &&str| *host != "localhost" && host.parse::<IpAddr>().is_err();
     let name = address.map(|(host, _)| host).filter(is_name);
-    match (name.or_else(|| span.tag(&DATABASE_KEYS)).or_else(|| span.tag(&["messaging.system"])), address) {
+    match (
+        name.or_else(|| span.tag(&DATABASE_KEYS))
+            .or_else(|| span.tag(&["messaging.system"])),
+        address,
+    ) {
         (Some(name), _) | (None, Some((name, None))) => Some(name.into()),
         (None, Some((host, Some(port)))) => Some(format!("{host}:{port}")),
         (None, None) => None,
@@ -169,7 +241,16 @@ fn peer_name(span: &Span) -> Option<String> {
 }
 
 fn host_and_port(url: &str) -> Option<(&str, Option<&str>)> {
-    let authority = url.split_once("://")?.1.split(['/', '?', '#']).next()?.rsplit('@').next()?;
-    let split = authority.rsplit_once(':').filter(|(_, port)| port.parse::<u16>().is_ok());
-    Some(split.map_or((authority, None), |(host, port)| (host, Some(port)))).filter(|(host, _)| !host.is_empty())
+    let authority = url
+        .split_once("://")?
+        .1
+        .split(['/', '?', '#'])
+        .next()?
+        .rsplit('@')
+        .next()?;
+    let split = authority
+        .rsplit_once(':')
+        .filter(|(_, port)| port.parse::<u16>().is_ok());
+    Some(split.map_or((authority, None), |(host, port)| (host, Some(port))))
+        .filter(|(host, _)| !host.is_empty())
 }

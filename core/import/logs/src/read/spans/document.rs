@@ -16,10 +16,14 @@ const ENVELOPE_KEYS: [&str; 4] = ["data", "result", "trace", "traces"];
 /// No format nests its traces in more lists and envelopes.
 const DEPTH_MAX: usize = 6;
 
-/// Whether a text is JSON with spans from OpenTelemetry, Jaeger or Zipkin. The start of a file is enough.
+/// Whether a text is JSON with spans from OpenTelemetry, Jaeger or Zipkin. The start of a file is
+/// enough.
 pub fn has_spans(text: &str) -> bool {
     let start = truncate_to_bytes(text, DETECTION_BYTES);
-    if !start.trim_start_matches(|c: char| c == '[' || c.is_whitespace()).starts_with('{') {
+    if !start
+        .trim_start_matches(|c: char| c == '[' || c.is_whitespace())
+        .starts_with('{')
+    {
         return false;
     }
     let has = |key: &str| has_key(start, key);
@@ -31,20 +35,32 @@ pub fn has_spans(text: &str) -> bool {
     let is_jaeger = has("spanID") && has("operationName");
     let is_zipkin = has("traceId")
         && has("id")
-        && (["localEndpoint", "annotations", "binaryAnnotations"].into_iter().any(has)
+        && (["localEndpoint", "annotations", "binaryAnnotations"]
+            .into_iter()
+            .any(has)
             || ["name", "timestamp", "duration"].into_iter().all(has));
     // The events of a log may quote spans.
     (is_otlp || is_jaeger || is_zipkin) && !has_json_events(start)
 }
 
 fn has_key(text: &str, key: &str) -> bool {
-    text.split(&format!("\"{key}\"")).skip(1).any(|rest| rest.trim_start().starts_with(':'))
+    text.split(&format!("\"{key}\""))
+        .skip(1)
+        .any(|rest| rest.trim_start().starts_with(':'))
 }
 
 /// The spans of a file, and a warning for each part that cannot be read.
 pub(super) fn read_spans(text: &str, first_line: usize) -> (Vec<Span>, Vec<Warning>) {
-    let line_starts = std::iter::once(0).chain(text.match_indices('\n').map(|(offset, _)| offset + 1)).collect();
-    let mut file = SpanFile { text, first_line, line_starts, spans: Vec::new(), errors: Vec::new() };
+    let line_starts = std::iter::once(0)
+        .chain(text.match_indices('\n').map(|(offset, _)| offset + 1))
+        .collect();
+    let mut file = SpanFile {
+        text,
+        first_line,
+        line_starts,
+        spans: Vec::new(),
+        errors: Vec::new(),
+    };
     let mut next = Some(0);
     while let Some(line) = next {
         next = file.read_from(line);
@@ -62,8 +78,8 @@ pub(super) struct SpanFile<'a> {
 }
 
 impl<'a> SpanFile<'a> {
-    /// Reads values from the line with this index on. After a syntax error, returns the line at which to continue: a
-    /// Collector that is stopped leaves half a line, and appends to it later.
+    /// Reads values from the line with this index on. After a syntax error, returns the line at
+    /// which to continue: a Collector that is stopped leaves half a line, and appends to it later.
     fn read_from(&mut self, line: usize) -> Option<usize> {
         let text = self.text[self.line_starts[line]..].trim_end();
         let mut values = serde_json::Deserializer::from_str(text).into_iter();
@@ -77,13 +93,17 @@ impl<'a> SpanFile<'a> {
         let message = if error.is_eof() {
             "the JSON ends too early; save the whole file again".into()
         } else {
-            format!("this is not valid JSON: {error}").replace(&format!(" line {}", error.line()), "")
+            format!("this is not valid JSON: {error}")
+                .replace(&format!(" line {}", error.line()), "")
         };
-        self.errors.push(Warning::new(self.first_line + error_line, &message));
+        self.errors
+            .push(Warning::new(self.first_line + error_line, &message));
         // The line after half a line may have been read as a part of it.
-        let after_start =
-            self.line_starts.partition_point(|start| *start <= self.line_starts[line] + values.byte_offset());
-        let starts_value = |line: &usize| self.text[self.line_starts[*line]..].starts_with(['{', '[']);
+        let after_start = self
+            .line_starts
+            .partition_point(|start| *start <= self.line_starts[line] + values.byte_offset());
+        let starts_value =
+            |line: &usize| self.text[self.line_starts[*line]..].starts_with(['{', '[']);
         (after_start.max(error_line.saturating_sub(1))..self.line_starts.len()).find(starts_value)
     }
 
@@ -92,7 +112,9 @@ impl<'a> SpanFile<'a> {
             return;
         }
         let Some(object) = Object::parse(value) else {
-            return items(value).into_iter().for_each(|item| self.visit(item, depth + 1));
+            return items(value)
+                .into_iter()
+                .for_each(|item| self.visit(item, depth + 1));
         };
         if object.get(&otlp::RESOURCE_KEYS).is_some() {
             otlp::read_request(&object, self);
@@ -104,18 +126,36 @@ impl<'a> SpanFile<'a> {
             self.visit(inner, depth + 1);
         } else if object.get(&["traceId", "id", "localEndpoint"]).is_some() {
             zipkin::read_span(&object, self);
-        } else if object.get(&["resourceLogs", "resourceMetrics"]).is_none() && !object.fields.is_empty() {
-            self.errors.push(Warning::new(self.line_of(value), "this object is skipped, because it is not a span"));
+        } else if object.get(&["resourceLogs", "resourceMetrics"]).is_none()
+            && !object.fields.is_empty()
+        {
+            self.errors.push(Warning::new(
+                self.line_of(value),
+                "this object is skipped, because it is not a span",
+            ));
         }
     }
 
     /// Adds the spans that were read from an object, or reports why it is skipped.
-    pub(super) fn add(&mut self, object: &Object<'_>, spans: Result<impl IntoIterator<Item = Span>, String>) {
+    pub(super) fn add(
+        &mut self,
+        object: &Object<'_>,
+        spans: Result<impl IntoIterator<Item = Span>, String>,
+    ) {
         // In indented JSON, the first line of a span has only a brace.
-        let line = self.line_of(object.get(&["name", "operationName"]).unwrap_or(object.source));
+        let line = self.line_of(
+            object
+                .get(&["name", "operationName"])
+                .unwrap_or(object.source),
+        );
         match spans {
-            Ok(spans) => self.spans.extend(spans.into_iter().map(|span| Span { line, ..span })),
-            Err(reason) => self.errors.push(Warning::new(line, &format!("this span is skipped, because {reason}"))),
+            Ok(spans) => self
+                .spans
+                .extend(spans.into_iter().map(|span| Span { line, ..span })),
+            Err(reason) => self.errors.push(Warning::new(
+                line,
+                &format!("this span is skipped, because {reason}"),
+            )),
         }
     }
 
@@ -135,11 +175,16 @@ pub(super) struct Object<'a> {
 
 impl<'a> Object<'a> {
     pub(super) fn parse(source: &'a RawValue) -> Option<Object<'a>> {
-        Some(Object { source, fields: serde_json::from_str(source.get()).ok()? })
+        Some(Object {
+            source,
+            fields: serde_json::from_str(source.get()).ok()?,
+        })
     }
 
     pub(super) fn get(&self, keys: &[&str]) -> Option<&'a RawValue> {
-        keys.iter().filter_map(|key| self.fields.get(*key).copied()).find(|value| value.get() != "null")
+        keys.iter()
+            .filter_map(|key| self.fields.get(*key).copied())
+            .find(|value| value.get() != "null")
     }
 
     pub(super) fn object(&self, keys: &[&str]) -> Option<Object<'a>> {
@@ -148,7 +193,11 @@ impl<'a> Object<'a> {
 
     /// The objects in a list.
     pub(super) fn objects(&self, keys: &[&str]) -> impl Iterator<Item = Object<'a>> + use<'a> {
-        self.get(keys).map(items).unwrap_or_default().into_iter().filter_map(Object::parse)
+        self.get(keys)
+            .map(items)
+            .unwrap_or_default()
+            .into_iter()
+            .filter_map(Object::parse)
     }
 
     /// A value as text, which is empty if there is none.
@@ -156,7 +205,8 @@ impl<'a> Object<'a> {
         self.get(keys).map(value_text).unwrap_or_default()
     }
 
-    /// An id in one spelling: hexadecimal ids may differ in case and leading zeros. Tempo's are Base64.
+    /// An id in one spelling: hexadecimal ids may differ in case and leading zeros. Tempo's are
+    /// Base64.
     pub(super) fn id(&self, keys: &[&str]) -> Option<String> {
         let mut id = self.text(keys);
         if id.bytes().all(|byte| byte.is_ascii_hexdigit()) {
@@ -165,20 +215,33 @@ impl<'a> Object<'a> {
             if id.is_empty() || id.len() >= 16 && id.bytes().all(|byte| byte == b'0') {
                 return None;
             }
-            let width = if id.trim_start_matches('0').len() > 16 { 32 } else { 16 };
+            let width = if id.trim_start_matches('0').len() > 16 {
+                32
+            } else {
+                16
+            };
             id = format!("{:0>width$}", id.trim_start_matches('0'));
         }
         Some(id)
     }
 
     pub(super) fn required_id(&self, keys: &[&str]) -> Result<String, String> {
-        self.id(keys).ok_or_else(|| format!("it has no \"{}\"", keys[0]))
+        self.id(keys)
+            .ok_or_else(|| format!("it has no \"{}\"", keys[0]))
     }
 
     /// A time or duration that is given in multiples of `unit`, as a number or a string.
     pub(super) fn time(&self, keys: &[&str], unit: Nanos) -> Result<Option<Nanos>, String> {
-        let Some(text) = self.get(keys).map(value_text) else { return Ok(None) };
-        let error = || format!("its \"{}\" is not a number: {}", keys[0], shorten(&text, 40));
+        let Some(text) = self.get(keys).map(value_text) else {
+            return Ok(None);
+        };
+        let error = || {
+            format!(
+                "its \"{}\" is not a number: {}",
+                keys[0],
+                shorten(&text, 40)
+            )
+        };
         parse_decimal(&text, unit).map(Some).ok_or_else(error)
     }
 }
@@ -187,10 +250,20 @@ impl<'a> Object<'a> {
 fn parse_decimal(text: &str, unit: Nanos) -> Option<Nanos> {
     let (mantissa, exponent) = text.split_once(['e', 'E']).unwrap_or((text, "0"));
     let (whole, fraction) = mantissa.split_once('.').unwrap_or((mantissa, ""));
-    let digits = format!("{whole}{fraction}").parse::<Nanos>().ok()?.checked_mul(unit)?;
-    let shift = exponent.parse::<i32>().ok()?.checked_sub(i32::try_from(fraction.len()).ok()?)?;
+    let digits = format!("{whole}{fraction}")
+        .parse::<Nanos>()
+        .ok()?
+        .checked_mul(unit)?;
+    let shift = exponent
+        .parse::<i32>()
+        .ok()?
+        .checked_sub(i32::try_from(fraction.len()).ok()?)?;
     let scale = Nanos::checked_pow(10, shift.unsigned_abs())?;
-    let value = if shift < 0 { digits / scale } else { digits.checked_mul(scale)? };
+    let value = if shift < 0 {
+        digits / scale
+    } else {
+        digits.checked_mul(scale)?
+    };
     (value.unsigned_abs() < 1 << 80).then_some(value)
 }
 

@@ -43,16 +43,26 @@ pub(super) struct Event {
 
 /// The events of a trace, in no particular order.
 pub(super) fn lay_out(tree: &SpanTree, calls: &[Call], offsets: &[Nanos]) -> Vec<Event> {
-    let mut layout = Layout { tree, events: Vec::new(), ends: vec![(0, 0); tree.spans.len()] };
+    let mut layout = Layout {
+        tree,
+        events: Vec::new(),
+        ends: vec![(0, 0); tree.spans.len()],
+    };
     for &n in &tree.top_down {
         layout.add_span(n, offsets[tree.nodes[n].clock]);
     }
     for (n, node) in tree.nodes.iter().enumerate() {
         // A message within a service has no arrow, but is still received after it is sent.
-        let producers = node.links.iter().filter(|link| tree.spans[**link].kind == Kind::Producer);
-        for &producer in producers.filter(|link| tree.nodes[**link].lane == node.lane && tree.spans[n].kind.receives())
+        let producers = node
+            .links
+            .iter()
+            .filter(|link| tree.spans[**link].kind == Kind::Producer);
+        for &producer in producers
+            .filter(|link| tree.nodes[**link].lane == node.lane && tree.spans[n].kind.receives())
         {
-            layout.events[layout.ends[n].0].causes.push(layout.ends[producer].0);
+            layout.events[layout.ends[n].0]
+                .causes
+                .push(layout.ends[producer].0);
         }
     }
     let mut call_counts = vec![0_usize; tree.spans.len()];
@@ -88,16 +98,37 @@ impl Layout<'_> {
         let last = last.filter(|_| span.duration.is_some()).or(failure);
         let (start, end) = (self.events.len(), self.events.len() + 1);
         self.ends[n] = (start, end);
-        for (time, action, causes) in [(node.start, Some(first), vec![]), (node.end, last, vec![start])] {
-            let (lane, time, span_start, is_inferred) =
-                (node.lane, time + offset, node.start + offset, span.is_inferred);
+        for (time, action, causes) in [
+            (node.start, Some(first), vec![]),
+            (node.end, last, vec![start]),
+        ] {
+            let (lane, time, span_start, is_inferred) = (
+                node.lane,
+                time + offset,
+                node.start + offset,
+                span.is_inferred,
+            );
             let (sender, is_start) = (None, causes.is_empty());
-            self.events.push(Event { span: n, lane, time, span_start, action, sender, causes, is_start, is_inferred });
+            self.events.push(Event {
+                span: n,
+                lane,
+                time,
+                span_start,
+                action,
+                sender,
+                causes,
+                is_start,
+                is_inferred,
+            });
         }
-        if let Some(parent) = node.parent.filter(|parent| self.tree.nodes[*parent].lane == node.lane) {
+        if let Some(parent) = node
+            .parent
+            .filter(|parent| self.tree.nodes[*parent].lane == node.lane)
+        {
             let (parent_start, parent_end) = self.ends[parent];
             self.events[start].causes.push(parent_start);
-            let is_call_to_itself = self.tree.spans[parent].kind == Kind::Client && span.kind == Kind::Server;
+            let is_call_to_itself =
+                self.tree.spans[parent].kind == Kind::Client && span.kind == Kind::Server;
             if is_call_to_itself || node.end <= self.tree.nodes[parent].end {
                 self.events[parent_end].causes.push(end);
             }
@@ -112,15 +143,19 @@ impl Layout<'_> {
         }
         match call.kind {
             CallKind::Answered => self.events[end].action = Some(Action::Return),
-            CallKind::Unanswered if self.tree.spans[call.to].is_inferred => self.events[end].action = None,
+            CallKind::Unanswered if self.tree.spans[call.to].is_inferred => {
+                self.events[end].action = None
+            }
             _ => {}
         }
     }
 
     fn add_call(&mut self, call: &Call, is_only_call: bool) {
-        let ((from_start, from_end), (to_start, to_end)) = (self.ends[call.from], self.ends[call.to]);
+        let ((from_start, from_end), (to_start, to_end)) =
+            (self.ends[call.from], self.ends[call.to]);
         let is_message = matches!(call.kind, CallKind::Message | CallKind::Linked);
-        // A producer's message may have many consumers, but a client's end can receive only one reply.
+        // A producer's message may have many consumers, but a client's end can receive only one
+        // reply.
         let is_recorded = match self.events[from_start].action {
             Some(Action::Send) => is_message,
             Some(Action::Call) => is_only_call || is_message,
@@ -129,28 +164,57 @@ impl Layout<'_> {
         let send = if is_recorded {
             from_start
         } else {
-            self.add_within(call.from, to_start, if is_message { Action::Send } else { Action::Call })
+            self.add_within(
+                call.from,
+                to_start,
+                if is_message {
+                    Action::Send
+                } else {
+                    Action::Call
+                },
+            )
         };
         let start = &self.events[to_start];
         let is_at_start = call.kind != CallKind::Linked
-            || start.action == Some(Action::Receive) && start.sender.is_none() && start.time >= self.events[send].time;
-        let receive = if is_at_start { to_start } else { self.add_within(call.to, send, Action::Receive) };
+            || start.action == Some(Action::Receive)
+                && start.sender.is_none()
+                && start.time >= self.events[send].time;
+        let receive = if is_at_start {
+            to_start
+        } else {
+            self.add_within(call.to, send, Action::Receive)
+        };
         self.connect(send, receive);
         if call.kind == CallKind::Answered {
-            let result = if is_recorded { from_end } else { self.add_within(call.from, to_end, Action::Result) };
+            let result = if is_recorded {
+                from_end
+            } else {
+                self.add_within(call.from, to_end, Action::Result)
+            };
             self.connect(to_end, result);
         }
     }
 
-    /// Adds the event of span `owner` at one end of a message. It is as close in time to the `other` end as it can be.
+    /// Adds the event of span `owner` at one end of a message. It is as close in time to the
+    /// `other` end as it can be.
     fn add_within(&mut self, owner: usize, other: usize, action: Action) -> usize {
         let (n, (start, end)) = (self.events.len(), self.ends[owner]);
-        let latest = if self.tree.spans[owner].duration.is_some() { self.events[end].time } else { Nanos::MAX };
+        let latest = if self.tree.spans[owner].duration.is_some() {
+            self.events[end].time
+        } else {
+            Nanos::MAX
+        };
         let is_receive = action == Action::Receive;
         self.events.push(Event {
-            span: if is_receive { owner } else { self.events[other].span },
+            span: if is_receive {
+                owner
+            } else {
+                self.events[other].span
+            },
             lane: self.events[start].lane,
-            time: self.events[other].time.clamp(self.events[start].time, latest),
+            time: self.events[other]
+                .time
+                .clamp(self.events[start].time, latest),
             span_start: self.events[other].span_start,
             action: Some(action),
             sender: None,

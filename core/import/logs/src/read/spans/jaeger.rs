@@ -13,16 +13,27 @@ struct Process {
 
 impl Process {
     fn read(object: &Object<'_>) -> Process {
-        Process { service: object.text(&["serviceName"]), instance: instance_of(&key_values(object, "tags")) }
+        Process {
+            service: object.text(&["serviceName"]),
+            instance: instance_of(&key_values(object, "tags")),
+        }
     }
 }
 
 pub(super) fn read_trace(trace: &Object<'_>, file: &mut SpanFile<'_>) {
-    let table = trace.object(&["processes"]).map(|table| table.fields).unwrap_or_default();
-    let processes: BTreeMap<String, Process> =
-        table.into_iter().filter_map(|(id, process)| Some((id, Process::read(&Object::parse(process)?)))).collect();
+    let table = trace
+        .object(&["processes"])
+        .map(|table| table.fields)
+        .unwrap_or_default();
+    let processes: BTreeMap<String, Process> = table
+        .into_iter()
+        .filter_map(|(id, process)| Some((id, Process::read(&Object::parse(process)?))))
+        .collect();
     for object in trace.objects(&["spans"]) {
-        file.add(&object, read_span(&object, processes.get(&object.text(&["processID"]))).map(|span| [span]));
+        file.add(
+            &object,
+            read_span(&object, processes.get(&object.text(&["processID"]))).map(|span| [span]),
+        );
     }
 }
 
@@ -32,14 +43,30 @@ pub(super) fn read_lone_span(object: &Object<'_>, file: &mut SpanFile<'_>) {
 }
 
 fn read_span(object: &Object<'_>, process: Option<&Process>) -> Result<Span, String> {
-    let process = process.cloned().or_else(|| object.object(&["process"]).map(|own| Process::read(&own)));
+    let process = process
+        .cloned()
+        .or_else(|| object.object(&["process"]).map(|own| Process::read(&own)));
     let Process { service, instance } = process.unwrap_or_default();
     let start = object.time(&["startTime"], MICROSECOND)?;
     let read_log = |log: Object<'_>| {
         let fields = key_values(&log, "fields").into_iter();
-        let parts: Vec<String> =
-            fields.map(|(key, value)| if key == "event" { value } else { format!("{key}={value}") }).collect();
-        (log.time(&["timestamp"], MICROSECOND).ok().flatten().or(start).unwrap_or(0), parts.join(", "))
+        let parts: Vec<String> = fields
+            .map(|(key, value)| {
+                if key == "event" {
+                    value
+                } else {
+                    format!("{key}={value}")
+                }
+            })
+            .collect();
+        (
+            log.time(&["timestamp"], MICROSECOND)
+                .ok()
+                .flatten()
+                .or(start)
+                .unwrap_or(0),
+            parts.join(", "),
+        )
     };
     let mut span = Span {
         trace_id: object.required_id(&["traceID"])?,
@@ -54,9 +81,16 @@ fn read_span(object: &Object<'_>, process: Option<&Process>) -> Result<Span, Str
         ..Span::default()
     };
     for reference in object.objects(&["references"]) {
-        let Some(id) = reference.id(&["spanID"]) else { continue };
-        let trace_id = reference.id(&["traceID"]).unwrap_or_else(|| span.trace_id.clone());
-        if span.parent_id.is_none() && trace_id == span.trace_id && reference.text(&["refType"]) != "FOLLOWS_FROM" {
+        let Some(id) = reference.id(&["spanID"]) else {
+            continue;
+        };
+        let trace_id = reference
+            .id(&["traceID"])
+            .unwrap_or_else(|| span.trace_id.clone());
+        if span.parent_id.is_none()
+            && trace_id == span.trace_id
+            && reference.text(&["refType"]) != "FOLLOWS_FROM"
+        {
             span.parent_id = Some(id);
         } else {
             span.links.push((trace_id, id));
@@ -72,5 +106,8 @@ fn read_span(object: &Object<'_>, process: Option<&Process>) -> Result<Span, Str
 }
 
 fn key_values(owner: &Object<'_>, key: &str) -> Tags {
-    owner.objects(&[key]).map(|pair| (pair.text(&["key"]), pair.text(&["value"]))).collect()
+    owner
+        .objects(&[key])
+        .map(|pair| (pair.text(&["key"]), pair.text(&["value"])))
+        .collect()
 }

@@ -1,7 +1,9 @@
-//! Orders events so that each comes after its causes, and each lane follows its timestamps as far as that allows.
+//! Orders events so that each comes after its causes, and each lane follows its timestamps as far
+//! as that allows.
 //!
-//! This is a topological sort by depth-first search. An event waits for its causes, and for the earlier events of its
-//! lane. Wrong timestamps can make these waits circular. Then one event stops waiting for its lane, so no message is lost.
+//! This is a topological sort by depth-first search. An event waits for its causes, and for the
+//! earlier events of its lane. Wrong timestamps can make these waits circular. Then one event stops
+//! waiting for its lane, so no message is lost.
 
 use super::events::Event;
 
@@ -25,7 +27,10 @@ pub(super) fn causal_order(events: &[Event]) -> Vec<usize> {
     all.iter().for_each(|n| lanes[events[*n].lane].push(*n));
     let mut search = Search {
         events,
-        causes: events.iter().map(|event| latest_first(event.causes.clone())).collect(),
+        causes: events
+            .iter()
+            .map(|event| latest_first(event.causes.clone()))
+            .collect(),
         lanes,
         states: vec![State::New; events.len()],
         ignores_lane: vec![false; events.len()],
@@ -60,10 +65,12 @@ impl Search<'_> {
         }
         while let Some(&n) = self.stack.last() {
             let top = self.stack.len() - 1;
-            self.lane_waits.truncate(self.lane_waits.partition_point(|position| *position < top));
+            self.lane_waits
+                .truncate(self.lane_waits.partition_point(|position| *position < top));
             let awaited = first_unplaced(&mut self.causes[n], &self.states).or_else(|| {
                 let head = first_unplaced(&mut self.lanes[self.events[n].lane], &self.states);
-                head.filter(|head| *head != n && !self.ignores_lane[n]).inspect(|_| self.lane_waits.push(top))
+                head.filter(|head| *head != n && !self.ignores_lane[n])
+                    .inspect(|_| self.lane_waits.push(top))
             });
             match awaited.map(|other| (other, self.states[other])) {
                 Some((_, State::Waiting(position))) => self.break_cycle(position),
@@ -84,20 +91,33 @@ impl Search<'_> {
 
     /// Ends the circular wait among the events from position `start` to the top of the stack.
     fn break_cycle(&mut self, start: usize) {
-        let in_cycle = &self.lane_waits[self.lane_waits.partition_point(|position| *position < start)..];
-        // Lanes are numbered from the top down. A called service is more likely to run on several machines.
-        match in_cycle.iter().rev().max_by_key(|position| self.events[self.stack[**position]].lane) {
+        let in_cycle = &self.lane_waits[self
+            .lane_waits
+            .partition_point(|position| *position < start)..];
+        // Lanes are numbered from the top down. A called service is more likely to run on several
+        // machines.
+        match in_cycle
+            .iter()
+            .rev()
+            .max_by_key(|position| self.events[self.stack[**position]].lane)
+        {
             Some(&position) => {
                 self.ignores_lane[self.stack[position]] = true;
-                self.stack.drain(position + 1..).for_each(|n| self.states[n] = State::New);
+                self.stack
+                    .drain(position + 1..)
+                    .for_each(|n| self.states[n] = State::New);
             }
-            // Spans link to each other in a circle. The execution's checks report the message that goes backwards.
+            // Spans link to each other in a circle. The execution's checks report the message that
+            // goes backwards.
             None => drop(self.causes[self.stack[self.stack.len() - 1]].pop()),
         }
     }
 }
 
 fn first_unplaced(latest_first: &mut Vec<usize>, states: &[State]) -> Option<usize> {
-    while latest_first.pop_if(|n| states[*n] == State::Placed).is_some() {}
+    while latest_first
+        .pop_if(|n| states[*n] == State::Placed)
+        .is_some()
+    {}
     latest_first.last().copied()
 }

@@ -1,5 +1,5 @@
-//! The JSON encoding of the OpenTelemetry protocol (OTLP), and what other protobuf libraries make of the same messages:
-//! enums as names, keys in snake case, and ids in Base64.
+//! The JSON encoding of the OpenTelemetry protocol (OTLP), and what other protobuf libraries make
+//! of the same messages: enums as names, keys in snake case, and ids in Base64.
 
 use super::document::{Object, SpanFile};
 use super::span::{Kind, Span, Tags, find_tag, instance_of};
@@ -8,18 +8,40 @@ use crate::read::json::value_text;
 /// `batches` is Grafana Tempo's name.
 pub(super) const RESOURCE_KEYS: [&str; 3] = ["resourceSpans", "resource_spans", "batches"];
 /// Scopes used to be called instrumentation libraries.
-pub(super) const SCOPE_KEYS: [&str; 4] =
-    ["scopeSpans", "scope_spans", "instrumentationLibrarySpans", "instrumentation_library_spans"];
+pub(super) const SCOPE_KEYS: [&str; 4] = [
+    "scopeSpans",
+    "scope_spans",
+    "instrumentationLibrarySpans",
+    "instrumentation_library_spans",
+];
 const TRACE_ID: [&str; 2] = ["traceId", "trace_id"];
 const SPAN_ID: [&str; 2] = ["spanId", "span_id"];
 
 pub(super) fn read_request(request: &Object<'_>, file: &mut SpanFile<'_>) {
     for batch in request.objects(&RESOURCE_KEYS) {
-        let resource = batch.object(&["resource"]).map(|resource| attributes(&resource)).unwrap_or_default();
-        let (service, instance) = (find_tag(&resource, &["service.name"]).unwrap_or_default(), instance_of(&resource));
-        for object in batch.objects(&SCOPE_KEYS).flat_map(|scope| scope.objects(&["spans"])) {
+        let resource = batch
+            .object(&["resource"])
+            .map(|resource| attributes(&resource))
+            .unwrap_or_default();
+        let (service, instance) = (
+            find_tag(&resource, &["service.name"]).unwrap_or_default(),
+            instance_of(&resource),
+        );
+        for object in batch
+            .objects(&SCOPE_KEYS)
+            .flat_map(|scope| scope.objects(&["spans"]))
+        {
             let span = read_span(&object);
-            file.add(&object, span.map(|span| [Span { service: service.into(), instance: instance.clone(), ..span }]));
+            file.add(
+                &object,
+                span.map(|span| {
+                    [Span {
+                        service: service.into(),
+                        instance: instance.clone(),
+                        ..span
+                    }]
+                }),
+            );
         }
     }
 }
@@ -27,20 +49,35 @@ pub(super) fn read_request(request: &Object<'_>, file: &mut SpanFile<'_>) {
 fn read_span(object: &Object<'_>) -> Result<Span, String> {
     let end = object.time(&["endTimeUnixNano", "end_time_unix_nano"], 1)?;
     // Protobuf omits a time of 0.
-    let start = object.time(&["startTimeUnixNano", "start_time_unix_nano"], 1)?.or(end.map(|_| 0));
+    let start = object
+        .time(&["startTimeUnixNano", "start_time_unix_nano"], 1)?
+        .or(end.map(|_| 0));
     let failure = object.object(&["status"]).filter(|status| {
-        matches!(status.text(&["code"]).to_ascii_uppercase().as_str(), "2" | "STATUS_CODE_ERROR" | "ERROR")
+        matches!(
+            status.text(&["code"]).to_ascii_uppercase().as_str(),
+            "2" | "STATUS_CODE_ERROR" | "ERROR"
+        )
     });
     let read_event = |event: Object<'_>| {
-        let time = event.time(&["timeUnixNano", "time_unix_nano"], 1).ok().flatten().or(start).unwrap_or(0);
-        let details = attributes(&event).into_iter().map(|(key, value)| format!(", {key}={value}"));
+        let time = event
+            .time(&["timeUnixNano", "time_unix_nano"], 1)
+            .ok()
+            .flatten()
+            .or(start)
+            .unwrap_or(0);
+        let details = attributes(&event)
+            .into_iter()
+            .map(|(key, value)| format!(", {key}={value}"));
         (time, event.text(&["name"]) + &details.collect::<String>())
     };
     Ok(Span {
         trace_id: object.required_id(&TRACE_ID)?,
         id: object.required_id(&SPAN_ID)?,
         parent_id: object.id(&["parentSpanId", "parent_span_id"]),
-        links: object.objects(&["links"]).filter_map(|link| link.id(&TRACE_ID).zip(link.id(&SPAN_ID))).collect(),
+        links: object
+            .objects(&["links"])
+            .filter_map(|link| link.id(&TRACE_ID).zip(link.id(&SPAN_ID)))
+            .collect(),
         name: object.text(&["name"]),
         kind: match object.text(&["kind"]).as_str() {
             "2" => Kind::Server,
@@ -61,17 +98,31 @@ fn read_span(object: &Object<'_>) -> Result<Span, String> {
 
 fn attributes(owner: &Object<'_>) -> Tags {
     let read = |pair: Object<'_>| {
-        let value = pair.object(&["value"]).map_or_else(|| pair.text(&["value"]), |value| any_value(&value));
+        let value = pair
+            .object(&["value"])
+            .map_or_else(|| pair.text(&["value"]), |value| any_value(&value));
         (pair.text(&["key"]), value)
     };
     owner.objects(&["attributes"]).map(read).collect()
 }
 
-/// An `AnyValue` has one key, which names its type. Values that are nested more deeply than a list stay JSON.
+/// An `AnyValue` has one key, which names its type. Values that are nested more deeply than a list
+/// stay JSON.
 fn any_value(value: &Object<'_>) -> String {
-    let only_value = |value: &Object<'_>| value.fields.values().next().map(|raw| value_text(raw)).unwrap_or_default();
+    let only_value = |value: &Object<'_>| {
+        value
+            .fields
+            .values()
+            .next()
+            .map(|raw| value_text(raw))
+            .unwrap_or_default()
+    };
     match value.object(&["arrayValue", "array_value"]) {
-        Some(list) => list.objects(&["values"]).map(|item| only_value(&item)).collect::<Vec<_>>().join(", "),
+        Some(list) => list
+            .objects(&["values"])
+            .map(|item| only_value(&item))
+            .collect::<Vec<_>>()
+            .join(", "),
         None => only_value(value),
     }
 }

@@ -1,6 +1,7 @@
 //! A span, in the terms that all formats share.
 
-/// A time since the Unix epoch, or a duration. Wide enough that sums of a file's values cannot overflow.
+/// A time since the Unix epoch, or a duration. Wide enough that sums of a file's values cannot
+/// overflow.
 pub(super) type Nanos = i128;
 
 pub(super) const MICROSECOND: Nanos = 1_000;
@@ -9,7 +10,14 @@ pub(super) const MICROSECOND: Nanos = 1_000;
 pub(super) const UNKNOWN_SERVICE: &str = "unknown_service";
 
 /// Attributes that tell the machines of one service apart, by priority.
-const INSTANCE_KEYS: [&str; 6] = ["service.instance.id", "k8s.pod.name", "host.name", "hostname", "host.id", "ip"];
+const INSTANCE_KEYS: [&str; 6] = [
+    "service.instance.id",
+    "k8s.pod.name",
+    "host.name",
+    "hostname",
+    "host.id",
+    "ip",
+];
 const STATUS_KEYS: [&str; 5] = [
     "http.response.status_code",
     "http.status_code",
@@ -54,12 +62,19 @@ pub(super) type Tags = Vec<(String, String)>;
 
 /// The value of the first of `keys` that has one.
 pub(super) fn find_tag<'a>(tags: &'a Tags, keys: &[&str]) -> Option<&'a str> {
-    keys.iter().find_map(|key| tags.iter().find(|(name, value)| name == key && !value.is_empty())).map(|tag| &*tag.1)
+    keys.iter()
+        .find_map(|key| {
+            tags.iter()
+                .find(|(name, value)| name == key && !value.is_empty())
+        })
+        .map(|tag| &*tag.1)
 }
 
 /// The machine that a process's attributes name, or an empty string.
 pub(super) fn instance_of(attributes: &Tags) -> String {
-    find_tag(attributes, &INSTANCE_KEYS).unwrap_or_default().to_string()
+    find_tag(attributes, &INSTANCE_KEYS)
+        .unwrap_or_default()
+        .to_string()
 }
 
 #[derive(Clone, Debug, Default)]
@@ -100,7 +115,11 @@ impl Span {
 
     /// Sets `error` from the tags with which Jaeger and Zipkin mark a failure.
     pub(super) fn read_error_tags(&mut self) {
-        let flag = self.tags.iter().find(|(key, value)| key == "error" && value != "false").map(|(_, value)| &**value);
+        let flag = self
+            .tags
+            .iter()
+            .find(|(key, value)| key == "error" && value != "false")
+            .map(|(_, value)| &**value);
         if flag.is_some() || self.tag(&["otel.status_code"]) == Some("ERROR") {
             let reason = flag.filter(|value| !["", "true", "1"].contains(value));
             let reason = reason.or_else(|| self.tag(&["otel.status_description", "error.message"]));
@@ -108,11 +127,14 @@ impl Span {
         }
     }
 
-    /// Adds another report of the same span. Zipkin's clients may send a span in parts, and exporters retry.
+    /// Adds another report of the same span. Zipkin's clients may send a span in parts, and
+    /// exporters retry.
     pub(super) fn merge(&mut self, other: Span) {
-        for (own, other) in
-            [(&mut self.service, other.service), (&mut self.instance, other.instance), (&mut self.name, other.name)]
-        {
+        for (own, other) in [
+            (&mut self.service, other.service),
+            (&mut self.instance, other.instance),
+            (&mut self.name, other.name),
+        ] {
             if own.is_empty() {
                 *own = other;
             }

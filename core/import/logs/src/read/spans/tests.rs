@@ -11,45 +11,82 @@ fn only(text: &str) -> Execution {
     let mut log = read(text);
     assert_eq!(log.executions.len(), 1);
     let execution = log.executions.remove(0);
-    assert_eq!((execution.clocks, &execution.impossible[..]), (ClockKind::Messages, &[][..]));
+    assert_eq!(
+        (execution.clocks, &execution.impossible[..]),
+        (ClockKind::Messages, &[][..])
+    );
     execution
 }
 
 fn arrows(execution: &Execution) -> Vec<String> {
     let host = |n: u32| &execution.hosts[execution.events[n as usize].host as usize];
-    execution.messages.iter().map(|(from, to)| format!("{}>{}", host(*from), host(*to))).collect()
+    execution
+        .messages
+        .iter()
+        .map(|(from, to)| format!("{}>{}", host(*from), host(*to)))
+        .collect()
 }
 
 fn lane<'a>(execution: &'a Execution, host: &str) -> Vec<&'a str> {
-    let events = execution.events.iter().filter(|event| execution.hosts[event.host as usize] == host);
+    let events = execution
+        .events
+        .iter()
+        .filter(|event| execution.hosts[event.host as usize] == host);
     events.map(|event| &*event.text).collect()
 }
 
 fn warnings(execution: &Execution) -> Vec<String> {
-    execution.gaps.iter().map(|warning| format!("{}: {}", warning.line, warning.what)).collect()
+    execution
+        .gaps
+        .iter()
+        .map(|warning| format!("{}: {}", warning.line, warning.what))
+        .collect()
 }
 
-/// Zipkin spans, one on each line, from rows of `id parent service kind name start duration [more JSON]`. A dash
-/// leaves a value out, and an id may begin with `trace/`.
+/// Zipkin spans, one on each line, from rows of `id parent service kind name start duration [more
+/// JSON]`. A dash leaves a value out, and an id may begin with `trace/`.
 fn zipkin(rows: &[impl AsRef<str>]) -> String {
     let span = |row: &str| {
         let words: Vec<&str> = row.splitn(8, ' ').collect();
         let (trace, id) = words[0].split_once('/').unwrap_or(("a1", words[0]));
-        let mut json = format!(r#"{{"traceId":"{trace}","id":"{id}","localEndpoint":{{"serviceName":"{}"}}"#, words[2]);
-        for (key, column) in [("parentId", 1), ("kind", 3), ("name", 4), ("timestamp", 5), ("duration", 6)] {
+        let mut json = format!(
+            r#"{{"traceId":"{trace}","id":"{id}","localEndpoint":{{"serviceName":"{}"}}"#,
+            words[2]
+        );
+        for (key, column) in [
+            ("parentId", 1),
+            ("kind", 3),
+            ("name", 4),
+            ("timestamp", 5),
+            ("duration", 6),
+        ] {
             if words[column] != "-" {
                 json += &format!(r#","{key}":"{}""#, words[column]);
             }
         }
-        json + &words.get(7).map(|more| format!(",{more}")).unwrap_or_default() + "}"
+        json + &words
+            .get(7)
+            .map(|more| format!(",{more}"))
+            .unwrap_or_default()
+            + "}"
     };
-    format!("[{}]", rows.iter().map(|row| span(row.as_ref())).collect::<Vec<_>>().join(",\n"))
+    format!(
+        "[{}]",
+        rows.iter()
+            .map(|row| span(row.as_ref()))
+            .collect::<Vec<_>>()
+            .join(",\n")
+    )
 }
 
 /// An OTLP request with one span.
 fn otlp(service: &str, span: &str) -> String {
-    let resource = format!(r#"{{"attributes":[{{"key":"service.name","value":{{"stringValue":"{service}"}}}}]}}"#);
-    format!(r#"{{"resourceSpans":[{{"resource":{resource},"scopeSpans":[{{"spans":[{{{span}}}]}}]}}]}}"#) + "\n"
+    let resource = format!(
+        r#"{{"attributes":[{{"key":"service.name","value":{{"stringValue":"{service}"}}}}]}}"#
+    );
+    format!(
+        r#"{{"resourceSpans":[{{"resource":{resource},"scopeSpans":[{{"spans":[{{{span}}}]}}]}}]}}"#
+    ) + "\n"
 }
 
 fn otlp_call() -> String {
@@ -77,14 +114,24 @@ fn every_format_gives_the_same_call() {
     let tags = r#""tags":{"http.status_code":"200","http.path":"/price"}"#;
     let client = format!("b - shop CLIENT get 1000 900 {tags}");
     let version_2 = zipkin(&[&client, &format!("c b prices SERVER get 1200 400 {tags}")]);
-    let shared = zipkin(&[&format!(r#"b - prices SERVER get 1200 400 "shared":true,{tags}"#), &client]);
-    let named_enums = otlp_call().replace(":3,", r#":"SPAN_KIND_CLIENT","#).replace(":2,", r#":"SPAN_KIND_SERVER","#);
+    let shared = zipkin(&[
+        &format!(r#"b - prices SERVER get 1200 400 "shared":true,{tags}"#),
+        &client,
+    ]);
+    let named_enums = otlp_call()
+        .replace(":3,", r#":"SPAN_KIND_CLIENT","#)
+        .replace(":2,", r#":"SPAN_KIND_SERVER","#);
     for text in [
         otlp_call(),
         otlp_call().repeat(2),
         r#"{"resourceLogs":[]}"#.to_string() + &otlp_call(),
-        named_enums.replace("resourceSpans", "batches").replace("scopeSpans", "instrumentationLibrarySpans"),
-        otlp_call().lines().map(|line| format!(r#"{{"result":{line}}}"#)).collect(),
+        named_enums
+            .replace("resourceSpans", "batches")
+            .replace("scopeSpans", "instrumentationLibrarySpans"),
+        otlp_call()
+            .lines()
+            .map(|line| format!(r#"{{"result":{line}}}"#))
+            .collect(),
         JAEGER.into(),
         format!(r#"{{"data":[{JAEGER}],"errors":null}}"#),
         format!("[{version_2}]"),
@@ -94,9 +141,20 @@ fn every_format_gives_the_same_call() {
     ] {
         let execution = only(&text);
         assert_eq!(arrows(&execution), ["shop>prices", "prices>shop"], "{text}");
-        assert_eq!(lane(&execution, "shop"), ["call GET /price", "result 200"], "{text}");
-        assert_eq!(lane(&execution, "prices"), ["receive GET /price", "return 200"], "{text}");
-        assert_eq!(execution.label, "shop: GET /price, 2 spans, 0.9 ms, trace a1");
+        assert_eq!(
+            lane(&execution, "shop"),
+            ["call GET /price", "result 200"],
+            "{text}"
+        );
+        assert_eq!(
+            lane(&execution, "prices"),
+            ["receive GET /price", "return 200"],
+            "{text}"
+        );
+        assert_eq!(
+            execution.label,
+            "shop: GET /price, 2 spans, 0.9 ms, trace a1"
+        );
         assert_eq!(execution.gaps, [], "{text}");
     }
 }
@@ -104,11 +162,25 @@ fn every_format_gives_the_same_call() {
 #[test]
 fn events_have_the_line_and_the_details_of_their_span() {
     let execution = only(JAEGER);
-    assert_eq!(execution.events.iter().map(|event| event.line).collect::<Vec<_>>(), [2, 5, 5, 2]);
-    let fields: Vec<String> = execution.events[0].fields.iter().map(|(key, value)| format!("{key}: {value}")).collect();
-    for field in
-        ["time: 00:00:00.001000 UTC", "duration: 0.9 ms", "span.kind: client", "after 0.1 ms: connected, tries=2"]
-    {
+    assert_eq!(
+        execution
+            .events
+            .iter()
+            .map(|event| event.line)
+            .collect::<Vec<_>>(),
+        [2, 5, 5, 2]
+    );
+    let fields: Vec<String> = execution.events[0]
+        .fields
+        .iter()
+        .map(|(key, value)| format!("{key}: {value}"))
+        .collect();
+    for field in [
+        "time: 00:00:00.001000 UTC",
+        "duration: 0.9 ms",
+        "span.kind: client",
+        "after 0.1 ms: connected, tries=2",
+    ] {
         assert!(fields.iter().any(|own| own == field), "{field}: {fields:?}");
     }
 }
@@ -116,7 +188,9 @@ fn events_have_the_line_and_the_details_of_their_span() {
 #[test]
 fn skew_changes_nothing_but_a_warning() {
     let trace = |skew: i64| {
-        let remote = |row: &str, start: i64, duration| format!("{row} {} {duration}", 9_000_000 + start + skew);
+        let remote = |row: &str, start: i64, duration| {
+            format!("{row} {} {duration}", 9_000_000 + start + skew)
+        };
         only(&zipkin(&[
             "1 - a SERVER root 9000000 1000".into(),
             "2 1 a CLIENT one 9000100 300".into(),
@@ -130,12 +204,31 @@ fn skew_changes_nothing_but_a_warning() {
         let execution = trace(skew);
         assert_eq!(
             lane(&execution, "a"),
-            ["receive root", "call one", "result one", "call two", "result two", "return root"]
+            [
+                "receive root",
+                "call one",
+                "result one",
+                "call two",
+                "result two",
+                "return root"
+            ]
         );
-        assert_eq!(lane(&execution, "b"), ["receive one", "think", "return one", "receive two", "return two"]);
+        assert_eq!(
+            lane(&execution, "b"),
+            [
+                "receive one",
+                "think",
+                "return one",
+                "receive two",
+                "return two"
+            ]
+        );
         assert_eq!(arrows(&execution), ["a>b", "b>a", "a>b", "b>a"]);
         assert_eq!(
-            warnings(&execution).iter().filter(|text| text.contains("up to 4.999 s")).count(),
+            warnings(&execution)
+                .iter()
+                .filter(|text| text.contains("up to 4.999 s"))
+                .count(),
             usize::from(skew != 0)
         );
     }
@@ -150,63 +243,129 @@ fn replicas_with_different_clocks_keep_their_work_inside_their_calls() {
         "4 - a CLIENT two 1200 100",
         "5 4 b SERVER two 1210 80",
     ]));
-    assert_eq!(lane(&execution, "a"), ["call one", "result one", "call two", "result two"]);
-    assert_eq!(lane(&execution, "b"), ["receive one", "think", "return one", "receive two", "return two"]);
+    assert_eq!(
+        lane(&execution, "a"),
+        ["call one", "result one", "call two", "result two"]
+    );
+    assert_eq!(
+        lane(&execution, "b"),
+        [
+            "receive one",
+            "think",
+            "return one",
+            "receive two",
+            "return two"
+        ]
+    );
 }
 
 #[test]
 fn a_server_that_outlasts_its_client_replies_unless_the_client_failed() {
     let trace = |tags: &str| {
         let client = format!(r#"1 - a CLIENT one 1000 100 "tags":{{{tags}}}"#);
-        only(&zipkin(&[&client, "2 1 b SERVER one 1010 500", "3 - a CLIENT two 1200 100", "4 3 b SERVER two 1210 80"]))
+        only(&zipkin(&[
+            &client,
+            "2 1 b SERVER one 1010 500",
+            "3 - a CLIENT two 1200 100",
+            "4 3 b SERVER two 1210 80",
+        ]))
     };
     assert_eq!(arrows(&trace("")), ["a>b", "b>a", "a>b", "b>a"]);
-    assert_eq!(lane(&trace(""), "a"), ["call one", "result one", "call two", "result two"]);
+    assert_eq!(
+        lane(&trace(""), "a"),
+        ["call one", "result one", "call two", "result two"]
+    );
     let timeout = trace(r#""error":"timeout""#);
     assert_eq!(arrows(&timeout), ["a>b", "a>b", "b>a"]);
-    assert_eq!(lane(&timeout, "a"), ["call one", "error timeout", "call two", "result two"]);
+    assert_eq!(
+        lane(&timeout, "a"),
+        ["call one", "error timeout", "call two", "result two"]
+    );
     assert_eq!(timeout.gaps, []);
 }
 
 #[test]
 fn a_message_is_one_arrow_to_each_consumer() {
-    let fan_out = zipkin(&["1 - a PRODUCER order 10 1", "2 1 b CONSUMER order 20 5", "3 1 c CONSUMER order 30 5"]);
+    let fan_out = zipkin(&[
+        "1 - a PRODUCER order 10 1",
+        "2 1 b CONSUMER order 20 5",
+        "3 1 c CONSUMER order 30 5",
+    ]);
     assert_eq!(arrows(&only(&fan_out)), ["a>b", "a>c"]);
-    assert_eq!(arrows(&only(&JAEGER.replace("CHILD_OF", "FOLLOWS_FROM"))), ["shop>prices"]);
-    assert_eq!(arrows(&only(&zipkin(&["1 - a CLIENT tell 10 -", "1 - b SERVER tell 20 -"]))), ["a>b"]);
+    assert_eq!(
+        arrows(&only(&JAEGER.replace("CHILD_OF", "FOLLOWS_FROM"))),
+        ["shop>prices"]
+    );
+    assert_eq!(
+        arrows(&only(&zipkin(&[
+            "1 - a CLIENT tell 10 -",
+            "1 - b SERVER tell 20 -"
+        ]))),
+        ["a>b"]
+    );
     let span = |id: u32, kind: u32, start: u32, end: u32| {
         format!(
             r#""traceId":"{id}","spanId":"{id}","name":"x","kind":{kind},"startTimeUnixNano":{start},"endTimeUnixNano":{end}"#
         )
     };
     let links = r#","links":[{"traceId":"1","spanId":"1"},{"traceId":"2","spanId":"2"},{"traceId":"9","spanId":"9"}]"#;
-    let batch =
-        otlp("a", &span(1, 4, 10, 11)) + &otlp("b", &span(2, 4, 30, 31)) + &otlp("c", &(span(3, 5, 20, 40) + links));
-    assert_eq!((arrows(&only(&batch)), only(&batch).gaps), (vec!["a>c".into(), "b>c".into()], vec![]));
+    let batch = otlp("a", &span(1, 4, 10, 11))
+        + &otlp("b", &span(2, 4, 30, 31))
+        + &otlp("c", &(span(3, 5, 20, 40) + links));
+    assert_eq!(
+        (arrows(&only(&batch)), only(&batch).gaps),
+        (vec!["a>c".into(), "b>c".into()], vec![])
+    );
 }
 
 #[test]
 fn an_untraced_service_gets_a_lane() {
     for (more, expected) in [
         (r#""remoteEndpoint":{"serviceName":"mysql"}"#, "mysql"),
-        (r#""tags":{"db.system":"redis","net.peer.name":"localhost"}"#, "redis"),
-        (r#""tags":{"db.system":"redis","server.address":"cache"}"#, "cache"),
-        (r#""tags":{"http.url":"http://me:secret@127.0.0.1:81/x"}"#, "127.0.0.1:81"),
+        (
+            r#""tags":{"db.system":"redis","net.peer.name":"localhost"}"#,
+            "redis",
+        ),
+        (
+            r#""tags":{"db.system":"redis","server.address":"cache"}"#,
+            "cache",
+        ),
+        (
+            r#""tags":{"http.url":"http://me:secret@127.0.0.1:81/x"}"#,
+            "127.0.0.1:81",
+        ),
     ] {
-        let execution =
-            only(&zipkin(&[format!("1 - a CLIENT outer 5 20 {more}"), format!("2 1 a CLIENT query 10 5 {more}")]));
-        assert_eq!(arrows(&execution), [format!("a>{expected}"), format!("{expected}>a")]);
+        let execution = only(&zipkin(&[
+            format!("1 - a CLIENT outer 5 20 {more}"),
+            format!("2 1 a CLIENT query 10 5 {more}"),
+        ]));
+        assert_eq!(
+            arrows(&execution),
+            [format!("a>{expected}"), format!("{expected}>a")]
+        );
         assert_eq!(execution.events[2].fields[0].0, "inferred");
     }
 }
 
 #[test]
 fn a_child_that_its_parent_does_not_wait_for_sends_no_reply() {
-    for child in ["2 1 b - job 5000 4000", "2 1 b - job 5000 1", "2 1 b - job 12 4000", "2 1 b SERVER job 5000 4000"] {
+    for child in [
+        "2 1 b - job 5000 4000",
+        "2 1 b - job 5000 1",
+        "2 1 b - job 12 4000",
+        "2 1 b SERVER job 5000 4000",
+    ] {
         let execution = only(&zipkin(&["1 - a - enqueue 10 5", child]));
-        assert_eq!((arrows(&execution), execution.gaps), (vec!["a>b".into()], vec![]), "{child}");
+        assert_eq!(
+            (arrows(&execution), execution.gaps),
+            (vec!["a>b".into()], vec![]),
+            "{child}"
+        );
     }
-    assert_eq!(arrows(&only(&zipkin(&["1 - a - wait 10 5", "2 1 b - job 11 2"]))), ["a>b", "b>a"]);
+    assert_eq!(
+        arrows(&only(&zipkin(&["1 - a - wait 10 5", "2 1 b - job 11 2"]))),
+        ["a>b", "b>a"]
+    );
 }
 
 #[test]
@@ -215,12 +374,21 @@ fn an_error_is_a_reply_only_if_it_came_from_the_peer() {
         (r#""error":"x","rpc.grpc.status_code":"5""#, 2),
         (r#""error":"x","rpc.response.status_code":"NOT_FOUND""#, 2),
         (r#""error":"x","rpc.grpc.status_code":"14""#, 1),
-        (r#""error":"x","rpc.response.status_code":"DEADLINE_EXCEEDED""#, 1),
+        (
+            r#""error":"x","rpc.response.status_code":"DEADLINE_EXCEEDED""#,
+            1,
+        ),
         (r#""error":"x","http.status_code":"503""#, 2),
         (r#""error":"duplicate key","db.system":"mysql""#, 2),
-        (r#""error":"true","db.system":"mysql","db.response.status_code":"1052""#, 2),
+        (
+            r#""error":"true","db.system":"mysql","db.response.status_code":"1052""#,
+            2,
+        ),
         (r#""error":"true","db.system":"mysql""#, 1),
-        (r#""error":"x","db.system":"redis","error.type":"ECONNREFUSED""#, 1),
+        (
+            r#""error":"x","db.system":"redis","error.type":"ECONNREFUSED""#,
+            1,
+        ),
         (r#""error":"Read timed out","db.system":"redis""#, 1),
     ] {
         let client = format!(r#"1 - a CLIENT get 10 5 "tags":{{"peer.service":"b",{tags}}}"#);
@@ -250,7 +418,11 @@ fn traces_with_calls_come_first_and_warnings_are_given_once() {
         "3/1 9 a CLIENT y 40 9",
         "3/2 1 b SERVER y 2 5",
     ]));
-    let labels: Vec<&str> = log.executions.iter().filter_map(|execution| execution.label.split(',').next()).collect();
+    let labels: Vec<&str> = log
+        .executions
+        .iter()
+        .filter_map(|execution| execution.label.split(',').next())
+        .collect();
     assert_eq!(labels, ["a: x", "a: y", "a: health"]);
     assert_eq!(
         log.executions.iter().flat_map(warnings).collect::<Vec<_>>(),
@@ -263,13 +435,25 @@ fn traces_with_calls_come_first_and_warnings_are_given_once() {
 
 #[test]
 fn damaged_parts_are_reported_and_the_rest_is_read() {
-    let execution = only(&format!("{{\"resourceSpans\":[{{\"reso\n{}{{\"resourceSpans\":[", otlp_call()));
+    let execution = only(&format!(
+        "{{\"resourceSpans\":[{{\"reso\n{}{{\"resourceSpans\":[",
+        otlp_call()
+    ));
     assert_eq!((execution.messages.len(), execution.gaps.len()), (2, 2));
     let execution = only(&zipkin(&["1 - a - x 10 1", "2 1 a - y noon 1"]));
-    assert_eq!(warnings(&execution), ["2: this span is skipped, because its \"timestamp\" is not a number: noon"]);
-    for (text, reason) in [(r#"{"resourceSpans":[]}"#, "no spans"), (&JAEGER[..300], "ends too early")] {
+    assert_eq!(
+        warnings(&execution),
+        ["2: this span is skipped, because its \"timestamp\" is not a number: noon"]
+    );
+    for (text, reason) in [
+        (r#"{"resourceSpans":[]}"#, "no spans"),
+        (&JAEGER[..300], "ends too early"),
+    ] {
         let log = read(text);
-        assert!(!log.has_events() && log.executions[0].impossible[0].what.contains(reason), "{log:?}");
+        assert!(
+            !log.has_events() && log.executions[0].impossible[0].what.contains(reason),
+            "{log:?}"
+        );
     }
 }
 
@@ -286,7 +470,9 @@ fn logs_that_mention_spans_are_not_traces() {
 
 #[test]
 fn a_very_deep_trace_needs_no_recursion() {
-    let rows: Vec<String> = (1..=20_000).map(|n| format!("{n} {} s{} SERVER x 5 0", n - 1, n % 3)).collect();
+    let rows: Vec<String> = (1..=20_000)
+        .map(|n| format!("{n} {} s{} SERVER x 5 0", n - 1, n % 3))
+        .collect();
     assert_eq!(only(&zipkin(&rows)).messages.len(), 2 * 19_999);
 }
 

@@ -16,23 +16,55 @@ const HTTP_METHODS: [&str; 7] = ["GET", "POST", "PUT", "DELETE", "PATCH", "HEAD"
 pub(super) fn label(tree: &SpanTree) -> String {
     let root = tree.top_down[0];
     let (span, node) = (&tree.spans[root], &tree.nodes[root]);
-    let id: String = span.trace_id.trim_start_matches('0').chars().take(ID_CHARS).collect();
-    let (service, spans) = (&tree.services[node.lane], pluralize(tree.spans.len() as u64, "span", "spans"));
-    let duration = span.duration.map(|nanos| format!(", {}", duration(nanos))).unwrap_or_default();
-    shorten(&format!("{service}: {}, {spans}{duration}, trace {id}", operation(span)), 3 * NAME_CHARS_MAX)
+    let id: String = span
+        .trace_id
+        .trim_start_matches('0')
+        .chars()
+        .take(ID_CHARS)
+        .collect();
+    let (service, spans) = (
+        &tree.services[node.lane],
+        pluralize(tree.spans.len() as u64, "span", "spans"),
+    );
+    let duration = span
+        .duration
+        .map(|nanos| format!(", {}", duration(nanos)))
+        .unwrap_or_default();
+    shorten(
+        &format!(
+            "{service}: {}, {spans}{duration}, trace {id}",
+            operation(span)
+        ),
+        3 * NAME_CHARS_MAX,
+    )
 }
 
 pub(super) fn describe(action: Action, span: &Span) -> String {
     let verb = match action {
         Action::Work => return operation(span),
         Action::End | Action::Return | Action::Result if let Some(reason) = &span.error => {
-            let reason = Some(reason.as_str()).filter(|reason| !reason.is_empty()).or(span.status());
-            return format!("error {}", reason.map_or_else(|| operation(span), |text| shorten(text, NAME_CHARS_MAX)));
+            let reason = Some(reason.as_str())
+                .filter(|reason| !reason.is_empty())
+                .or(span.status());
+            return format!(
+                "error {}",
+                reason.map_or_else(|| operation(span), |text| shorten(text, NAME_CHARS_MAX))
+            );
         }
         Action::Return | Action::Result => {
-            let verb = if action == Action::Return { "return" } else { "result" };
+            let verb = if action == Action::Return {
+                "return"
+            } else {
+                "result"
+            };
             // gRPC's status 0 means OK.
-            let status = span.status().map(|status| if status == "0" { "OK".into() } else { shorten(status, 20) });
+            let status = span.status().map(|status| {
+                if status == "0" {
+                    "OK".into()
+                } else {
+                    shorten(status, 20)
+                }
+            });
             return format!("{verb} {}", status.unwrap_or_else(|| operation(span)));
         }
         Action::Start => "start",
@@ -47,13 +79,27 @@ pub(super) fn describe(action: Action, span: &Span) -> String {
     }
 }
 
-/// The span's name. HTTP spans are often named only after their method, so those get their path too.
+/// The span's name. HTTP spans are often named only after their method, so those get their path
+/// too.
 fn operation(span: &Span) -> String {
-    let method = span.name.strip_prefix("HTTP ").unwrap_or(&span.name).to_ascii_uppercase();
-    let path = span.tag(&["http.route", "url.path", "http.path", "http.target", "url.full", "http.url"]);
+    let method = span
+        .name
+        .strip_prefix("HTTP ")
+        .unwrap_or(&span.name)
+        .to_ascii_uppercase();
+    let path = span.tag(&[
+        "http.route",
+        "url.path",
+        "http.path",
+        "http.target",
+        "url.full",
+        "http.url",
+    ]);
     let name = match path.filter(|_| HTTP_METHODS.contains(&method.as_str())) {
         Some(url) => {
-            let path = url.split_once("://").map_or(url, |(_, rest)| rest.find('/').map_or("/", |at| &rest[at..]));
+            let path = url.split_once("://").map_or(url, |(_, rest)| {
+                rest.find('/').map_or("/", |at| &rest[at..])
+            });
             &format!("{method} {}", path.split('?').next().unwrap_or_default())
         }
         None if span.name.is_empty() => "unnamed span",
@@ -66,7 +112,9 @@ fn operation(span: &Span) -> String {
 pub(super) fn fields(event: &Event, action: Action, span: &Span) -> Vec<(String, String)> {
     let is_inferred = event.is_inferred;
     let is_end = matches!(action, Action::End | Action::Return | Action::Result);
-    let time = span.start.map(|start| start + span.duration.filter(|_| is_end).unwrap_or(0));
+    let time = span
+        .start
+        .map(|start| start + span.duration.filter(|_| is_end).unwrap_or(0));
     // The diagram labels and colours arrows by this.
     let message_kind = match action {
         Action::Call | Action::Send => Some(operation(span)),
@@ -75,21 +123,41 @@ pub(super) fn fields(event: &Event, action: Action, span: &Span) -> Vec<(String,
         _ => None,
     };
     let standard = [
-        ("inferred", is_inferred.then(|| "only the other service recorded this".into())),
+        (
+            "inferred",
+            is_inferred.then(|| "only the other service recorded this".into()),
+        ),
         ("type", message_kind),
-        ("span", Some(span.name.clone()).filter(|name| !name.is_empty())),
+        (
+            "span",
+            Some(span.name.clone()).filter(|name| !name.is_empty()),
+        ),
         ("time", time.filter(|_| !is_inferred).map(timestamp)),
         ("duration", span.duration.map(duration)),
-        ("failure", span.error.clone().filter(|reason| !reason.is_empty())),
-        ("instance", Some(span.instance.clone()).filter(|name| !name.is_empty() && !is_inferred)),
+        (
+            "failure",
+            span.error.clone().filter(|reason| !reason.is_empty()),
+        ),
+        (
+            "instance",
+            Some(span.instance.clone()).filter(|name| !name.is_empty() && !is_inferred),
+        ),
         ("span id", Some(span.id.clone())),
         ("trace id", Some(span.trace_id.clone())),
     ];
-    let mut fields: Vec<_> = standard.into_iter().filter_map(|(name, value)| Some((name.into(), value?))).collect();
+    let mut fields: Vec<_> = standard
+        .into_iter()
+        .filter_map(|(name, value)| Some((name.into(), value?)))
+        .collect();
     if event.is_start && !is_inferred {
         fields.extend(span.tags.iter().cloned());
-        let since_start = |time: &Nanos| format!("after {}", duration(time - span.start.unwrap_or(*time)));
-        fields.extend(span.notes.iter().map(|(time, text)| (since_start(time), text.clone())));
+        let since_start =
+            |time: &Nanos| format!("after {}", duration(time - span.start.unwrap_or(*time)));
+        fields.extend(
+            span.notes
+                .iter()
+                .map(|(time, text)| (since_start(time), text.clone())),
+        );
     }
     fields
 }
@@ -106,5 +174,11 @@ pub(super) fn duration(nanos: Nanos) -> String {
 fn timestamp(nanos: Nanos) -> String {
     let micros = (nanos / MICROSECOND).rem_euclid(86_400_000_000);
     let seconds = micros / 1_000_000;
-    format!("{:02}:{:02}:{:02}.{:06} UTC", seconds / 3_600, seconds / 60 % 60, seconds % 60, micros % 1_000_000)
+    format!(
+        "{:02}:{:02}:{:02}.{:06} UTC",
+        seconds / 3_600,
+        seconds / 60 % 60,
+        seconds % 60,
+        micros % 1_000_000
+    )
 }

@@ -3,19 +3,30 @@
 use super::span::{Kind, Nanos, Span, UNKNOWN_SERVICE};
 use std::collections::BTreeMap;
 
-/// How many spans with the same id are compared. A client and a few retries share one; more would take quadratic time.
+/// How many spans with the same id are compared. A client and a few retries share one; more would
+/// take quadratic time.
 const SAME_ID_MAX: usize = 32;
 
-/// Splits spans by trace, in the order of the file. Traces stay together if one links to a span of the other, since a
-/// consumer often starts a trace of its own.
+/// Splits spans by trace, in the order of the file. Traces stay together if one links to a span of
+/// the other, since a consumer often starts a trace of its own.
 pub(super) fn split_traces(spans: Vec<Span>) -> Vec<Vec<Span>> {
     let mut numbers: BTreeMap<&str, usize> = BTreeMap::new();
-    let trace_of: Vec<usize> = spans.iter().map(|span| intern(&mut numbers, &span.trace_id)).collect();
+    let trace_of: Vec<usize> = spans
+        .iter()
+        .map(|span| intern(&mut numbers, &span.trace_id))
+        .collect();
     // A union-find structure in which the earlier trace is the root.
     let mut joined_to: Vec<usize> = (0..numbers.len()).collect();
     for (span, own) in spans.iter().zip(&trace_of) {
-        for other in span.links.iter().filter_map(|(trace_id, _)| numbers.get(&**trace_id)) {
-            let (own, other) = (find_root(&mut joined_to, *own), find_root(&mut joined_to, *other));
+        for other in span
+            .links
+            .iter()
+            .filter_map(|(trace_id, _)| numbers.get(&**trace_id))
+        {
+            let (own, other) = (
+                find_root(&mut joined_to, *own),
+                find_root(&mut joined_to, *other),
+            );
             joined_to[own.max(other)] = own.min(other);
         }
     }
@@ -76,24 +87,43 @@ impl SpanTree {
         let (mut nodes, mut orphan_lines) = (Vec::new(), Vec::new());
         for (n, span) in spans.iter().enumerate() {
             let with_id = |trace_id: &str, id: &str| {
-                let all = by_id.get(&(trace_id.into(), id.into())).into_iter().flatten();
-                all.copied().filter(move |other| *other != n).take(SAME_ID_MAX)
+                let all = by_id
+                    .get(&(trace_id.into(), id.into()))
+                    .into_iter()
+                    .flatten();
+                all.copied()
+                    .filter(move |other| *other != n)
+                    .take(SAME_ID_MAX)
             };
             // In Zipkin's convention, both sides of a call share one id.
-            let caller =
-                with_id(&span.trace_id, &span.id).find(|other| span.kind.receives() && spans[*other].kind.sends());
+            let caller = with_id(&span.trace_id, &span.id)
+                .find(|other| span.kind.receives() && spans[*other].kind.sends());
             let parent_id = span.parent_id.as_ref().filter(|id| **id != span.id);
-            let parent = caller.or_else(|| closest(span, with_id(&span.trace_id, parent_id?), &spans));
+            let parent =
+                caller.or_else(|| closest(span, with_id(&span.trace_id, parent_id?), &spans));
             if parent.is_none() && parent_id.is_some() {
                 orphan_lines.push(span.line);
             }
-            let links = span.links.iter().filter_map(|(trace_id, id)| closest(span, with_id(trace_id, id), &spans));
+            let links = span
+                .links
+                .iter()
+                .filter_map(|(trace_id, id)| closest(span, with_id(trace_id, id), &spans));
             let mut links: Vec<usize> = links.filter(|link| Some(*link) != parent).collect();
             links.sort_unstable();
             links.dedup();
-            nodes.push(Node { parent, links, ..Node::default() });
+            nodes.push(Node {
+                parent,
+                links,
+                ..Node::default()
+            });
         }
-        let mut tree = SpanTree { spans, nodes, top_down: Vec::new(), services: Vec::new(), orphan_lines };
+        let mut tree = SpanTree {
+            spans,
+            nodes,
+            top_down: Vec::new(),
+            services: Vec::new(),
+            orphan_lines,
+        };
         tree.sort_top_down();
         tree.assign_lanes_and_times();
         tree
@@ -108,7 +138,11 @@ impl SpanTree {
                 children[parent].push(n);
             }
         }
-        let roots: Vec<usize> = by_time.iter().copied().filter(|n| self.nodes[*n].parent.is_none()).collect();
+        let roots: Vec<usize> = by_time
+            .iter()
+            .copied()
+            .filter(|n| self.nodes[*n].parent.is_none())
+            .collect();
         let mut is_visited = vec![false; self.spans.len()];
         // What no root reaches is its own ancestor, and becomes a root too.
         for root in roots.into_iter().chain(by_time) {
@@ -132,7 +166,11 @@ impl SpanTree {
         let (mut lanes, mut clocks) = (BTreeMap::new(), BTreeMap::new());
         for &n in &self.top_down {
             let span = &self.spans[n];
-            let service = if span.service.is_empty() { UNKNOWN_SERVICE } else { &span.service };
+            let service = if span.service.is_empty() {
+                UNKNOWN_SERVICE
+            } else {
+                &span.service
+            };
             let lane = intern(&mut lanes, service);
             if lane == self.services.len() {
                 self.services.push(service.into());
@@ -144,18 +182,27 @@ impl SpanTree {
                 _ => (clock, own_time.unwrap_or(0)),
             };
             let node = &mut self.nodes[n];
-            (node.lane, node.clock, node.start, node.end) =
-                (lane, clock, start, start + span.duration.unwrap_or(0).max(0));
+            (node.lane, node.clock, node.start, node.end) = (
+                lane,
+                clock,
+                start,
+                start + span.duration.unwrap_or(0).max(0),
+            );
         }
     }
 }
 
-/// Of the spans that share an id, the one that `span` refers to: the side in its own service, or else the sender.
+/// Of the spans that share an id, the one that `span` refers to: the side in its own service, or
+/// else the sender.
 fn closest(span: &Span, candidates: impl Iterator<Item = usize>, spans: &[Span]) -> Option<usize> {
     candidates.min_by_key(|n| {
         let other = &spans[*n];
         let is_wrong_side = other.kind.sends() != span.kind.receives();
-        (other.service != span.service, other.instance != span.instance, is_wrong_side)
+        (
+            other.service != span.service,
+            other.instance != span.instance,
+            is_wrong_side,
+        )
     })
 }
 
@@ -165,13 +212,21 @@ fn merge_reports(mut reports: Vec<Span>) -> (Vec<Span>, SpansById) {
     reports.sort_by_key(|report| (report.service.is_empty(), report.start.is_none()));
     let (mut spans, mut by_id): (Vec<Span>, SpansById) = Default::default();
     for report in reports {
-        let same_id = by_id.entry((report.trace_id.clone(), report.id.clone())).or_default();
+        let same_id = by_id
+            .entry((report.trace_id.clone(), report.id.clone()))
+            .or_default();
         let is_same = |span: &Span| {
             (report.service.is_empty() || report.service == span.service)
                 && (report.start.is_none() || report.start == span.start)
-                && (report.kind == span.kind || report.kind == Kind::Internal || span.kind == Kind::Internal)
+                && (report.kind == span.kind
+                    || report.kind == Kind::Internal
+                    || span.kind == Kind::Internal)
         };
-        match same_id.iter().take(SAME_ID_MAX).find(|n| is_same(&spans[**n])) {
+        match same_id
+            .iter()
+            .take(SAME_ID_MAX)
+            .find(|n| is_same(&spans[**n]))
+        {
             Some(n) => spans[*n].merge(report),
             None => {
                 same_id.push(spans.len());

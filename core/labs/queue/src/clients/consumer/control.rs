@@ -1,7 +1,10 @@
-//! A consumer's calls. They run alongside its jobs, since `extend` and `nack` cannot wait until processing ends.
+//! A consumer's calls. They run alongside its jobs, since `extend` and `nack` cannot wait until
+//! processing ends.
 
 use super::{ActiveJob, Consumer, JobPhase, ReceivedDelivery, abandon_message};
-use crate::clients::control::{ControlCall, ControlKind, ControlRequest, ControlResult, ControlTarget};
+use crate::clients::control::{
+    ControlCall, ControlKind, ControlRequest, ControlResult, ControlTarget,
+};
 use crate::note::ReplyNote;
 use crate::{ClientRequest, Ctx, DiskChange, Effects, Message, Note, Timer, Write};
 use lightcone_lab_common::client::ServerPicker;
@@ -26,7 +29,11 @@ struct ActiveCall {
 
 impl ControlClient {
     pub(super) fn new(broker: NodeId) -> ControlClient {
-        ControlClient { broker: ServerPicker::new(broker), waiting: VecDeque::new(), active: None }
+        ControlClient {
+            broker: ServerPicker::new(broker),
+            waiting: VecDeque::new(),
+            active: None,
+        }
     }
 
     pub(crate) fn is_busy(&self) -> bool {
@@ -37,16 +44,25 @@ impl ControlClient {
         let Some(active) = &self.active else { return };
         let message = Message::Ask {
             n: active.request_number,
-            ask: ClientRequest::Call { queue: Rc::clone(&active.queue), call: active.call },
+            ask: ClientRequest::Call {
+                queue: Rc::clone(&active.queue),
+                call: active.call,
+            },
         };
         self.broker.on_sent();
         out.send_with_note(
             self.broker.server,
             message,
             Note::Nothing,
-            Some(Write(vec![DiskChange::RequestNumber(active.request_number)])),
+            Some(Write(vec![DiskChange::RequestNumber(
+                active.request_number,
+            )])),
         );
-        out.arm(Timer::Resend, ctx.setup.retry_us, ctx.setup.retry_us + ctx.setup.retry_us / 2);
+        out.arm(
+            Timer::Resend,
+            ctx.setup.retry_us,
+            ctx.setup.retry_us + ctx.setup.retry_us / 2,
+        );
     }
 
     pub(super) fn resend(&mut self, ctx: &Ctx, out: &mut Effects) {
@@ -55,36 +71,75 @@ impl ControlClient {
     }
 
     pub(super) fn on_reply(&mut self, n: u32, result: &ControlResult, out: &mut Effects) {
-        let Some(active) = self.active.take_if(|active| active.request_number == n) else { return };
+        let Some(active) = self.active.take_if(|active| active.request_number == n) else {
+            return;
+        };
         out.disarm(Timer::Resend);
-        out.reply(active.request, Note::Replied(Box::new(ReplyNote::Called(active.call, result.clone()))));
+        out.reply(
+            active.request,
+            Note::Replied(Box::new(ReplyNote::Called(active.call, result.clone()))),
+        );
     }
 }
 
 /// Starts the next call. It waits for a pending `consume`, since it may refer to that delivery.
 pub(super) fn start_next_call(ctx: &Ctx, consumer: &mut Consumer, out: &mut Effects) {
     while !consumer.control.is_busy()
-        && !matches!(consumer.active_job, Some(ActiveJob { phase: JobPhase::Requesting(_), .. }))
+        && !matches!(
+            consumer.active_job,
+            Some(ActiveJob {
+                phase: JobPhase::Requesting(_),
+                ..
+            })
+        )
     {
-        let Some((request, ControlRequest { verb, subject, hide_us, via })) = consumer.control.waiting.pop_front()
+        let Some((
+            request,
+            ControlRequest {
+                verb,
+                subject,
+                hide_us,
+                via,
+            },
+        )) = consumer.control.waiting.pop_front()
         else {
             return;
         };
         let (queue, delivery) = match subject {
             ControlTarget::Queue(queue) => (queue, None),
             ControlTarget::Delivery(id, receipt) => {
-                let Some(ReceivedDelivery { id, receipt: latest, queue }) = consumer.find_delivery(id, receipt) else {
+                let Some(ReceivedDelivery {
+                    id,
+                    receipt: latest,
+                    queue,
+                }) = consumer.find_delivery(id, receipt)
+                else {
                     out.reply(request, Note::Replied(Box::new(ReplyNote::NotReceived)));
                     continue;
                 };
                 (Rc::clone(queue), Some((*id, receipt.unwrap_or(*latest))))
             }
         };
-        let (n, call) = (consumer.jobs.next_serial(), ControlCall { verb, delivery, hide_us });
-        consumer.control.active = Some(ActiveCall { request, request_number: n, queue: Rc::clone(&queue), call });
+        let (n, call) = (
+            consumer.jobs.next_serial(),
+            ControlCall {
+                verb,
+                delivery,
+                hide_us,
+            },
+        );
+        consumer.control.active = Some(ActiveCall {
+            request,
+            request_number: n,
+            queue: Rc::clone(&queue),
+            call,
+        });
         consumer.control.broker = ServerPicker::new(via.unwrap_or(consumer.broker.server));
         consumer.control.send(ctx, out);
-        if let Some(ActiveJob { phase: JobPhase::Processing(item), .. }) = &consumer.active_job
+        if let Some(ActiveJob {
+            phase: JobPhase::Processing(item),
+            ..
+        }) = &consumer.active_job
             && verb == ControlKind::Nack
             && item.last.map(|last| (item.id, last.receipt)) == delivery
         {

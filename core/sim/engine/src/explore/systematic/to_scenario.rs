@@ -28,9 +28,23 @@ impl SystematicSearch {
             if settled {
                 run.settle();
             }
-            let violation = self.limits.first_violation(&run).filter(|v| v.rule == rule)?;
-            let liveness = settled || self.base.lab.spec().rule(rule).is_some_and(|r| r.sort == RuleKind::Liveness);
-            Some(FailingRun { number: self.stats.states, scenario, violation, liveness })
+            let violation = self
+                .limits
+                .first_violation(&run)
+                .filter(|v| v.rule == rule)?;
+            let liveness = settled
+                || self
+                    .base
+                    .lab
+                    .spec()
+                    .rule(rule)
+                    .is_some_and(|r| r.sort == RuleKind::Liveness);
+            Some(FailingRun {
+                number: self.stats.states,
+                scenario,
+                violation,
+                liveness,
+            })
         })
     }
 
@@ -38,10 +52,16 @@ impl SystematicSearch {
         // Per message: its position in the order (from 1), and whether it is lost.
         let mut outcomes: BTreeMap<MessageKey, (usize, bool)> = BTreeMap::new();
         for (i, transition) in self.path.iter().enumerate() {
-            if let Transition::Arrive { message, .. } | Transition::Lose { message, .. } = transition {
+            if let Transition::Arrive { message, .. } | Transition::Lose { message, .. } =
+                transition
+            {
                 let m = self.store.trace.message(*message);
                 outcomes.insert(
-                    MessageKey { from: m.from, to: m.to, n: m.n },
+                    MessageKey {
+                        from: m.from,
+                        to: m.to,
+                        n: m.n,
+                    },
                     (i + 1, matches!(transition, Transition::Lose { .. })),
                 );
             }
@@ -52,7 +72,11 @@ impl SystematicSearch {
             duplicate_ppm: 0,
             fifo: self.base.network.fifo,
         };
-        let mut run = Run::new(Scenario { acts: Vec::new(), network, ..self.base.clone() });
+        let mut run = Run::new(Scenario {
+            acts: Vec::new(),
+            network,
+            ..self.base.clone()
+        });
         run.seek_time(0, u32::MAX);
         let mut sent = 0;
         for position in 0..=self.path.len() {
@@ -60,13 +84,33 @@ impl SystematicSearch {
                 let m = *run.trace().message(sent);
                 sent += 1;
                 let never = (self.path.len() + 2, false);
-                let (end, lost) =
-                    outcomes.get(&MessageKey { from: m.from, to: m.to, n: m.n }).copied().unwrap_or(never);
+                let (end, lost) = outcomes
+                    .get(&MessageKey {
+                        from: m.from,
+                        to: m.to,
+                        n: m.n,
+                    })
+                    .copied()
+                    .unwrap_or(never);
                 let events = end.saturating_sub(position).max(1) as u64;
-                let change = if lost { MessageChange::Drop } else { MessageChange::DeliverIn(events * interval_us) };
+                let change = if lost {
+                    MessageChange::Drop
+                } else {
+                    MessageChange::DeliverIn(events * interval_us)
+                };
                 if lost || events > 1 {
-                    let selector = MessageSelector::OnLink { from: m.from, to: m.to, n: m.n };
-                    run.apply_action(Action::Message { which: selector, surgery: change }, run.now_us());
+                    let selector = MessageSelector::OnLink {
+                        from: m.from,
+                        to: m.to,
+                        n: m.n,
+                    };
+                    run.apply_action(
+                        Action::Message {
+                            which: selector,
+                            surgery: change,
+                        },
+                        run.now_us(),
+                    );
                 }
             }
             if let Some(transition) = self.path.get(position) {

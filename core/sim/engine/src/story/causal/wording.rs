@@ -1,10 +1,14 @@
 //! The texts of causal episodes, which quote the labels of the trace.
 
-use super::clauses::{Clauses, DELIVER, LISTED_MAX, describe_losses, list_names, quote, request_label};
+use super::clauses::{
+    Clauses, DELIVER, LISTED_MAX, describe_losses, list_names, quote, request_label,
+};
 use super::{CausalNarrator, Fact, RETRY};
 use crate::Run;
 use lightcone_base::format::{capitalised, identifier_to_words, shorten};
-use lightcone_protocol::episodes::{EpisodeId, EpisodeLog, NarratorQuery, Wording, count_in_words, join_with_and};
+use lightcone_protocol::episodes::{
+    EpisodeId, EpisodeLog, NarratorQuery, Wording, count_in_words, join_with_and,
+};
 use lightcone_trace::frame::Status;
 use lightcone_trace::{Action, RecordId, RecordKind};
 use std::collections::{BTreeMap, BTreeSet};
@@ -16,7 +20,11 @@ const HEADING_CHARS_MAX: usize = 15;
 const REQUESTS_LISTED_MAX: usize = 2;
 
 fn paragraph(sentences: &[String]) -> String {
-    sentences.iter().map(|sentence| format!("{sentence}.")).collect::<Vec<_>>().join(" ")
+    sentences
+        .iter()
+        .map(|sentence| format!("{sentence}."))
+        .collect::<Vec<_>>()
+        .join(" ")
 }
 
 fn operation(run: &Run, request: RecordId) -> &'static str {
@@ -31,11 +39,20 @@ fn counted(count: usize, singular: &str, plural: &str) -> String {
 }
 
 impl CausalNarrator {
-    pub(in crate::story) fn answer(&self, run: &Run, log: &EpisodeLog, query: NarratorQuery<'_>) -> Option<Wording> {
+    pub(in crate::story) fn answer(
+        &self,
+        run: &Run,
+        log: &EpisodeLog,
+        query: NarratorQuery<'_>,
+    ) -> Option<Wording> {
         let sentences = match query {
             NarratorQuery::Episode(episode) => return Some(self.describe(run, log, episode)),
-            NarratorQuery::Repetition(episodes) => return Some(self.describe_repetition(run, log, episodes)),
-            NarratorQuery::Effect { action, has_sequel } => self.describe_effect(run, log, action, has_sequel),
+            NarratorQuery::Repetition(episodes) => {
+                return Some(self.describe_repetition(run, log, episodes));
+            }
+            NarratorQuery::Effect { action, has_sequel } => {
+                self.describe_effect(run, log, action, has_sequel)
+            }
             NarratorQuery::MessageName(message) => {
                 return Some(Wording::new("", quote(&run.display_message_label(message))));
             }
@@ -46,7 +63,9 @@ impl CausalNarrator {
     }
 
     fn facts(&self, episode: EpisodeId) -> &[Fact] {
-        self.threads.get(episode).map_or(&[], |thread| &thread.facts)
+        self.threads
+            .get(episode)
+            .map_or(&[], |thread| &thread.facts)
     }
 
     fn describe(&self, run: &Run, log: &EpisodeLog, id: EpisodeId) -> Wording {
@@ -58,8 +77,12 @@ impl CausalNarrator {
             let (verb, object) = match record.kind {
                 RecordKind::Request => ("calls", request_label(run, episode.first)),
                 RecordKind::Receive => {
-                    let sender = &run.display_names()[usize::from(run.trace().message(record.message).from)];
-                    ("receives", format!("{} from {sender}", quote(run.message_kind(record.message))))
+                    let sender =
+                        &run.display_names()[usize::from(run.trace().message(record.message).from)];
+                    (
+                        "receives",
+                        format!("{} from {sender}", quote(run.message_kind(record.message))),
+                    )
                 }
                 _ => return clauses,
             };
@@ -81,22 +104,42 @@ impl CausalNarrator {
             RecordKind::Drop => "loss",
             _ => "start",
         };
-        Wording::new(capitalised(&shorten(&identifier_to_words(heading), HEADING_CHARS_MAX)), paragraph(&sentences))
+        Wording::new(
+            capitalised(&shorten(&identifier_to_words(heading), HEADING_CHARS_MAX)),
+            paragraph(&sentences),
+        )
     }
 
-    fn describe_effect(&self, run: &Run, log: &EpisodeLog, action: EpisodeId, has_sequel: bool) -> Vec<String> {
+    fn describe_effect(
+        &self,
+        run: &Run,
+        log: &EpisodeLog,
+        action: EpisodeId,
+        has_sequel: bool,
+    ) -> Vec<String> {
         let facts = self.facts(action);
         match run.trace().record(log.episode(action).first).kind {
-            RecordKind::Drop if facts.is_empty() && !has_sequel => vec!["The sender is not told".into()],
+            RecordKind::Drop if facts.is_empty() && !has_sequel => {
+                vec!["The sender is not told".into()]
+            }
             _ => describe_facts(run, &|| Clauses::new(run), facts, None),
         }
     }
 
     fn describe_repetition(&self, run: &Run, log: &EpisodeLog, episodes: &[EpisodeId]) -> Wording {
         let plural = log.episode(episodes[0]).kind.plural;
-        let facts: Vec<Fact> = episodes.iter().flat_map(|&episode| self.facts(episode)).copied().collect();
-        let messages = name_messages(run, &facts).map(|messages| format!(", with {messages}")).unwrap_or_default();
-        let mut sentences = vec![format!("{} {plural} follow{messages}", counted(episodes.len(), "", "more"))];
+        let facts: Vec<Fact> = episodes
+            .iter()
+            .flat_map(|&episode| self.facts(episode))
+            .copied()
+            .collect();
+        let messages = name_messages(run, &facts)
+            .map(|messages| format!(", with {messages}"))
+            .unwrap_or_default();
+        let mut sentences = vec![format!(
+            "{} {plural} follow{messages}",
+            counted(episodes.len(), "", "more")
+        )];
         sentences.extend(describe_losses(run, &facts));
         sentences.extend(count_states(run, &facts));
         sentences.extend(summarise_outcomes(run, &facts, None));
@@ -105,22 +148,50 @@ impl CausalNarrator {
 
     fn describe_outcome(&self, run: &Run, log: &EpisodeLog) -> Vec<String> {
         let (mut states, mut deliveries) = (Clauses::new(run), Clauses::new(run));
-        for change in self.processes.iter().filter_map(|process| Some(run.trace().bands.at(process.band?))) {
-            if let Some(band) = change.band.filter(|_| log.faults().status(change.node) != Status::Crashed) {
-                states.add(change.node, ["is in state", "are in state"], quote(&band.text()));
+        for change in self
+            .processes
+            .iter()
+            .filter_map(|process| Some(run.trace().bands.at(process.band?)))
+        {
+            if let Some(band) = change
+                .band
+                .filter(|_| log.faults().status(change.node) != Status::Crashed)
+            {
+                states.add(
+                    change.node,
+                    ["is in state", "are in state"],
+                    quote(&band.text()),
+                );
             }
         }
-        deliveries.add_deliveries(["has delivered", "have delivered"], self.deliveries.iter().copied());
+        deliveries.add_deliveries(
+            ["has delivered", "have delivered"],
+            self.deliveries.iter().copied(),
+        );
         let mut sentences = listed_or(&states, || {
-            format!("The processes are in {}", count_in_words(states.len(), "", "different states"))
+            format!(
+                "The processes are in {}",
+                count_in_words(states.len(), "", "different states")
+            )
         });
-        sentences.extend(listed_or(&deliveries, || counted(self.deliveries.len(), "", "deliveries have been made")));
-        let answered: BTreeSet<RecordId> = self.replies.iter().map(|&id| run.trace().record(id).cause).collect();
+        sentences.extend(listed_or(&deliveries, || {
+            counted(self.deliveries.len(), "", "deliveries have been made")
+        }));
+        let answered: BTreeSet<RecordId> = self
+            .replies
+            .iter()
+            .map(|&id| run.trace().record(id).cause)
+            .collect();
         let replying: BTreeSet<&str> = answered.iter().map(|&id| operation(run, id)).collect();
-        let is_open = |id: &RecordId| !answered.contains(id) && replying.contains(operation(run, *id));
+        let is_open =
+            |id: &RecordId| !answered.contains(id) && replying.contains(operation(run, *id));
         let open: Vec<RecordId> = self.requests.iter().copied().filter(is_open).collect();
         let name = |id| {
-            format!("{}'s {}", run.display_names()[usize::from(run.trace().record(id).node)], request_label(run, id))
+            format!(
+                "{}'s {}",
+                run.display_names()[usize::from(run.trace().record(id).node)],
+                request_label(run, id)
+            )
         };
         match (&open[..], self.replies.last()) {
             ([], _) if !sentences.is_empty() => {}
@@ -129,11 +200,17 @@ impl CausalNarrator {
                 name(run.trace().record(id).cause),
                 quote(&run.display_label(id))
             )),
-            ([], None) => {
-                sentences.push(counted(self.messages.len(), "message has been sent", "messages have been sent"))
-            }
+            ([], None) => sentences.push(counted(
+                self.messages.len(),
+                "message has been sent",
+                "messages have been sent",
+            )),
             ([only], _) => sentences.push(format!("{} has no reply", name(*only))),
-            ([first, second], _) => sentences.push(format!("{} and {} have no reply", name(*first), name(*second))),
+            ([first, second], _) => sentences.push(format!(
+                "{} and {} have no reply",
+                name(*first),
+                name(*second)
+            )),
             _ => sentences.push(counted(open.len(), "", "requests have no reply")),
         }
         sentences
@@ -141,10 +218,15 @@ impl CausalNarrator {
 }
 
 fn listed_or(clauses: &Clauses<'_>, summary: impl FnOnce() -> String) -> Vec<String> {
-    if clauses.len() > LISTED_MAX { vec![summary()] } else { clauses.sentences() }
+    if clauses.len() > LISTED_MAX {
+        vec![summary()]
+    } else {
+        clauses.sentences()
+    }
 }
 
-/// Tells the facts in order if they are few. Otherwise it tells the first messages, and summarises the rest.
+/// Tells the facts in order if they are few. Otherwise it tells the first messages, and summarises
+/// the rest.
 fn describe_facts<'a>(
     run: &'a Run,
     opening: &dyn Fn() -> Clauses<'a>,
@@ -164,16 +246,28 @@ fn describe_facts<'a>(
         _ => None,
     };
     let first_source = facts.iter().find_map(source);
-    let (first, rest): (Vec<Fact>, Vec<Fact>) =
-        facts.iter().partition(|fact| first_source.is_some() && source(fact) == first_source);
+    let (first, rest): (Vec<Fact>, Vec<Fact>) = facts
+        .iter()
+        .partition(|fact| first_source.is_some() && source(fact) == first_source);
     clauses = opening();
-    first.into_iter().for_each(|fact| clauses.add_fact(fact, request));
+    first
+        .into_iter()
+        .for_each(|fact| clauses.add_fact(fact, request));
     let later = name_messages(run, &rest).map(|messages| {
-        let verb = if messages.ends_with('s') { "follow" } else { "follows" };
+        let verb = if messages.ends_with('s') {
+            "follow"
+        } else {
+            "follows"
+        };
         format!("{} {verb}", capitalised(&messages))
     });
-    [clauses.sentences(), Vec::from_iter(later), describe_losses(run, facts), summarise_outcomes(run, facts, request)]
-        .concat()
+    [
+        clauses.sentences(),
+        Vec::from_iter(later),
+        describe_losses(run, facts),
+        summarise_outcomes(run, facts, request),
+    ]
+    .concat()
 }
 
 /// Such as `12 “vote” and “commit” messages`.
@@ -186,11 +280,22 @@ fn name_messages(run: &Run, facts: &[Fact]) -> Option<String> {
             kinds.push(run.message_kind(id));
         }
     }
-    let noun = if kinds.len() > LISTED_MAX { "further".into() } else { join_with_and(kinds.into_iter().map(quote)) };
-    (count > 0).then(|| count_in_words(count, &format!("{noun} message"), &format!("{noun} messages")))
+    let noun = if kinds.len() > LISTED_MAX {
+        "further".into()
+    } else {
+        join_with_and(kinds.into_iter().map(quote))
+    };
+    (count > 0).then(|| {
+        count_in_words(
+            count,
+            &format!("{noun} message"),
+            &format!("{noun} messages"),
+        )
+    })
 }
 
-/// How often each state is entered, if there are a few. The last states alone would hide every turn at a lock.
+/// How often each state is entered, if there are a few. The last states alone would hide every turn
+/// at a lock.
 fn count_states(run: &Run, facts: &[Fact]) -> Option<String> {
     let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
     for fact in facts {
@@ -205,8 +310,12 @@ fn count_states(run: &Run, facts: &[Fact]) -> Option<String> {
         2 => "twice".into(),
         _ => count_in_words(count, "", "times"),
     };
-    let entries = counts.iter().map(|(state, count)| format!("{} {}", quote(state), times(*count)));
-    (2..=LISTED_MAX).contains(&counts.len()).then(|| format!("Processes enter {}", join_with_and(entries)))
+    let entries = counts
+        .iter()
+        .map(|(state, count)| format!("{} {}", quote(state), times(*count)));
+    (2..=LISTED_MAX)
+        .contains(&counts.len())
+        .then(|| format!("Processes enter {}", join_with_and(entries)))
 }
 
 /// Each process's last state, its deliveries, and the replies.
@@ -214,7 +323,9 @@ fn summarise_outcomes(run: &Run, facts: &[Fact], request: Option<RecordId>) -> V
     let (mut last_states, mut delivered, mut replies) = (BTreeMap::new(), Vec::new(), Vec::new());
     for &fact in facts {
         match fact {
-            Fact::State(position) => drop(last_states.insert(run.trace().bands.at(position).node, position)),
+            Fact::State(position) => {
+                drop(last_states.insert(run.trace().bands.at(position).node, position))
+            }
             Fact::Delivered(id) => delivered.push(id),
             Fact::Replied(_) => replies.push(fact),
             _ => {}
@@ -227,9 +338,15 @@ fn summarise_outcomes(run: &Run, facts: &[Fact], request: Option<RecordId>) -> V
         }
     }
     deliveries.add_deliveries(DELIVER, delivered.iter().copied());
-    let mut sentences =
-        listed_or(&states, || format!("{} change state", list_names(run, &last_states.into_keys().collect(), true)));
-    sentences.extend(listed_or(&deliveries, || counted(delivered.len(), "", "deliveries are made")));
+    let mut sentences = listed_or(&states, || {
+        format!(
+            "{} change state",
+            list_names(run, &last_states.into_keys().collect(), true)
+        )
+    });
+    sentences.extend(listed_or(&deliveries, || {
+        counted(delivered.len(), "", "deliveries are made")
+    }));
     if replies.len() > REQUESTS_LISTED_MAX {
         sentences.push(counted(replies.len(), "", "requests get a reply"));
     } else {
@@ -237,7 +354,10 @@ fn summarise_outcomes(run: &Run, facts: &[Fact], request: Option<RecordId>) -> V
             .iter()
             .rfind(|fact| matches!(fact, Fact::Noted(_)))
             .filter(|_| replies.is_empty() && sentences.is_empty());
-        replies.iter().chain(last_note).for_each(|&fact| rest.add_fact(fact, request));
+        replies
+            .iter()
+            .chain(last_note)
+            .for_each(|&fact| rest.add_fact(fact, request));
     }
     [sentences, rest.sentences()].concat()
 }

@@ -21,7 +21,11 @@ pub fn decode_class_list(bytes: &[u8]) -> Result<DecodedText, String> {
     let decoded = decode(bytes)?;
     let start = decoded.text.trim_start();
     if start.starts_with('<') && start.contains("</") {
-        return Err("this is a web page or an XML file; open it as a spreadsheet, and save it as .xlsx or CSV".into());
+        return Err(
+            "this is a web page or an XML file; open it as a spreadsheet, and save it as .xlsx or \
+             CSV"
+            .into(),
+        );
     } else if start.starts_with(['[', '{']) && start.contains("\":") {
         return Err("this is a JSON file; export the class list as .xlsx or CSV".into());
     }
@@ -31,9 +35,14 @@ pub fn decode_class_list(bytes: &[u8]) -> Result<DecodedText, String> {
     }
     match code_pages::detect(bytes) {
         Some(encoding) => {
-            let note =
-                format!("this file is not UTF-8 and was read as {}", encoding.name().replace("windows", "Windows"));
-            Ok(DecodedText { text: encoding.decode_without_bom_handling(bytes).0.into(), notes: vec![note] })
+            let note = format!(
+                "this file is not UTF-8 and was read as {}",
+                encoding.name().replace("windows", "Windows")
+            );
+            Ok(DecodedText {
+                text: encoding.decode_without_bom_handling(bytes).0.into(),
+                notes: vec![note],
+            })
         }
         None if has_foreign_script(bytes) => {
             Err("the encoding of this file is unknown; save it as .xlsx or as “CSV UTF-8”".into())
@@ -49,21 +58,42 @@ fn select_worksheet(mut sheets: Vec<Worksheet>) -> DecodedText {
             .is_ok_and(|table| table.is_some_and(|t| t.has_names()))
     };
     let has_several = sheets.len() > 1;
-    let selected = if has_several { sheets.iter().position(has_students) } else { None };
+    let selected = if has_several {
+        sheets.iter().position(has_students)
+    } else {
+        None
+    };
     let Worksheet { name, text } = sheets.swap_remove(selected.unwrap_or(0));
     let note = format!("only the worksheet “{name}” was read; to use another one, save it as CSV");
-    DecodedText { text, notes: Vec::from_iter(has_several.then_some(note)) }
+    DecodedText {
+        text,
+        notes: Vec::from_iter(has_several.then_some(note)),
+    }
 }
 
 /// Whether a few rows in another encoding were added to a UTF-8 file.
 fn is_mostly_utf8(bytes: &[u8]) -> bool {
-    let valid = bytes.utf8_chunks().flat_map(|chunk| chunk.valid().chars()).filter(|c| !c.is_ascii()).count();
+    let valid = bytes
+        .utf8_chunks()
+        .flat_map(|chunk| chunk.valid().chars())
+        .filter(|c| !c.is_ascii())
+        .count();
     valid > bytes.utf8_chunks().map(|chunk| chunk.invalid().len()).sum()
 }
 
 /// Whether Windows-1252 would turn at least a quarter of the lines into nonsense.
 fn has_foreign_script(bytes: &[u8]) -> bool {
-    let lines: Vec<&[u8]> = bytes.split(|byte| b"\r\n".contains(byte)).filter(|line| !line.is_empty()).collect();
-    let is_foreign = |run: &[u8]| run.iter().all(|&byte| !byte.is_ascii() && char::from(byte) != '\u{a0}');
-    4 * lines.iter().filter(|line| line.windows(FOREIGN_RUN_BYTES).any(is_foreign)).count() >= lines.len()
+    let lines: Vec<&[u8]> = bytes
+        .split(|byte| b"\r\n".contains(byte))
+        .filter(|line| !line.is_empty())
+        .collect();
+    let is_foreign = |run: &[u8]| {
+        run.iter()
+            .all(|&byte| !byte.is_ascii() && char::from(byte) != '\u{a0}')
+    };
+    4 * lines
+        .iter()
+        .filter(|line| line.windows(FOREIGN_RUN_BYTES).any(is_foreign))
+        .count()
+        >= lines.len()
 }

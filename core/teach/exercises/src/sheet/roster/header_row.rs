@@ -1,7 +1,8 @@
 //! Finds the delimiter and the header row of a class list.
 
 use super::headers::{
-    ColumnRole, column_role, is_ambiguous_header, is_certain_header, is_placeholder, is_summary_row, likely_column_role,
+    ColumnRole, column_role, is_ambiguous_header, is_certain_header, is_placeholder,
+    is_summary_row, likely_column_role,
 };
 use super::table::cell;
 use super::{LEADING_ROWS, RosterColumns, is_email, is_number_or_email};
@@ -22,20 +23,39 @@ pub(super) struct SplitList<'a> {
 
 impl<'a> SplitList<'a> {
     fn at(mut rows: Vec<CsvRow<'a>>, i: usize) -> SplitList<'a> {
-        let header = rows.drain(..=i).next_back().expect("the header is one of the rows");
-        SplitList { header, rows, has_title: i > 0 }
+        let header = rows
+            .drain(..=i)
+            .next_back()
+            .expect("the header is one of the rows");
+        SplitList {
+            header,
+            rows,
+            has_title: i > 0,
+        }
     }
 
     /// Gives a list without a header the headers "Column 1", "Column 2" and so on.
     fn numbered(rows: Vec<CsvRow<'a>>) -> SplitList<'a> {
         let width = rows.iter().map(|row| row.cells.len()).max().unwrap_or(0);
-        let cells = (1..=width).map(|number| format!("Column {number}")).collect();
-        SplitList { header: CsvRow { line: 0, source: "", cells }, rows, has_title: false }
+        let cells = (1..=width)
+            .map(|number| format!("Column {number}"))
+            .collect();
+        SplitList {
+            header: CsvRow {
+                line: 0,
+                source: "",
+                cells,
+            },
+            rows,
+            has_title: false,
+        }
     }
 }
 
 pub(super) fn header_position(row: &CsvRow<'_>, header: &str) -> Option<usize> {
-    row.cells.iter().position(|cell| cell.to_lowercase() == header.trim().to_lowercase())
+    row.cells
+        .iter()
+        .position(|cell| cell.to_lowercase() == header.trim().to_lowercase())
 }
 
 fn has_data(row: &CsvRow<'_>) -> bool {
@@ -51,16 +71,25 @@ fn read_rows(list: &str, delimiter: u8) -> Vec<CsvRow<'_>> {
 /// The rows, split at the delimiter that most of them have.
 fn read_rows_without_header(list: &str) -> Vec<CsvRow<'_>> {
     let splits = |rows: &Vec<CsvRow<'_>>| rows.iter().filter(|row| row.cells.len() > 1).count();
-    b",;\t".iter().map(|&delimiter| read_rows(list, delimiter)).max_by_key(splits).unwrap_or_default()
+    b",;\t"
+        .iter()
+        .map(|&delimiter| read_rows(list, delimiter))
+        .max_by_key(splits)
+        .unwrap_or_default()
 }
 
 /// The names by which the columns of a list without a header can be chosen.
 pub(super) fn numbered_headers(list: &str) -> Vec<String> {
-    SplitList::numbered(read_rows_without_header(list)).header.cells
+    SplitList::numbered(read_rows_without_header(list))
+        .header
+        .cells
 }
 
 /// `None` for a plain list.
-pub(super) fn split_at_header<'a>(list: &'a str, selected: &RosterColumns) -> Result<Option<SplitList<'a>>, String> {
+pub(super) fn split_at_header<'a>(
+    list: &'a str,
+    selected: &RosterColumns,
+) -> Result<Option<SplitList<'a>>, String> {
     if let Some(split) = split_at_known_header(list, selected).or_else(|| split_at_colons(list)) {
         return Ok(Some(split));
     }
@@ -68,14 +97,19 @@ pub(super) fn split_at_header<'a>(list: &'a str, selected: &RosterColumns) -> Re
     if let Some(i) = average_above_students(&rows) {
         return Ok(Some(SplitList::numbered(rows.split_off(i + 1))));
     }
-    if let Some(i) = (0..rows.len().min(TITLE_ROWS_MAX + 1)).find(|&i| is_unknown_header(&rows, i)) {
+    if let Some(i) = (0..rows.len().min(TITLE_ROWS_MAX + 1)).find(|&i| is_unknown_header(&rows, i))
+    {
         return Ok(Some(SplitList::at(rows, i)));
     }
-    let Some(header) = selected.name.iter().chain(&selected.seed).next() else { return Ok(None) };
+    let Some(header) = selected.name.iter().chain(&selected.seed).next() else {
+        return Ok(None);
+    };
     let split = SplitList::numbered(rows);
     match header_position(&split.header, header) {
         Some(_) => Ok(Some(split)),
-        None => Err(format!("there is no header with the column “{header}”; name columns as in “Column 1”")),
+        None => Err(format!(
+            "there is no header with the column “{header}”; name columns as in “Column 1”"
+        )),
     }
 }
 
@@ -83,21 +117,39 @@ pub(super) fn split_at_header<'a>(list: &'a str, selected: &RosterColumns) -> Re
 fn split_at_known_header<'a>(list: &'a str, selected: &RosterColumns) -> Option<SplitList<'a>> {
     let candidate = |delimiter: u8| {
         let rows = read_rows(list, delimiter);
-        let scores = (0..rows.len().min(TITLE_ROWS_MAX + 1)).map(|i| (header_score(&rows, i, selected), Reverse(i)));
+        let scores = (0..rows.len().min(TITLE_ROWS_MAX + 1))
+            .map(|i| (header_score(&rows, i, selected), Reverse(i)));
         let (score, Reverse(i)) = scores.max().filter(|(score, _)| *score > 0)?;
         Some(((score, Reverse(rows[i].line), rows[i].cells.len()), i, rows))
     };
-    let delimiters = b"|,;\t".iter().copied().filter(|byte| *byte == b'\t' || list.as_bytes().contains(byte));
-    delimiters.filter_map(candidate).max_by_key(|(rank, ..)| *rank).map(|(_, i, rows)| SplitList::at(rows, i))
+    let delimiters = b"|,;\t"
+        .iter()
+        .copied()
+        .filter(|byte| *byte == b'\t' || list.as_bytes().contains(byte));
+    delimiters
+        .filter_map(candidate)
+        .max_by_key(|(rank, ..)| *rank)
+        .map(|(_, i, rows)| SplitList::at(rows, i))
 }
 
 /// The number of recognised headers in `rows[i]`, or 0 if the row may be a student or a title.
 fn header_score(rows: &[CsvRow<'_>], i: usize, selected: &RosterColumns) -> usize {
     let (row, named) = (&rows[i], selected.name.iter().chain(&selected.seed));
-    let named = named.filter(|header| header_position(row, header).is_some()).count();
-    let known = row.cells.iter().filter(|cell| column_role(cell).is_some()).count();
-    let is_widest_yet = rows[..i].iter().all(|above| above.cells.len() < row.cells.len());
-    let is_certain = row.cells.iter().any(|cell| is_certain_header(cell) && (i == 0 || !is_ambiguous_header(cell)));
+    let named = named
+        .filter(|header| header_position(row, header).is_some())
+        .count();
+    let known = row
+        .cells
+        .iter()
+        .filter(|cell| column_role(cell).is_some())
+        .count();
+    let is_widest_yet = rows[..i]
+        .iter()
+        .all(|above| above.cells.len() < row.cells.len());
+    let is_certain = row
+        .cells
+        .iter()
+        .any(|cell| is_certain_header(cell) && (i == 0 || !is_ambiguous_header(cell)));
     let is_header = if named > 0 || is_certain {
         true
     } else if has_data(row) {
@@ -107,7 +159,11 @@ fn header_score(rows: &[CsvRow<'_>], i: usize, selected: &RosterColumns) -> usiz
     } else {
         known > 1 || is_widest_yet
     };
-    let roles: Vec<ColumnRole> = row.cells.iter().filter_map(|cell| likely_column_role(cell)).collect();
+    let roles: Vec<ColumnRole> = row
+        .cells
+        .iter()
+        .filter_map(|cell| likely_column_role(cell))
+        .collect();
     let is_likely_header = match roles[..] {
         [role] => i == 0 && role == ColumnRole::FullName && known == 0,
         // Such short words are also names.
@@ -124,12 +180,19 @@ fn header_score(rows: &[CsvRow<'_>], i: usize, selected: &RosterColumns) -> usiz
 /// Moodle also offers the colon as a delimiter.
 fn split_at_colons(list: &str) -> Option<SplitList<'_>> {
     let rows = read_rows(list, b':');
-    let header = rows.first().filter(|header| header.cells.len() >= TABLE_COLUMNS_MIN && !has_data(header))?;
-    let known = header.cells.iter().filter(|cell| likely_column_role(cell).is_some()).count();
+    let header = rows
+        .first()
+        .filter(|header| header.cells.len() >= TABLE_COLUMNS_MIN && !has_data(header))?;
+    let known = header
+        .cells
+        .iter()
+        .filter(|cell| likely_column_role(cell).is_some())
+        .count();
     (known > 1).then(|| SplitList::at(rows, 0))
 }
 
-/// Whether `rows[i]` has a word above a column of numbers or addresses, and only titles above itself.
+/// Whether `rows[i]` has a word above a column of numbers or addresses, and only titles above
+/// itself.
 fn is_unknown_header(rows: &[CsvRow<'_>], i: usize) -> bool {
     let (row, below) = (&rows[i], &rows[i + 1..]);
     // A late student may not have a number yet.
@@ -140,18 +203,30 @@ fn is_unknown_header(rows: &[CsvRow<'_>], i: usize) -> bool {
         header.contains(char::is_alphabetic)
             && !header.contains(char::is_numeric)
             && !is_placeholder(header)
-            && below.iter().map(|row| cell(row, column)).enumerate().all(fits)
+            && below
+                .iter()
+                .map(|row| cell(row, column))
+                .enumerate()
+                .all(fits)
     };
     row.cells.len() >= TABLE_COLUMNS_MIN
         && below.len() > 1
         && !has_data(row)
-        && rows[..i].iter().all(|above| above.cells.len() < row.cells.len())
+        && rows[..i]
+            .iter()
+            .all(|above| above.cells.len() < row.cells.len())
         && row.cells.iter().enumerate().any(heads_data)
 }
 
-/// The row of a gradebook's average, if all addresses are below it. The rows above describe the assignments.
+/// The row of a gradebook's average, if all addresses are below it. The rows above describe the
+/// assignments.
 fn average_above_students(rows: &[CsvRow<'_>]) -> Option<usize> {
     let has_email = |row: &CsvRow<'_>| row.cells.iter().any(|cell| is_email(cell));
-    let first = rows.iter().position(has_email).filter(|&first| rows[first..].iter().all(has_email))?;
-    first.checked_sub(1).filter(|&i| i > 0 && is_summary_row(cell(&rows[i], 0)))
+    let first = rows
+        .iter()
+        .position(has_email)
+        .filter(|&first| rows[first..].iter().all(has_email))?;
+    first
+        .checked_sub(1)
+        .filter(|&i| i > 0 && is_summary_row(cell(&rows[i], 0)))
 }

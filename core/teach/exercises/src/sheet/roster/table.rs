@@ -4,7 +4,10 @@ mod seeds;
 
 use super::header_row::{SplitList, header_position, split_at_header};
 use super::headers::{ColumnRole, column_role, is_label, is_summary_row, likely_column_role};
-use super::{LEADING_ROWS, LINE_CHARS_MAX, Roster, RosterColumns, Student, StudentLine, is_email, is_number_or_email};
+use super::{
+    LEADING_ROWS, LINE_CHARS_MAX, Roster, RosterColumns, Student, StudentLine, is_email,
+    is_number_or_email,
+};
 use lightcone_base::table::CsvRow;
 use std::collections::BTreeSet;
 
@@ -31,32 +34,58 @@ pub(super) fn cell<'a>(row: &'a CsvRow<'_>, column: usize) -> &'a str {
 
 impl<'a> RosterTable<'a> {
     /// `None` for a plain list.
-    pub(super) fn find(list: &'a str, selected: &RosterColumns) -> Result<Option<RosterTable<'a>>, String> {
-        let Some(SplitList { header, mut rows, has_title }) = split_at_header(list, selected)? else { return Ok(None) };
+    pub(super) fn find(
+        list: &'a str,
+        selected: &RosterColumns,
+    ) -> Result<Option<RosterTable<'a>>, String> {
+        let Some(SplitList {
+            header,
+            mut rows,
+            has_title,
+        }) = split_at_header(list, selected)?
+        else {
+            return Ok(None);
+        };
         // Lists of several groups repeat the header, and Markdown underlines it.
         rows.retain(|row| row.cells != header.cells && row.source.contains(char::is_alphanumeric));
-        let [roles, likely_roles] =
-            [column_role, likely_column_role].map(|role| header.cells.iter().map(|cell| role(cell)).collect());
-        let mut table = RosterTable { header, roles, likely_roles, rows, has_title };
+        let [roles, likely_roles] = [column_role, likely_column_role]
+            .map(|role| header.cells.iter().map(|cell| role(cell)).collect());
+        let mut table = RosterTable {
+            header,
+            roles,
+            likely_roles,
+            rows,
+            has_title,
+        };
         table.align_rows();
         Ok(Some(table))
     }
 
-    /// Repairs typed rows: one with another delimiter than the header's, or with an unquoted comma in the name.
+    /// Repairs typed rows: one with another delimiter than the header's, or with an unquoted comma
+    /// in the name.
     fn align_rows(&mut self) {
-        let name = if let [column] = self.name_columns_by(&self.roles)[..] { Some(column) } else { None };
+        let name = if let [column] = self.name_columns_by(&self.roles)[..] {
+            Some(column)
+        } else {
+            None
+        };
         let width = self.roles.len();
         for row in &mut self.rows {
             if row.cells.len() == 1
-                && let Ok(StudentLine { cells, seed_index: Some(_) }) = StudentLine::parse(row.source)
+                && let Ok(StudentLine {
+                    cells,
+                    seed_index: Some(_),
+                }) = StudentLine::parse(row.source)
             {
                 row.cells = cells;
             }
-            if let Some(name) =
-                name.filter(|name| row.cells.len() == width + 1 && !is_number_or_email(&row.cells[name + 1]))
-            {
+            if let Some(name) = name.filter(|name| {
+                row.cells.len() == width + 1 && !is_number_or_email(&row.cells[name + 1])
+            }) {
                 let rest = row.cells.remove(name + 1);
-                row.cells[name] = format!("{}, {rest}", row.cells[name]).trim_end_matches([',', ' ']).into();
+                row.cells[name] = format!("{}, {rest}", row.cells[name])
+                    .trim_end_matches([',', ' '])
+                    .into();
             }
         }
     }
@@ -70,7 +99,12 @@ impl<'a> RosterTable<'a> {
     }
 
     pub(super) fn headers(&self) -> Vec<String> {
-        self.header.cells.iter().filter(|cell| !cell.is_empty()).cloned().collect()
+        self.header
+            .cells
+            .iter()
+            .filter(|cell| !cell.is_empty())
+            .cloned()
+            .collect()
     }
 
     /// Whether the header only says what every line of a plain list has: a name and perhaps a seed.
@@ -79,7 +113,9 @@ impl<'a> RosterTable<'a> {
         let fits = match self.roles[..] {
             [None] => self.likely_roles[0].is_some_and(is_name),
             [Some(one)] => is_name(one) || one == ColumnRole::Seed,
-            [Some(ColumnRole::Seed), Some(other)] | [Some(other), Some(ColumnRole::Seed)] => is_name(other),
+            [Some(ColumnRole::Seed), Some(other)] | [Some(other), Some(ColumnRole::Seed)] => {
+                is_name(other)
+            }
             _ => false,
         };
         fits && !self.header.source.contains('|')
@@ -90,8 +126,16 @@ impl<'a> RosterTable<'a> {
     }
 
     /// The first column with this role and a value that `fits`.
-    fn find_column(&self, roles: &Roles, role: ColumnRole, fits: fn(&str) -> bool) -> Option<usize> {
-        let has_value = |column| self.values(column).any(|cell| !cell.is_empty() && fits(cell));
+    fn find_column(
+        &self,
+        roles: &Roles,
+        role: ColumnRole,
+        fits: fn(&str) -> bool,
+    ) -> Option<usize> {
+        let has_value = |column| {
+            self.values(column)
+                .any(|cell| !cell.is_empty() && fits(cell))
+        };
         (0..roles.len()).find(|&column| roles[column] == Some(role) && has_value(column))
     }
 
@@ -99,9 +143,15 @@ impl<'a> RosterTable<'a> {
         use ColumnRole::{FirstName, FullName, LastName, LastNamePrefix, Name, SecondLastName};
         let find = |role| self.find_column(roles, role, |cell| !is_number_or_email(cell));
         match [FullName, Name, FirstName, LastName].map(find) {
-            [_, _, Some(first), Some(last)] | [None, Some(first), None, Some(last)] => {
-                [Some(first), find(LastNamePrefix), Some(last), find(SecondLastName)].into_iter().flatten().collect()
-            }
+            [_, _, Some(first), Some(last)] | [None, Some(first), None, Some(last)] => [
+                Some(first),
+                find(LastNamePrefix),
+                Some(last),
+                find(SecondLastName),
+            ]
+            .into_iter()
+            .flatten()
+            .collect(),
             [Some(full), ..] => vec![full],
             [_, Some(last), Some(first), _] => vec![first, last],
             columns => columns.into_iter().flatten().collect(),
@@ -109,10 +159,20 @@ impl<'a> RosterTable<'a> {
     }
 
     fn name_columns(&self) -> Vec<usize> {
-        let (known, likely) = (self.name_columns_by(&self.roles), self.name_columns_by(&self.likely_roles));
+        let (known, likely) = (
+            self.name_columns_by(&self.roles),
+            self.name_columns_by(&self.likely_roles),
+        );
         let completes = |part: usize| {
-            let is_repeated = |other: usize| self.values(part).zip(self.values(other)).all(|(a, b)| a.contains(b));
-            likely.contains(&part) && likely.iter().all(|&other| other == part || !is_repeated(other))
+            let is_repeated = |other: usize| {
+                self.values(part)
+                    .zip(self.values(other))
+                    .all(|(a, b)| a.contains(b))
+            };
+            likely.contains(&part)
+                && likely
+                    .iter()
+                    .all(|&other| other == part || !is_repeated(other))
         };
         match known[..] {
             [] if likely.is_empty() => self.fallback_name_columns(),
@@ -132,9 +192,11 @@ impl<'a> RosterTable<'a> {
         self.roles.iter().any(Option::is_some)
     }
 
-    /// Without a known header for the name, the first unknown column that differs between students, or else the login.
+    /// Without a known header for the name, the first unknown column that differs between students,
+    /// or else the login.
     fn fallback_name_columns(&self) -> Vec<usize> {
-        let is_text = |cell: &str| !cell.is_empty() && !is_number_or_email(cell) && !cell.contains(':');
+        let is_text =
+            |cell: &str| !cell.is_empty() && !is_number_or_email(cell) && !cell.contains(':');
         let may_be_name = |column: usize| {
             self.roles.get(column) == Some(&None)
                 && self
@@ -144,24 +206,42 @@ impl<'a> RosterTable<'a> {
                 && 2 * self.values(column).collect::<BTreeSet<_>>().len() > self.rows.len()
         };
         let Some(first) = (0..self.roles.len()).find(|&column| may_be_name(column)) else {
-            let roles = if self.has_known_header() { &self.roles } else { &self.likely_roles };
+            let roles = if self.has_known_header() {
+                &self.roles
+            } else {
+                &self.likely_roles
+            };
             return Vec::from_iter(self.find_column(roles, ColumnRole::Login, |_| true));
         };
-        let is_part = 2 * self.values(first).filter(|cell| cell.contains(' ')).count() < self.rows.len();
-        if is_part && !self.has_known_header() && may_be_name(first + 1) { vec![first, first + 1] } else { vec![first] }
+        let is_part =
+            2 * self.values(first).filter(|cell| cell.contains(' ')).count() < self.rows.len();
+        if is_part && !self.has_known_header() && may_be_name(first + 1) {
+            vec![first, first + 1]
+        } else {
+            vec![first]
+        }
     }
 
     /// The columns with seeds or student numbers, the best one first.
     fn id_columns(&self, selected: &RosterColumns) -> Vec<usize> {
         let find = |roles: &Roles| -> Vec<usize> {
-            let preferred = [ColumnRole::Seed, ColumnRole::StudentNumber, ColumnRole::Number];
-            let columns =
-                preferred.into_iter().flat_map(|role| (0..roles.len()).filter(move |&i| roles[i] == Some(role)));
-            columns.filter(|&column| self.values(column).any(|cell| !cell.is_empty())).collect()
+            let preferred = [
+                ColumnRole::Seed,
+                ColumnRole::StudentNumber,
+                ColumnRole::Number,
+            ];
+            let columns = preferred
+                .into_iter()
+                .flat_map(|role| (0..roles.len()).filter(move |&i| roles[i] == Some(role)));
+            columns
+                .filter(|&column| self.values(column).any(|cell| !cell.is_empty()))
+                .collect()
         };
         // Other lists keep the seeds that follow from their names.
-        let has_more_names = self.name_columns().len() > self.name_columns_by(&self.roles).len().max(1);
-        let needs_likely_roles = selected.name.is_empty() && (!self.has_known_header() || has_more_names);
+        let has_more_names =
+            self.name_columns().len() > self.name_columns_by(&self.roles).len().max(1);
+        let needs_likely_roles =
+            selected.name.is_empty() && (!self.has_known_header() || has_more_names);
         let mut columns = find(&self.roles);
         if needs_likely_roles {
             columns.extend(find(&self.likely_roles));
@@ -179,12 +259,17 @@ impl<'a> RosterTable<'a> {
 
     fn selected_column(&self, header: &str) -> Result<usize, String> {
         let (line, headers) = (self.header.line.max(1), self.headers().join(", "));
-        header_position(&self.header, header)
-            .ok_or_else(|| format!("line {line}: there is no column “{header}” (available: {headers})"))
+        header_position(&self.header, header).ok_or_else(|| {
+            format!("line {line}: there is no column “{header}” (available: {headers})")
+        })
     }
 
     fn describe_columns(&self, columns: &[usize]) -> String {
-        columns.iter().map(|&column| format!("“{}”", self.header.cells[column])).collect::<Vec<_>>().join(" and ")
+        columns
+            .iter()
+            .map(|&column| format!("“{}”", self.header.cells[column]))
+            .collect::<Vec<_>>()
+            .join(" and ")
     }
 
     /// The students with their lines. Notes in `roster` how they were read.
@@ -193,8 +278,11 @@ impl<'a> RosterTable<'a> {
         selected: &RosterColumns,
         roster: &mut Roster,
     ) -> Result<Vec<(usize, Student)>, String> {
-        let mut names =
-            selected.name.iter().map(|header| self.selected_column(header)).collect::<Result<Vec<_>, _>>()?;
+        let mut names = selected
+            .name
+            .iter()
+            .map(|header| self.selected_column(header))
+            .collect::<Result<Vec<_>, _>>()?;
         if names.is_empty() {
             names = self.name_columns();
         }
@@ -204,39 +292,63 @@ impl<'a> RosterTable<'a> {
         };
         let id = ids.first().copied();
         let listed = self.student_rows(&names, id)?;
-        let seeds::Seeds { values, source, warnings } = match selected.seed {
+        let seeds::Seeds {
+            values,
+            source,
+            warnings,
+        } = match selected.seed {
             Some(_) => self.column_seeds(&listed, id)?,
             None => self.automatic_seeds(&listed, &ids)?,
         };
-        let names =
-            if names.is_empty() { "no names".into() } else { format!("names from {}", self.describe_columns(&names)) };
+        let names = if names.is_empty() {
+            "no names".into()
+        } else {
+            format!("names from {}", self.describe_columns(&names))
+        };
         let header = match self.header.line {
             0 => "there is no header".into(),
             line => format!("line {line} is the header"),
         };
-        let summary = format!("{header}; using {names}, and seeds from {source}{}", self.describe_skipped(&listed));
+        let summary = format!(
+            "{header}; using {names}, and seeds from {source}{}",
+            self.describe_skipped(&listed)
+        );
         roster.headers = self.headers();
         roster.summary = Some(summary);
         roster.warnings.extend(warnings);
-        Ok(listed.into_iter().zip(values).map(|((row, name), seed)| (row.line, Student { name, seed })).collect())
+        Ok(listed
+            .into_iter()
+            .zip(values)
+            .map(|((row, name), seed)| (row.line, Student { name, seed }))
+            .collect())
     }
 
     /// The rows that are students, each with its name.
-    fn student_rows(&self, names: &[usize], id: Option<usize>) -> Result<Vec<Listed<'_, 'a>>, String> {
+    fn student_rows(
+        &self,
+        names: &[usize],
+        id: Option<usize>,
+    ) -> Result<Vec<Listed<'_, 'a>>, String> {
         let mut listed = Vec::new();
         // In GitHub Classroom, `name` is empty unless the student's profile has one.
         let identifier = header_position(&self.header, "identifier").filter(|_| !names.is_empty());
         for row in &self.rows {
             let words = |column: usize| cell(row, column).split_whitespace();
             let is_nameless = names.iter().all(|&column| words(column).next().is_none());
-            let columns = names.iter().copied().chain(identifier.filter(|_| is_nameless));
+            let columns = names
+                .iter()
+                .copied()
+                .chain(identifier.filter(|_| is_nameless));
             let name = columns.flat_map(words).collect::<Vec<_>>().join(" ");
             // The open quotation would swallow the students below.
             if row.source.contains('\n') && row.source.matches('"').count() % 2 == 1 {
                 return Err(format!("line {}: a quotation mark is not closed", row.line));
             }
             if name.chars().nth(LINE_CHARS_MAX).is_some() {
-                return Err(format!("line {}: the name is longer than {LINE_CHARS_MAX} characters", row.line));
+                return Err(format!(
+                    "line {}: the name is longer than {LINE_CHARS_MAX} characters",
+                    row.line
+                ));
             }
             let id = id.map_or("", |id| cell(row, id));
             if !(name.is_empty() && id.is_empty() || is_summary_row(&name) || is_summary_row(id)) {
@@ -247,32 +359,61 @@ impl<'a> RosterTable<'a> {
         Ok(listed)
     }
 
-    /// Removes headings and footers: rows without the number or address that students have, and without a proper name.
+    /// Removes headings and footers: rows without the number or address that students have, and
+    /// without a proper name.
     fn remove_labels(&self, listed: &mut Vec<Listed<'_, 'a>>, names: &[usize], id: Option<usize>) {
-        let is_footer =
-            |row: &CsvRow<'_>| is_summary_row(cell(row, 0)) || row.cells.len() == 1 && is_label(cell(row, 0));
+        let is_footer = |row: &CsvRow<'_>| {
+            is_summary_row(cell(row, 0)) || row.cells.len() == 1 && is_label(cell(row, 0))
+        };
         listed.retain(|(row, name)| !(name.is_empty() && is_footer(row)));
         let login = self.login_column();
-        let has_identity = |row: &CsvRow<'_>| id.iter().chain(&login).any(|&column| !cell(row, column).is_empty());
-        let Some(first) = listed.iter().position(|(row, _)| has_identity(row)) else { return };
-        if listed.iter().any(|(row, name)| has_identity(row) && is_label(name)) {
+        let has_identity = |row: &CsvRow<'_>| {
+            id.iter()
+                .chain(&login)
+                .any(|&column| !cell(row, column).is_empty())
+        };
+        let Some(first) = listed.iter().position(|(row, _)| has_identity(row)) else {
+            return;
+        };
+        if listed
+            .iter()
+            .any(|(row, name)| has_identity(row) && is_label(name))
+        {
             return;
         }
-        // In any language, Google Classroom describes the assignments in rows between the header and the students.
-        let all_have_logins = login.is_some_and(|c| listed[first..].iter().all(|(row, _)| !cell(row, c).is_empty()));
+        // In any language, Google Classroom describes the assignments in rows between the header
+        // and the students.
+        let all_have_logins = login.is_some_and(|c| {
+            listed[first..]
+                .iter()
+                .all(|(row, _)| !cell(row, c).is_empty())
+        });
         let first_line = listed[first].0.line;
         let describes_columns = |row: &CsvRow<'_>| {
             let is_incomplete = names.iter().any(|&column| cell(row, column).is_empty());
-            all_have_logins && row.line < first_line && is_incomplete && login.is_some_and(|c| row.cells.len() > c)
+            all_have_logins
+                && row.line < first_line
+                && is_incomplete
+                && login.is_some_and(|c| row.cells.len() > c)
         };
-        listed.retain(|(row, name)| has_identity(row) || !(is_label(name) || describes_columns(row)));
+        listed
+            .retain(|(row, name)| has_identity(row) || !(is_label(name) || describes_columns(row)));
     }
 
     /// A clause with the lines below the header that get no sheet, if there are any.
     fn describe_skipped(&self, listed: &[Listed<'_, 'a>]) -> String {
-        let is_skipped = |line: &usize| listed.binary_search_by_key(line, |(row, _)| row.line).is_err();
-        let lines: Vec<String> =
-            self.rows.iter().map(|row| row.line).filter(is_skipped).map(|n| n.to_string()).collect();
+        let is_skipped = |line: &usize| {
+            listed
+                .binary_search_by_key(line, |(row, _)| row.line)
+                .is_err()
+        };
+        let lines: Vec<String> = self
+            .rows
+            .iter()
+            .map(|row| row.line)
+            .filter(is_skipped)
+            .map(|n| n.to_string())
+            .collect();
         match &lines[..] {
             [] => String::new(),
             [line] => format!("; skipping line {line}"),

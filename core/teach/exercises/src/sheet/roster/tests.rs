@@ -1,7 +1,12 @@
 use super::*;
 
 fn format_roster(roster: &Roster) -> String {
-    roster.students.iter().map(|s| format!("{}={}", s.name, s.seed)).collect::<Vec<_>>().join(" / ")
+    roster
+        .students
+        .iter()
+        .map(|s| format!("{}={}", s.name, s.seed))
+        .collect::<Vec<_>>()
+        .join(" / ")
 }
 
 fn read_roster(list: &str) -> Roster {
@@ -10,7 +15,11 @@ fn read_roster(list: &str) -> Roster {
 
 #[test]
 fn names_and_seeds_come_from_the_columns_with_those_headers() {
-    let wide = format!("Name,ID{}\nBo Li,501{1}\nCy Ng,502{1}", ",Quiz".repeat(90), ",10.00".repeat(90));
+    let wide = format!(
+        "Name,ID{}\nBo Li,501{1}\nCy Ng,502{1}",
+        ",Quiz".repeat(90),
+        ",10.00".repeat(90)
+    );
     for list in [
         "First name,Last name,ID number,Email address,Course total (Real),Last downloaded from this course\n\
          Bo,Li,501,b@x.edu,8.00,1700000000\nCy,Ng,502,c@x.edu,-,1700000000",
@@ -24,7 +33,11 @@ fn names_and_seeds_come_from_the_columns_with_those_headers() {
         &wide,
     ] {
         let roster = read_roster(list);
-        assert_eq!((format_roster(&roster).as_str(), roster.warnings.len()), ("Bo Li=501 / Cy Ng=502", 0), "{list}");
+        assert_eq!(
+            (format_roster(&roster).as_str(), roster.warnings.len()),
+            ("Bo Li=501 / Cy Ng=502", 0),
+            "{list}"
+        );
     }
 }
 
@@ -45,16 +58,26 @@ fn further_languages_longer_headers_and_footers_are_understood() {
         "Distributed Systems 2026\n\nBo Li <b@x.edu>,501\nCy Ng,502",
     ] {
         let roster = read_roster(list);
-        assert_eq!((format_roster(&roster).as_str(), roster.warnings.len()), ("Bo Li=501 / Cy Ng=502", 0), "{list}");
+        assert_eq!(
+            (format_roster(&roster).as_str(), roster.warnings.len()),
+            ("Bo Li=501 / Cy Ng=502", 0),
+            "{list}"
+        );
     }
 }
 
 #[test]
 fn rows_that_describe_assignments_are_skipped_and_named() {
     let students = "Li,Bo,b@x.edu,88.5\nNg,Cy,c@x.edu,70";
-    let roster = read_roster(&format!("Nazwisko,Imię,E-mail,Esej\nData,,,1 wrz\nPunkty,,,100\n{students}"));
+    let roster = read_roster(&format!(
+        "Nazwisko,Imię,E-mail,Esej\nData,,,1 wrz\nPunkty,,,100\n{students}"
+    ));
     assert_eq!(roster.students, read_roster("Bo Li\nCy Ng").students);
-    assert!(roster.summary.is_some_and(|summary| summary.ends_with("; skipping lines 2 and 3")));
+    assert!(
+        roster
+            .summary
+            .is_some_and(|summary| summary.ends_with("; skipping lines 2 and 3"))
+    );
     let roster = read_roster(&format!("Networks,,,Essay\nClass average,,,79\n{students}"));
     assert_eq!(roster.students, read_roster("Li Bo\nNg Cy").students);
 }
@@ -67,7 +90,11 @@ fn further_headers_do_not_change_lists_that_were_read_correctly() {
         "Name,Legal Last Name,Total\nBo Li,Li,8.5\nCy Ng,Ng,7",
         "Nama Mahasiswa,NIM,Email,Total\nBo Li,501,b@x,8.5\nCy Ng,502,c@x,7",
     ] {
-        assert_eq!(read_roster(list).students, read_roster("Bo Li\nCy Ng").students, "{list}");
+        assert_eq!(
+            read_roster(list).students,
+            read_roster("Bo Li\nCy Ng").students,
+            "{list}"
+        );
     }
     for list in [
         "Bo,Li,n/a\nCy,Ng,502\nDi,Wu,503",
@@ -84,17 +111,29 @@ fn columns_without_a_header_are_chosen_by_number() {
     let list = "Li,Bo,501,8.5\nNg,Cy,502,7";
     assert!(parse_students(list).is_err());
     let columns = Roster::column_choices(list);
-    let selected = RosterColumns { name: vec![columns[1].clone(), columns[0].clone()], seed: Some("column 3".into()) };
-    assert_eq!(format_roster(&Roster::read(list, &selected).expect("a list")), "Bo Li=501 / Cy Ng=502");
+    let selected = RosterColumns {
+        name: vec![columns[1].clone(), columns[0].clone()],
+        seed: Some("column 3".into()),
+    };
+    assert_eq!(
+        format_roster(&Roster::read(list, &selected).expect("a list")),
+        "Bo Li=501 / Cy Ng=502"
+    );
 }
 
 #[test]
 fn the_header_tells_the_code_page_and_an_unknown_one_is_refused() {
     for (bytes, expected) in [
-        (&b"Nazwisko;Imi\xea\n\xafak;Micha\xb3"[..], Ok("Nazwisko;Imię\nŻak;Michał")),
+        (
+            &b"Nazwisko;Imi\xea\n\xafak;Micha\xb3"[..],
+            Ok("Nazwisko;Imię\nŻak;Michał"),
+        ),
         (b"\xd4.\xc8.\xce.\n\xcb\xe8 \xc1\xee", Ok("Ф.И.О.\nЛи Бо")),
         (b"Name\nJ\xe4\xe4skel\xe4inen", Ok("Name\nJääskeläinen")),
-        (b"\xd0\xd5\xc3\xfb\n\xcd\xf5\xd0\xa1\xc3\xf7", Ok("姓名\n王小明")),
+        (
+            b"\xd0\xd5\xc3\xfb\n\xcd\xf5\xd0\xa1\xc3\xf7",
+            Ok("姓名\n王小明"),
+        ),
         (b"\x8e\x81\x96\xbc\n\x93\x63\x92\x86", Ok("氏名\n田中")),
         (b"\xcd\xf5\xd0\xa1\xc3\xf7", Err("CSV UTF-8")),
         (b"<table><tr><td>Bo</td></tr></table>", Err("web page")),
@@ -110,8 +149,16 @@ fn the_header_tells_the_code_page_and_an_unknown_one_is_refused() {
 
 #[test]
 fn marks_are_never_seeds() {
-    for list in ["Name,Points\nBo,170\nCy,120", "Name,Klausur\nBo,17\nCy,12", "Student Name,Final Grade\nBo,A-\nCy,B"] {
-        assert_eq!(read_roster(list).students, read_roster("Bo\nCy").students, "{list}");
+    for list in [
+        "Name,Points\nBo,170\nCy,120",
+        "Name,Klausur\nBo,17\nCy,12",
+        "Student Name,Final Grade\nBo,A-\nCy,B",
+    ] {
+        assert_eq!(
+            read_roster(list).students,
+            read_roster("Bo\nCy").students,
+            "{list}"
+        );
     }
 }
 
@@ -121,17 +168,32 @@ fn seeds_from_student_numbers_names_and_seed_columns_stay_as_released() {
     for (list, expected) in [
         ("First name,Last name\nBo,Li", format!("Bo Li={both}")),
         ("Name\nBo, Li", format!("Bo, Li={both}")),
-        ("Name,ID,Email\nBo,501,b@x.edu", format!("Bo={with_address}")),
-        ("ID,Name,Kennziffer\n1,Bo,7001\n2,Cy,7002", "Bo=7001 / Cy=7002".into()),
+        (
+            "Name,ID,Email\nBo,501,b@x.edu",
+            format!("Bo={with_address}"),
+        ),
+        (
+            "ID,Name,Kennziffer\n1,Bo,7001\n2,Cy,7002",
+            "Bo=7001 / Cy=7002".into(),
+        ),
         ("ID,Name,Seed\n501,Bo,3\n502,Cy,", "Bo=3 / Cy=502".into()),
         ("Name,ID\nLi, Bo,501\nCy;502", "Li, Bo=501 / Cy=502".into()),
-        ("Sid\nStudent, 2", format!("Sid={} / Student=2", seed_from_text("Sid"))),
+        (
+            "Sid\nStudent, 2",
+            format!("Sid={} / Student=2", seed_from_text("Sid")),
+        ),
         (
             "Studentnummer;Voornaam;Tussenvoegsel;Achternaam\n1;Jan;van der;Berg\n2;Eva;;Smit",
             "Jan van der Berg=1 / Eva Smit=2".into(),
         ),
-        ("identifier,name,seed\nAda Li,,1\nBo Ng,Bo,2", "Ada Li=1 / Bo=2".into()),
-        ("Bo, 1\nNimi, 2\nAd, Li, 3", "Bo=1 / Nimi=2 / Ad, Li=3".into()),
+        (
+            "identifier,name,seed\nAda Li,,1\nBo Ng,Bo,2",
+            "Ada Li=1 / Bo=2".into(),
+        ),
+        (
+            "Bo, 1\nNimi, 2\nAd, Li, 3",
+            "Bo=1 / Nimi=2 / Ad, Li=3".into(),
+        ),
     ] {
         assert_eq!(format_roster(&read_roster(list)), expected, "{list}");
     }
@@ -139,10 +201,20 @@ fn seeds_from_student_numbers_names_and_seed_columns_stay_as_released() {
 
 #[test]
 fn a_shared_seed_and_a_possible_header_get_a_warning() {
-    for list in ["Name,Seed\nBo,7\nCy,7", "Name,ID,Points\nBo,7,1\nCy,7,2", "\nBo,7\nCy,7"] {
-        assert_eq!(read_roster(list).warnings, ["line 3: Bo and Cy have the same seed, so they get the same sheet"]);
+    for list in [
+        "Name,Seed\nBo,7\nCy,7",
+        "Name,ID,Points\nBo,7,1\nCy,7,2",
+        "\nBo,7\nCy,7",
+    ] {
+        assert_eq!(
+            read_roster(list).warnings,
+            ["line 3: Bo and Cy have the same seed, so they get the same sheet"]
+        );
     }
-    assert!(read_roster("Jina,Namba\nBo,1\nCy,2").warnings[0].starts_with("line 1: “Jina, Namba” gets a sheet"));
+    assert!(
+        read_roster("Jina,Namba\nBo,1\nCy,2").warnings[0]
+            .starts_with("line 1: “Jina, Namba” gets a sheet")
+    );
     assert!(
         parse_students("Name,ID,Notes\nBo,1,\"open\nCy,2,")
             .is_err_and(|error| error.starts_with("line 2: a quotation"))
@@ -152,12 +224,19 @@ fn a_shared_seed_and_a_possible_header_get_a_warning() {
 #[test]
 fn the_lecturer_can_choose_other_columns() {
     let list = "Jina,Ukoo,Namba,Alama\nBo,Li,5,9\nCy,Ng,6,9";
-    let choose = |seed: &str| RosterColumns { name: vec!["ukoo".into(), "Jina".into()], seed: Some(seed.into()) };
+    let choose = |seed: &str| RosterColumns {
+        name: vec!["ukoo".into(), "Jina".into()],
+        seed: Some(seed.into()),
+    };
     let roster = Roster::read(list, &choose("Namba")).expect("a list");
     assert_eq!(format_roster(&roster), "Li Bo=5 / Ng Cy=6");
-    let summary = "line 1 is the header; using names from “Ukoo” and “Jina”, and seeds from “Namba”";
+    let summary =
+        "line 1 is the header; using names from “Ukoo” and “Jina”, and seeds from “Namba”";
     assert_eq!(roster.summary.as_deref(), Some(summary));
-    assert!(Roster::read(list, &choose("ID")).is_err_and(|error| error.contains("no column “ID” (available: Jina,")));
+    assert!(
+        Roster::read(list, &choose("ID"))
+            .is_err_and(|error| error.contains("no column “ID” (available: Jina,"))
+    );
 }
 
 #[test]
@@ -165,7 +244,9 @@ fn late_students_with_unusual_rows_change_no_other_sheet() {
     let rows = ["Al,501,a@x,", "Bo,502,b@x,", "Cy,503,c@x,"];
     let long = "x".repeat(LINE_CHARS_MAX);
     for header in ["Remarks", "Notes", "Points", "Phone", "Seed"] {
-        let read = |rows: &[&str]| read_roster(&format!("Name,ID,Email,{header}\n{}", rows.join("\n"))).students;
+        let read = |rows: &[&str]| {
+            read_roster(&format!("Name,ID,Email,{header}\n{}", rows.join("\n"))).students
+        };
         let before = read(&rows);
         for last in ["2031-03-04", "7", "late", "\"two\nlines\"", "x,y,9", &long] {
             let late = format!("Di,504,d@x,{last}");
@@ -181,37 +262,89 @@ fn late_students_with_unusual_rows_change_no_other_sheet() {
 #[test]
 fn repeated_or_missing_values_of_late_students_change_no_other_sheet() {
     for (list, late) in [
-        ("Name,Kennziffer\nAl,7001\nBo,7002\nCy,7003", "Di,7003\nEd,5"),
+        (
+            "Name,Kennziffer\nAl,7001\nBo,7002\nCy,7003",
+            "Di,7003\nEd,5",
+        ),
         ("Pos,Name\n1,Al\n2,Bo\n3,Cy", "9,Di"),
-        ("Nr,Name,ID,Email\n1,Al,501,a@x\n2,Bo,502,b@x\n3,Cy,503,c@x", "3,Di,504,d@x"),
+        (
+            "Nr,Name,ID,Email\n1,Al,501,a@x\n2,Bo,502,b@x\n3,Cy,503,c@x",
+            "3,Di,504,d@x",
+        ),
         ("Name,Email,Points\nAl,a@x,1\nBo,b@x,2", "Bo,b2@x,"),
         ("Name,Seed,ID,Points\nAl,,501,1\nBo,,502,2", "Cy,9,503,3"),
-        ("Name,ID,Email,Points\nAl,501,a@x,\nBo,502,b@x,2\nCy,503,c@x,3", "Di,504,d@x,\nEd,505,e@x,1"),
-        ("Name,ID,Email,Since\nAl,501,a@x,", "Bo,502,b@x,1.3.2031\nCy,503,c@x,2.3.2031"),
+        (
+            "Name,ID,Email,Points\nAl,501,a@x,\nBo,502,b@x,2\nCy,503,c@x,3",
+            "Di,504,d@x,\nEd,505,e@x,1",
+        ),
+        (
+            "Name,ID,Email,Since\nAl,501,a@x,",
+            "Bo,502,b@x,1.3.2031\nCy,503,c@x,2.3.2031",
+        ),
         ("Jina,Ukoo,Namba\nBo,Li,501\nCy,Ng,502", "Di,,"),
     ] {
-        assert!(read_roster(&format!("{list}\n{late}")).students.starts_with(&read_roster(list).students), "{list}");
+        assert!(
+            read_roster(&format!("{list}\n{late}"))
+                .students
+                .starts_with(&read_roster(list).students),
+            "{list}"
+        );
     }
 }
 
 #[test]
 fn a_warning_says_how_to_get_the_seeds_of_earlier_versions() {
     for (list, header, option, former) in [
-        ("Name,Variant\nAl,1\nBo,2\nCy,1", "Variant", "Variant", "Al=1 / Bo=2 / Cy=1"),
-        ("Exam version,Name\n3,Al\n4,Bo", "Exam version", "\"Exam version\"", "Al=3 / Bo=4"),
-        ("Name,ID,Email,Since\nAl,501,a@x,\nBo,502,b@x,1.3.2031", "ID", "ID", "Al=501 / Bo=502"),
+        (
+            "Name,Variant\nAl,1\nBo,2\nCy,1",
+            "Variant",
+            "Variant",
+            "Al=1 / Bo=2 / Cy=1",
+        ),
+        (
+            "Exam version,Name\n3,Al\n4,Bo",
+            "Exam version",
+            "\"Exam version\"",
+            "Al=3 / Bo=4",
+        ),
+        (
+            "Name,ID,Email,Since\nAl,501,a@x,\nBo,502,b@x,1.3.2031",
+            "ID",
+            "ID",
+            "Al=501 / Bo=502",
+        ),
     ] {
-        assert!(read_roster(list).warnings[0].contains(&format!("--seed-column {option}")), "{list}");
-        let selected = RosterColumns { name: Vec::new(), seed: Some(header.into()) };
-        assert_eq!(format_roster(&Roster::read(list, &selected).expect(list)), former);
+        assert!(
+            read_roster(list).warnings[0].contains(&format!("--seed-column {option}")),
+            "{list}"
+        );
+        let selected = RosterColumns {
+            name: Vec::new(),
+            seed: Some(header.into()),
+        };
+        assert_eq!(
+            format_roster(&Roster::read(list, &selected).expect(list)),
+            former
+        );
     }
-    assert_eq!(read_roster("Name,Variant\nAl,1\nBo,2\nCy,3\nDi,1").students, read_roster("Al\nBo\nCy\nDi").students);
-    assert!(read_roster("Name,Variant\nAl,1\nBo,2").warnings[0].contains("before you add students"));
+    assert_eq!(
+        read_roster("Name,Variant\nAl,1\nBo,2\nCy,3\nDi,1").students,
+        read_roster("Al\nBo\nCy\nDi").students
+    );
+    assert!(
+        read_roster("Name,Variant\nAl,1\nBo,2").warnings[0].contains("before you add students")
+    );
 }
 
 #[test]
 fn a_date_in_a_plain_list_is_not_a_seed() {
     let roster = read_roster("Al,2001-04-19\nBo,502,20.4.2001");
-    assert_eq!(format_roster(&roster), format!("Al={} / Bo=502", seed_from_text("Al, 2001-04-19")));
-    assert_eq!(roster.warnings, ["line 1: dates such as 2001-04-19 are not used as seeds"]);
+    assert_eq!(
+        format_roster(&roster),
+        format!("Al={} / Bo=502", seed_from_text("Al, 2001-04-19"))
+    );
+    assert_eq!(
+        roster.warnings,
+        ["line 1: dates such as 2001-04-19 are not used as seeds"]
+    );
 }

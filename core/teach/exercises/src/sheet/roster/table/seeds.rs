@@ -1,8 +1,9 @@
 //! The seeds of a class list with columns.
 //!
-//! A row keeps the seed that it would have in a plain list, unless that would be a mark, a date or the like. Then it
-//! takes its seed from the student number or the name. This is decided row by row, or else from the top of the list, so
-//! that an unusual row of a late student changes nobody else's sheet.
+//! A row keeps the seed that it would have in a plain list, unless that would be a mark, a date or
+//! the like. Then it takes its seed from the student number or the name. This is decided row by
+//! row, or else from the top of the list, so that an unusual row of a late student changes nobody
+//! else's sheet.
 
 use super::{Listed, RosterTable, cell};
 use crate::sheet::roster::headers::{
@@ -37,21 +38,41 @@ struct LineSeed {
 
 impl<'a> RosterTable<'a> {
     /// Takes all seeds from the column `id`, or from the name where it is empty.
-    pub(super) fn column_seeds(&self, listed: &[Listed<'_, 'a>], id: Option<usize>) -> Result<Seeds, String> {
+    pub(super) fn column_seeds(
+        &self,
+        listed: &[Listed<'_, 'a>],
+        id: Option<usize>,
+    ) -> Result<Seeds, String> {
         let (login, mut seen) = (self.login_column(), BTreeSet::new());
-        let repeated: BTreeSet<&String> =
-            listed.iter().map(|(_, name)| name).filter(|name| !seen.insert(*name)).collect();
-        let seed = |(row, name): &Listed<'_, 'a>| cell_seed(row, name, id, login.filter(|_| repeated.contains(name)));
+        let repeated: BTreeSet<&String> = listed
+            .iter()
+            .map(|(_, name)| name)
+            .filter(|name| !seen.insert(*name))
+            .collect();
+        let seed = |(row, name): &Listed<'_, 'a>| {
+            cell_seed(row, name, id, login.filter(|_| repeated.contains(name)))
+        };
         let values = listed.iter().map(seed).collect::<Result<_, _>>()?;
-        Ok(Seeds { values, source: self.describe_id(id), warnings: Vec::new() })
+        Ok(Seeds {
+            values,
+            source: self.describe_id(id),
+            warnings: Vec::new(),
+        })
     }
 
     /// `ids` are the columns with seeds or student numbers, the best one first.
-    pub(super) fn automatic_seeds(&self, listed: &[Listed<'_, 'a>], ids: &[usize]) -> Result<Seeds, String> {
+    pub(super) fn automatic_seeds(
+        &self,
+        listed: &[Listed<'_, 'a>],
+        ids: &[usize],
+    ) -> Result<Seeds, String> {
         let id = ids.first().copied();
-        let mut line_seeds: Vec<Option<LineSeed>> = listed.iter().map(|(row, _)| self.line_seed(row)).collect();
+        let mut line_seeds: Vec<Option<LineSeed>> =
+            listed.iter().map(|(row, _)| self.line_seed(row)).collect();
         let mut warnings = self.reject_other_numbers(&mut line_seeds, id);
-        if line_seeds.iter().take(LEADING_ROWS).all(Option::is_none) || self.is_gradebook(listed, &line_seeds) {
+        if line_seeds.iter().take(LEADING_ROWS).all(Option::is_none)
+            || self.is_gradebook(listed, &line_seeds)
+        {
             line_seeds.fill(None);
         }
         let values = self.complete_seeds(listed, &line_seeds, ids)?;
@@ -64,21 +85,40 @@ impl<'a> RosterTable<'a> {
             }
             let advice = match id {
                 Some(id) => seed_column_advice(&self.header.cells[id]),
-                None => format!("add an empty column “Seed”, and {}", seed_column_advice("Seed")),
+                None => format!(
+                    "add an empty column “Seed”, and {}",
+                    seed_column_advice("Seed")
+                ),
             };
             warnings.push(format!(
-                "earlier versions gave this list other seeds; if you printed all its sheets with one of them, {advice}"
+                "earlier versions gave this list other seeds; if you printed all its sheets with \
+                 one of them, {advice}"
             ));
         }
         let describe = |seed: &Option<LineSeed>| match seed {
-            Some(LineSeed { column: Some(column), .. }) => self.describe_columns(&[*column]),
+            Some(LineSeed {
+                column: Some(column),
+                ..
+            }) => self.describe_columns(&[*column]),
             Some(_) => "the text of each row".into(),
             None => self.describe_id(id),
         };
         let mut seen = BTreeSet::new();
-        let sources: Vec<String> = line_seeds.iter().map(describe).filter(|text| seen.insert(text.clone())).collect();
-        let source = if sources.is_empty() { self.describe_id(id) } else { sources.join(" or ") };
-        Ok(Seeds { values, source, warnings })
+        let sources: Vec<String> = line_seeds
+            .iter()
+            .map(describe)
+            .filter(|text| seen.insert(text.clone()))
+            .collect();
+        let source = if sources.is_empty() {
+            self.describe_id(id)
+        } else {
+            sources.join(" or ")
+        };
+        Ok(Seeds {
+            values,
+            source,
+            warnings,
+        })
     }
 
     fn describe_id(&self, id: Option<usize>) -> String {
@@ -87,13 +127,21 @@ impl<'a> RosterTable<'a> {
 
     /// `None` if the seed would be invalid, depend on a mark, or ignore a Seed column.
     fn line_seed(&self, row: &CsvRow<'_>) -> Option<LineSeed> {
-        let line = StudentLine::parse(row.source).ok().filter(|_| !row.source.contains('\n'))?;
+        let line = StudentLine::parse(row.source)
+            .ok()
+            .filter(|_| !row.source.contains('\n'))?;
         // A plain list knows no colons, so it would take the whole row for a name.
-        if line.cells.len() == 1 && row.cells.len() > 2 && row.source.matches(':').count() + 1 >= row.cells.len() {
+        if line.cells.len() == 1
+            && row.cells.len() > 2
+            && row.source.matches(':').count() + 1 >= row.cells.len()
+        {
             return None;
         }
-        let has_seed =
-            self.roles.iter().zip(&row.cells).any(|(role, cell)| *role == Some(ColumnRole::Seed) && !cell.is_empty());
+        let has_seed = self
+            .roles
+            .iter()
+            .zip(&row.cells)
+            .any(|(role, cell)| *role == Some(ColumnRole::Seed) && !cell.is_empty());
         let column = match line.seed_index {
             Some(0) => Some(row.cells.iter().position(|cell| !cell.is_empty())?),
             Some(_) => Some(row.cells.len() - 1),
@@ -101,32 +149,50 @@ impl<'a> RosterTable<'a> {
             None => None,
         };
         let has_header = column.is_none_or(|column| column < self.roles.len());
-        Some(LineSeed { value: line.seed().ok()?, column }).filter(|_| has_header)
+        Some(LineSeed {
+            value: line.seed().ok()?,
+            column,
+        })
+        .filter(|_| has_header)
     }
 
     fn grades<'r>(&self, row: &'r CsvRow<'_>) -> impl Iterator<Item = &'r String> {
         let cells = self.header.cells.iter().zip(&row.cells);
         cells
-            .filter(|(header, cell)| (1..=GRADE_BYTES_MAX).contains(&cell.len()) && is_grade_header(header))
+            .filter(|(header, cell)| {
+                (1..=GRADE_BYTES_MAX).contains(&cell.len()) && is_grade_header(header)
+            })
             .map(|(_, cell)| cell)
     }
 
-    /// In a gradebook, a student without a mark will get one, which must not change the seed. A single mark below the
-    /// first row may be a late student's.
+    /// In a gradebook, a student without a mark will get one, which must not change the seed. A
+    /// single mark below the first row may be a late student's.
     fn is_gradebook(&self, listed: &[Listed<'_, 'a>], line_seeds: &[Option<LineSeed>]) -> bool {
         let is_mark = |text: &String| text.len() <= "A+".len() || text.contains(char::is_numeric);
         // Under an unknown header, a mark shows by its decimals.
         let is_decimal = |text: &String| is_number(text) && text.matches(['.', ',']).count() == 1;
-        let has_mark = |row: &CsvRow<'_>| self.grades(row).any(is_mark) || row.cells.last().is_some_and(is_decimal);
-        let mut marked = (0..listed.len()).filter(|&i| line_seeds[i].is_none() && has_mark(listed[i].0));
+        let has_mark = |row: &CsvRow<'_>| {
+            self.grades(row).any(is_mark) || row.cells.last().is_some_and(is_decimal)
+        };
+        let mut marked =
+            (0..listed.len()).filter(|&i| line_seeds[i].is_none() && has_mark(listed[i].0));
         marked.next() == Some(0) || marked.next().is_some()
     }
 
-    /// Removes the numbers that do not identify a student. Returns warnings about columns that leave doubt.
-    fn reject_other_numbers(&self, line_seeds: &mut [Option<LineSeed>], id: Option<usize>) -> Vec<String> {
+    /// Removes the numbers that do not identify a student. Returns warnings about columns that
+    /// leave doubt.
+    fn reject_other_numbers(
+        &self,
+        line_seeds: &mut [Option<LineSeed>],
+        id: Option<usize>,
+    ) -> Vec<String> {
         let mut by_column = BTreeMap::<usize, (Vec<usize>, Vec<u64>)>::new();
         for (row, seed) in line_seeds.iter().enumerate() {
-            if let Some(LineSeed { value, column: Some(column) }) = *seed {
+            if let Some(LineSeed {
+                value,
+                column: Some(column),
+            }) = *seed
+            {
                 by_column.entry(column).or_default().extend([(row, value)]);
             }
         }
@@ -141,26 +207,36 @@ impl<'a> RosterTable<'a> {
                 continue;
             }
             let advice = seed_column_advice(header);
-            let counts_rows = numbers.len() > 1 && numbers.iter().copied().eq(1..=numbers.len() as u64);
-            if rejected.len() == rows.len() && id != Some(column) && self.may_hold_variants(header, id) {
+            let counts_rows =
+                numbers.len() > 1 && numbers.iter().copied().eq(1..=numbers.len() as u64);
+            if rejected.len() == rows.len()
+                && id != Some(column)
+                && self.may_hold_variants(header, id)
+            {
                 warnings.push(format!(
-                    "“{header}” does not give the seeds, although it did in earlier versions; to use it, {advice}"
+                    "“{header}” does not give the seeds, although it did in earlier versions; to \
+                     use it, {advice}"
                 ));
             } else if rejected.is_empty() && counts_rows && self.roles[column].is_none() {
                 warnings.push(format!(
-                    "“{header}” may stop giving the seeds if a number repeats; before you add students, {advice}"
+                    "“{header}” may stop giving the seeds if a number repeats; before you add \
+                     students, {advice}"
                 ));
             } else if counts_rows && self.roles[column] == Some(ColumnRole::Number) {
-                warnings.push(format!("“{header}” only counts the rows, so renumbering them changes the sheets"));
+                warnings.push(format!(
+                    "“{header}” only counts the rows, so renumbering them changes the sheets"
+                ));
             }
         }
         warnings
     }
 
-    /// Whether a lecturer may have meant a column as seeds. The first version with sheets knew only the certain headers.
+    /// Whether a lecturer may have meant a column as seeds. The first version with sheets knew only
+    /// the certain headers.
     fn may_hold_variants(&self, header: &str, id: Option<usize>) -> bool {
         let was_readable = self.header.cells.iter().any(|cell| is_certain_header(cell));
-        is_variant_header(header) || !is_measurement_header(header) && (was_readable || id.is_none())
+        is_variant_header(header)
+            || !is_measurement_header(header) && (was_readable || id.is_none())
     }
 
     /// The indices of a column's numbers that are not seeds: a few exceptions, or all.
@@ -172,13 +248,27 @@ impl<'a> RosterTable<'a> {
             role => role.is_some(),
         };
         let counts_rows = !is_known && numbers[0] == 1;
-        let fits = |i: usize| if counts_rows { numbers[i] == i as u64 + 1 } else { is_known || numbers[i] > GRADE_MAX };
+        let fits = |i: usize| {
+            if counts_rows {
+                numbers[i] == i as u64 + 1
+            } else {
+                is_known || numbers[i] > GRADE_MAX
+            }
+        };
         let mut seen = BTreeSet::new();
         let is_repeat: Vec<bool> = numbers.iter().map(|number| !seen.insert(number)).collect();
         let exceptions: Vec<usize> = all.clone().filter(|&i| is_repeat[i] || !fits(i)).collect();
-        let are_groups = counts_rows && is_repeat.iter().take(GROUPS_MAX + 1).any(|is_repeat| *is_repeat);
+        let are_groups = counts_rows
+            && is_repeat
+                .iter()
+                .take(GROUPS_MAX + 1)
+                .any(|is_repeat| *is_repeat);
         let starts_badly = exceptions.first().is_some_and(|&i| i <= LEADING_ROWS);
-        if are_groups || starts_badly || 2 * exceptions.len() >= numbers.len() { all.collect() } else { exceptions }
+        if are_groups || starts_badly || 2 * exceptions.len() >= numbers.len() {
+            all.collect()
+        } else {
+            exceptions
+        }
     }
 
     /// Gives each row without a line seed the seed of its student number or name.
@@ -189,8 +279,16 @@ impl<'a> RosterTable<'a> {
         ids: &[usize],
     ) -> Result<Vec<u64>, String> {
         // A better column that only later rows fill counts only for them.
-        let is_used = |&id: &usize| listed.iter().take(LEADING_ROWS).any(|(row, _)| !cell(row, id).is_empty());
-        let ids = ids.iter().position(is_used).map_or(ids, |last| &ids[..=last]);
+        let is_used = |&id: &usize| {
+            listed
+                .iter()
+                .take(LEADING_ROWS)
+                .any(|(row, _)| !cell(row, id).is_empty())
+        };
+        let ids = ids
+            .iter()
+            .position(is_used)
+            .map_or(ids, |last| &ids[..=last]);
         let (login, mut seen, mut seeds) = (self.login_column(), BTreeSet::new(), Vec::new());
         for ((row, name), line_seed) in listed.iter().zip(line_seeds) {
             let is_namesake = !seen.insert(name);
@@ -205,20 +303,37 @@ impl<'a> RosterTable<'a> {
 }
 
 /// The seed from the column `id`, or else from the name and, for a namesake, the column `login`.
-fn cell_seed(row: &CsvRow<'_>, name: &str, id: Option<usize>, login: Option<usize>) -> Result<u64, String> {
+fn cell_seed(
+    row: &CsvRow<'_>,
+    name: &str,
+    id: Option<usize>,
+    login: Option<usize>,
+) -> Result<u64, String> {
     match id.map_or("", |id| cell(row, id)) {
-        "" => Ok(seed_from_text(&login.map_or(name.into(), |login| format!("{name}, {}", cell(row, login))))),
-        // A number such as 1,2E+11 has lost digits in a spreadsheet, while 12-345-678 is an id like any text.
+        "" => Ok(seed_from_text(&login.map_or(name.into(), |login| {
+            format!("{name}, {}", cell(row, login))
+        }))),
+        // A number such as 1,2E+11 has lost digits in a spreadsheet, while 12-345-678 is an id like
+        // any text.
         text if is_number(text) && (text.contains('E') || !text[1..].contains('-')) => {
-            let whole = [".0", ".00", ",0", ",00"].iter().find_map(|zeros| text.strip_suffix(zeros));
+            let whole = [".0", ".00", ",0", ",00"]
+                .iter()
+                .find_map(|zeros| text.strip_suffix(zeros));
             parse_seed(whole.unwrap_or(text)).map_err(|error| format!("line {}: {error}", row.line))
         }
-        text => Ok(text.replace(char::is_whitespace, "").parse().unwrap_or_else(|_| seed_from_text(text))),
+        text => Ok(text
+            .replace(char::is_whitespace, "")
+            .parse()
+            .unwrap_or_else(|_| seed_from_text(text))),
     }
 }
 
 /// A clause for both the page and the command line.
 fn seed_column_advice(header: &str) -> String {
-    let quote = if header.chars().all(char::is_alphanumeric) { "" } else { "\"" };
+    let quote = if header.chars().all(char::is_alphanumeric) {
+        ""
+    } else {
+        "\""
+    };
     format!("choose “{header}” as the seed column (--seed-column {quote}{header}{quote})")
 }
