@@ -2,6 +2,8 @@
 //!
 //! It stores protocol-specific values and passes them to the protocol. All scheduling is left to
 //! the simulator, so each new lab adds little code.
+//!
+//! A long file: it is one implementation of one trait.
 
 mod checks;
 

@@ -6,10 +6,10 @@
 use super::sources::{ALL, code, sources};
 
 /// Excludes the test module. About as much as one can read in a sitting.
-const FILE_LINES_MAX: usize = 800;
+const FILE_LINES_MAX: usize = 1_000;
 
 /// Counts a function component, or all blocks of a struct component within one file.
-const COMPONENT_LINES_MAX: usize = 150;
+const COMPONENT_LINES_MAX: usize = 200;
 
 const LONG_FILE: &str = "A long file:";
 const LARGE_COMPONENT: &str = "A large component:";
