@@ -2,6 +2,7 @@
 //! repository.
 
 mod histogram;
+pub(crate) mod moments;
 pub(crate) mod overview;
 
 use crate::legend::LegendSymbol;

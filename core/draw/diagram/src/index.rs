@@ -3,7 +3,6 @@
 mod compat;
 mod compressed_axis;
 mod hints;
-mod moments;
 mod phases;
 mod retransmissions;
 mod routine;
@@ -17,7 +16,6 @@ pub(crate) use hints::{BandStart, RecordHints, sent_messages};
 use lightcone_engine::Run;
 use lightcone_trace::frame::Band;
 use lightcone_trace::{MessageId, NONE, NodeId, Record, RecordId, RecordKind, Trace};
-pub use moments::KeyMoment;
 pub use phases::Phase;
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -140,7 +138,6 @@ pub struct DiagramIndex {
     bands: Vec<Vec<(RecordId, Option<Band>)>>,
     indexed_band_changes: usize,
     phases: phases::PhaseTracker,
-    moments: moments::MomentTracker,
     /// Message kinds in order of first appearance.
     message_kinds: Vec<&'static str>,
     filter: Option<Rc<RecordFilter>>,
@@ -258,12 +255,6 @@ impl DiagramIndex {
             let step = self.steps.last().copied().unwrap_or(0);
             self.steps.push(step + u32::from(takes_step(record.kind)));
             self.add_to_compressed_axis(run, id);
-            self.moments.add_record(
-                run,
-                id,
-                record,
-                self.compressed_axis.routine().is_routine(id),
-            );
             let band_change = band_changes
                 .next_if(|change| change.record == id)
                 .map(|change| &change.band);
@@ -305,7 +296,6 @@ impl DiagramIndex {
         self.bands.resize(trace.width(), Vec::new());
         for change in trace.bands.iter_from(self.indexed_band_changes) {
             self.bands[usize::from(change.node)].push((change.record, change.band));
-            self.moments.add_band_change(run, change);
             if let Some(phases) = &run.scenario().lab.spec().phases {
                 self.phases.add_band_change(
                     phases,

@@ -34,9 +34,10 @@ mod transcript;
 pub mod violation_summary;
 
 pub use axis::{Axis, LOGICAL_STEP};
+pub use compat::moments::KeyMoment;
 pub use compat::overview::{Overview, lay_out_overview};
 pub use compat::{automatic_steps, fit_highlights, key_events_view, step_at, tear_edges};
-pub use index::{Arrow, DiagramIndex, IdleGap, KeyMoment, Phase};
+pub use index::{Arrow, DiagramIndex, IdleGap, Phase};
 pub use layout::{
     HistoryFigure, HistoryGeometry, HistoryViewport, ImportedFigure, LOG_LABELLED_STEP_PX,
     LOG_LANE_PX, LOG_STEP_PX, LogCut, LogCutReport, LogFigure, LogGeometry, LogViewport, is_dense,

@@ -1,14 +1,15 @@
 //! Key moments of a run: faults, violations, first occurrences and election results.
 //!
-//! They are collected incrementally, so a query does not get slower as the run grows.
+//! Only released links and code name them, so each query reads the whole trace.
 
-use super::super::tooltips::{band_label, describe_event};
-use super::{DiagramIndex, Phase};
+use crate::tooltips::{band_label, describe_event};
+use crate::{DiagramIndex, Phase};
 use lightcone_engine::Run;
 use lightcone_spec::Phases;
 use lightcone_trace::frame::Band;
 use lightcone_trace::{BandChange, NodeId, Record, RecordId, RecordKind};
 use std::collections::BTreeSet;
+use std::ops::Range;
 
 /// Keeps the list short enough to read.
 const MOMENTS_MAX: usize = 60;
@@ -40,26 +41,16 @@ enum MomentKind {
 }
 
 /// Follows the records and bands of a run.
-#[derive(Clone, Debug, Default)]
-pub(super) struct MomentTracker {
+#[derive(Default)]
+struct MomentTracker {
     moments: Vec<(RecordId, MomentKind)>,
     fault_count: usize,
     seen_kinds: BTreeSet<&'static str>,
     seen_bands: BTreeSet<(NodeId, &'static str)>,
-    /// The last vote between each two changes of a phase-related band.
-    votes: Vec<RecordId>,
-    /// Whether such a band has changed since the last vote.
-    band_changed: bool,
 }
 
 impl MomentTracker {
-    pub(super) fn add_record(
-        &mut self,
-        run: &Run,
-        id: RecordId,
-        record: &Record,
-        is_routine: bool,
-    ) {
+    fn add_record(&mut self, run: &Run, id: RecordId, record: &Record, is_routine: bool) {
         if let Some(word) = run.milestone(record)
             && self.seen_kinds.insert(word)
         {
@@ -85,19 +76,15 @@ impl MomentTracker {
                 _ => return,
             };
             self.add_if_first(id, noun);
-            if record.kind == RecordKind::Receive {
-                let kind = run.message_kind(record.message);
-                if run.scenario().lab.spec().moments.contains(&kind) {
-                    self.add_if_first(id, kind);
-                    self.add_vote(id);
-                }
+            if is_vote(run, record) {
+                self.add_if_first(id, run.message_kind(record.message));
             }
         }
     }
 
     /// Handles a band change. Initial bands and changes already covered by the phases are not
     /// moments.
-    pub(super) fn add_band_change(&mut self, run: &Run, change: &BandChange) {
+    fn add_band_change(&mut self, run: &Run, change: &BandChange) {
         let Some(band) = change.band else { return };
         let phases = run
             .scenario()
@@ -105,21 +92,12 @@ impl MomentTracker {
             .spec()
             .phases
             .filter(|p| p.is_phase_band(band.word));
-        self.band_changed |= phases.is_some();
         let is_covered = phases.is_some_and(|p| !p.stands.contains(&band.word));
         let is_initial = run.trace().record(change.record).kind == RecordKind::Boot;
         if self.seen_bands.insert((change.node, band.word)) && !is_covered && !is_initial {
             self.moments
                 .push((change.record, MomentKind::BandChange(change.node, band)));
         }
-    }
-
-    fn add_vote(&mut self, id: RecordId) {
-        match self.votes.last_mut().filter(|_| !self.band_changed) {
-            Some(last) => *last = id,
-            None => self.votes.push(id),
-        }
-        self.band_changed = false;
     }
 
     fn add_if_first(&mut self, id: RecordId, noun: &'static str) {
@@ -178,7 +156,24 @@ impl MomentKind {
     }
 }
 
+fn is_vote(run: &Run, record: &Record) -> bool {
+    let kinds = run.scenario().lab.spec().moments;
+    record.kind == RecordKind::Receive && kinds.contains(&run.message_kind(record.message))
+}
+
 impl DiagramIndex {
+    fn known_records(&self, run: &Run) -> Range<RecordId> {
+        let (_, indexed) = self.progress();
+        run.trace().first()..indexed.min(run.trace().len())
+    }
+
+    fn last_vote_before(&self, run: &Run, end_us: u64) -> Option<RecordId> {
+        self.known_records(run).rfind(|&id| {
+            let record = run.trace().record(id);
+            record.at_us < end_us && !self.is_routine(id) && is_vote(run, record)
+        })
+    }
+
     /// The record that decides a phase: the one that makes its leader, or the last vote if nobody
     /// wins.
     pub fn deciding_record(&self, run: &Run, phase: usize) -> Option<RecordId> {
@@ -205,13 +200,8 @@ impl DiagramIndex {
         if before >= current.number {
             return None;
         }
-        let at_us = |id: &RecordId| run.trace().record(*id).at_us;
-        let last = self
-            .moments
-            .votes
-            .partition_point(|id| at_us(id) < end_us)
-            .checked_sub(1)?;
-        Some(self.moments.votes[last]).filter(|id| at_us(id) >= current.from_us)
+        let vote = self.last_vote_before(run, end_us)?;
+        (run.trace().record(vote).at_us >= current.from_us).then_some(vote)
     }
 
     /// The known moments of a run, in chronological order.
@@ -226,20 +216,25 @@ impl DiagramIndex {
 
     fn described_moments(&self, run: &Run, max_chars: usize) -> Vec<KeyMoment> {
         let at_us = |id: RecordId| run.trace().record(id).at_us;
-        let mut all: Vec<_> = self
-            .moments
-            .moments
-            .iter()
-            .copied()
-            .filter(|(id, _)| *id < run.trace().len())
-            .collect();
+        let known = self.known_records(run);
+        let mut tracker = MomentTracker::default();
+        for id in known.clone() {
+            tracker.add_record(run, id, run.trace().record(id), self.is_routine(id));
+        }
+        for change in run.trace().bands.iter_from(0) {
+            if known.contains(&change.record) {
+                tracker.add_band_change(run, change);
+            }
+        }
+        let mut all = tracker.moments;
         if let Some(spec) = run.scenario().lab.spec().phases {
+            let last_vote = self.last_vote_before(run, u64::MAX);
             let decided = |(i, phase): (usize, &Phase)| {
-                let is_open = phase.leader.is_none() && i + 1 == self.phases().len();
-                Some((
-                    self.deciding_record(run, i).filter(|_| !is_open)?,
-                    MomentKind::ElectionResult(*phase, spec),
-                ))
+                let record = self.deciding_record(run, i)?;
+                // Links number the moments, and count a split vote only if no later vote follows.
+                let is_last_split = Some(record) == last_vote && i + 1 < self.phases().len();
+                let is_listed = phase.leader.is_some() || is_last_split;
+                is_listed.then_some((record, MomentKind::ElectionResult(*phase, spec)))
             };
             all.extend(
                 self.phases()
