@@ -87,6 +87,13 @@ pub mod coherence {
     };
 }
 
+/// The space-time diagram, laid out once into a scene that every output is painted from.
+pub mod diagram {
+    pub use lightcone_diagram::*;
+    #[expect(hidden_glob_reexports, reason = "only our own crates use the layout")]
+    mod layout {}
+}
+
 pub mod engine {
     pub use lightcone_engine::*;
     pub mod explore {
@@ -377,7 +384,7 @@ pub mod views {
         pub use lightcone_export::picture::Page;
     }
     pub mod diagram {
-        pub use lightcone_diagram::*;
+        pub use crate::diagram::*;
         #[doc(hidden)]
         pub use lightcone_diagram::{
             DefaultView as Usual, DiagramIndex as Index, DiagramView as View,

@@ -146,12 +146,12 @@ pub mod file_kind;
 pub mod script;
 
 #[doc(inline)]
-pub use compat::{base, coherence, engine, labs, protocol, scenario, trace};
+pub use compat::{base, coherence, diagram, engine, labs, protocol, scenario, trace};
 #[doc(hidden)]
 pub use compat::{histories, imports, tables, views};
 #[doc(inline)]
 pub use {
-    lightcone_consistency as consistency, lightcone_diagram as diagram,
-    lightcone_exercises as exercises, lightcone_export as export, lightcone_grading as grading,
-    lightcone_log_import as log_import, lightcone_spec as spec,
+    lightcone_consistency as consistency, lightcone_exercises as exercises,
+    lightcone_export as export, lightcone_grading as grading, lightcone_log_import as log_import,
+    lightcone_spec as spec,
 };

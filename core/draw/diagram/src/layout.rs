@@ -1,454 +1,301 @@
-//! From a run and a view to a scene: [`Content`] says what is drawn, [`Projection`] where, and
-//! [`Painter`] how.
+//! The one layout of space-time diagrams: the ruler, lanes, bands, arrows, marks, cuts and their
+//! labels. It knows no source, so runs, logs, histories and exercises look alike.
+//!
+//! Time always runs along x here. If it runs downwards, the finished scene is transposed; only text
+//! needs special handling, because it stays upright.
 
-mod background;
+mod arrows;
+mod bands;
 mod cut;
-mod events;
-mod footer;
-mod history;
-mod lane_names;
-mod log;
-mod messages;
-mod partitions;
-mod projection;
+pub mod geometry;
+mod label_placer;
+mod marks;
+mod names;
 mod ruler;
-mod sections;
-mod sheet;
-mod steps;
-mod upcoming;
+pub(crate) mod sheet;
+mod text;
 
-pub use history::{
-    HistoryFigure, HistoryGeometry, HistoryViewport, lay_out_history, trim_judgements,
-};
-pub use log::{
-    LOG_LABELLED_STEP_PX, LOG_LANE_PX, LOG_STEP_PX, LogCut, LogCutReport, LogFigure, LogGeometry,
-    LogViewport, lay_out_log,
-};
-pub use sheet::ImportedFigure;
-pub use upcoming::ring_upcoming_event;
+pub use arrows::{ArrowEnd, ArrowLine};
+pub(crate) use bands::BandSpan;
+pub(crate) use cut::cut_position;
+pub(crate) use label_placer::Size;
+pub use label_placer::{FORBIDDEN, LabelPlacer};
+pub use marks::MarkSpot;
+pub(crate) use marks::{Emphasis, chip_width};
+pub use names::NameColumn;
+pub(crate) use names::{NAME_GAP, NAME_MARGIN, NAME_ROW_HEIGHT};
+pub(crate) use ruler::TICK_GAP;
+pub use text::Font;
+pub(crate) use text::{fitting_prefix, truncate_to_width};
 
-use crate::content::Content;
-use crate::lanes::{Lane, Lanes};
-use crate::legend::{LegendSymbol, add_footer};
-use crate::painter::{BandSpan, MarkSpot, Painter};
-use crate::scene::{ArrowHitbox, EventHitbox, Point, Rect, Scene, ShapeOwner, WrappedRow};
-use crate::{Axis, DiagramIndex, DiagramView, Orientation};
-use lightcone_engine::Run;
-use lightcone_trace::causality::happened_before;
-use lightcone_trace::frame::Frame;
-use lightcone_trace::{NONE, NodeId, RecordId, Trace};
-use projection::Projection;
+use crate::Orientation;
+use crate::marks::rounded_rect;
+use crate::scene::{Point, Rect, Scene, SceneItem, Shape, ShapeOwner, transposed};
+use crate::theme::ColourRole;
+use lightcone_trace::hints::Hue;
 
-/// The height of the times above the lanes, and their width when time runs downwards.
-const RULER_HEIGHT: f32 = 22.0;
-pub(super) const VERTICAL_RULER_WIDTH: f32 = 76.0;
-/// The further height of an overview's headings.
-const HEADINGS_HEIGHT: f32 = 16.0;
-/// The largest distance between two tracks of a lane.
-const TRACK_SPACING: f32 = 23.0;
-/// Room beyond the outer lanes for step numbers and clocks.
-const LANE_MARGIN: f32 = 38.0;
-const RIGHT_MARGIN: f32 = 10.0;
-/// The largest distance between lanes, with time to the right and downwards.
-const LANE_SPACING_MAX: [f32; 2] = [135.0, 240.0];
-/// The distance between lanes in an export when time runs downwards.
-pub(super) const VERTICAL_LANE_SPACING: f32 = 170.0;
-/// Room for a collapsed lane, with time to the right and downwards.
-const THIN_LANE_SPACING: [f32; 2] = [18.0, 36.0];
-/// The position of omitted lanes.
-const OFF_SCREEN: f32 = -1_000.0;
-/// With more marks than this, lanes show density instead. Exports have a higher limit, since
-/// readers cannot zoom in.
-const MARKS_MAX: usize = 3_000;
-pub(crate) const EXPORT_MARKS_MAX: usize = 50_000;
+/// Font sizes. No text is smaller than the first.
+pub(crate) const SMALL_FONT: f32 = 12.0;
+pub(crate) const LABEL_FONT: f32 = 13.0;
+pub(crate) const BAND_FONT: f32 = 13.0;
+pub(crate) const NAME_FONT: f32 = 14.0;
+/// The least distance between the centres of two marks, and between two chips.
+pub(crate) const MARK_SPACING: f32 = 12.0;
+pub(crate) const CHIP_GAP: f32 = 3.0;
+pub(crate) const BAR_WIDTH: f32 = 14.0;
+pub const MARK_RADIUS: f32 = 4.6;
+/// The opacity of a faint arrow and its marks.
+pub(crate) const FAINT_ALPHA: f32 = 0.58;
 /// The opacity of events that are concurrent with the one in focus.
-const CONCURRENT_ALPHA: f32 = 0.25;
+pub(crate) const CONCURRENT_ALPHA: f32 = 0.25;
+/// The height of the times above the lanes.
+pub(crate) const RULER_HEIGHT: f32 = 22.0;
+pub(crate) const RIGHT_MARGIN: f32 = 10.0;
+/// The largest distance between lanes, with time to the right and downwards.
+pub(crate) const LANE_SPACING_MAX: [f32; 2] = [135.0, 240.0];
+/// The usual length of the axis on a screen.
+const SCREEN_PX: f32 = 1_200.0;
 
-/// The height of a diagram whose lanes are `spacing` pixels apart.
-pub(crate) fn height_for(lanes: usize, spacing: f32) -> f32 {
-    RULER_HEIGHT + 2.0 * LANE_MARGIN + spacing * lanes.saturating_sub(1) as f32
+/// A scene under construction.
+pub struct Painter {
+    pub(crate) scene: Scene,
+    pub placer: LabelPlacer,
+    /// The area of the lanes, without their names and the ruler.
+    pub(crate) plot: Rect,
+    /// The lower edge of the ruler, and the places that its labels have taken.
+    pub(crate) ruler_y: f32,
+    pub(crate) ruler_labels: Vec<Rect>,
+    /// The position of each lane across the time axis, ascending.
+    pub(crate) lane_ys: Vec<f32>,
+    /// The distance between two open lanes.
+    pub(crate) lane_spacing: f32,
+    /// The distance between two tracks of a lane, if any lane has several.
+    pub(crate) track_spacing: Option<f32>,
+    /// Whether marks that would overlap may leave their lane.
+    pub(crate) piles_marks: bool,
+    /// The event or arrow that new shapes belong to.
+    pub(crate) owner: Option<ShapeOwner>,
+    /// The words in idle bands with their positions, so that the next lane can line up with them.
+    idle_words: Vec<(String, f32)>,
 }
 
-/// Like [`height_for`], with the tracks and headings of a view.
-pub(crate) fn row_height(lanes: &Lanes, view: &DiagramView, spacing: f32) -> f32 {
-    let tracks = (lanes.all.len() - lanes.count()) as f32 * TRACK_SPACING.min(spacing * 0.38);
-    height_for(lanes.count(), spacing)
-        + tracks
-        + if view.is_overview() {
-            HEADINGS_HEIGHT
-        } else {
-            0.0
-        }
-}
-
-/// The length of the time axis in one row of a view.
-pub(crate) fn axis_length(lanes: &Lanes, view: &DiagramView) -> f32 {
-    let length = if view.orientation == Orientation::Down {
-        view.height
-    } else {
-        view.width
-    };
-    (length - lane_names::names_extent(lanes, view) - RIGHT_MARGIN).max(1.0)
-}
-
-/// Lays out a view of a run.
-pub fn lay_out(run: &Run, index: &DiagramIndex, view: &DiagramView, frame: &Frame) -> Scene {
-    let mut scene = lay_out_rows(run, index, view, frame, view.height);
-    if view.footer {
-        // Only now is it known what the footer says, and so how much of the height it takes.
-        add_footer(&mut scene);
-        scene = lay_out_rows(run, index, view, frame, 2.0 * view.height - scene.height);
-        add_footer(&mut scene);
-        scene.height = scene.height.max(view.height);
-    }
-    scene
-}
-
-fn lay_out_rows(
-    run: &Run,
-    index: &DiagramIndex,
-    view: &DiagramView,
-    frame: &Frame,
-    height: f32,
-) -> Scene {
-    let rows = if view.orientation == Orientation::Right {
-        view.rows.max(1)
-    } else {
-        1
-    };
-    let row_height = height / f32::from(rows);
-    let draw = |row: u8| RowLayout::new(run, index, view, frame, row, row_height).draw();
-    let mut scene = draw(0);
-    for row in 1..rows {
-        let offset = f32::from(row) * scene.plot_span().1;
-        append_row(&mut scene, draw(row), offset);
-    }
-    scene
-}
-
-/// Puts a further row of the axis below a scene.
-fn append_row(scene: &mut Scene, row: Scene, offset: f32) {
-    let (dy, first_item, first_arrow) = (scene.height, scene.items.len(), scene.arrows.len());
-    let lower = |(x, y): Point| (x, y + dy);
-    for mut item in row.items {
-        item.shape.shift(0.0, dy);
-        if let Some(ShapeOwner::Arrow(arrow)) = &mut item.part {
-            *arrow += first_arrow;
-        }
-        scene.items.push(item);
-    }
-    scene.rows.push(WrappedRow {
-        items: first_item..scene.items.len(),
-        offset,
-    });
-    scene
-        .events
-        .extend(row.events.into_iter().map(|event| EventHitbox {
-            at: lower(event.at),
-            ..event
-        }));
-    let arrows = row.arrows.into_iter();
-    scene.arrows.extend(arrows.map(|arrow| ArrowHitbox {
-        from: lower(arrow.from),
-        to: lower(arrow.to),
-        ..arrow
-    }));
-    scene
-        .ballots
-        .extend(row.ballots.into_iter().map(|(chip, id)| {
-            (
-                Rect {
-                    y: chip.y + dy,
-                    ..chip
-                },
-                id,
-            )
-        }));
-    let new_symbols: Vec<_> = row
-        .legend
-        .into_iter()
-        .filter(|entry| !scene.legend.contains(entry))
-        .collect();
-    scene.legend.extend(new_symbols);
-    scene
-        .legend
-        .sort_by_key(|(symbol, _)| !matches!(symbol, LegendSymbol::Band(_)));
-    scene.note.merge(row.note);
-    scene.named = (scene.named.0 + row.named.0, scene.named.1 + row.named.1);
-    scene.clockless += row.clockless;
-    scene.height += row.height;
-    for area in [&mut scene.clip, &mut scene.plot].into_iter().flatten() {
-        area.h += row.height;
-    }
-}
-
-fn marks_max(view: &DiagramView) -> usize {
-    if view.now_us.or(view.seen_us).is_some() {
-        MARKS_MAX
-    } else {
-        EXPORT_MARKS_MAX
-    }
-}
-
-/// Whether a view has too many events for marks and arrows, and shows their density instead.
-pub fn is_dense(run: &Run, index: &DiagramIndex, view: &DiagramView) -> bool {
-    let (first, end) = visible_records(run.trace(), index, view);
-    Content::select(run, index, view, first..end, marks_max(view)).is_dense
-}
-
-/// First record that a view shows, and the one after the last.
-pub fn visible_records(
-    trace: &Trace,
-    index: &DiagramIndex,
-    view: &DiagramView,
-) -> (RecordId, RecordId) {
-    let records = Projection::new(trace, index, view, 0.0, 1.0, None).records();
-    (records.start, records.end)
-}
-
-/// One row of a diagram under construction. Most diagrams have only one.
-struct RowLayout<'a> {
-    run: &'a Run,
-    trace: &'a Trace,
-    index: &'a DiagramIndex,
-    view: &'a DiagramView,
-    frame: &'a Frame,
-    projection: Projection<'a>,
-    content: Content,
-    painter: Painter,
-    plot: Rect,
-    is_last_row: bool,
-    /// The place of each of the content's marks.
-    spots: Vec<MarkSpot>,
-    bands: Vec<BandSpan>,
-    enclosures: Vec<partitions::Enclosure>,
-    /// The number of the scene's items that lie behind all arrows, marks and text.
-    backdrop_len: usize,
-    /// The event whose past and future are shown.
-    focus: Option<RecordId>,
-}
-
-impl<'a> RowLayout<'a> {
-    fn new(
-        run: &'a Run,
-        index: &'a DiagramIndex,
-        view: &'a DiagramView,
-        frame: &'a Frame,
-        row: u8,
-        height: f32,
-    ) -> RowLayout<'a> {
-        let (trace, lanes) = (run.trace(), Lanes::of(run, index, view));
-        let is_vertical = view.orientation == Orientation::Down;
-        let ruler_height = RULER_HEIGHT
-            + if view.is_overview() {
-                HEADINGS_HEIGHT
-            } else {
-                0.0
-            };
-        let (breadth, top) = if is_vertical {
-            (view.width, VERTICAL_RULER_WIDTH)
-        } else {
-            (height, ruler_height)
-        };
-        let plot = Rect {
-            x: lane_names::names_extent(&lanes, view),
-            y: top,
-            w: axis_length(&lanes, view),
-            h: (breadth - top - 2.0).max(1.0),
-        };
-        let is_wrapped = view.rows > 1 && !is_vertical;
-        let projection = Projection::new(
-            trace,
-            index,
-            view,
-            plot.x,
-            plot.w,
-            is_wrapped.then_some(row),
-        );
-        let content = Content::select(run, index, view, projection.records(), marks_max(view));
-        let track_spacing = track_spacing(&lanes, plot.h);
-        let (lane_ys, lane_spacing) =
-            lane_positions(&lanes, view, &plot, track_spacing.unwrap_or(0.0));
-        let middle =
-            |first: usize| f32::midpoint(lane_ys[first], lane_ys[lanes.tracks_from(first).end - 1]);
-        let y_of = |node: usize| lanes.of_node(node as NodeId).map_or(OFF_SCREEN, middle);
-        let scene = Scene {
-            width: view.width,
-            height,
-            lanes: (0..run.names().len()).map(y_of).collect(),
-            plot: Some(plot),
-            clip: Some(Rect {
-                x: plot.x - 8.0,
-                y: 0.0,
-                w: plot.w + 16.0,
-                h: breadth,
-            }),
-            orientation: view.orientation,
-            millimetres: view.millimetres,
-            has_pinned_chips: view.axis == Axis::Time,
-            ..Scene::default()
-        };
-        let mut painter = Painter::new(scene, plot.padded(7.0, 1.0), lane_ys, lane_spacing);
-        painter.track_spacing = track_spacing;
-        painter.piles_marks = !view.folded || projection.scale.is_none();
-        let focus = view
-            .focus
-            .filter(|&id| id < trace.len() && trace.record(id).stamp != NONE);
-        let is_last_row = !is_wrapped || row + 1 == view.rows;
-        RowLayout {
-            run,
-            trace,
-            index,
-            view,
-            frame,
-            projection,
-            content,
-            painter,
+impl Painter {
+    /// Labels and scrolling shapes stay within `bounds`.
+    pub fn new(
+        (width, height): Point,
+        plot: Rect,
+        bounds: Rect,
+        lane_ys: Vec<f32>,
+        lane_spacing: f32,
+    ) -> Painter {
+        Painter {
+            scene: Scene {
+                width,
+                height,
+                lanes: lane_ys.clone(),
+                plot: Some(plot),
+                clip: Some(bounds),
+                ..Scene::default()
+            },
             plot,
-            is_last_row,
-            spots: Vec::new(),
-            bands: Vec::new(),
-            enclosures: Vec::new(),
-            backdrop_len: 0,
-            focus,
+            ruler_y: plot.y,
+            ruler_labels: Vec::new(),
+            placer: LabelPlacer::new(bounds),
+            lane_ys,
+            lane_spacing,
+            track_spacing: None,
+            piles_marks: true,
+            owner: None,
+            idle_words: Vec::new(),
         }
     }
 
-    fn draw(mut self) -> Scene {
-        self.draw_ruler();
-        self.draw_partitions();
-        self.draw_lanes();
-        self.draw_cursor();
-        self.backdrop_len = self.painter.scene.items.len();
-        if self.content.is_dense {
-            self.draw_density();
-            self.draw_hinted_cuts();
-            self.label_bands();
+    pub(crate) fn is_vertical(&self) -> bool {
+        self.scene.orientation == Orientation::Down
+    }
+
+    pub(crate) fn mark_radius(&self) -> f32 {
+        (self.lane_spacing / 5.0).clamp(2.4, MARK_RADIUS)
+    }
+
+    /// Half the thickness of a band.
+    pub(crate) fn band_half(&self) -> f32 {
+        let single = (self.lane_spacing * 0.19)
+            .clamp(8.0, 12.5)
+            .min(self.lane_spacing * 0.42);
+        self.track_spacing.map_or(single, |spacing| spacing * 0.44)
+    }
+
+    /// Scales a limit for one screen to the length of the axis.
+    pub(crate) fn per_screen(&self, limit: usize) -> usize {
+        limit * ((self.placer.bounds.w / SCREEN_PX) as usize).max(1)
+    }
+
+    /// Adds a shape to the part that scrolls.
+    pub(crate) fn add(&mut self, shape: Shape, ink: ColourRole, alpha: f32) {
+        self.scene.items.push(SceneItem {
+            shape,
+            ink,
+            alpha,
+            clipped: true,
+            part: self.owner,
+        });
+    }
+
+    pub(crate) fn add_unclipped(&mut self, shape: Shape, ink: ColourRole, alpha: f32) {
+        self.scene.items.push(SceneItem {
+            shape,
+            ink,
+            alpha,
+            clipped: false,
+            part: None,
+        });
+    }
+
+    pub(crate) fn line(
+        &mut self,
+        ends: [Point; 2],
+        width: f32,
+        dash: Option<(f32, f32)>,
+        ink: ColourRole,
+        alpha: f32,
+    ) {
+        self.add(
+            Shape::Line {
+                from: ends[0],
+                to: ends[1],
+                width,
+                dash,
+            },
+            ink,
+            alpha,
+        );
+    }
+
+    /// A rounded rectangle with a tint and an outline.
+    pub(crate) fn draw_box(&mut self, rect: Rect, radius: f32, hue: Hue, alpha: f32) {
+        self.add(rounded_rect(rect, radius), ColourRole::tint(hue), alpha);
+        let points = geometry::outline_points(rect, radius);
+        self.add(
+            Shape::Path { points, width: 1.1 },
+            ColourRole::ink(hue),
+            alpha.sqrt(),
+        );
+    }
+
+    /// The extent of an upright box along and across the time axis.
+    pub(crate) fn upright(&self, w: f32, h: f32) -> Size {
+        if self.is_vertical() {
+            Size { w: h, h: w }
         } else {
-            self.place_marks();
-            let lines = self.arrow_lines();
-            self.highlight(&lines);
-            let rounds = self.painter.draw_arrows(&lines);
-            self.draw_solid_bands();
-            self.locate_boots();
-            self.draw_marks();
-            self.draw_messages_in_transit(&lines);
-            self.reserve_step_lines();
-            self.draw_hinted_cuts();
-            // Those that can move least choose their places first.
-            if self.projection.scale.is_some() {
-                self.label_bands();
-                self.draw_clocks();
+            Size { w, h }
+        }
+    }
+
+    pub(crate) fn text_size(&self, text: &str, style: Font) -> Size {
+        self.upright(style.width(text), style.size + 1.0)
+    }
+
+    /// An upright text in `rect`. Without an `indent` from the left it is centred.
+    pub(crate) fn text_shape(
+        &self,
+        rect: Rect,
+        indent: Option<f32>,
+        text: String,
+        style: Font,
+    ) -> Shape {
+        let rect = if self.is_vertical() {
+            rect.transposed()
+        } else {
+            rect
+        };
+        let at = (
+            rect.x + indent.unwrap_or(rect.w / 2.0),
+            rect.y + (rect.h + style.size * 0.7) / 2.0,
+        );
+        let style = if indent.is_some() {
+            style
+        } else {
+            style.centred()
+        };
+        style.shape(
+            if self.is_vertical() {
+                transposed(at)
             } else {
-                // A linear axis has made no room for either, and a word can be shortened.
-                self.draw_clocks();
-                self.label_bands();
-            }
-            self.draw_selection_letters();
-            let shown_callouts = self.draw_steps();
-            self.label_partitions();
-            self.painter.label_arrows(&lines, &rounds);
-            self.label_bars();
-            self.draw_notes(&shown_callouts);
-            self.describe_symbols(&lines);
-        }
-        self.write_note();
-        self.draw_cut();
-        self.draw_lane_names();
-        self.painter.finish()
+                at
+            },
+            text,
+        )
     }
 
-    fn plot_end(&self) -> f32 {
-        self.plot.x + self.plot.w
+    /// Like [`Painter::write`], for a text that does not scroll.
+    pub(crate) fn write_unclipped(&mut self, rect: Rect, text: String, style: Font) {
+        self.add_unclipped(self.text_shape(rect, None, text, style), style.ink, 1.0);
     }
 
-    /// Whether a position is in this row. Marks outside it are not drawn.
-    fn is_in_row(&self, x: f32) -> bool {
-        (self.plot.x - 0.5..=self.plot_end() + 0.5).contains(&x)
-    }
-
-    fn lane_y(&self, lane: usize) -> f32 {
-        self.painter.lane_ys[lane]
-    }
-
-    /// Where a record is drawn, or would be. `None` if it has no lane.
-    fn point_of(&self, id: RecordId) -> Option<Point> {
-        let marked = self
-            .content
-            .mark_of(id)
-            .and_then(|mark| self.spots.get(mark))
-            .map(|spot| spot.at);
-        marked.or_else(|| {
-            Some((
-                self.projection.x_of(id),
-                self.lane_y(self.content.lanes.of_node(self.trace.record(id).node)?),
-            ))
-        })
-    }
-
-    /// The position of the current time. `None` in an export of the whole run.
-    fn x_of_now(&self) -> Option<f32> {
-        let now_us = self.view.now_us.or(self.view.seen_us)?;
-        Some(self.projection.x_of_cursor(self.frame.event, now_us))
-    }
-
-    /// Whether the past and the future of the event in focus are bands. They are not if states need
-    /// the lanes.
-    fn shows_cones_as_bands(&self) -> bool {
-        self.trace.bands.is_empty()
-    }
-
-    /// The opacity of a record, which is lower if it is concurrent with the one in focus.
-    fn alpha_of(&self, id: RecordId) -> f32 {
-        let is_related = |focus: RecordId| {
-            focus == id || happened_before(self.trace, id.min(focus), id.max(focus))
+    /// Writes a text in the cheapest of some places, each with its penalty. Returns whether one
+    /// cost less than `cost_max`.
+    pub(crate) fn write_cheapest(
+        &mut self,
+        places: impl IntoIterator<Item = (Rect, f32)>,
+        cost_max: f32,
+        text: &str,
+        style: Font,
+    ) -> bool {
+        let Some(rect) = self.placer.place(&mut places.into_iter(), cost_max) else {
+            return false;
         };
-        if self.shows_cones_as_bands() || self.focus.is_none_or(is_related) {
-            1.0
-        } else {
-            CONCURRENT_ALPHA
-        }
+        self.write(rect, text.into(), style);
+        true
     }
-}
 
-/// The distance between the tracks of a lane. `None` if no lane has several.
-fn track_spacing(lanes: &Lanes, room: f32) -> Option<f32> {
-    // Tracks need the height of a letter before lanes get room between them.
-    let spacing = |gap: f32| room / (lanes.all.len() as f32 + gap * lanes.count() as f32);
-    (lanes.count() < lanes.all.len())
-        .then(|| spacing(1.3).clamp(15.0, TRACK_SPACING).min(spacing(0.4)))
-}
+    /// Writes a text in the middle of `rect`.
+    pub fn write(&mut self, rect: Rect, text: String, style: Font) {
+        self.add(
+            self.text_shape(rect, None, text, style),
+            style.ink,
+            style.alpha,
+        );
+    }
 
-/// The position of each lane, and the distance between two open ones.
-fn lane_positions(
-    lanes: &Lanes,
-    view: &DiagramView,
-    plot: &Rect,
-    track_spacing: f32,
-) -> (Vec<f32>, f32) {
-    let down = usize::from(view.orientation == Orientation::Down);
-    let thin = lanes.all.iter().filter(|lane| lane.is_thin).count() as f32;
-    let open = lanes.count() as f32 - thin;
-    let narrow = THIN_LANE_SPACING[down].min(plot.h / (thin + open).max(1.0));
-    let room = plot.h - narrow * thin - track_spacing * (lanes.all.len() - lanes.count()) as f32;
-    // Each lane is in the middle of its strip. The outer halves of the outer strips need only the
-    // margin.
-    let even_spacing = room / open.max(1.0);
-    let inner = if down == 0 && open > 1.0 && thin == 0.0 {
-        (room - 2.0 * LANE_MARGIN.min(even_spacing * 0.62)) / (open - 1.0)
-    } else {
-        even_spacing
-    };
-    let spacing = inner.min(LANE_SPACING_MAX[down]);
-    let mut at = plot.y + (room - spacing * open) / 2.0;
-    let place = |lane: &Lane| {
-        let breadth = if lane.is_thin { narrow } else { spacing };
-        at += if lane.is_continuation {
-            track_spacing
-        } else {
-            breadth
-        };
-        at - breadth / 2.0
-    };
-    (lanes.all.iter().map(place).collect(), spacing)
+    /// Writes a text just above or below a point on a lane, if there is room. Returns whether there
+    /// was.
+    pub(crate) fn write_beside(
+        &mut self,
+        at: Point,
+        text: &str,
+        style: Font,
+        cost_max: f32,
+    ) -> bool {
+        let (Size { w, h }, offset) = (self.text_size(text, style), self.band_half() + 2.5);
+        let bounds = self.placer.bounds;
+        let centred = (at.0 - w / 2.0)
+            .min(bounds.x + bounds.w - w - 0.1)
+            .max(bounds.x);
+        let xs = [
+            (centred, 0.0),
+            (at.0 - 4.0, 0.1),
+            (at.0 + 4.0 - w, 0.15),
+            (at.0 + 9.0, 0.2),
+            (at.0 - 9.0 - w, 0.25),
+        ];
+        let rows = [(at.1 - offset - h, 0.0), (at.1 + offset, 0.05)];
+        let places = xs
+            .into_iter()
+            .flat_map(|(x, a)| rows.map(|(y, b)| (Rect { x, y, w, h }, a + b)));
+        self.write_cheapest(places, cost_max, text, style.with_halo())
+    }
+
+    /// Whether a position on the axis is in this row. Marks outside it are not drawn.
+    pub(crate) fn is_in_row(&self, x: f32) -> bool {
+        (self.plot.x - 0.5..=self.plot.x + self.plot.w + 0.5).contains(&x)
+    }
+
+    /// The finished scene.
+    pub fn finish(mut self) -> Scene {
+        if self.is_vertical() {
+            self.scene.transpose();
+        }
+        self.scene
+    }
 }

@@ -1,9 +1,9 @@
 //! What stands under a diagram: a legend of the symbols that it uses, and a note on what it hides.
 
 use crate::font::text_width;
+use crate::layout::{FAINT_ALPHA, Font, MARK_RADIUS, SMALL_FONT};
 use crate::marks::{arrowhead, cross, mark_shapes, rounded_rect};
-use crate::painter::{FAINT_ALPHA, MARK_RADIUS, SMALL_FONT, TextStyle};
-use crate::scene::{Rect, Scene, SceneItem, Shape, TextAnchor};
+use crate::scene::{Rect, Scene, SceneItem, Shape};
 use crate::theme::ColourRole;
 use crate::{DiagramIndex, tear_edges};
 use lightcone_trace::RecordKind;
@@ -194,7 +194,7 @@ impl LegendSymbol {
                 )],
             ),
             LegendSymbol::Band(BandKey { letter, hue, .. }) => {
-                let style = TextStyle::bold(SMALL_FONT, ColourRole::ink(hue));
+                let style = Font::SMALL.bold().in_ink(ColourRole::ink(hue));
                 let band = item(
                     rounded_rect(Rect::around((10.0, y), 20.0, 17.0), 4.0),
                     ColourRole::tint(hue),
@@ -205,11 +205,9 @@ impl LegendSymbol {
                     vec![
                         band,
                         item(
-                            style.shape(
-                                (10.0, y + SMALL_FONT * 0.35),
-                                TextAnchor::Middle,
-                                letter.into(),
-                            ),
+                            style
+                                .centred()
+                                .shape((10.0, y + SMALL_FONT * 0.35), letter.into()),
                             style.ink,
                             1.0,
                         ),
@@ -230,19 +228,9 @@ pub fn add_footer(scene: &mut Scene) {
     }
     let right = scene.width - MARGIN;
     let (mut x, mut top) = (MARGIN, scene.height);
-    let write = |items: &mut Vec<SceneItem>, x: f32, top: f32, anchor: TextAnchor, text: String| {
-        let shape = TextStyle::MUTED.shape(
-            (x, top + ROW_HEIGHT / 2.0 + SMALL_FONT * 0.35),
-            anchor,
-            text,
-        );
-        items.push(SceneItem {
-            shape,
-            ink: ColourRole::Muted,
-            alpha: 1.0,
-            clipped: false,
-            part: None,
-        });
+    let write = |items: &mut Vec<SceneItem>, x: f32, top: f32, style: Font, text: String| {
+        let shape = style.shape((x, top + ROW_HEIGHT / 2.0 + SMALL_FONT * 0.35), text);
+        items.push(SceneItem::new(shape, ColourRole::Muted));
     };
     for &(symbol, meaning) in &scene.legend {
         let (symbol_width, mut shapes) = symbol.shapes();
@@ -256,14 +244,20 @@ pub fn add_footer(scene: &mut Scene) {
             &mut scene.items,
             x + symbol_width + LABEL_GAP,
             top,
-            TextAnchor::Start,
+            Font::MUTED,
             meaning.into(),
         );
         x += width + ENTRY_GAP;
     }
     if x + text_width(&note, SMALL_FONT, false) <= right {
         if !note.is_empty() {
-            write(&mut scene.items, right, top, TextAnchor::End, note);
+            write(
+                &mut scene.items,
+                right,
+                top,
+                Font::MUTED.right_aligned(),
+                note,
+            );
         }
     } else {
         top -= if scene.legend.is_empty() {
@@ -276,7 +270,7 @@ pub fn add_footer(scene: &mut Scene) {
             .filter(|line| !line.is_empty())
         {
             top += ROW_HEIGHT - 2.0;
-            write(&mut scene.items, MARGIN, top, TextAnchor::Start, line);
+            write(&mut scene.items, MARGIN, top, Font::MUTED, line);
         }
     }
     scene.height = top + ROW_HEIGHT + 3.0;

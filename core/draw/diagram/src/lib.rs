@@ -1,6 +1,6 @@
 //! The space-time diagram, laid out once into a [`scene::Scene`] that every output is painted from.
 //!
-//! [`DiagramIndex`] grows with the run and answers time range queries. [`layout::lay_out`] turns a
+//! [`DiagramIndex`] grows with the run and answers time range queries. [`lay_out`] turns a
 //! [`DiagramView`] of a run into shapes. [`svg`] writes them to a file; the page paints the same
 //! scene on a canvas. [`time_series`] and [`violation_summary`] compute the charts and captions
 //! that accompany a diagram.
@@ -14,18 +14,17 @@ mod content;
 mod damage;
 pub mod font;
 mod index;
-mod label_placer;
 mod lanes;
-mod layout;
+pub mod layout;
 pub mod legend;
 pub mod marks;
 mod message_kinds;
 mod overview;
-mod painter;
 mod scale;
 pub mod scene;
 pub mod search;
 mod selection;
+mod sources;
 pub mod svg;
 pub mod theme;
 pub mod time_series;
@@ -38,11 +37,7 @@ pub use compat::moments::KeyMoment;
 pub use compat::overview::{Overview, lay_out_overview};
 pub use compat::{automatic_steps, fit_highlights, key_events_view, step_at, tear_edges};
 pub use index::{Arrow, DiagramIndex, IdleGap, Phase};
-pub use layout::{
-    HistoryFigure, HistoryGeometry, HistoryViewport, ImportedFigure, LOG_LABELLED_STEP_PX,
-    LOG_LANE_PX, LOG_STEP_PX, LogCut, LogCutReport, LogFigure, LogGeometry, LogViewport, is_dense,
-    lay_out, lay_out_history, lay_out_log, ring_upcoming_event, trim_judgements, visible_records,
-};
+pub use layout::sheet::ImportedFigure;
 pub use message_kinds::{LINK_LAYER, kind_of_message, message_kind_of_record, message_style_index};
 pub use scale::AxisScale;
 pub use selection::{
@@ -50,6 +45,14 @@ pub use selection::{
     FigureSize, Framing, Highlights, KeyEvent, RecordFilter, ResolvedSteps, axis_range,
     default_view, figure_view, fit_figure, fit_story_figure, landing_time_us, range_with_margins,
 };
+pub use sources::history::{
+    HistoryFigure, HistoryGeometry, HistoryViewport, lay_out_history, trim_judgements,
+};
+pub use sources::log::{
+    LOG_LABELLED_STEP_PX, LOG_LANE_PX, LOG_STEP_PX, LogCut, LogCutReport, LogFigure, LogGeometry,
+    LogViewport, lay_out_log,
+};
+pub use sources::run::{is_dense, lay_out, ring_upcoming_event, visible_records};
 pub use transcript::{Transcript, TranscriptArrow, TranscriptNote, record_note};
 
 use lightcone_engine::Run;
@@ -181,7 +184,7 @@ impl DiagramView {
     pub fn whole(width: f32, lanes: usize, from: f64, to: f64) -> DiagramView {
         DiagramView {
             width,
-            height: layout::height_for(lanes, 76.0),
+            height: sources::run::height_for(lanes, 76.0),
             from,
             to,
             axis: Axis::Time,
@@ -217,8 +220,8 @@ impl DiagramView {
 
     /// Turns the view so that time runs downwards. Its width becomes its height.
     pub fn down(self, lanes: usize) -> DiagramView {
-        let width =
-            layout::VERTICAL_RULER_WIDTH + layout::VERTICAL_LANE_SPACING * lanes.max(1) as f32;
+        let width = sources::run::VERTICAL_RULER_WIDTH
+            + sources::run::VERTICAL_LANE_SPACING * lanes.max(1) as f32;
         DiagramView {
             width,
             height: self.width,

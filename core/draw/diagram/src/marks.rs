@@ -2,6 +2,7 @@
 //!
 //! No mark at the end of a message is a triangle, which would look like a second arrowhead.
 
+use super::layout::geometry::{direction, distance, lerp};
 use super::scene::{Point, Rect, Shape};
 use super::theme::ColourRole;
 use lightcone_trace::RecordKind;
@@ -136,9 +137,7 @@ pub fn rounded_rect(rect: Rect, radius: f32) -> Shape {
 
 /// An arrowhead pointing from `from` to `tip`.
 pub fn arrowhead(from: Point, tip: Point, size: f32) -> Shape {
-    let (dx, dy) = (tip.0 - from.0, tip.1 - from.1);
-    let length = (dx * dx + dy * dy).sqrt().max(0.001);
-    let (ux, uy) = (dx / length, dy / length);
+    let (ux, uy) = direction(from, tip);
     let base = (tip.0 - ux * size, tip.1 - uy * size);
     let half = size * 0.42;
     Shape::Polygon(vec![
@@ -150,13 +149,11 @@ pub fn arrowhead(from: Point, tip: Point, size: f32) -> Shape {
 
 /// The point `pixels` before the end of a line.
 pub fn point_before_end(from: Point, to: Point, pixels: f32) -> Point {
-    let (dx, dy) = (to.0 - from.0, to.1 - from.1);
-    let length = (dx * dx + dy * dy).sqrt();
+    let length = distance(from, to);
     if length <= pixels {
         return from;
     }
-    let t = (length - pixels) / length;
-    (from.0 + dx * t, from.1 + dy * t)
+    lerp(from, to, (length - pixels) / length)
 }
 
 #[cfg(test)]

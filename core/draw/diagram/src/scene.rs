@@ -1,6 +1,7 @@
 //! A picture as a list of shapes, independent of theme and output format.
 
 use super::Orientation;
+use super::layout::geometry::{centre, distance_to_segment};
 use super::legend::{DiagramNote, LegendSymbol};
 use super::theme::ColourRole;
 use lightcone_trace::{MessageId, NodeId, RecordId};
@@ -171,6 +172,19 @@ pub struct SceneItem {
     pub part: Option<ShapeOwner>,
 }
 
+impl SceneItem {
+    /// An opaque shape that does not scroll and has no owner.
+    pub fn new(shape: Shape, ink: ColourRole) -> SceneItem {
+        SceneItem {
+            shape,
+            ink,
+            alpha: 1.0,
+            clipped: false,
+            part: None,
+        }
+    }
+}
+
 /// Where an event was drawn.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct EventHitbox {
@@ -182,7 +196,7 @@ pub struct EventHitbox {
 }
 
 /// Where a message was drawn.
-#[derive(Clone, Copy, Debug, PartialEq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct ArrowHitbox {
     pub message: MessageId,
     pub copy: u16,
@@ -364,7 +378,7 @@ impl Scene {
             .ballots
             .iter()
             .find(|(_, delivery)| *delivery == id && !self.has_pinned_chips);
-        let centre = chip.map(|(rect, _)| (rect.x + rect.w / 2.0, rect.y + rect.h / 2.0));
+        let centre = chip.map(|(rect, _)| centre(*rect));
         centre.or_else(|| {
             self.events
                 .iter()
@@ -444,15 +458,4 @@ impl Scene {
             .min_by(|a, b| distance(a.1).total_cmp(&distance(b.1)))?;
         (distance(at) <= HIT_RADIUS * HIT_RADIUS).then_some(lane as NodeId)
     }
-}
-
-fn distance_to_segment(p: Point, a: Point, b: Point) -> f32 {
-    let (dx, dy) = (b.0 - a.0, b.1 - a.1);
-    let length = dx * dx + dy * dy;
-    let t = if length == 0.0 {
-        0.0
-    } else {
-        (((p.0 - a.0) * dx + (p.1 - a.1) * dy) / length).clamp(0.0, 1.0)
-    };
-    ((p.0 - a.0 - t * dx).powi(2) + (p.1 - a.1 - t * dy).powi(2)).sqrt()
 }

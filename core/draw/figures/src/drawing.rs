@@ -1,8 +1,8 @@
 //! Shapes with their links and their text alternative, and the parts that all views are drawn from.
 
 use crate::geometry::{distance, lerp};
-use lightcone_diagram::font::text_width;
-use lightcone_diagram::legend::wrap_text;
+pub(crate) use lightcone_diagram::layout::Font;
+use lightcone_diagram::layout::geometry::outline_points;
 use lightcone_diagram::marks::{arrowhead, point_before_end, rounded_rect};
 use lightcone_diagram::scene::{Point, Rect, Scene, SceneItem, Shape, TextAnchor};
 use lightcone_diagram::theme::ColourRole;
@@ -45,79 +45,6 @@ pub struct Drawing {
     pub alternative: Vec<String>,
 }
 
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct Font {
-    pub(crate) size: f32,
-    pub(crate) is_bold: bool,
-    pub(crate) ink: ColourRole,
-    pub(crate) anchor: TextAnchor,
-    pub(crate) has_halo: bool,
-}
-
-impl Font {
-    pub(crate) const PLAIN: Font = Font {
-        size: 13.0,
-        is_bold: false,
-        ink: ColourRole::Text,
-        anchor: TextAnchor::Start,
-        has_halo: false,
-    };
-    pub(crate) const NAME: Font = Font::PLAIN.sized(14.0).bold();
-    pub(crate) const MUTED: Font = Font::PLAIN.sized(12.0).in_ink(ColourRole::Muted);
-
-    pub(crate) const fn sized(self, size: f32) -> Font {
-        Font { size, ..self }
-    }
-
-    pub(crate) const fn bold(self) -> Font {
-        Font {
-            is_bold: true,
-            ..self
-        }
-    }
-
-    pub(crate) const fn in_ink(self, ink: ColourRole) -> Font {
-        Font { ink, ..self }
-    }
-
-    pub(crate) const fn in_hue(self, hue: Hue) -> Font {
-        self.in_ink(ColourRole::ink(hue))
-    }
-
-    pub(crate) const fn centred(self) -> Font {
-        Font {
-            anchor: TextAnchor::Middle,
-            ..self
-        }
-    }
-
-    pub(crate) const fn right_aligned(self) -> Font {
-        Font {
-            anchor: TextAnchor::End,
-            ..self
-        }
-    }
-
-    pub(crate) const fn with_halo(self) -> Font {
-        Font {
-            has_halo: true,
-            ..self
-        }
-    }
-
-    pub(crate) fn width(self, text: &str) -> f32 {
-        text_width(text, self.size, self.is_bold)
-    }
-
-    pub(crate) fn wrap(self, text: &str, width: f32) -> Vec<String> {
-        // `wrap_text` measures the regular weight.
-        let boldness = self.width(text) / text_width(text, self.size, false).max(1.0);
-        let mut lines = wrap_text(text, self.size * boldness, width + 0.1);
-        lines.retain(|line| !line.is_empty());
-        lines
-    }
-}
-
 /// The colour of a state that a panel gives as a palette index.
 pub(crate) fn state_hue(tone: u8) -> Hue {
     [
@@ -138,14 +65,6 @@ pub(crate) fn largest(lengths: impl IntoIterator<Item = f32>) -> f32 {
 /// Joins the parts that are not empty with commas.
 pub(crate) fn join_parts(parts: &[&str]) -> String {
     Vec::from_iter(parts.iter().copied().filter(|part| !part.is_empty())).join(", ")
-}
-
-fn outline_points(rect: Rect, radius: f32) -> Vec<Point> {
-    let Shape::Polygon(mut points) = rounded_rect(rect, radius) else {
-        unreachable!("a rounded rectangle is a polygon")
-    };
-    points.push(points[0]);
-    points
 }
 
 impl Drawing {
@@ -191,28 +110,11 @@ impl Drawing {
 
     /// `along` is the direction of writing, as a unit vector.
     pub(crate) fn text_along(&mut self, at: Point, along: Option<Point>, text: &str, font: Font) {
-        let Font {
-            size,
-            is_bold: bold,
-            ink,
-            anchor,
-            has_halo: halo,
-        } = font;
         let (dx, dy) = along.unwrap_or((1.0, 0.0));
-        let at = (at.0 - dy * size * 0.35, at.1 + dx * size * 0.35);
+        let at = (at.0 - dy * font.size * 0.35, at.1 + dx * font.size * 0.35);
         if !text.is_empty() {
-            self.add(
-                Shape::Text {
-                    at,
-                    size,
-                    bold,
-                    anchor,
-                    text: text.replace(char::is_control, " "),
-                    halo,
-                    along,
-                },
-                ink,
-            );
+            let line = text.replace(char::is_control, " ");
+            self.add(font.shape_along(at, along, line), font.ink);
         }
     }
 

@@ -1,5 +1,7 @@
 //! Nodes, the lines between them, and places for their labels. Lengths are in pixels.
 
+pub use lightcone_diagram::layout::geometry::{direction, distance, distance_to_segment, lerp};
+use lightcone_diagram::layout::{self, FORBIDDEN};
 use lightcone_diagram::scene::{Point, Rect};
 
 /// Sample points per quarter of the ring.
@@ -22,35 +24,13 @@ pub struct NodeBox {
 
 impl NodeBox {
     pub fn rect(&self) -> Rect {
-        Rect {
-            x: self.centre.0 - self.half_size.0,
-            y: self.centre.1 - self.half_size.1,
-            w: 2.0 * self.half_size.0,
-            h: 2.0 * self.half_size.1,
-        }
+        Rect::around(self.centre, 2.0 * self.half_size.0, 2.0 * self.half_size.1)
     }
 
     pub fn contains(&self, p: Point) -> bool {
         (p.0 - self.centre.0).abs() <= self.half_size.0
             && (p.1 - self.centre.1).abs() <= self.half_size.1
     }
-}
-
-pub fn distance(a: Point, b: Point) -> f32 {
-    ((a.0 - b.0).powi(2) + (a.1 - b.1).powi(2)).sqrt()
-}
-
-/// Linear interpolation.
-pub fn lerp(a: Point, b: Point, fraction: f32) -> Point {
-    (a.0 + (b.0 - a.0) * fraction, a.1 + (b.1 - a.1) * fraction)
-}
-
-/// Distance from a point to a line segment.
-pub fn distance_to_segment(p: Point, a: Point, b: Point) -> f32 {
-    let (dx, dy) = (b.0 - a.0, b.1 - a.1);
-    let square = (dx * dx + dy * dy).max(0.001);
-    let fraction = (((p.0 - a.0) * dx + (p.1 - a.1) * dy) / square).clamp(0.0, 1.0);
-    distance(p, lerp(a, b, fraction))
 }
 
 pub fn is_left_of_line(p: Point, a: Point, b: Point) -> bool {
@@ -118,35 +98,30 @@ pub fn message_path(a: &NodeBox, b: &NodeBox) -> (Point, Point) {
 }
 
 /// Places labels so that they cover no process or other label.
-pub(crate) struct LabelPlacer {
-    occupied: Vec<Rect>,
-    /// Covered only as a last resort.
-    lines: Vec<Rect>,
-    size: Point,
-}
+pub(crate) struct LabelPlacer(layout::LabelPlacer);
 
 impl LabelPlacer {
-    pub(crate) fn new(boxes: &[NodeBox], size: Point) -> LabelPlacer {
-        LabelPlacer {
-            occupied: boxes.iter().map(NodeBox::rect).collect(),
-            lines: Vec::new(),
-            size,
+    pub(crate) fn new(boxes: &[NodeBox], (w, h): Point) -> LabelPlacer {
+        let mut placer = layout::LabelPlacer::new(Rect {
+            x: 0.0,
+            y: 0.0,
+            w,
+            h,
+        });
+        for node in boxes {
+            placer.reserve(node.rect());
         }
+        LabelPlacer(placer)
     }
 
     /// Keeps labels off a line where possible.
     pub(crate) fn avoid_line(&mut self, a: Point, b: Point) {
         let steps = (distance(a, b) / LINE_CLEARANCE_PX).ceil().max(1.0);
-        let part = |i: usize| {
-            let (x, y) = lerp(a, b, i as f32 / steps);
-            Rect {
-                x: x - LINE_CLEARANCE_PX / 2.0,
-                y: y - LINE_CLEARANCE_PX / 2.0,
-                w: LINE_CLEARANCE_PX,
-                h: LINE_CLEARANCE_PX,
-            }
-        };
-        self.lines.extend((0..=steps as usize).map(part));
+        for step in 0..=steps as usize {
+            let at = lerp(a, b, step as f32 / steps);
+            self.0
+                .add_area(Rect::around(at, LINE_CLEARANCE_PX, LINE_CLEARANCE_PX), 1.0);
+        }
     }
 
     /// Takes the first candidate centre where a box fits.
@@ -155,35 +130,13 @@ impl LabelPlacer {
         (w, h): Point,
         candidates: impl IntoIterator<Item = Point>,
     ) -> Option<Point> {
-        let candidates: Vec<Point> = candidates.into_iter().collect();
-        let rect = |(x, y): Point| Rect {
-            x: x - w / 2.0 - LABEL_MARGIN_PX,
-            y: y - h / 2.0 - LABEL_MARGIN_PX,
-            w: w + 2.0 * LABEL_MARGIN_PX,
-            h: h + 2.0 * LABEL_MARGIN_PX,
-        };
-        let inside = |r: &Rect| {
-            r.x >= 0.0 && r.y >= 0.0 && r.x + r.w <= self.size.0 && r.y + r.h <= self.size.1
-        };
-        let free = |p: &&Point| {
-            inside(&rect(**p)) && !self.occupied.iter().any(|t| t.overlaps(&rect(**p)))
-        };
-        let clear = |p: &&Point| !self.lines.iter().any(|l| l.overlaps(&rect(**p)));
-        let found = candidates
-            .iter()
-            .filter(free)
-            .find(clear)
-            .or_else(|| candidates.iter().find(free))
-            .copied()?;
-        self.occupied.push(rect(found));
-        Some(found)
+        let centres = Vec::from_iter(candidates);
+        let rect = |at: &Point| Rect::around(*at, w, h).padded(LABEL_MARGIN_PX, LABEL_MARGIN_PX);
+        let mut places = centres.iter().map(|at| (rect(at), 0.0));
+        let (place, _) = self.0.cheapest(&mut places, FORBIDDEN)?;
+        self.0.reserve(place);
+        centres.into_iter().find(|at| rect(at) == place)
     }
-}
-
-/// The unit vector from one point to another.
-pub(crate) fn direction(from: Point, to: Point) -> Point {
-    let length = distance(from, to).max(0.001);
-    ((to.0 - from.0) / length, (to.1 - from.1) / length)
 }
 
 /// The centre of a box that stands just to the right of a line, at a fraction of its length.

@@ -227,10 +227,7 @@ impl Matrix {
             words.push(pin.says.clone());
         }
         let x = x_of(self.columns.len()) + STATUS_GAP;
-        let font = Font {
-            is_bold: *hue != Hue::Grey,
-            ..STATUS_FONT.in_hue(*hue)
-        };
+        let font = STATUS_FONT.in_hue(*hue).bold_if(*hue != Hue::Grey);
         drawing.text((x, middle), status, font);
         if row.why.is_some() {
             drawing.hotspot(

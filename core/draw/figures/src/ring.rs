@@ -123,7 +123,7 @@ impl Ring {
             .moved_keys
             .iter()
             .find(|(moved, _)| usize::from(*moved) == index);
-        font.is_bold = moved.is_some();
+        font.bold = moved.is_some();
         let owner = moved.map_or_else(
             || self.name(*owner).into(),
             |(_, owners)| owners.join(" → "),

@@ -1,12 +1,12 @@
 //! Lays out text, figures and tables on A4 pages, for exercise sheets and reports. Each page is a
 //! scene.
 
-pub(crate) mod label_placer;
 mod table;
 pub(crate) mod zip;
 
 use lightcone_base::format::shorten;
-use lightcone_diagram::scene::{Point, Rect, Scene, SceneItem, Shape, TextAnchor};
+use lightcone_diagram::layout::Font;
+use lightcone_diagram::scene::{Point, Rect, Scene, SceneItem, Shape};
 use lightcone_diagram::theme::ColourRole;
 use lightcone_export::picture::{Page, wrap_text};
 
@@ -20,6 +20,8 @@ const TITLE_SIZE: f32 = 21.0;
 const HEADING_SIZE: f32 = 15.0;
 pub(crate) const TEXT_SIZE: f32 = 12.5;
 pub(crate) const SMALL_SIZE: f32 = 10.5;
+pub(crate) const TEXT: Font = Font::PLAIN.sized(TEXT_SIZE);
+pub(crate) const SMALL: Font = Font::PLAIN.sized(SMALL_SIZE);
 /// Line height, as a multiple of the font size.
 pub(crate) const LINE_HEIGHT: f32 = 1.42;
 /// Space below a paragraph.
@@ -38,13 +40,7 @@ pub(crate) struct ShapeList {
 
 impl ShapeList {
     pub(crate) fn add(&mut self, shape: Shape, ink: ColourRole) {
-        self.items.push(SceneItem {
-            shape,
-            ink,
-            alpha: 1.0,
-            clipped: false,
-            part: None,
-        });
+        self.items.push(SceneItem::new(shape, ink));
     }
 
     pub(crate) fn line(&mut self, from: Point, to: Point, width: f32, ink: ColourRole) {
@@ -59,46 +55,8 @@ impl ShapeList {
         );
     }
 
-    pub(crate) fn text(
-        &mut self,
-        at: Point,
-        size: f32,
-        bold: bool,
-        anchor: TextAnchor,
-        text: impl Into<String>,
-    ) {
-        self.add(
-            Shape::Text {
-                at,
-                size,
-                bold,
-                anchor,
-                text: text.into(),
-                halo: false,
-                along: None,
-            },
-            ColourRole::Text,
-        );
-    }
-
-    /// Centres a text in a rectangle as high as its font, with a halo.
-    pub(crate) fn label(&mut self, rect: Rect, bold: bool, text: String) {
-        let (at, anchor) = (
-            (rect.x + rect.w / 2.0, rect.y + rect.h * 0.82),
-            TextAnchor::Middle,
-        );
-        self.add(
-            Shape::Text {
-                at,
-                size: rect.h,
-                bold,
-                anchor,
-                text,
-                halo: true,
-                along: None,
-            },
-            ColourRole::Text,
-        );
+    pub(crate) fn text(&mut self, at: Point, font: Font, text: impl Into<String>) {
+        self.add(font.shape(at, text.into()), font.ink);
     }
 
     /// Draws a circled number.
@@ -113,13 +71,7 @@ impl ShapeList {
             },
             ColourRole::Text,
         );
-        self.text(
-            (x, y + 3.8),
-            SMALL_SIZE,
-            true,
-            TextAnchor::Middle,
-            number.to_string(),
-        );
+        self.text((x, y + 3.8), SMALL.bold().centred(), number.to_string());
     }
 }
 
@@ -207,7 +159,7 @@ impl Document {
         );
         for line in &lines {
             let (shapes, top) = self.reserve_block(size * LINE_HEIGHT);
-            shapes.text((MARGIN, top + size), size, bold, TextAnchor::Start, line);
+            shapes.text((MARGIN, top + size), TEXT.sized(size).bold_if(bold), line);
         }
         if !lines.is_empty() {
             self.used_height += PARAGRAPH_GAP;
@@ -281,18 +233,10 @@ impl Document {
         let count = self.finished_pages.len();
         for (number, Page { scene, .. }) in (1..).zip(&mut self.finished_pages) {
             let (mut shapes, y) = (ShapeList::default(), scene.height - MARGIN / 2.0);
-            shapes.text(
-                (MARGIN, y),
-                SMALL_SIZE,
-                false,
-                TextAnchor::Start,
-                shorten(footer, FOOTER_CHARS_MAX),
-            );
+            shapes.text((MARGIN, y), SMALL, shorten(footer, FOOTER_CHARS_MAX));
             shapes.text(
                 (scene.width - MARGIN, y),
-                SMALL_SIZE,
-                false,
-                TextAnchor::End,
+                SMALL.right_aligned(),
                 format!("Page {number} of {count}"),
             );
             scene.items.append(&mut shapes.items);

@@ -9,8 +9,8 @@ mod question_rows;
 mod route;
 
 use super::{Edition, Exercise, Question};
-use crate::document::{Document, MARGIN, PageFormat, SMALL_SIZE, TEXT_SIZE};
-use lightcone_diagram::scene::{Scene, TextAnchor};
+use crate::document::{Document, MARGIN, PageFormat, SMALL_SIZE, TEXT, TEXT_SIZE};
+use lightcone_diagram::scene::Scene;
 use lightcone_diagram::theme::ColourRole;
 use lightcone_spec::ExerciseKind;
 
@@ -20,13 +20,7 @@ const CIRCLED_DIGITS: &str = "①②③④⑤⑥⑦⑧⑨";
 /// Adds a line for the student to write their name on.
 pub(super) fn write_name_line(document: &mut Document) {
     let (shapes, top) = document.reserve_block(34.0);
-    shapes.text(
-        (MARGIN, top + 20.0),
-        TEXT_SIZE,
-        false,
-        TextAnchor::Start,
-        "Name",
-    );
+    shapes.text((MARGIN, top + 20.0), TEXT, "Name");
     shapes.line(
         (MARGIN + 42.0, top + 22.0),
         (MARGIN + 320.0, top + 22.0),

@@ -11,7 +11,7 @@ use lightcone_core::spec::ExerciseKind;
 type Point = (f64, f64);
 
 /// Radius of an event's mark.
-const RADIUS: f64 = 4.2;
+const RADIUS: f64 = 4.6;
 
 #[derive(Default)]
 struct Drawing {
@@ -37,8 +37,8 @@ fn parse_svg(svg: &str) -> Drawing {
         };
         match (line.split(' ').next().unwrap_or(""), value("stroke-width")) {
             ("<circle", None) => drawing.events.push(point("cx", "cy")),
-            ("<line", Some("1.2")) => drawing.lanes.push(point("x1", "y1").1),
-            ("<line", Some("1.1")) => match drawing.arrows.last_mut() {
+            ("<line", Some("1.5")) => drawing.lanes.push(point("x1", "y1").1),
+            ("<line", Some("1.1" | "1.2" | "1.6")) => match drawing.arrows.last_mut() {
                 Some(arrow) if arrow.last() == Some(&point("x1", "y1")) => {
                     arrow.push(point("x2", "y2"))
                 }
@@ -46,20 +46,18 @@ fn parse_svg(svg: &str) -> Drawing {
                     .arrows
                     .push(vec![point("x1", "y1"), point("x2", "y2")]),
             },
-            ("<polyline", Some("1.1")) => {
-                let pairs = value("points")
-                    .expect("points")
-                    .split(' ')
-                    .filter_map(|pair| pair.split_once(','));
-                drawing
-                    .arrows
-                    .push(pairs.map(|(x, y)| (number(x), number(y))).collect());
+            // An arrowhead starts with its tip.
+            ("<polygon", None) => {
+                let points = value("points").expect("points");
+                let mut numbers = points.split([' ', ',']).map(number);
+                let tip = numbers.next().zip(numbers.next());
+                drawing.arrows.last_mut().expect("an arrow").extend(tip);
             }
             ("<text", Some(_)) if value("font-weight").is_some() => {
                 let (x, baseline) = point("x", "y");
                 drawing
                     .arrow_labels
-                    .push(((x, baseline - 3.3), content().into()));
+                    .push(((x, baseline - 3.7), content().into()));
             }
             ("<text", _) => drawing.text += &format!("{} ", content()),
             _ => {}

@@ -1,9 +1,11 @@
-//! The size, footer and caption of a figure of a log or a history.
+//! Stacks rows into a picture, and gives a figure of a log or a history its size and caption.
 
+use super::{Font, SMALL_FONT};
 use crate::FigurePreset;
-use crate::legend::{add_footer, wrap_text};
-use crate::painter::{SMALL_FONT, TextStyle};
-use crate::scene::{Scene, SceneItem, TextAnchor};
+use crate::legend::{LegendSymbol, add_footer, wrap_text};
+use crate::scene::{
+    ArrowHitbox, EventHitbox, Point, Rect, Scene, SceneItem, ShapeOwner, WrappedRow,
+};
 use crate::selection::SLIDE_ZOOMS;
 use crate::theme::ColourRole;
 
@@ -18,13 +20,13 @@ const MARGIN: f32 = 6.0;
 
 /// The room for the rows of a figure.
 #[derive(Clone, Copy)]
-pub(super) struct Sheet {
-    pub(super) width: f32,
+pub(crate) struct Sheet {
+    pub(crate) width: f32,
     /// The width that a figure with only one row may take.
-    pub(super) width_max: f32,
-    pub(super) height_max: f32,
+    pub(crate) width_max: f32,
+    pub(crate) height_max: f32,
     /// Whether the rows should fill the height.
-    pub(super) is_slide: bool,
+    pub(crate) is_slide: bool,
 }
 
 /// A figure of a log or a history.
@@ -39,7 +41,7 @@ pub struct ImportedFigure {
 }
 
 /// Lets `draw` fill a sheet with rows, and adds the footer and the caption.
-pub(super) fn fill(
+pub(crate) fn fill(
     preset: Option<FigurePreset>,
     width: Option<f32>,
     caption: &str,
@@ -116,14 +118,8 @@ fn add_text(scene: &mut Scene, caption: &str) -> f32 {
     if !caption.is_empty() {
         for line in wrap_text(caption, SMALL_FONT, scene.width - 2.0 * MARGIN) {
             scene.height += CAPTION_LINE_PX;
-            let shape = TextStyle::MUTED.shape((MARGIN, scene.height), TextAnchor::Start, line);
-            scene.items.push(SceneItem {
-                shape,
-                ink: ColourRole::Text,
-                alpha: 1.0,
-                clipped: false,
-                part: None,
-            });
+            let shape = Font::MUTED.shape((MARGIN, scene.height), line);
+            scene.items.push(SceneItem::new(shape, ColourRole::Text));
         }
         scene.height += 2.0 * MARGIN;
     }
@@ -131,11 +127,67 @@ fn add_text(scene: &mut Scene, caption: &str) -> f32 {
 }
 
 /// Puts rows below each other.
-pub(super) fn stack(rows: &mut dyn Iterator<Item = Scene>) -> Scene {
+pub(crate) fn stack(rows: &mut dyn Iterator<Item = Scene>) -> Scene {
     let mut scene = rows.next().unwrap_or_default();
     for (n, row) in rows.enumerate() {
         let offset = (n + 1) as f32 * scene.plot_span().1;
-        super::append_row(&mut scene, row, offset);
+        append_row(&mut scene, row, offset);
     }
     scene
+}
+
+/// Puts a further row of the axis below a scene.
+fn append_row(scene: &mut Scene, row: Scene, offset: f32) {
+    let (dy, first_item, first_arrow) = (scene.height, scene.items.len(), scene.arrows.len());
+    let lower = |(x, y): Point| (x, y + dy);
+    for mut item in row.items {
+        item.shape.shift(0.0, dy);
+        if let Some(ShapeOwner::Arrow(arrow)) = &mut item.part {
+            *arrow += first_arrow;
+        }
+        scene.items.push(item);
+    }
+    scene.rows.push(WrappedRow {
+        items: first_item..scene.items.len(),
+        offset,
+    });
+    scene
+        .events
+        .extend(row.events.into_iter().map(|event| EventHitbox {
+            at: lower(event.at),
+            ..event
+        }));
+    let arrows = row.arrows.into_iter();
+    scene.arrows.extend(arrows.map(|arrow| ArrowHitbox {
+        from: lower(arrow.from),
+        to: lower(arrow.to),
+        ..arrow
+    }));
+    scene
+        .ballots
+        .extend(row.ballots.into_iter().map(|(chip, id)| {
+            (
+                Rect {
+                    y: chip.y + dy,
+                    ..chip
+                },
+                id,
+            )
+        }));
+    let new_symbols: Vec<_> = row
+        .legend
+        .into_iter()
+        .filter(|entry| !scene.legend.contains(entry))
+        .collect();
+    scene.legend.extend(new_symbols);
+    scene
+        .legend
+        .sort_by_key(|(symbol, _)| !matches!(symbol, LegendSymbol::Band(_)));
+    scene.note.merge(row.note);
+    scene.named = (scene.named.0 + row.named.0, scene.named.1 + row.named.1);
+    scene.clockless += row.clockless;
+    scene.height += row.height;
+    for area in [&mut scene.clip, &mut scene.plot].into_iter().flatten() {
+        area.h += row.height;
+    }
 }

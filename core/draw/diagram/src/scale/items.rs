@@ -3,9 +3,9 @@
 use crate::content::{Content, Transmission};
 use crate::font::text_width;
 use crate::index::BandStart;
+use crate::layout::{self, BAND_FONT, BAR_WIDTH, CHIP_GAP, LABEL_FONT, MARK_SPACING, SMALL_FONT};
 use crate::overview::bands::merge_idle_bands;
 use crate::overview::{Compression, OverviewPlan, StepDetail};
-use crate::painter::{self, BAND_FONT, BAR_WIDTH, CHIP_GAP, LABEL_FONT, MARK_SPACING, SMALL_FONT};
 use crate::{Axis, DiagramIndex, DiagramView, Orientation};
 use lightcone_engine::Run;
 use lightcone_trace::hints::{BandHint, BandShape, Hue, Stroke};
@@ -127,7 +127,7 @@ impl Collector<'_> {
         let mut host = 0;
         for mark in &self.content.marks {
             let width = mark.chip.as_deref().map_or(MARK_SPACING, |text| {
-                self.extent(painter::chip_width(text), 27.0) + CHIP_GAP
+                self.extent(layout::chip_width(text), 27.0) + CHIP_GAP
             });
             let width = if mark.bar.is_some() {
                 width.max(BAR_WIDTH + CHIP_GAP)

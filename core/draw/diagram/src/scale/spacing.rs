@@ -12,8 +12,8 @@ use super::items::{
 use super::{AxisScale, Knot, Silence};
 use crate::content::Content;
 use crate::index::TrackRow;
+use crate::layout::MARK_SPACING;
 use crate::overview::{Compression, OverviewPlan};
-use crate::painter::MARK_SPACING;
 use crate::{Axis, DiagramIndex, DiagramView};
 use lightcone_engine::Run;
 use lightcone_trace::RecordId;
@@ -207,15 +207,8 @@ impl Spacing {
             time(Some(records.end)).unwrap_or(u64::MAX),
         );
         // A mark comes before the change of band that it causes.
-        let mut order: Vec<u64> = (0..)
-            .zip(&collector.items)
-            .map(|(i, item): (u64, _)| u64::from(item.id) << 32 | i)
-            .collect();
-        order.sort_unstable();
-        let mut items: Vec<Item> = order
-            .into_iter()
-            .map(|key| collector.items[key as u32 as usize].clone())
-            .collect();
+        let mut items = std::mem::take(&mut collector.items);
+        items.sort_by_cached_key(|item| item.id);
         let instant = |id: RecordId, at_us: u64| Item {
             id,
             at_us,

@@ -3,9 +3,9 @@
 
 use super::detail::{DetailChooser, DetailLevel, DetailRequest};
 use crate::content::Content;
-use crate::layout::{EXPORT_MARKS_MAX, axis_length};
 use crate::overview::Compression;
 use crate::scale::{LabelRoom, Spacing};
+use crate::sources::run::{EXPORT_MARKS_MAX, axis_length};
 use crate::{Axis, AxisScale, DiagramIndex, DiagramView};
 use lightcone_engine::Run;
 use lightcone_engine::story::Story;

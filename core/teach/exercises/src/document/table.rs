@@ -1,9 +1,8 @@
 //! Tables that wrap their cells and continue on the next page.
 
-use super::{Document, LINE_HEIGHT, MARGIN, PARAGRAPH_GAP, SMALL_SIZE, wrap_lines};
+use super::{Document, LINE_HEIGHT, MARGIN, PARAGRAPH_GAP, SMALL, SMALL_SIZE, wrap_lines};
 use lightcone_base::table::TextTable;
 use lightcone_diagram::font::text_width;
-use lightcone_diagram::scene::TextAnchor;
 use lightcone_diagram::theme::ColourRole;
 
 /// Space between columns.
@@ -37,9 +36,7 @@ impl Document {
             for (i, line) in lines.iter().enumerate() {
                 shapes.text(
                     (x, top + SMALL_SIZE * LINE_HEIGHT * (i + 1) as f32 - 1.0),
-                    SMALL_SIZE,
-                    is_header,
-                    TextAnchor::Start,
+                    SMALL.bold_if(is_header),
                     line,
                 );
             }

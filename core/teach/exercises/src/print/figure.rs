@@ -1,20 +1,20 @@
 //! The picture of an exercise: lanes, events and messages, without the answers.
 
-use super::route;
-use crate::document::label_placer::{Obstacles, centred_rect, distance_to_path, point_distance};
-use crate::document::{LINE_HEIGHT, SMALL_SIZE, ShapeList, TEXT_WIDTH, wrap_lines};
+use super::route::{self, distance_to_path};
+use crate::document::{LINE_HEIGHT, SMALL, SMALL_SIZE, ShapeList, TEXT_WIDTH, wrap_lines};
 use crate::questions::join_with_and;
 use crate::{Event, Exercise, Lane, Message};
 use lightcone_base::random::Rng;
-use lightcone_diagram::font::text_width;
-use lightcone_diagram::marks::{arrowhead, point_before_end};
-use lightcone_diagram::scene::{Point, Rect, Scene, Shape, TextAnchor};
+use lightcone_diagram::layout::geometry::{centre, direction, distance, lerp};
+use lightcone_diagram::layout::{
+    ArrowEnd, ArrowLine, FORBIDDEN, MARK_RADIUS, MarkSpot, NameColumn, Painter,
+};
+use lightcone_diagram::scene::{Point, Rect, Scene, SceneItem};
 use lightcone_diagram::theme::{ColourRole, PROCESS_COLOURS};
 use lightcone_spec::ExerciseKind;
+use lightcone_trace::RecordKind;
+use lightcone_trace::hints::Stroke;
 
-/// Radius of an event, and the font size of a lane's name.
-const MARK_RADIUS: f32 = 4.2;
-const NAME_FONT_SIZE: f32 = 13.0;
 /// Margin at the sides.
 const SIDE_MARGIN: f32 = 6.0;
 /// Distance between lanes: the minimum, and what each event adds, since long arrows need height to
@@ -23,9 +23,8 @@ const LANE_SPACING_MIN: f32 = 44.0;
 const LANE_SPACING_PER_EVENT: f32 = 4.4;
 /// The most that the lanes may span if the questions are to fit on the page.
 const HEIGHT_MAX: f32 = 430.0;
-/// Stroke width of an arrow, and the length of a dash with its gap.
-const STROKE_WIDTH: f32 = 1.1;
-const DASH_PERIOD: f32 = 7.0;
+/// The cost of a label that seems to belong to another event. Crossing an arrow costs 1.
+const AMBIGUOUS: f32 = FORBIDDEN / 2.0;
 /// Size of a circled number's bounding box.
 const NUMBER_SIZE: f32 = 19.0;
 /// Every other arrow is at least this much further from a label than its own.
@@ -37,34 +36,33 @@ const LAYOUT_ATTEMPTS: u64 = 60;
 pub(super) fn draw(exercise: &Exercise) -> Scene {
     let mut best = FigureLayout::new(exercise, 0);
     for attempt in 1..LAYOUT_ATTEMPTS {
-        if best.penalty() == 0 {
+        if best.penalty == 0 {
             break;
         }
-        best = std::cmp::min_by_key(
-            best,
-            FigureLayout::new(exercise, attempt),
-            FigureLayout::penalty,
-        );
+        best = std::cmp::min_by_key(best, FigureLayout::new(exercise, attempt), |figure| {
+            figure.penalty
+        });
     }
-    let FigureLayout {
-        mut shapes,
-        mut height,
-        ..
-    } = best;
+    let mut scene = best.painter.finish();
+    let mut shapes = best.numbers;
     for line in wrap_lines(&footnotes(exercise), SMALL_SIZE, TEXT_WIDTH) {
-        height += SMALL_SIZE * LINE_HEIGHT;
-        shapes.text(
-            (SIDE_MARGIN, height),
-            SMALL_SIZE,
-            false,
-            TextAnchor::Start,
-            line,
-        );
+        scene.height += SMALL_SIZE * LINE_HEIGHT;
+        shapes.text((SIDE_MARGIN, scene.height), SMALL, line);
     }
+    // Nothing on a sheet scrolls or has a tooltip.
+    let items = scene
+        .items
+        .into_iter()
+        .chain(shapes.items)
+        .map(|item| SceneItem {
+            clipped: false,
+            part: None,
+            ..item
+        });
     Scene {
-        width: TEXT_WIDTH + 2.0 * SIDE_MARGIN,
-        height: height + SIDE_MARGIN,
-        items: shapes.items,
+        width: scene.width,
+        height: scene.height + SIDE_MARGIN,
+        items: items.collect(),
         ..Scene::default()
     }
 }
@@ -126,14 +124,14 @@ struct RoutedArrow<'a> {
 
 struct FigureLayout<'a> {
     exercise: &'a Exercise,
-    shapes: ShapeList,
-    obstacles: Obstacles,
-    height: f32,
+    painter: Painter,
+    /// The circled numbers of the questions.
+    numbers: ShapeList,
     /// The events, lane by lane, and where they are.
     events: Vec<&'a Event>,
     positions: Vec<Point>,
-    /// Arrows that pass too close to an event.
-    near_misses: usize,
+    /// Counts against arrows that pass too close to an event, and labels without a clear place.
+    penalty: usize,
 }
 
 impl<'a> FigureLayout<'a> {
@@ -157,51 +155,41 @@ impl<'a> FigureLayout<'a> {
             38.0
         };
         let height = lane_spacing * (lanes.len() as f32 - 1.0) + 2.0 * padding;
-        let (mut shapes, mut obstacles) = (
-            ShapeList::default(),
-            Obstacles::new(Rect {
-                x: SIDE_MARGIN,
-                y: 0.0,
-                w: TEXT_WIDTH,
-                h: height,
-            }),
+        let width = TEXT_WIDTH + 2.0 * SIDE_MARGIN;
+        let names = NameColumn::new(
+            &Vec::from_iter(lanes.iter().map(|lane| lane.process.as_str())),
+            width,
         );
-        let left = lanes
-            .iter()
-            .map(|lane| text_width(&lane.process, NAME_FONT_SIZE, true))
-            .fold(0.0, f32::max)
-            + SIDE_MARGIN
-            + 10.0;
+        let left = names.width;
+        let bounds = Rect {
+            x: SIDE_MARGIN,
+            y: 0.0,
+            w: TEXT_WIDTH,
+            h: height,
+        };
+        let plot = Rect {
+            x: left,
+            w: width - SIDE_MARGIN - left,
+            ..bounds
+        };
+        let lane_ys = Vec::from_iter((0..lanes.len()).map(|i| padding + lane_spacing * i as f32));
+        let mut painter =
+            Painter::new((width, height), plot, bounds, lane_ys.clone(), lane_spacing);
         let events: Vec<&Event> = exercise.events().collect();
         let step = (TEXT_WIDTH - left - 24.0) / events.len() as f32;
         let (mut places, mut rng) = (Vec::new(), Rng::new(attempt));
         for (i, lane) in lanes.iter().enumerate() {
-            let y = padding + lane_spacing * i as f32;
-            shapes.text(
-                (SIDE_MARGIN, y + NAME_FONT_SIZE * 0.35),
-                NAME_FONT_SIZE,
-                true,
-                TextAnchor::Start,
-                &lane.process,
-            );
-            shapes.line(
-                (left, y),
-                (SIDE_MARGIN + TEXT_WIDTH, y),
-                1.2,
-                ColourRole::Lane,
-            );
-            obstacles.add_rect(Rect {
-                x: SIDE_MARGIN,
+            let y = lane_ys[i];
+            painter.draw_named_lane(&names, i, y, plot.x + plot.w);
+            // No label may touch a lane or its name.
+            painter.placer.reserve(Rect {
                 y: y - 1.0,
-                w: TEXT_WIDTH,
                 h: 2.0,
+                ..plot
             });
-            obstacles.add_rect(Rect {
-                x: SIDE_MARGIN,
-                y: y - NAME_FONT_SIZE / 2.0,
-                w: left - SIDE_MARGIN,
-                h: NAME_FONT_SIZE,
-            });
+            painter
+                .placer
+                .reserve(Rect::around((left / 2.0, y), left, 14.0));
             for event in &lane.events {
                 let jitter = if attempt == 0 {
                     0.0
@@ -213,12 +201,11 @@ impl<'a> FigureLayout<'a> {
         }
         let mut figure = FigureLayout {
             exercise,
-            shapes,
-            obstacles,
-            height,
+            painter,
+            numbers: ShapeList::default(),
             events,
             positions: places,
-            near_misses: 0,
+            penalty: 0,
         };
         let arrows = figure.route_arrows(step);
         arrows.iter().for_each(|arrow| figure.draw_arrow(arrow));
@@ -232,10 +219,6 @@ impl<'a> FigureLayout<'a> {
             figure.label_events();
         }
         figure
-    }
-
-    fn penalty(&self) -> usize {
-        8 * self.near_misses + self.obstacles.misplaced()
     }
 
     /// Settles the events' positions and finds a path for each arrow.
@@ -292,96 +275,74 @@ impl<'a> FigureLayout<'a> {
     }
 
     fn draw_arrow(&mut self, RoutedArrow { message, path }: &RoutedArrow) {
-        self.near_misses +=
-            usize::from(route::clearance(path, &self.positions) < route::CLEARANCE_MIN);
-        path.windows(2)
-            .for_each(|pair| self.obstacles.add_line(pair[0], pair[1]));
-        let end = path[path.len() - 1];
-        // The last piece is straight, so that the head lines up with it.
-        let kept = path
-            .iter()
-            .rposition(|point| point_distance(*point, end) > MARK_RADIUS + 8.0)
-            .unwrap_or(0);
-        let tip = if message.received.is_empty() {
-            end
-        } else {
-            point_before_end(path[kept], end, MARK_RADIUS + 0.5)
-        };
-        let points = [
-            &path[..=kept],
-            &[point_before_end(
-                path[kept],
-                tip,
-                if message.lost { 0.0 } else { 2.0 },
-            )],
-        ]
-        .concat();
-        self.obstacles.add_rect(centred_rect(
-            point_before_end(path[kept], tip, 3.0),
-            7.0,
-            7.0,
-        ));
-        if self.exercise.kind == ExerciseKind::HoldBack && message.says.is_none() {
-            for pair in points.windows(2) {
-                // A whole number of dashes, so that the pattern continues in the next segment.
-                let period = point_distance(pair[0], pair[1])
-                    / (point_distance(pair[0], pair[1]) / DASH_PERIOD)
-                        .round()
-                        .max(1.0);
-                let dash = Some((0.57 * period, 0.43 * period));
-                self.shapes.add(
-                    Shape::Line {
-                        from: pair[0],
-                        to: pair[1],
-                        width: STROKE_WIDTH,
-                        dash,
-                    },
-                    ColourRole::Text,
-                );
-            }
-        } else {
-            self.shapes.add(
-                Shape::Path {
-                    points,
-                    width: STROKE_WIDTH,
-                },
-                ColourRole::Text,
-            );
+        if route::clearance(path, &self.positions) < route::CLEARANCE_MIN {
+            self.penalty += 8;
         }
-        if message.lost {
-            let ((x, y), d) = (end, 3.6);
-            self.shapes
-                .line((x - d, y - d), (x + d, y + d), 1.6, ColourRole::Text);
-            self.shapes
-                .line((x - d, y + d), (x + d, y - d), 1.6, ColourRole::Text);
+        for &[from, to] in path.array_windows() {
+            self.painter.placer.add_line(from, to, 1.0, 0);
+        }
+        let end = if message.lost {
+            ArrowEnd::Lost
+        } else if message.received.is_empty() {
+            ArrowEnd::Head(0.0)
         } else {
-            self.shapes.add(
-                arrowhead(
-                    path[kept],
-                    tip,
-                    if message.received.is_empty() {
-                        5.5
-                    } else {
-                        8.0
-                    },
-                ),
-                ColourRole::Text,
-            );
+            ArrowEnd::Head(MARK_RADIUS + 0.8)
+        };
+        let is_acknowledgement =
+            self.exercise.kind == ExerciseKind::HoldBack && message.says.is_none();
+        let stroke = if is_acknowledgement {
+            Stroke::Dashed
+        } else {
+            Stroke::Strong
+        };
+        self.painter
+            .draw_arrow(&ArrowLine::along(path, end, stroke));
+    }
+
+    /// All events get the dot of a send, so that a sheet needs no legend.
+    fn draw_marks(&mut self, lanes: &[&Lane]) {
+        let mut positions = self.positions.iter();
+        for (i, lane) in lanes.iter().enumerate() {
+            let ink = ColourRole::Process(i as u8 % PROCESS_COLOURS);
+            for &at in positions.by_ref().take(lane.events.len()) {
+                self.painter
+                    .draw_mark(&MarkSpot::new(RecordKind::Send, i, at, ink));
+                self.painter
+                    .placer
+                    .reserve(Rect::around(at, 2.0 * MARK_RADIUS, 2.0 * MARK_RADIUS));
+            }
         }
     }
 
-    fn draw_marks(&mut self, lanes: &[&Lane]) {
-        let tones = lanes
-            .iter()
-            .zip((0..PROCESS_COLOURS).cycle())
-            .flat_map(|(lane, tone)| lane.events.iter().map(move |_| tone));
-        for (&at, tone) in self.positions.iter().zip(tones) {
-            self.shapes.add(
-                Shape::Disc { at, r: MARK_RADIUS },
-                ColourRole::Process(tone),
-            );
-            self.obstacles.add_mark(at, MARK_RADIUS);
+    /// Takes the cheapest place however bad it is, because a question needs all its labels.
+    fn place(&mut self, places: Vec<(Rect, f32)>) -> Rect {
+        let placer = &mut self.painter.placer;
+        let (rect, cost) = placer
+            .cheapest(&mut places.into_iter(), f32::MAX)
+            .expect("a label has places to try");
+        placer.reserve(rect);
+        self.penalty += (cost / AMBIGUOUS) as usize;
+        rect
+    }
+
+    /// Takes a place for the label of the event at `at`, nearer to it than to any other event.
+    fn place_beside(&mut self, at: Point, w: f32, h: f32) -> Rect {
+        let mut places = Vec::new();
+        for (offset, cost) in [(6.0, 0.0), (10.0, 0.27), (17.0, 0.8)] {
+            for shift in [0.0, -0.2, 0.2, -0.4, 0.4, -0.6, 0.6_f32] {
+                for side in [-1.0, 1.0] {
+                    let centre = (at.0 + shift * w, at.1 + side * (offset + h / 2.0));
+                    let reach = distance(at, centre) + 1.5;
+                    let competes = |&other: &Point| other != at && distance(other, centre) < reach;
+                    let mut cost = cost + shift.abs() / 2.0;
+                    if self.positions.iter().any(competes) {
+                        cost += AMBIGUOUS;
+                    }
+                    places.push((Rect::around(centre, w, h), cost));
+                }
+            }
         }
+        self.place(places)
     }
 
     /// Gives each event its question's number, and its extra detail or, if questions refer to ids,
@@ -389,28 +350,19 @@ impl<'a> FigureLayout<'a> {
     fn label_events(&mut self) {
         let questions = &self.exercise.questions;
         let by_id = questions.iter().any(|question| question.about.len() > 1);
-        for (event, &at) in self.events.iter().zip(&self.positions) {
+        for (event, at) in self.exercise.events().zip(self.positions.clone()) {
             if let Some(i) = questions
                 .iter()
                 .position(|question| question.about == [event.id.as_str()])
             {
-                let rect = self
-                    .obstacles
-                    .place_beside_mark(at, NUMBER_SIZE, NUMBER_SIZE);
-                self.shapes.circled_number(
-                    (rect.x + NUMBER_SIZE / 2.0, rect.y + NUMBER_SIZE / 2.0),
-                    i + 1,
-                );
+                let rect = self.place_beside(at, NUMBER_SIZE, NUMBER_SIZE);
+                self.numbers.circled_number(centre(rect), i + 1);
             }
         }
-        for (event, &at) in self.events.iter().zip(&self.positions) {
+        for (event, at) in self.exercise.events().zip(self.positions.clone()) {
             if let Some(text) = event.says.as_ref().or(by_id.then_some(&event.id)) {
-                let rect = self.obstacles.place_beside_mark(
-                    at,
-                    text_width(text, SMALL_SIZE, false) + 3.0,
-                    SMALL_SIZE,
-                );
-                self.shapes.label(rect, false, text.clone());
+                let rect = self.place_beside(at, SMALL.width(text) + 3.0, SMALL_SIZE);
+                self.painter.write(rect, text.clone(), SMALL.with_halo());
             }
         }
     }
@@ -443,50 +395,40 @@ impl<'a> FigureLayout<'a> {
             let Some(text) = self.label_of(message).filter(|_| group[0] == arrow_index) else {
                 continue;
             };
-            let width = text_width(&text, SMALL_SIZE, true) + 1.0;
-            let places: Vec<(Rect, usize)> = group
+            let width = SMALL.bold().width(&text) + 1.0;
+            let places = group
                 .iter()
                 .flat_map(|&i| label_candidates(arrows, i, width))
                 .collect();
-            self.shapes
-                .label(self.obstacles.place_cheapest(&places), true, text);
+            let rect = self.place(places);
+            self.painter.write(rect, text, SMALL.bold().with_halo());
         }
     }
 }
 
 /// Places beside or on an arrow for a label of width `w`. They cost more the closer another arrow
 /// is.
-fn label_candidates(arrows: &[RoutedArrow], arrow_index: usize, w: f32) -> Vec<(Rect, usize)> {
+fn label_candidates(arrows: &[RoutedArrow], arrow_index: usize, w: f32) -> Vec<(Rect, f32)> {
     let path = &arrows[arrow_index].path;
     let mut candidates = Vec::new();
     for step in 1..=24_usize {
         let along = step as f32 / 24.0 * (path.len() - 1) as f32;
         let segment = (along as usize).min(path.len() - 2);
         let (a, b, fraction) = (path[segment], path[segment + 1], along - segment as f32);
-        let (nx, ny) = (
-            (b.1 - a.1) / point_distance(a, b),
-            (a.0 - b.0) / point_distance(a, b),
-        );
-        let side_offset = (w * nx.abs() + SMALL_SIZE * ny.abs()) / 2.0 + 1.0;
-        for off in [side_offset, -side_offset, 0.0] {
-            let at = (
-                a.0 + (b.0 - a.0) * fraction + nx * off,
-                a.1 + (b.1 - a.1) * fraction + ny * off,
-            );
+        let (x, y) = lerp(a, b, fraction);
+        let (dx, dy) = direction(a, b);
+        let side_offset = (w * dy.abs() + SMALL_SIZE * dx.abs()) / 2.0 + 1.0;
+        for offset in [side_offset, -side_offset, 0.0] {
+            let at = (x + dy * offset, y - dx * offset);
             let others = arrows.iter().enumerate().filter(|(i, _)| *i != arrow_index);
-            let lead = others
-                .map(|(_, other)| distance_to_path(at, &other.path))
-                .fold(99.0, f32::min)
-                - off.abs();
-            let ambiguity_cost = if lead < LABEL_MARGIN {
-                3 * Obstacles::MISPLACED_COST
-            } else {
-                0
-            } + (48.0 - 3.0 * lead) as usize;
-            candidates.push((
-                centred_rect(at, w, SMALL_SIZE),
-                ambiguity_cost + step.abs_diff(12),
-            ));
+            let distances = others.map(|(_, other)| distance_to_path(at, &other.path));
+            let lead = distances.fold(99.0, f32::min) - offset.abs();
+            let mut cost = (1.6 - lead / 10.0).max(0.0) + step.abs_diff(12) as f32 / 30.0;
+            if lead < LABEL_MARGIN {
+                // It would change the answer, so even covering something is better.
+                cost += 3.0 * AMBIGUOUS;
+            }
+            candidates.push((Rect::around(at, w, SMALL_SIZE), cost));
         }
     }
     candidates

@@ -1,9 +1,10 @@
 //! The questions of a sheet, with blanks or checkboxes.
 
-use crate::document::{LINE_HEIGHT, MARGIN, SMALL_SIZE, ShapeList, TEXT_SIZE, TEXT_WIDTH};
+use crate::document::{
+    LINE_HEIGHT, MARGIN, SMALL, SMALL_SIZE, ShapeList, TEXT, TEXT_SIZE, TEXT_WIDTH,
+};
 use crate::{Exercise, Question};
-use lightcone_diagram::font::text_width;
-use lightcone_diagram::scene::{Point, Shape, TextAnchor};
+use lightcone_diagram::scene::{Point, Shape};
 use lightcone_diagram::theme::ColourRole;
 use lightcone_export::picture::wrap_text;
 use lightcone_spec::ExerciseKind;
@@ -16,10 +17,6 @@ const COLUMN_GAP: f32 = 26.0;
 const FIELD_GAP: f32 = 6.0;
 /// Size of a checkbox.
 const CHECKBOX_SIZE: f32 = 11.0;
-
-fn body_text_width(text: &str, bold: bool) -> f32 {
-    text_width(text, TEXT_SIZE, bold)
-}
 
 /// A part of an answer.
 enum AnswerField {
@@ -34,10 +31,10 @@ enum AnswerField {
 impl AnswerField {
     fn width(&self) -> f32 {
         match self {
-            AnswerField::Text(text) => body_text_width(text, false),
+            AnswerField::Text(text) => TEXT.width(text),
             AnswerField::Blank(width, _) => *width,
             AnswerField::Checkbox(_, text) => {
-                CHECKBOX_SIZE + FIELD_GAP + body_text_width(text, false) + 2.0 * FIELD_GAP
+                CHECKBOX_SIZE + FIELD_GAP + TEXT.width(text) + 2.0 * FIELD_GAP
             }
         }
     }
@@ -71,7 +68,6 @@ pub(super) fn build_rows(exercise: &Exercise) -> Vec<QuestionRow> {
 
 fn build_row(exercise: &Exercise, question: &Question) -> QuestionRow {
     let answer = question.accept[0].as_str();
-    let others = || question.accept[1..].join("; ");
     let process = || {
         question.about[0]
             .rsplit_once('.')
@@ -79,7 +75,7 @@ fn build_row(exercise: &Exercise, question: &Question) -> QuestionRow {
     };
     let blank = |width: f32, text: &str| AnswerField::Blank(width, text.to_string());
     let word = |text: &str| AnswerField::Text(text.to_string());
-    match exercise.kind {
+    let (heading, fields) = match exercise.kind {
         ExerciseKind::Clocks => {
             let numbers = answer.trim_matches(['(', ')']).split(", ");
             let mut fields = vec![word("(")];
@@ -88,17 +84,13 @@ fn build_row(exercise: &Exercise, question: &Question) -> QuestionRow {
                 fields.push(blank(29.0, number));
             }
             fields.push(word(")"));
-            QuestionRow {
-                heading: process(),
-                fields,
-                other_answers: String::new(),
-            }
+            (process(), fields)
         }
         ExerciseKind::Order => {
             let width = question
                 .about
                 .iter()
-                .map(|name| body_text_width(name, true))
+                .map(|name| TEXT.bold().width(name))
                 .fold(46.0, f32::max)
                 + 8.0;
             let mut fields = Vec::new();
@@ -106,11 +98,7 @@ fn build_row(exercise: &Exercise, question: &Question) -> QuestionRow {
                 fields.extend((i > 0).then(|| word(",")));
                 fields.push(blank(width, event));
             }
-            QuestionRow {
-                heading: question.about.join(", "),
-                fields,
-                other_answers: others(),
-            }
+            (question.about.join(", "), fields)
         }
         ExerciseKind::Relation => {
             let (choices, correct) = question.relation_choices();
@@ -119,11 +107,7 @@ fn build_row(exercise: &Exercise, question: &Question) -> QuestionRow {
                 .enumerate()
                 .map(|(i, text)| AnswerField::Checkbox(i == correct, text))
                 .collect();
-            QuestionRow {
-                heading: String::new(),
-                fields,
-                other_answers: String::new(),
-            }
+            (String::new(), fields)
         }
         ExerciseKind::Cut => {
             let named: Vec<&str> = question
@@ -139,17 +123,9 @@ fn build_row(exercise: &Exercise, question: &Question) -> QuestionRow {
                 AnswerField::Checkbox(!is_consistent, "no, because of".into()),
                 message,
             ];
-            QuestionRow {
-                heading: named.join(", "),
-                fields,
-                other_answers: others(),
-            }
+            (named.join(", "), fields)
         }
-        ExerciseKind::HoldBack => QuestionRow {
-            heading: process(),
-            fields: vec![blank(190.0, answer)],
-            other_answers: String::new(),
-        },
+        ExerciseKind::HoldBack => (process(), vec![blank(190.0, answer)]),
         ExerciseKind::States if exercise.is_turn_based() => {
             let events = exercise.lanes.iter().flat_map(|lane| &lane.events);
             let detail = events
@@ -158,11 +134,10 @@ fn build_row(exercise: &Exercise, question: &Question) -> QuestionRow {
             let states = exercise.lanes.iter().zip(answer.split(", "));
             let fields = states
                 .flat_map(|(lane, state)| [word(&lane.process), blank(40.0, state), word(" ")]);
-            QuestionRow {
-                heading: format!("{}: {}", process(), detail.unwrap_or_default()),
-                fields: fields.collect(),
-                other_answers: String::new(),
-            }
+            (
+                format!("{}: {}", process(), detail.unwrap_or_default()),
+                fields.collect(),
+            )
         }
         ExerciseKind::States => {
             let (role, number) = answer.rsplit_once(' ').unwrap_or((answer, ""));
@@ -173,12 +148,17 @@ fn build_row(exercise: &Exercise, question: &Question) -> QuestionRow {
                 .phases
                 .map_or("", |phases| phases.word);
             let fields = vec![blank(104.0, role), word(phase), blank(34.0, number)];
-            QuestionRow {
-                heading: process(),
-                fields,
-                other_answers: String::new(),
-            }
+            (process(), fields)
         }
+    };
+    let other_answers = match exercise.kind {
+        ExerciseKind::Order | ExerciseKind::Cut => question.accept[1..].join("; "),
+        _ => String::new(),
+    };
+    QuestionRow {
+        heading,
+        fields,
+        other_answers,
     }
 }
 
@@ -194,7 +174,7 @@ fn choose_layout(rows: &[QuestionRow]) -> RowLayout {
     let half = (TEXT_WIDTH - COLUMN_GAP) / 2.0;
     let heading_width = rows
         .iter()
-        .map(|row| body_text_width(&row.heading, true))
+        .map(|row| TEXT.bold().width(&row.heading))
         .fold(0.0, f32::max);
     let fields = rows
         .iter()
@@ -280,13 +260,7 @@ pub(super) fn draw(rows: &[QuestionRow], shapes: &mut ShapeList, top: f32, with_
         let x = MARGIN + column as f32 * (layout.width + COLUMN_GAP);
         let mut y = top + heights[..line].iter().sum::<f32>() + ROW_HEIGHT * 0.6;
         shapes.circled_number((x + 8.5, y - 4.2), i + 1);
-        shapes.text(
-            (x + NUMBER_WIDTH, y),
-            TEXT_SIZE,
-            true,
-            TextAnchor::Start,
-            row.heading.clone(),
-        );
+        shapes.text((x + NUMBER_WIDTH, y), TEXT.bold(), row.heading.clone());
         if layout.fields_below {
             y += TEXT_SIZE * LINE_HEIGHT + 6.0;
         }
@@ -303,7 +277,7 @@ pub(super) fn draw(rows: &[QuestionRow], shapes: &mut ShapeList, top: f32, with_
                 x + NUMBER_WIDTH + layout.indent,
                 y + SMALL_SIZE * LINE_HEIGHT * (n as f32 + 1.0) + 3.0,
             );
-            shapes.text(at, SMALL_SIZE, false, TextAnchor::Start, text);
+            shapes.text(at, SMALL, text);
         }
     }
 }
@@ -311,19 +285,11 @@ pub(super) fn draw(rows: &[QuestionRow], shapes: &mut ShapeList, top: f32, with_
 fn draw_field(shapes: &mut ShapeList, field: &AnswerField, position: Point, with_answers: bool) {
     let (x, y) = position;
     match field {
-        AnswerField::Text(text) => {
-            shapes.text((x, y), TEXT_SIZE, false, TextAnchor::Start, text.clone())
-        }
+        AnswerField::Text(text) => shapes.text((x, y), TEXT, text.clone()),
         AnswerField::Blank(width, answer) => {
             shapes.line((x, y + 3.0), (x + width, y + 3.0), 0.8, ColourRole::Text);
             if with_answers {
-                shapes.text(
-                    (x + width / 2.0, y),
-                    TEXT_SIZE,
-                    true,
-                    TextAnchor::Middle,
-                    answer.clone(),
-                );
+                shapes.text((x + width / 2.0, y), TEXT.bold().centred(), answer.clone());
             }
         }
         AnswerField::Checkbox(is_correct, text) => {
@@ -346,9 +312,7 @@ fn draw_field(shapes: &mut ShapeList, field: &AnswerField, position: Point, with
             }
             shapes.text(
                 (x + CHECKBOX_SIZE + FIELD_GAP, y),
-                TEXT_SIZE,
-                is_answer,
-                TextAnchor::Start,
+                TEXT.bold_if(is_answer),
                 text.clone(),
             );
         }

@@ -1,7 +1,7 @@
 //! Keeps arrows away from unrelated events: first by moving events a little, then by bending
 //! arrows.
 
-use crate::document::label_placer::{distance_to_path, distance_to_segment};
+use lightcone_diagram::layout::geometry::distance_to_segment;
 use lightcone_diagram::scene::Point;
 
 /// Minimum distance from the centre of an event to an unrelated arrow. It leaves 6 px of paper
@@ -75,6 +75,12 @@ pub(super) fn shift_events(events: &mut [Point], arrows: &[(usize, usize)], step
             events[moved].0 = best.unwrap_or(original_xs[moved]);
         }
     }
+}
+
+pub(super) fn distance_to_path(point: Point, path: &[Point]) -> f32 {
+    path.array_windows()
+        .map(|&[from, to]| distance_to_segment(point, from, to))
+        .fold(f32::MAX, f32::min)
 }
 
 /// The distance from a path to the nearest event other than its ends.

@@ -7,7 +7,7 @@
 use super::{LogGeometry, ScreenGeometry};
 use crate::content::Clock;
 use crate::font::text_width;
-use crate::painter::{Painter, SMALL_FONT, TextStyle, fitting_prefix, truncate_to_width};
+use crate::layout::{Font, Painter, SMALL_FONT, fitting_prefix, truncate_to_width};
 use crate::scene::Rect;
 use crate::theme::ColourRole;
 use lightcone_execution::Execution;
@@ -40,15 +40,12 @@ pub(super) struct LabelSlot {
 
 pub(super) struct EventLabel {
     clock: Option<Clock>,
-    lines: Vec<(String, TextStyle)>,
+    lines: Vec<(String, Font)>,
 }
 
 impl EventLabel {
     pub(super) fn width(&self) -> f32 {
-        let lines = self
-            .lines
-            .iter()
-            .map(|(text, style)| text_width(text, style.size, style.bold));
+        let lines = self.lines.iter().map(|(text, style)| style.width(text));
         lines
             .chain(self.clock.as_ref().map(Clock::width))
             .fold(0.0, f32::max)
@@ -162,22 +159,14 @@ impl LogGeometry {
         let mut lines = Vec::new();
         if self.wrong.contains_key(&n) && width >= TEXT_MIN_PX {
             let place = truncate_to_width(&self.locate(event.line), SMALL_FONT, true, text_px);
-            lines.push((place, TextStyle::bold(SMALL_FONT, ColourRole::Bad)));
+            lines.push((place, Font::SMALL.bold().in_ink(ColourRole::Bad)));
         }
         let texts = break_text(
             &event.text,
             text_px,
             line_count.saturating_sub(lines.len()).min(TEXT_LINES_MAX),
         );
-        lines.extend(texts.into_iter().map(|text| {
-            (
-                text,
-                TextStyle {
-                    ink: ColourRole::Text,
-                    ..TextStyle::MUTED
-                },
-            )
-        }));
+        lines.extend(texts.into_iter().map(|text| (text, Font::SMALL)));
         lines.truncate(line_count);
         EventLabel { clock, lines }
     }
@@ -235,13 +224,13 @@ impl LogGeometry {
         for (i, (text, style)) in label.lines.into_iter().enumerate() {
             let rect = line_rect(
                 first + if is_below { i } else { count - 1 - i },
-                text_width(&text, style.size, style.bold),
+                style.width(&text),
             );
             painter.placer.reserve(rect);
             painter.write(
                 rect,
                 text,
-                TextStyle {
+                Font {
                     alpha,
                     ..style.with_halo()
                 },

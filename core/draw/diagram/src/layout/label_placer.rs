@@ -1,6 +1,6 @@
 //! Places labels where they cover no mark or text, and cross as few arrows as possible.
 
-use super::scene::{Point, Rect};
+use crate::scene::{Point, Rect};
 use std::ops::RangeInclusive;
 
 /// The width of a column of the lookup table, roughly that of a label.
@@ -9,7 +9,7 @@ const COLUMN_PX: f32 = 56.0;
 /// which is slow.
 const COLUMNS_MAX: f32 = 100_000.0;
 /// The cost of a place that must not be used.
-pub(crate) const FORBIDDEN: f32 = 1e6;
+pub const FORBIDDEN: f32 = 1e6;
 
 /// The width and height of a label, in pixels.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -35,13 +35,13 @@ struct Column {
 
 /// What is drawn where, and what it costs to cover it.
 #[derive(Debug)]
-pub(crate) struct LabelPlacer {
+pub struct LabelPlacer {
     columns: Vec<Column>,
     pub(crate) bounds: Rect,
 }
 
 impl LabelPlacer {
-    pub(crate) fn new(bounds: Rect) -> LabelPlacer {
+    pub fn new(bounds: Rect) -> LabelPlacer {
         LabelPlacer {
             columns: vec![
                 Column::default();
@@ -60,17 +60,17 @@ impl LabelPlacer {
     }
 
     /// Keeps all labels off an area.
-    pub(crate) fn reserve(&mut self, rect: Rect) {
+    pub fn reserve(&mut self, rect: Rect) {
         self.add_area(rect, FORBIDDEN);
     }
 
-    pub(crate) fn add_area(&mut self, rect: Rect, cost: f32) {
+    pub fn add_area(&mut self, rect: Rect, cost: f32) {
         for column in self.columns_of(rect.x, rect.x + rect.w) {
             self.columns[column].areas.push((rect, cost));
         }
     }
 
-    pub(crate) fn add_line(&mut self, from: Point, to: Point, cost: f32, round: usize) {
+    pub fn add_line(&mut self, from: Point, to: Point, cost: f32, round: usize) {
         for column in self.columns_of(from.0.min(to.0), from.0.max(to.0)) {
             self.columns[column].segments.push(Segment {
                 from,
@@ -122,7 +122,7 @@ impl LabelPlacer {
 
     /// The cheapest candidate below `cost_max`, with its cost. Each candidate comes with a penalty
     /// of its own.
-    pub(crate) fn cheapest(
+    pub fn cheapest(
         &self,
         candidates: &mut dyn Iterator<Item = (Rect, f32)>,
         cost_max: f32,

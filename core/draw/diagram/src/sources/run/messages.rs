@@ -1,9 +1,10 @@
 //! The arrows of messages, from the send to the receive or the loss.
 
-use super::RowLayout;
+use super::RunRow;
 use crate::LINK_LAYER;
 use crate::content::Transmission;
-use crate::painter::{ArrowEnd, ArrowLine};
+use crate::layout::geometry::lerp;
+use crate::layout::{ArrowEnd, ArrowLine};
 use crate::scene::{ArrowHitbox, Point, Shape, ShapeOwner};
 use crate::theme::ColourRole;
 use lightcone_trace::causality::path;
@@ -20,18 +21,12 @@ const LABELLED_ARROWS_MAX: usize = 900;
 const HELD_FRACTION: f32 = 0.85;
 const DOT_RADIUS: f32 = 3.6;
 
-impl RowLayout<'_> {
+impl RunRow<'_> {
     /// The arrows in view, from left to right.
     pub(super) fn arrow_lines(&self) -> Vec<ArrowLine> {
-        let mut order: Vec<u64> = (0..)
-            .zip(&self.content.arrows)
-            .map(|(i, drawn): (u64, _)| u64::from(drawn.arrow.origin) << 32 | i)
-            .collect();
-        order.sort_unstable();
-        let mut lines: Vec<ArrowLine> = order
-            .into_iter()
-            .map(|key| self.finished_line(&self.content.arrows[key as u32 as usize]))
-            .collect();
+        let mut arrows = Vec::from_iter(&self.content.arrows);
+        arrows.sort_by_cached_key(|drawn| drawn.arrow.origin);
+        let mut lines = Vec::from_iter(arrows.into_iter().map(|drawn| self.finished_line(drawn)));
         let unfinished =
             self.frame.in_flight.iter().filter(|flight| {
                 self.is_flight_shown(flight) && known_line(&lines, flight).is_none()
@@ -158,6 +153,7 @@ impl RowLayout<'_> {
         };
         ArrowLine {
             hitbox,
+            bends: Vec::new(),
             end,
             ink: if is_backwards {
                 ColourRole::Bad
@@ -284,10 +280,7 @@ impl RowLayout<'_> {
             };
             let ArrowHitbox { from, to, .. } = line.hitbox;
             let fraction = ((x - from.0) / (to.0 - from.0).max(0.01)).clamp(0.02, 0.97);
-            let at = (
-                from.0 + (to.0 - from.0) * fraction,
-                from.1 + (to.1 - from.1) * fraction,
-            );
+            let at = lerp(from, to, fraction);
             self.painter.owner = Some(ShapeOwner::Arrow(self.painter.scene.arrows.len()));
             self.painter.add(
                 Shape::Disc { at, r: DOT_RADIUS },

@@ -5,12 +5,13 @@ use super::{
     POINT_RADIUS_PX, ROW_PX, VIOLATION_ROW_PX, ViolationRole,
 };
 use crate::font::text_width;
-use crate::label_placer::{FORBIDDEN, Size};
-use crate::layout::{RIGHT_MARGIN, RULER_HEIGHT};
+use crate::layout::{
+    FORBIDDEN, Font, LABEL_FONT, NameColumn, Painter, RIGHT_MARGIN, RULER_HEIGHT, SMALL_FONT, Size,
+    TICK_GAP, truncate_to_width,
+};
 use crate::legend::LegendSymbol;
 use crate::marks::cross;
-use crate::painter::{LABEL_FONT, NameColumn, Painter, SMALL_FONT, TextStyle, truncate_to_width};
-use crate::scene::{EventHitbox, Point, Rect, Scene, Shape, ShapeOwner, TextAnchor};
+use crate::scene::{EventHitbox, Point, Rect, Scene, Shape, ShapeOwner};
 use crate::theme::ColourRole;
 use lightcone_trace::hints::{BandKey, Hue};
 
@@ -130,15 +131,12 @@ impl<'a> Window<'a> {
     }
 
     pub(super) fn draw(&self) -> Scene {
-        let ((width, height), clip) = (self.viewport.size, self.plot.padded(2.0, 0.0));
-        let scene = Scene {
-            width,
-            height,
-            plot: Some(self.plot),
-            clip: Some(clip),
-            ..Scene::default()
-        };
-        let mut painter = Painter::new(scene, clip, Vec::new(), ROW_PX);
+        let lanes = self.geometry.lanes.iter();
+        let lane_ys = lanes.map(|(top, _)| self.lane_y(*top)).collect();
+        let bounds = self.plot.padded(2.0, 0.0);
+        let mut painter = Painter::new(self.viewport.size, self.plot, bounds, lane_ys, ROW_PX);
+        // The faults stand between the ruler and the lanes.
+        painter.ruler_y = RULER_HEIGHT;
         self.draw_header(&mut painter);
         self.draw_lanes(&mut painter);
         let is_visible = |bar: &&OperationBar| {
@@ -168,9 +166,8 @@ impl<'a> Window<'a> {
     /// Draws the times and the faults.
     fn draw_header(&self, painter: &mut Painter) {
         for (at, label) in &self.geometry.time_labels {
-            let (x, half) = (self.x(*at), text_width(label, SMALL_FONT, false) / 2.0);
-            if x >= self.plot.x.max(half) && x + half <= self.right() {
-                painter.draw_tick(x, label.clone());
+            if painter.is_in_row(self.x(*at)) {
+                painter.draw_tick(self.x(*at), label.clone(), TICK_GAP);
             }
         }
         for (from, to, line, label) in &self.geometry.faults {
@@ -190,7 +187,7 @@ impl<'a> Window<'a> {
             }
             let label = truncate_to_width(label, SMALL_FONT, false, w - 8.0);
             if label.chars().count() > 2 {
-                let shape = TextStyle::MUTED.shape((x + 4.0, y + 13.0), TextAnchor::Start, label);
+                let shape = Font::MUTED.shape((x + 4.0, y + 13.0), label);
                 painter.add_unclipped(shape, ColourRole::Text, 1.0);
             }
         }
@@ -202,15 +199,13 @@ impl<'a> Window<'a> {
             let y = self.y(top + KEY_ROW_PX / 2.0);
             if is_visible(y) {
                 let text = truncate_to_width(heading, LABEL_FONT, true, self.right());
-                painter.write_at_left(y, text, TextStyle::bold(LABEL_FONT, ColourRole::Muted));
+                painter.write_name(y, 0.0, text, Font::PLAIN.bold().in_ink(ColourRole::Muted));
             }
         }
         for (n, (top, _)) in self.geometry.lanes.iter().enumerate() {
             let y = self.lane_y(*top);
-            painter.scene.lanes.push(y);
             if is_visible(y) {
-                painter.draw_lane(y, self.plot.x, self.right(), 1.0);
-                painter.draw_name(&self.names, n, y);
+                painter.draw_named_lane(&self.names, n, y, self.right());
             }
         }
     }
@@ -249,7 +244,7 @@ impl<'a> Window<'a> {
         }
         painter.owner = None;
         if self.viewport.chosen == Some(bar.operation) {
-            painter.draw_outline(rect.padded(3.0, 3.0), 6.0, ColourRole::Accent);
+            painter.draw_outline(rect.padded(3.0, 3.0), ColourRole::Accent);
         }
         painter.scene.events.push(EventHitbox {
             id,
@@ -261,12 +256,9 @@ impl<'a> Window<'a> {
 
     fn label_bar(&self, painter: &mut Painter, bar: &OperationBar) {
         let style = match bar.role {
-            ViolationRole::Uninvolved if bar.reached => TextStyle {
-                ink: ColourRole::Text,
-                ..TextStyle::MUTED
-            },
-            ViolationRole::Uninvolved => TextStyle::MUTED,
-            _ => TextStyle::bold(SMALL_FONT, ColourRole::ink(bar.hue())),
+            ViolationRole::Uninvolved if bar.reached => Font::SMALL,
+            ViolationRole::Uninvolved => Font::MUTED,
+            _ => Font::SMALL.bold().in_ink(ColourRole::ink(bar.hue())),
         };
         let text = truncate_to_width(&bar.label, style.size, style.bold, self.plot.w);
         let (rect, Size { w, h }) = (self.bar_rect(bar), painter.text_size(&text, style));
@@ -274,13 +266,9 @@ impl<'a> Window<'a> {
             .map(|x| x.min(self.right() - w).max(self.plot.x));
         let (above, below) = (rect.y - h - 3.0, rect.y + rect.h + 1.0);
         let places = [(left, above, 0.0), (right, above, 0.1), (left, below, 9.0)];
-        let mut places = places
-            .into_iter()
-            .map(|(x, y, cost)| (Rect { x, y, w, h }, cost));
-        if rect.overlaps(&self.plot)
-            && let Some(place) = painter.placer.place(&mut places, FORBIDDEN)
-        {
-            painter.write(place, text, style.with_halo());
+        let places = places.map(|(x, y, cost)| (Rect { x, y, w, h }, cost));
+        if rect.overlaps(&self.plot) {
+            painter.write_cheapest(places, FORBIDDEN, &text, style.with_halo());
         }
     }
 
@@ -311,7 +299,7 @@ impl<'a> Window<'a> {
         };
         let (x, style) = (
             self.x(*at),
-            TextStyle::bold(SMALL_FONT, ColourRole::Bad).with_halo(),
+            Font::SMALL.bold().in_ink(ColourRole::Bad).with_halo(),
         );
         if x <= self.plot.x || x > self.right() {
             return;
@@ -331,13 +319,13 @@ impl<'a> Window<'a> {
             1.0,
         );
         let fits_before = x > text_width(label, style.size, true) + 6.0;
-        let (x, anchor) = if fits_before {
-            (x - 6.0, TextAnchor::End)
+        let (x, style) = if fits_before {
+            (x - 6.0, style.right_aligned())
         } else {
-            (x + 6.0, TextAnchor::Start)
+            (x + 6.0, style)
         };
         painter.add_unclipped(
-            style.shape((x, self.plot.y - 6.0), anchor, label.clone()),
+            style.shape((x, self.plot.y - 6.0), label.clone()),
             style.ink,
             1.0,
         );

@@ -1,13 +1,10 @@
 //! Cuts through an imported log.
 
-use super::super::super::scene::{Point, Scene, Shape};
-use super::super::super::theme::ColourRole;
 use super::{LogGeometry, ScreenGeometry};
-use crate::painter::Painter;
+use crate::layout::{Painter, cut_position};
 use lightcone_execution::Execution;
 
-/// Radius of a handle, and its distance from the nearest mark.
-const HANDLE_RADIUS_PX: f32 = 6.5;
+/// A handle's distance from the nearest mark.
 const MARK_CLEARANCE_PX: f32 = 12.0;
 
 /// A cut, drawn as a line across the lanes. Events before the line are inside the cut.
@@ -99,72 +96,20 @@ impl LogCut {
             .arrows
             .iter()
             .any(|&(from, to, _)| self.is_backwards(geometry, execution, from, to));
-        let ink = if consistent {
-            ColourRole::Accent
-        } else {
-            ColourRole::Bad
-        };
-        let handles: Vec<Point> = (0..self.first_step_outside.len())
-            .map(|host| self.handle_position(geometry, execution, screen, &painter.scene, host))
-            .collect();
-        for pair in handles.windows(2) {
-            let dash = (!consistent).then_some((7.0, 4.0));
-            painter.add(
-                Shape::Line {
-                    from: pair[0],
-                    to: pair[1],
-                    width: 2.4,
-                    dash,
-                },
-                ink,
-                0.9,
-            );
+        let mut handles = Vec::new();
+        for (host, &outside) in (0..).zip(&self.first_step_outside) {
+            let sides = painter
+                .scene
+                .events
+                .iter()
+                .filter(|event| execution.events[event.id as usize].host == host)
+                .map(|event| (event.at.0, geometry.step(event.id) < outside));
+            let wanted_x = screen.x(geometry.place_of(outside) - 0.5);
+            handles.push((
+                cut_position(wanted_x, sides, MARK_CLEARANCE_PX),
+                screen.y(host),
+            ));
         }
-        for &at in &handles {
-            painter.add(
-                Shape::Ring {
-                    at,
-                    r: HANDLE_RADIUS_PX,
-                    width: 2.4,
-                    filled: true,
-                },
-                ink,
-                1.0,
-            );
-        }
-        painter.scene.handles = handles;
-    }
-
-    /// Where the cut crosses a lane: just before the first step outside, clamped between the events
-    /// that it separates.
-    fn handle_position(
-        &self,
-        geometry: &LogGeometry,
-        execution: &Execution,
-        screen: &ScreenGeometry<'_>,
-        scene: &Scene,
-        host: usize,
-    ) -> Point {
-        let outside = self.first_step_outside[host];
-        let lane_events = scene
-            .events
-            .iter()
-            .filter(|event| execution.events[event.id as usize].host as usize == host);
-        let (mut before, mut after) = (f32::MIN, f32::MAX);
-        for event in lane_events {
-            if geometry.step(event.id) < outside {
-                before = before.max(event.at.0);
-            } else {
-                after = after.min(event.at.0);
-            }
-        }
-        let clearance = MARK_CLEARANCE_PX.min((after - before) / 2.0).max(0.0);
-        (
-            screen
-                .x(geometry.axis.position(outside) - 0.5)
-                .max(before + clearance)
-                .min(after - clearance),
-            screen.lanes[host],
-        )
+        painter.draw_cut(&handles, &handles, consistent, None);
     }
 }

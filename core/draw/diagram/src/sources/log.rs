@@ -15,10 +15,9 @@ pub(super) mod tests;
 pub use cut::{LogCut, LogCutReport};
 pub use figure::LogFigure;
 
-use super::{RIGHT_MARGIN, RULER_HEIGHT};
+use crate::layout::{Emphasis, MarkSpot, Painter, RIGHT_MARGIN, RULER_HEIGHT};
 use crate::legend::{EVENT_MEANINGS, LegendSymbol};
-use crate::painter::{MarkSpot, Painter};
-use crate::scene::{EventHitbox, Point, Scene, ShapeOwner};
+use crate::scene::{Point, Scene};
 use crate::theme::ColourRole;
 use arrows::LogArrow;
 use axis::StepAxis;
@@ -277,15 +276,13 @@ impl LogGeometry {
         steps: &RangeInclusive<u32>,
     ) -> Scene {
         let viewport = screen.viewport;
-        let scene = Scene {
-            width: viewport.size.0,
-            height: viewport.size.1,
-            lanes: screen.lanes.clone(),
-            plot: Some(screen.plot),
-            clip: Some(screen.clip),
-            ..Scene::default()
-        };
-        let mut painter = Painter::new(scene, screen.clip, screen.lanes.clone(), viewport.lane_px);
+        let mut painter = Painter::new(
+            viewport.size,
+            screen.plot,
+            screen.clip,
+            screen.lanes.clone(),
+            viewport.lane_px,
+        );
         screen.draw_background(&mut painter, execution, self, steps);
         let bands = self.band_spans(screen);
         bands.iter().for_each(|band| painter.draw_band(band));
@@ -341,44 +338,15 @@ impl LogGeometry {
             screen.event_style(execution, n)
         });
         let spot = MarkSpot {
-            kind: self.kinds[n as usize],
-            lane,
-            x: at.0,
-            at,
-            ink,
             alpha,
-            is_faint: false,
-            chip: None,
-            pin: None,
-            clock_px: 0.0,
+            ..MarkSpot::new(self.kinds[n as usize], lane, at, ink)
         };
-        painter.owner = Some(ShapeOwner::Event(n));
-        painter.draw_mark(&spot);
-        painter.owner = None;
-        painter.placer.reserve(painter.spot_rect(&spot));
-        painter.scene.events.push(EventHitbox {
-            id: n,
-            at,
-            folded: false,
-        });
-        let rings = [
-            (
-                screen.viewport.chosen.contains(&Some(n)),
-                ColourRole::Accent,
-            ),
-            (self.wrong.contains_key(&n), ColourRole::Bad),
-            (
-                screen.viewport.found.binary_search(&n).is_ok(),
-                ColourRole::Future,
-            ),
-        ];
-        for (i, (_, ink)) in rings
-            .into_iter()
-            .filter(|(applies, _)| *applies)
-            .enumerate()
-        {
-            painter.draw_ring(&spot, 4.0 + 3.5 * i as f32, ink);
-        }
+        let emphasis = Emphasis {
+            is_selected: screen.viewport.chosen.contains(&Some(n)),
+            is_wrong: self.wrong.contains_key(&n),
+            is_found: screen.viewport.found.binary_search(&n).is_ok(),
+        };
+        painter.draw_event(n, &spot, emphasis);
     }
 
     /// Fills in the legend and the note.

@@ -1,8 +1,8 @@
 //! Points out where an event will happen, without showing anything about it.
 
 use super::projection::Projection;
-use crate::painter::{SMALL_FONT, TextStyle};
-use crate::scene::{Scene, SceneItem, Shape, TextAnchor};
+use crate::layout::{Font, SMALL_FONT};
+use crate::scene::{Scene, SceneItem, Shape};
 use crate::theme::ColourRole;
 use crate::{DiagramIndex, DiagramView, Orientation};
 use lightcone_engine::Run;
@@ -39,11 +39,11 @@ pub fn ring_upcoming_event(
             width: 2.0,
             filled: true,
         },
-        TextStyle::bold(SMALL_FONT, ink).shape(
-            (at.0, at.1 + SMALL_FONT * 0.35),
-            TextAnchor::Middle,
-            "?".into(),
-        ),
+        Font::SMALL
+            .bold()
+            .in_ink(ink)
+            .centred()
+            .shape((at.0, at.1 + SMALL_FONT * 0.35), "?".into()),
     ];
     scene.items.extend(shapes.map(|shape| SceneItem {
         shape,

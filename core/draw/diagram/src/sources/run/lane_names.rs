@@ -1,21 +1,18 @@
 //! The names of the lanes, with their roles.
 
-use super::{RowLayout, THIN_LANE_SPACING};
+use super::{RunRow, THIN_LANE_SPACING};
 use crate::font::text_width;
-use crate::label_placer::Size;
 use crate::lanes::{Lane, Lanes};
-use crate::painter::{NAME_FONT, SMALL_FONT, TextStyle, truncate_to_width};
+use crate::layout::{
+    Font, NAME_FONT, NAME_GAP, NAME_MARGIN, NAME_ROW_HEIGHT, SMALL_FONT, Size, truncate_to_width,
+};
 use crate::scene::{NameHitbox, Rect, Shape};
 use crate::theme::ColourRole;
 use crate::{DiagramView, Orientation};
 
-/// The height of the row of names when time runs downwards.
-const ROW_HEIGHT: f32 = 44.0;
 /// The widest column of names, in pixels and as a share of the picture.
 const COLUMN_MAX: (f32, f32) = (190.0, 0.34);
-/// The room before a name, after it, and for the chevron that opens or closes a group.
-const MARGIN: f32 = 6.0;
-const GAP: f32 = 14.0;
+/// The room for the chevron that opens or closes a group.
 const CHEVRON_PX: f32 = 12.0;
 const SUBJECT_PX_MAX: f32 = 60.0;
 /// Lanes need this distance to have a second line under their names.
@@ -34,14 +31,14 @@ fn subjects_extent(lanes: &Lanes) -> f32 {
         .filter_map(|lane| lane.track.as_ref())
         .filter(|row| !row.label.is_empty());
     labels
-        .map(|row| text_width(&row.label, SMALL_FONT, false).min(SUBJECT_PX_MAX) + MARGIN)
+        .map(|row| text_width(&row.label, SMALL_FONT, false).min(SUBJECT_PX_MAX) + NAME_MARGIN)
         .fold(0.0, f32::max)
 }
 
 /// Room for the names before the start of the axis.
 pub(super) fn names_extent(lanes: &Lanes, view: &DiagramView) -> f32 {
     if view.orientation == Orientation::Down {
-        return ROW_HEIGHT;
+        return NAME_ROW_HEIGHT;
     }
     let width = |lane: &Lane| {
         let chevron = if has_chevron(lane, view) {
@@ -55,12 +52,15 @@ pub(super) fn names_extent(lanes: &Lanes, view: &DiagramView) -> f32 {
             false,
         ))
     };
-    (lanes.all.iter().map(width).fold(0.0, f32::max) + subjects_extent(lanes) + MARGIN + GAP)
+    (lanes.all.iter().map(width).fold(0.0, f32::max)
+        + subjects_extent(lanes)
+        + NAME_MARGIN
+        + NAME_GAP)
         .min(view.width * COLUMN_MAX.1)
         .min(COLUMN_MAX.0)
 }
 
-impl RowLayout<'_> {
+impl RunRow<'_> {
     pub(super) fn draw_lane_names(&mut self) {
         for (i, lane) in self.content.lanes.all.clone().iter().enumerate() {
             if !lane.is_continuation {
@@ -83,11 +83,11 @@ impl RowLayout<'_> {
             .track_spacing
             .filter(|_| self.painter.is_vertical());
         let text = truncate_to_width(subject, SMALL_FONT, false, across.unwrap_or(SUBJECT_PX_MAX));
-        let Size { w, h } = self.painter.text_size(&text, TextStyle::MUTED);
+        let Size { w, h } = self.painter.text_size(&text, Font::MUTED);
         let gap = if self.painter.is_vertical() {
             1.0
         } else {
-            MARGIN
+            NAME_MARGIN
         };
         let rect = Rect {
             x: self.plot.x - gap - w,
@@ -95,11 +95,7 @@ impl RowLayout<'_> {
             w,
             h,
         };
-        self.painter.add_unclipped(
-            self.painter.text_shape(rect, None, text, TextStyle::MUTED),
-            ColourRole::Muted,
-            1.0,
-        );
+        self.painter.write_unclipped(rect, text, Font::MUTED);
     }
 
     fn draw_lane_name(&mut self, number: usize, lane: &Lane) {
@@ -121,58 +117,28 @@ impl RowLayout<'_> {
                 .marks
                 .iter()
                 .any(|mark| tracks.contains(&mark.lane) && mark.id < self.frame.position);
-        let style = TextStyle::bold(
-            size,
-            if lane.is_thin || is_idle {
-                ColourRole::Muted
-            } else {
-                ColourRole::Text
-            },
-        );
+        let style = Font::NAME.sized(size).in_ink(if lane.is_thin || is_idle {
+            ColourRole::Muted
+        } else {
+            ColourRole::Text
+        });
         let available_px = if is_vertical {
             breadth - 6.0
         } else {
-            self.plot.x - MARGIN - 8.0 - subjects_extent(&self.content.lanes)
+            self.plot.x - NAME_MARGIN - 8.0 - subjects_extent(&self.content.lanes)
         };
         let name = truncate_to_width(&lane.name, size, true, available_px);
         let has_subtitle =
             !lane.subtitle.is_empty() && !lane.is_thin && breadth >= SUBTITLE_SPACING_MIN;
-        let subtitle = has_subtitle
-            .then(|| truncate_to_width(&lane.subtitle, SMALL_FONT, false, available_px));
         let (shortened, name_width) = (name != lane.name, text_width(&name, size, true));
-        let lines = [
-            (Some(name), style, if has_subtitle { -7.0 } else { 0.0 }),
-            (subtitle, TextStyle::MUTED, 8.0),
-        ];
-        for (text, style, offset) in lines {
-            let Some(text) = text else { continue };
-            let Size { w, h } = self.painter.text_size(&text, style);
-            let shape = match is_vertical {
-                true => self.painter.text_shape(
-                    Rect::around((ROW_HEIGHT / 2.0 - 4.0 + offset, y), w, h),
-                    None,
-                    text,
-                    style,
-                ),
-                false => self.painter.text_shape(
-                    Rect {
-                        x: MARGIN,
-                        y: y + offset - h / 2.0,
-                        w,
-                        h,
-                    },
-                    Some(0.0),
-                    text,
-                    style,
-                ),
-            };
-            self.painter.add_unclipped(shape, style.ink, 1.0);
+        let offset = if has_subtitle { -7.0 } else { 0.0 };
+        self.painter.write_name(y, offset, name, style);
+        if has_subtitle {
+            let subtitle = truncate_to_width(&lane.subtitle, SMALL_FONT, false, available_px);
+            self.painter.write_name(y, 8.0, subtitle, Font::MUTED);
         }
         if has_chevron(lane, self.view) {
-            let (x, y) = (
-                MARGIN + name_width + 8.0,
-                y + if has_subtitle { -7.0 } else { 0.0 },
-            );
+            let (x, y) = (NAME_MARGIN + name_width + 8.0, y + offset);
             let points = if lane.is_group {
                 vec![(x - 2.0, y - 4.0), (x + 2.0, y), (x - 2.0, y + 4.0)]
             } else {
@@ -181,13 +147,10 @@ impl RowLayout<'_> {
             self.painter
                 .add_unclipped(Shape::Path { points, width: 1.6 }, ColourRole::Text, 1.0);
         }
-        let rect = Rect {
-            x: 0.0,
-            y: y - breadth / 2.0,
-            w: self.plot.x - 4.0,
-            h: breadth,
-        }
-        .padded(0.0, y - self.lane_y(number));
+        let rect = self
+            .painter
+            .name_area(y, breadth)
+            .padded(0.0, y - self.lane_y(number));
         self.painter.scene.names.push(NameHitbox {
             node: lane.node,
             rect,

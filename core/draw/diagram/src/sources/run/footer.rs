@@ -1,10 +1,10 @@
 //! Collects what the legend and the note of a diagram say.
 
-use super::RowLayout;
+use super::RunRow;
 use crate::Axis;
 use crate::content::WITHIN_GROUP;
+use crate::layout::{ArrowEnd, ArrowLine};
 use crate::legend::LegendSymbol;
-use crate::painter::{ArrowEnd, ArrowLine};
 use lightcone_base::format::pluralize;
 use lightcone_trace::hints::Stroke;
 use lightcone_trace::{NodeId, RecordKind};
@@ -14,7 +14,7 @@ use lightcone_trace::{NodeId, RecordKind};
 const IDLE_NAMED_MAX: usize = 2;
 const ENTRIES_NAMED_MAX: usize = 4;
 
-impl RowLayout<'_> {
+impl RunRow<'_> {
     pub(super) fn describe_symbols(&mut self, lines: &[ArrowLine]) {
         let spots = || {
             self.spots

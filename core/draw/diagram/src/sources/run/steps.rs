@@ -1,9 +1,9 @@
 //! The numbers of a scenario's steps, and the lines at which rules are violated.
 
-use super::RowLayout;
-use crate::label_placer::{FORBIDDEN, Size};
+use super::RunRow;
+use crate::KeyEvent;
+use crate::layout::{FORBIDDEN, Font, Size};
 use crate::marks::point_before_end;
-use crate::painter::{SMALL_FONT, TextStyle};
 use crate::scene::{EventHitbox, Point, Rect, Shape, ShapeOwner};
 use crate::theme::ColourRole;
 use lightcone_trace::{Action, RecordId, RecordKind};
@@ -24,7 +24,7 @@ struct PlacedNumber {
     mark: Option<usize>,
 }
 
-impl RowLayout<'_> {
+impl RunRow<'_> {
     fn starts_section(&self, id: RecordId) -> bool {
         self.view
             .overview()
@@ -56,102 +56,90 @@ impl RowLayout<'_> {
 
     /// Draws the steps and violations. Returns the marks whose callouts it has written.
     pub(super) fn draw_steps(&mut self) -> Vec<usize> {
-        let violations: Vec<_> = self
-            .run
-            .violations()
-            .into_iter()
-            .filter(|violation| self.content.records.contains(&violation.id))
-            .collect();
-        let is_step = |id: RecordId| self.view.excerpt.has(id);
-        // Further violations are mostly consequences of the first.
-        let drawn = violations
-            .iter()
-            .enumerate()
-            .filter(|&(n, violation)| n == 0 || is_step(violation.id));
-        let drawn: Vec<(RecordId, &str)> = drawn
-            .map(|(_, violation)| (violation.id, violation.rule))
-            .collect();
-        let in_headings: Vec<usize> = if self.has_columns() {
-            (0..self.spots.len())
-                .filter_map(|mark| self.step_in_heading(mark))
-                .collect()
-        } else {
-            Vec::new()
-        };
-        let (mut numbers, mut written) = (Vec::new(), Vec::new());
-        for (number, event) in self
-            .view
-            .excerpt
-            .events
-            .iter()
-            .enumerate()
-            .filter(|(number, _)| !in_headings.contains(number))
-        {
-            // Its sentence names the event, and a number beside it would look like a Lamport clock.
-            if self.index.hints.run.features_clocks
-                && event.is_automatic()
-                && event.user_name(self.run).is_some()
-            {
-                continue;
-            }
-            let is_in_heading = self.starts_section(event.id);
-            if is_in_heading
-                && event.is_automatic()
-                && self.trace.record(event.id).kind != RecordKind::Violation
-            {
-                continue;
-            }
-            if let Some(at) = self
-                .locate_step(event.id)
-                .filter(|_| self.view.excerpt.numbered && !is_in_heading)
-            {
-                let (centre, mark) = (self.place_number(at), self.content.mark_of(event.id));
-                numbers.push(PlacedNumber {
-                    step: number,
-                    at,
-                    centre,
-                    mark,
-                });
-            }
-        }
+        let numbers = self.place_numbers();
         for at_one_event in numbers.chunk_by(|a, b| a.at == b.at) {
             // They are read from left to right, whichever got the better place.
             let mut centres: Vec<Point> = at_one_event.iter().map(|number| number.centre).collect();
             centres.sort_by(|a, b| a.0.total_cmp(&b.0));
-            at_one_event
-                .iter()
-                .zip(centres)
-                .for_each(|(number, centre)| self.draw_number(centre, number.step));
-        }
-        let spec = self.run.scenario().lab.spec();
-        for &(id, rule) in &drawn {
-            if let Some((x, _)) = if self.view.excerpt.has(id) {
-                Some((self.projection.x_of(id), 0.0))
-            } else {
-                self.locate_step(id)
-            } {
-                self.write_violation(x, format!("rule “{}” violated", spec.plain_name(rule)));
+            for (number, centre) in at_one_event.iter().zip(centres) {
+                self.draw_number(centre, number.step);
             }
         }
-        if let Some(rule) = self
-            .view
-            .excerpt
-            .eventual_violation
-            .filter(|_| self.is_last_row)
-        {
-            self.write_violation(
-                self.plot_end(),
-                format!("rule “{}” violated in the end", spec.plain_name(rule)),
-            );
-        }
+        self.draw_violations();
+        let mut written = Vec::new();
         for PlacedNumber { centre, mark, .. } in numbers {
-            if let Some(mark) = mark.filter(|mark| !written.contains(mark))
+            if let Some(mark) = mark
+                && !written.contains(&mark)
                 && self.write_callout(centre, mark)
             {
                 written.push(mark);
             }
         }
         written
+    }
+
+    /// Finds places for the numbers that stand beside their events.
+    fn place_numbers(&mut self) -> Vec<PlacedNumber> {
+        let mut in_columns = Vec::new();
+        if self.has_columns() {
+            in_columns.extend((0..self.spots.len()).filter_map(|mark| self.step_in_heading(mark)));
+        }
+        let mut numbers = Vec::new();
+        for (step, event) in self.view.excerpt.events.iter().enumerate() {
+            if in_columns.contains(&step) || self.is_identified_otherwise(event) {
+                continue;
+            }
+            if let Some(at) = self.locate_step(event.id)
+                && self.view.excerpt.numbered
+                && !self.starts_section(event.id)
+            {
+                numbers.push(PlacedNumber {
+                    step,
+                    at,
+                    centre: self.place_number(at),
+                    mark: self.content.mark_of(event.id),
+                });
+            }
+        }
+        numbers
+    }
+
+    /// Whether a step needs neither a number nor a line among the lanes.
+    fn is_identified_otherwise(&self, event: &KeyEvent) -> bool {
+        if !event.is_automatic() {
+            return false;
+        }
+        // Its sentence names the event, and a number beside it would look like a Lamport clock.
+        if self.index.hints.run.features_clocks && event.user_name(self.run).is_some() {
+            return true;
+        }
+        self.starts_section(event.id) && self.trace.record(event.id).kind != RecordKind::Violation
+    }
+
+    fn draw_violations(&mut self) {
+        let spec = self.run.scenario().lab.spec();
+        let mut violations = self.run.violations();
+        violations.retain(|violation| self.content.records.contains(&violation.id));
+        for (n, violation) in violations.iter().enumerate() {
+            let x = if self.view.excerpt.has(violation.id) {
+                self.projection.x_of(violation.id)
+            } else if n == 0
+                && let Some((x, _)) = self.locate_step(violation.id)
+            {
+                x
+            } else {
+                // Further violations are mostly consequences of the first.
+                continue;
+            };
+            let rule = spec.plain_name(violation.rule);
+            self.write_violation(x, format!("rule “{rule}” violated"));
+        }
+        if self.is_last_row
+            && let Some(rule) = self.view.excerpt.eventual_violation
+        {
+            let text = format!("rule “{}” violated in the end", spec.plain_name(rule));
+            self.write_violation(self.plot_end(), text);
+        }
     }
 
     /// Where a step is, if it is in this row. One that has no mark on a lane gets a line across the
@@ -322,7 +310,7 @@ impl RowLayout<'_> {
         let Some(text) = &self.content.marks[mark].callout else {
             return false;
         };
-        let style = TextStyle::bold(SMALL_FONT, ColourRole::Text).with_halo();
+        let style = Font::SMALL.bold().with_halo();
         let (Size { w, h }, gap) = (self.painter.text_size(text, style), NUMBER_RADIUS + 5.0);
         let places = [(number.0 + gap, 0.0), (number.0 - gap - w, 0.1)].map(|(x, cost)| {
             (
@@ -335,15 +323,12 @@ impl RowLayout<'_> {
                 cost,
             )
         });
-        let place = self.painter.placer.place(&mut places.into_iter(), 1.2);
-        place
-            .inspect(|rect| self.painter.write(*rect, text.clone(), style))
-            .is_some()
+        self.painter.write_cheapest(places, 1.2, text, style)
     }
 
     /// A violation concerns all lanes, so its text may go anywhere across them.
     fn write_violation(&mut self, x: f32, text: String) {
-        let style = TextStyle::bold(SMALL_FONT, ColourRole::Bad).with_halo();
+        let style = Font::SMALL.bold().in_ink(ColourRole::Bad).with_halo();
         let (Size { w, h }, plot) = (self.painter.text_size(&text, style), self.plot);
         if !self.is_in_row(x) {
             return;
@@ -358,7 +343,7 @@ impl RowLayout<'_> {
             (x - 140.0 - w, 1.5),
         ];
         let rows = (0..(plot.h / 4.0) as u32).map(|row| 4.0 * row as f32);
-        let mut places = rows.flat_map(|dy| {
+        let places = rows.flat_map(|dy| {
             xs.map(|(left, cost)| {
                 (
                     Rect {
@@ -371,8 +356,6 @@ impl RowLayout<'_> {
                 )
             })
         });
-        if let Some(rect) = self.painter.placer.place(&mut places, FORBIDDEN) {
-            self.painter.write(rect, text, style);
-        }
+        self.painter.write_cheapest(places, FORBIDDEN, &text, style);
     }
 }

@@ -1,13 +1,14 @@
 //! Marks, chips and the clocks beside them.
 
+use super::geometry::outline_points;
 use super::{
-    BAR_WIDTH, CHIP_GAP, FAINT_ALPHA, LABEL_FONT, MARK_SPACING, Painter, SMALL_FONT, TextStyle,
+    BAR_WIDTH, CHIP_GAP, FAINT_ALPHA, FORBIDDEN, Font, LABEL_FONT, MARK_SPACING, Painter,
+    SMALL_FONT, Size,
 };
 use crate::content::Clock;
 use crate::font::text_width;
-use crate::label_placer::{FORBIDDEN, Size};
 use crate::marks::{mark_shapes, rounded_rect};
-use crate::scene::{Point, Rect, Shape};
+use crate::scene::{EventHitbox, Point, Rect, Shape, ShapeOwner};
 use crate::theme::ColourRole;
 use lightcone_trace::RecordKind;
 use lightcone_trace::hints::Hue;
@@ -25,7 +26,7 @@ pub(crate) fn chip_width(text: &str) -> f32 {
 
 /// A mark and its place.
 #[derive(Clone, Debug)]
-pub(crate) struct MarkSpot {
+pub struct MarkSpot {
     pub(crate) kind: RecordKind,
     pub(crate) lane: usize,
     /// Its position on the axis.
@@ -41,6 +42,32 @@ pub(crate) struct MarkSpot {
     pub(crate) pin: Option<Point>,
     /// The extent of its clock along the axis.
     pub(crate) clock_px: f32,
+}
+
+impl MarkSpot {
+    /// A plain mark on its lane.
+    pub fn new(kind: RecordKind, lane: usize, at: Point, ink: ColourRole) -> MarkSpot {
+        MarkSpot {
+            kind,
+            lane,
+            x: at.0,
+            at,
+            ink,
+            alpha: 1.0,
+            is_faint: false,
+            chip: None,
+            pin: None,
+            clock_px: 0.0,
+        }
+    }
+}
+
+/// The reasons for rings around a mark.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Emphasis {
+    pub(crate) is_selected: bool,
+    pub(crate) is_wrong: bool,
+    pub(crate) is_found: bool,
 }
 
 impl Painter {
@@ -191,7 +218,21 @@ impl Painter {
         }
     }
 
-    pub(crate) fn draw_mark(&mut self, spot: &MarkSpot) {
+    /// Draws a mark that stands for one event and needs no arranging.
+    pub(crate) fn draw_event(&mut self, id: u32, spot: &MarkSpot, emphasis: Emphasis) {
+        self.owner = Some(ShapeOwner::Event(id));
+        self.draw_mark(spot);
+        self.draw_rings(spot, emphasis);
+        self.owner = None;
+        self.placer.reserve(self.spot_rect(spot));
+        self.scene.events.push(EventHitbox {
+            id,
+            at: spot.at,
+            folded: false,
+        });
+    }
+
+    pub fn draw_mark(&mut self, spot: &MarkSpot) {
         if let Some(text) = &spot.chip {
             if let Some(at) = spot.pin {
                 self.draw_mark(&MarkSpot {
@@ -205,7 +246,7 @@ impl Painter {
             return self.write(
                 rect,
                 text.clone(),
-                TextStyle::bold(LABEL_FONT, ColourRole::Paper),
+                Font::PLAIN.bold().in_ink(ColourRole::Paper),
             );
         }
         let (r, alpha) = (
@@ -266,30 +307,36 @@ impl Painter {
         );
     }
 
-    /// Draws a ring around a mark, `distance` pixels away from it.
-    pub(crate) fn draw_ring(&mut self, spot: &MarkSpot, distance: f32, ink: ColourRole) {
-        let rect = self.spot_rect(spot).padded(distance, distance);
-        if spot.chip.is_some() {
-            self.draw_outline(rect, 6.0, ink);
-        } else {
-            self.add(
-                Shape::Ring {
-                    at: spot.at,
-                    r: rect.w / 2.0,
-                    width: 2.0,
-                    filled: false,
-                },
-                ink,
-                1.0,
-            );
+    pub(crate) fn draw_rings(&mut self, spot: &MarkSpot, emphasis: Emphasis) {
+        let inks = [
+            emphasis.is_selected.then_some(ColourRole::Accent),
+            emphasis.is_wrong.then_some(ColourRole::Bad),
+            emphasis.is_found.then_some(ColourRole::Future),
+        ];
+        for (n, ink) in inks.into_iter().flatten().enumerate() {
+            let distance = 4.0 + 3.5 * n as f32;
+            let rect = self.spot_rect(spot).padded(distance, distance);
+            if spot.chip.is_some() {
+                self.draw_outline(rect, ink);
+            } else {
+                self.add(
+                    Shape::Ring {
+                        at: spot.at,
+                        r: rect.w / 2.0,
+                        width: 2.0,
+                        filled: false,
+                    },
+                    ink,
+                    1.0,
+                );
+            }
+            self.placer.add_area(rect.padded(1.0, 1.0), 3.5);
         }
     }
 
-    pub(crate) fn draw_outline(&mut self, rect: Rect, radius: f32, ink: ColourRole) {
-        if let Shape::Polygon(mut points) = rounded_rect(rect, radius) {
-            points.push(points[0]);
-            self.add(Shape::Path { points, width: 2.0 }, ink, 1.0);
-        }
+    pub(crate) fn draw_outline(&mut self, rect: Rect, ink: ColourRole) {
+        let points = outline_points(rect, 6.0);
+        self.add(Shape::Path { points, width: 2.0 }, ink, 1.0);
     }
 
     /// Draws a number in a disc, which gets wider from three digits on.
@@ -308,7 +355,7 @@ impl Painter {
         self.write(
             Rect::around(at, 1.0, 1.0),
             text,
-            TextStyle::bold(SMALL_FONT, ColourRole::Paper),
+            Font::SMALL.bold().in_ink(ColourRole::Paper),
         );
     }
 
@@ -399,10 +446,10 @@ impl Painter {
         }
         if !clock.name.is_empty() {
             let is_alone = clock.runs.is_empty();
-            let style = TextStyle {
+            let style = Font {
                 size: clock.name_size(),
                 bold: is_alone,
-                ..TextStyle::MUTED
+                ..Font::MUTED
             };
             // On the same baseline as the timestamp.
             let lowered = (clock.size - style.size) * 0.35;
@@ -437,10 +484,10 @@ impl Painter {
             } else {
                 ColourRole::Muted
             };
-            let style = TextStyle {
+            let style = Font {
                 size: clock.size,
                 bold: *bold,
-                ..TextStyle::MUTED
+                ..Font::MUTED
             };
             let start = (clock.runs.len() > 1 || indent > 0.0).then_some(indent);
             self.add(

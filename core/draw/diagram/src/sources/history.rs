@@ -12,9 +12,8 @@ mod visible_range;
 
 pub use figure::HistoryFigure;
 
-use super::{RIGHT_MARGIN, RULER_HEIGHT};
 use crate::font::text_width;
-use crate::painter::{NameColumn, SMALL_FONT, truncate_to_width};
+use crate::layout::{NameColumn, RIGHT_MARGIN, RULER_HEIGHT, SMALL_FONT, truncate_to_width};
 use crate::scene::{Point, Rect, Scene};
 use axis::HistoryAxis;
 use draw::Window;

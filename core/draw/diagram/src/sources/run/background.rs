@@ -1,11 +1,11 @@
 //! What lies behind the arrows: lanes with their bands, partitions, light cones, and the density of
 //! a crowded view.
 
-use super::RowLayout;
+use super::RunRow;
 use crate::index::has_mark;
+use crate::layout::{BandSpan, MarkSpot, SMALL_FONT};
 use crate::overview::bands::drawn_bands;
-use crate::painter::{BandSpan, MarkSpot, SMALL_FONT};
-use crate::scene::{EventHitbox, Rect, Shape, ShapeOwner};
+use crate::scene::{Rect, Shape};
 use crate::theme::ColourRole;
 use lightcone_trace::causality::happened_before;
 use lightcone_trace::hints::{BandHint, BandShape, Hue};
@@ -19,7 +19,7 @@ const SLIVER_PX_MAX: f32 = 24.0;
 /// A dense view draws at most this many faults and search hits.
 const DENSE_MARKS_MAX: usize = 400;
 
-impl RowLayout<'_> {
+impl RunRow<'_> {
     pub(super) fn draw_lanes(&mut self) {
         for lane in 0..self.content.lanes.all.len() {
             let is_thin = self.content.lanes.all[lane].is_thin;
@@ -274,27 +274,8 @@ impl RowLayout<'_> {
             return;
         };
         let at = (self.projection.x_of(id), self.lane_y(lane));
-        let spot = MarkSpot {
-            kind: record.kind,
-            lane,
-            x: at.0,
-            at,
-            ink: ColourRole::Text,
-            alpha: 1.0,
-            is_faint: false,
-            chip: None,
-            pin: None,
-            clock_px: 0.0,
-        };
-        self.painter.owner = Some(ShapeOwner::Event(id));
-        self.painter.draw_mark(&spot);
-        self.draw_rings(&spot, &|ringed| ringed == id);
-        self.painter.owner = None;
-        self.painter.placer.reserve(self.painter.spot_rect(&spot));
-        self.painter.scene.events.push(EventHitbox {
-            id,
-            at,
-            folded: false,
-        });
+        let spot = MarkSpot::new(record.kind, lane, at, ColourRole::Text);
+        self.painter
+            .draw_event(id, &spot, self.emphasis(&|other| other == id));
     }
 }

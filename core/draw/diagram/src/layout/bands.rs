@@ -1,10 +1,8 @@
 //! Lanes, and the bands that name a process's state.
 
-use super::{BAND_FONT, Painter, SMALL_FONT, TextStyle};
-use crate::font::text_width;
-use crate::label_placer::{FORBIDDEN, Size};
+use super::{BAND_FONT, FORBIDDEN, Font, Painter, SMALL_FONT, Size};
 use crate::marks::rounded_rect;
-use crate::scene::{Rect, Shape, TextAnchor};
+use crate::scene::{Rect, Shape};
 use crate::theme::ColourRole;
 use lightcone_trace::hints::{BandHint, BandShape, Hue};
 use std::sync::Arc;
@@ -37,6 +35,21 @@ impl BandSpan {
             BandShape::Solid => ColourRole::ink(self.hint.hue),
             _ if self.is_darker => ColourRole::tint(Hue::Black),
             _ => ColourRole::tint(self.hint.hue),
+        }
+    }
+
+    fn word_style(&self, band_height: f32, is_letter: bool) -> Font {
+        let is_idle = self.hint.hue == Hue::Grey;
+        let style = match self.hint.shape {
+            BandShape::Solid => Font::SMALL.in_ink(ColourRole::Paper),
+            _ if is_idle => Font::MUTED,
+            _ if band_height >= 20.0 => Font::PLAIN.sized(BAND_FONT).in_hue(self.hint.hue),
+            _ => Font::SMALL.in_hue(self.hint.hue),
+        };
+        if is_letter {
+            style.sized(LETTER_FONT).bold()
+        } else {
+            style.bold_if(!is_idle)
         }
     }
 
@@ -157,7 +170,7 @@ impl Painter {
                 footnote.split_once(' ').map_or("", |(_, rest)| rest),
             ];
             let _ = wordings.into_iter().any(|text| {
-                let Size { w, h } = self.text_size(text, TextStyle::MUTED);
+                let Size { w, h } = self.text_size(text, Font::MUTED);
                 let place = Rect {
                     x: rect.x + (rect.w - w) / 2.0,
                     y: rect.y + rect.h + 4.0,
@@ -169,7 +182,7 @@ impl Painter {
                     .place(&mut std::iter::once((place, 0.0)), 1.0)
                     .filter(|_| !text.is_empty());
                 place
-                    .inspect(|place| self.write(*place, text.into(), TextStyle::MUTED))
+                    .inspect(|place| self.write(*place, text.into(), Font::MUTED))
                     .is_some()
             });
         }
@@ -182,25 +195,8 @@ impl Painter {
         );
         let is_letter =
             text.chars().count() == 1 && text.chars().all(char::is_alphabetic) && band.h >= 20.0;
-        let style = TextStyle {
-            size: if is_letter {
-                LETTER_FONT
-            } else if band.h >= 20.0 && !is_idle && !is_solid {
-                BAND_FONT
-            } else {
-                SMALL_FONT
-            },
-            bold: !is_idle || is_letter,
-            ink: if is_solid {
-                ColourRole::Paper
-            } else if is_idle {
-                ColourRole::Muted
-            } else {
-                ColourRole::ink(span.hint.hue)
-            },
-            ..TextStyle::MUTED
-        };
-        let w = text_width(text, style.size, style.bold);
+        let style = span.word_style(band.h, is_letter);
+        let w = style.width(text);
         let bounds = self.placer.bounds;
         let (left, right) = (
             band.x.max(bounds.x) + 2.0,
@@ -278,10 +274,10 @@ impl Painter {
         } else {
             span.y + offset
         };
-        let mut word = style.shape((middle, baseline), TextAnchor::Middle, text.into());
-        if let (Shape::Text { along, .. }, true) = (&mut word, self.is_vertical()) {
-            *along = Some((0.0, 1.0));
-        }
+        let along = self.is_vertical().then_some((0.0, 1.0));
+        let word = style
+            .centred()
+            .shape_along((middle, baseline), along, text.into());
         self.add(word, style.ink, 1.0);
         true
     }

@@ -1,9 +1,10 @@
 //! The arrows of a log.
 
 use super::{LogGeometry, ScreenGeometry};
-use crate::layout::CONCURRENT_ALPHA;
+use crate::layout::{
+    ArrowEnd, ArrowLine, CONCURRENT_ALPHA, LABEL_FONT, MARK_RADIUS, truncate_to_width,
+};
 use crate::legend::{DiagramNote, LegendSymbol};
-use crate::painter::{ArrowEnd, ArrowLine, LABEL_FONT, MARK_RADIUS, truncate_to_width};
 use crate::scene::{ArrowHitbox, Point, Scene};
 use crate::theme::ColourRole;
 use lightcone_execution::{ClockKind, Execution};
@@ -277,6 +278,7 @@ impl LogGeometry {
                 in_flight: false,
                 link: false,
             },
+            bends: Vec::new(),
             end: if arrow.is_lost() {
                 ArrowEnd::Lost
             } else {

@@ -1,10 +1,9 @@
 //! The marks of events, with their rings, clocks and notes.
 
-use super::RowLayout;
+use super::RunRow;
 use crate::Axis;
 use crate::content::{Clock, Mark};
-use crate::label_placer::Size;
-use crate::painter::{MarkSpot, NAME_FONT, SMALL_FONT, TextStyle};
+use crate::layout::{Emphasis, Font, MarkSpot, Size};
 use crate::scene::{EventHitbox, Point, Rect, ShapeOwner};
 use crate::theme::ColourRole;
 use lightcone_base::format::shorten;
@@ -20,7 +19,7 @@ const CALLOUT_COST_MAX: f32 = 0.9;
 /// A note on a track may cover its lane and its band.
 const INLINE_COST_MAX: f32 = 7.5;
 
-impl RowLayout<'_> {
+impl RunRow<'_> {
     pub(super) fn place_marks(&mut self) {
         let spot = |mark: &Mark| {
             let x = self.projection.x_of(mark.id);
@@ -85,7 +84,8 @@ impl RowLayout<'_> {
                     self.painter.draw_mark(&spot);
                 }
             }
-            self.draw_rings(&spot, &|ringed| ringed == id || shared.contains(&ringed));
+            let emphasis = self.emphasis(&|other| other == id || shared.contains(&other));
+            self.painter.draw_rings(&spot, emphasis);
             self.painter.owner = None;
             let (chip, scene) = (
                 spot.chip
@@ -130,36 +130,15 @@ impl RowLayout<'_> {
         }
     }
 
-    /// Draws the rings of the records that a mark stands for.
-    pub(super) fn draw_rings(&mut self, spot: &MarkSpot, represents: &dyn Fn(RecordId) -> bool) {
+    /// The emphasis of the records that a mark stands for.
+    pub(super) fn emphasis(&self, represents: &dyn Fn(RecordId) -> bool) -> Emphasis {
         let view = self.view;
-        let selected = view
-            .chosen
-            .into_iter()
-            .flatten()
-            .chain(view.focus)
-            .chain(view.ringed.iter().copied());
-        let rings = [
-            (selected.into_iter().any(represents), ColourRole::Accent),
-            (view.lit.iter().copied().any(represents), ColourRole::Bad),
-            (
-                view.hits.iter().copied().any(represents),
-                ColourRole::Future,
-            ),
-        ];
-        for (n, (_, ink)) in rings
-            .into_iter()
-            .filter(|(applies, _)| *applies)
-            .enumerate()
-        {
-            let distance = 4.0 + 3.5 * n as f32;
-            self.painter.draw_ring(spot, distance, ink);
-            self.painter.placer.add_area(
-                self.painter
-                    .spot_rect(spot)
-                    .padded(distance + 1.0, distance + 1.0),
-                3.5,
-            );
+        let includes = |ids: &[RecordId]| ids.iter().copied().any(represents);
+        let mut chosen = view.chosen.into_iter().flatten().chain(view.focus);
+        Emphasis {
+            is_selected: chosen.any(represents) || includes(&view.ringed),
+            is_wrong: includes(&view.lit),
+            is_found: includes(&view.hits),
         }
     }
 
@@ -222,12 +201,8 @@ impl RowLayout<'_> {
                 .and_then(|id| Some(self.spots[self.content.mark_of(id)?].at))
                 .filter(|at| self.is_in_row(at.0))
             {
-                self.painter.write_beside(
-                    at,
-                    letter,
-                    TextStyle::bold(NAME_FONT, ColourRole::Accent),
-                    10.0,
-                );
+                self.painter
+                    .write_beside(at, letter, Font::NAME.in_ink(ColourRole::Accent), 10.0);
             }
         }
     }
@@ -245,15 +220,15 @@ impl RowLayout<'_> {
                 continue;
             }
             if let Some(note) = &mark.note {
-                let style = TextStyle {
+                let style = Font {
                     alpha: spot.alpha,
-                    ..TextStyle::MUTED
+                    ..Font::MUTED
                 };
                 let Size { w, h } = self.painter.text_size(note, style);
                 // Above or below a track, the note would seem to belong to the next one.
                 let is_on_track = self.painter.track_spacing.is_some()
                     && self.content.lanes.all[mark.lane].track.is_some();
-                let mut inline = [9.0, 28.0].into_iter().filter(|_| is_on_track).map(|dx| {
+                let inline = [9.0, 28.0].into_iter().filter(|_| is_on_track).map(|dx| {
                     (
                         Rect {
                             x: spot.at.0 + dx,
@@ -264,8 +239,10 @@ impl RowLayout<'_> {
                         0.0,
                     )
                 });
-                if let Some(rect) = self.painter.placer.place(&mut inline, INLINE_COST_MAX) {
-                    self.painter.write(rect, note.clone(), style);
+                if self
+                    .painter
+                    .write_cheapest(inline, INLINE_COST_MAX, note, style)
+                {
                     continue;
                 }
                 let _ = self
@@ -292,9 +269,9 @@ impl RowLayout<'_> {
                 .as_ref()
                 .filter(|_| (is_wanted || !has_steps) && !written.contains(&i))
             {
-                let style = TextStyle {
+                let style = Font {
                     alpha: spot.alpha,
-                    ..TextStyle::bold(SMALL_FONT, ColourRole::Text)
+                    ..Font::SMALL.bold()
                 };
                 self.painter
                     .write_beside(spot.at, callout, style, CALLOUT_COST_MAX);

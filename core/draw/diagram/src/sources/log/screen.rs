@@ -2,9 +2,11 @@
 
 use super::{LogGeometry, LogViewport};
 use crate::font::text_width;
-use crate::layout::{CONCURRENT_ALPHA, RIGHT_MARGIN, RULER_HEIGHT};
-use crate::painter::{NameColumn, Painter, SMALL_FONT, truncate_to_width};
-use crate::scene::{GapHitbox, Point, Rect, Shape};
+use crate::layout::{
+    CONCURRENT_ALPHA, NameColumn, Painter, RIGHT_MARGIN, RULER_HEIGHT, SMALL_FONT, TICK_GAP,
+    truncate_to_width,
+};
+use crate::scene::{GapHitbox, Point, Rect};
 use crate::theme::ColourRole;
 use lightcone_execution::{Band, ClockKind, EventOrder, Execution};
 use lightcone_trace::hints::Hue;
@@ -168,15 +170,14 @@ impl<'a> ScreenGeometry<'a> {
         }
     }
 
-    /// Draws each fold as a grey column with its number of events. Returns the x ranges of the
-    /// labels.
+    /// Draws each fold as a grey column with its number of events.
     fn draw_gaps(
         &self,
         painter: &mut Painter,
         geometry: &LogGeometry,
         steps: &RangeInclusive<u32>,
-    ) -> Vec<(f32, f32)> {
-        let (gaps, mut label_ranges) = (geometry.axis.gaps(), Vec::<(f32, f32)>::new());
+    ) {
+        let gaps = geometry.axis.gaps();
         let later = &gaps[gaps.partition_point(|gap| gap.to < *steps.start())..];
         for gap in later.iter().take_while(|gap| gap.from <= *steps.end()) {
             // An expanded fold keeps a mark at its start, so that it can be collapsed again.
@@ -191,15 +192,11 @@ impl<'a> ScreenGeometry<'a> {
             if !self.plot.contains((x, self.plot.y)) {
                 continue;
             }
-            painter.add(
-                Shape::Fill(Rect {
-                    x: x - w / 2.0,
-                    w,
-                    ..self.plot
-                }),
-                ColourRole::tint(Hue::Grey),
-                1.0,
-            );
+            painter.draw_fold(Rect {
+                x: x - w / 2.0,
+                w,
+                ..self.plot
+            });
             let count = geometry.events_in(&(gap.from..=gap.to)).len();
             let label = if gap.expanded {
                 format!("› {count} ‹")
@@ -217,15 +214,8 @@ impl<'a> ScreenGeometry<'a> {
                 from_us: u64::from(gap.from),
                 rect,
             });
-            if label_ranges
-                .last()
-                .is_none_or(|(_, right)| *right <= x - half)
-            {
-                painter.write_in_ruler(x, label);
-                label_ranges.push((x - half, x + half));
-            }
+            painter.write_in_ruler(x, label);
         }
-        label_ranges
     }
 
     /// Draws step numbers or times, lanes and host names.
@@ -236,7 +226,7 @@ impl<'a> ScreenGeometry<'a> {
         geometry: &LogGeometry,
         steps: &RangeInclusive<u32>,
     ) {
-        let mut taken = self.draw_gaps(painter, geometry, steps);
+        self.draw_gaps(painter, geometry, steps);
         // The times of a trace come from clocks that may disagree.
         let has_times =
             execution.order == EventOrder::Times && execution.clocks == ClockKind::Inferred;
@@ -262,26 +252,17 @@ impl<'a> ScreenGeometry<'a> {
                 None if step == first => format!("step {step}"),
                 None => step.to_string(),
             };
-            let (x, half) = (
-                self.x(geometry.place_of(step)),
-                text_width(&label, SMALL_FONT, false) / 2.0 + 4.0,
-            );
-            let is_free = !taken
-                .iter()
-                .any(|(left, right)| x + half > *left && x - half < *right);
-            let is_inside = x >= self.plot.x.max(half) && x + half <= self.viewport.size.0;
-            if is_free && is_inside && geometry.axis.collapsed_gap_at(step).is_none() {
-                painter.draw_tick(x, label);
-                taken.extend((step == first).then_some((x - half, x + half)));
+            if geometry.axis.collapsed_gap_at(step).is_none() {
+                painter.draw_tick(self.x(geometry.place_of(step)), label, TICK_GAP);
             }
         }
         let end = self
             .x(geometry.length() + 0.5)
             .clamp(self.plot.x, self.plot.x + self.plot.w);
+        for (host, y) in self.visible_lanes() {
+            painter.draw_named_lane(&self.shared.names, host as usize, y, end);
+        }
         // Each change between clipped and unclipped shapes costs a layer in a PNG.
-        self.visible_lanes()
-            .for_each(|(host, y)| painter.draw_name(&self.shared.names, host as usize, y));
-        self.visible_lanes()
-            .for_each(|(_, y)| painter.draw_lane(y, self.plot.x, end, 1.0));
+        painter.scene.items.sort_by_key(|item| item.clipped);
     }
 }

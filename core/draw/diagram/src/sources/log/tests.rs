@@ -76,7 +76,7 @@ fn random_log(seed: u64, events: usize) -> Execution {
 }
 
 /// The texts of a scene. Panics if two overlap, or one leaves the picture.
-pub(in crate::layout) fn separate_texts(scene: &Scene) -> Vec<&str> {
+pub(in crate::sources) fn separate_texts(scene: &Scene) -> Vec<&str> {
     let mut texts: Vec<(Rect, &str)> = Vec::new();
     for item in &scene.items {
         let Shape::Text {

@@ -1,8 +1,7 @@
 //! The bands of a log: roles, terms or whatever word the user chose.
 
 use super::{LogGeometry, ScreenGeometry};
-use crate::label_placer::FORBIDDEN;
-use crate::painter::{BandSpan, Painter, SMALL_FONT, TextStyle};
+use crate::layout::{BandSpan, FORBIDDEN, Font, Painter};
 use crate::theme::ColourRole;
 use lightcone_execution::{Band, BandTone};
 use lightcone_trace::hints::{BandHint, Hue};
@@ -76,7 +75,7 @@ pub(super) fn label_band(painter: &mut Painter, span: &BandSpan) {
         painter.write_beside(
             at,
             &span.hint.wordings[0],
-            TextStyle::bold(SMALL_FONT, ink),
+            Font::SMALL.bold().in_ink(ink),
             FORBIDDEN,
         );
     }

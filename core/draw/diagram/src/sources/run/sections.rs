@@ -1,11 +1,10 @@
 //! The steps of an overview: their headings, the frames of open ones, and folded columns.
 
-use super::{RIGHT_MARGIN, RowLayout};
+use super::{RIGHT_MARGIN, RunRow};
 use crate::font::text_width;
-use crate::marks::rounded_rect;
+use crate::layout::{Font, SMALL_FONT};
 use crate::overview::{OverviewPlan, Section, StepDetail};
-use crate::painter::{SMALL_FONT, TextStyle};
-use crate::scene::{EventHitbox, GapHitbox, Rect, TextAnchor};
+use crate::scene::{EventHitbox, GapHitbox, Rect};
 use crate::theme::ColourRole;
 use lightcone_trace::hints::Hue;
 
@@ -16,7 +15,7 @@ const NUMBER_PX: f32 = 24.0;
 const LINE_YS: [f32; 2] = [13.0, 28.0];
 const CLOSE: &str = "Close";
 
-impl RowLayout<'_> {
+impl RunRow<'_> {
     pub(super) fn draw_sections(&mut self, plan: &OverviewPlan) {
         let known = plan
             .sections
@@ -47,8 +46,7 @@ impl RowLayout<'_> {
             } else if section.detail == StepDetail::Folded
                 && let Some(column) = self.clipped_column(x, last, self.plot.y, bottom)
             {
-                self.painter
-                    .add(rounded_rect(column, 4.0), ColourRole::tint(Hue::Grey), 0.55);
+                self.painter.draw_fold(column);
                 self.painter.scene.folds.push(GapHitbox {
                     from_us: i as u64,
                     rect: column,
@@ -77,16 +75,14 @@ impl RowLayout<'_> {
             if let Some((lanes, _)) = mark.bar.as_ref().filter(|_| self.is_in_row(spot.x))
                 && let Some(caption) = plan.bars[&mark.id].caption
             {
-                let size = self.painter.text_size(caption, TextStyle::MUTED);
+                let size = self.painter.text_size(caption, Font::MUTED);
                 let y = self.lane_y(lanes[lanes.len() - 1])
                     + self.painter.band_half()
                     + 3.0
                     + size.h / 2.0;
-                let mut place =
-                    std::iter::once((Rect::around((spot.x, y), size.w + OVERHANG, size.h), 0.0));
-                if let Some(rect) = self.painter.placer.place(&mut place, 0.9) {
-                    self.painter.write(rect, caption.into(), TextStyle::MUTED);
-                }
+                let place = Rect::around((spot.x, y), size.w + OVERHANG, size.h);
+                self.painter
+                    .write_cheapest([(place, 0.0)], 0.9, caption, Font::MUTED);
             }
         }
     }
@@ -138,12 +134,8 @@ impl RowLayout<'_> {
             };
             if fits {
                 self.painter.add(
-                    self.painter.text_shape(
-                        rect,
-                        Some(0.0),
-                        section.time.clone(),
-                        TextStyle::MUTED,
-                    ),
+                    self.painter
+                        .text_shape(rect, Some(0.0), section.time.clone(), Font::MUTED),
                     ColourRole::Muted,
                     1.0,
                 );
@@ -155,23 +147,14 @@ impl RowLayout<'_> {
             .into_iter()
             .find(|text| left + text_width(text, SMALL_FONT, true) < end);
         let Some(heading) = heading else { return };
-        let mut write = |x: f32, line: usize, text: &str, style: TextStyle| {
-            if x + text_width(text, style.size, style.bold) < end {
-                let shape = style.shape(
-                    (x, LINE_YS[line] + SMALL_FONT * 0.35),
-                    TextAnchor::Start,
-                    text.into(),
-                );
+        let mut write = |x: f32, line: usize, text: &str, style: Font| {
+            if x + style.width(text) < end {
+                let shape = style.shape((x, LINE_YS[line] + SMALL_FONT * 0.35), text.into());
                 self.painter.add(shape, style.ink, 1.0);
             }
         };
-        write(
-            left,
-            0,
-            heading,
-            TextStyle::bold(SMALL_FONT, ColourRole::Text),
-        );
-        write(left, 1, &section.time, TextStyle::MUTED);
+        write(left, 0, heading, Font::SMALL.bold());
+        write(left, 1, &section.time, Font::MUTED);
         let close = end - text_width(CLOSE, SMALL_FONT, false) - OVERHANG;
         if section.is_open
             && self.view.now_us.is_some()
@@ -181,9 +164,9 @@ impl RowLayout<'_> {
                 close,
                 0,
                 CLOSE,
-                TextStyle {
+                Font {
                     ink: ColourRole::Accent,
-                    ..TextStyle::MUTED
+                    ..Font::MUTED
                 },
             );
         }

@@ -1,7 +1,7 @@
 //! Arrows, and one label for each kind of message in a round.
 
-use super::{FAINT_ALPHA, LABEL_FONT, Painter, SMALL_FONT, TextStyle};
-use crate::label_placer::Size;
+use super::geometry::{centre, distance};
+use super::{FAINT_ALPHA, Font, LABEL_FONT, Painter, SMALL_FONT, Size};
 use crate::marks::{arrowhead, cross, point_before_end};
 use crate::scene::{ArrowHitbox, LabelHitbox, Point, Rect, ShapeOwner};
 use crate::theme::ColourRole;
@@ -23,7 +23,8 @@ const CROWDED_COST: f32 = 2.9;
 
 /// How an arrow ends.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(crate) enum ArrowEnd {
+#[non_exhaustive]
+pub enum ArrowEnd {
     /// With a head, this far before its end point.
     Head(f32),
     /// With a cross, because the message is lost.
@@ -32,8 +33,10 @@ pub(crate) enum ArrowEnd {
 
 /// An arrow, ready to be drawn.
 #[derive(Clone, Debug)]
-pub(crate) struct ArrowLine {
+pub struct ArrowLine {
     pub(crate) hitbox: ArrowHitbox,
+    /// The points between its ends, if it is not straight.
+    pub(crate) bends: Vec<Point>,
     pub(crate) end: ArrowEnd,
     pub(crate) ink: ColourRole,
     pub(crate) stroke: Stroke,
@@ -47,9 +50,38 @@ pub(crate) struct ArrowLine {
 }
 
 impl ArrowLine {
+    /// A black arrow without a label, through at least two points.
+    pub fn along(path: &[Point], end: ArrowEnd, stroke: Stroke) -> ArrowLine {
+        let [from, ref bends @ .., to] = *path else {
+            panic!("an arrow has two ends")
+        };
+        ArrowLine {
+            hitbox: ArrowHitbox {
+                from,
+                to,
+                ..ArrowHitbox::default()
+            },
+            bends: bends.to_vec(),
+            end,
+            ink: ColourRole::Text,
+            stroke,
+            alpha: 1.0,
+            dash: None,
+            is_heavy: false,
+            wordings: Vec::new(),
+        }
+    }
+
     fn is_minor(&self) -> bool {
         self.stroke == Stroke::Faint || self.end == ArrowEnd::Lost || self.alpha < 1.0
     }
+}
+
+/// Fits a whole number of dashes between two points, so that the pattern continues after them.
+fn fit_dash((dash, gap): (f32, f32), from: Point, to: Point) -> (f32, f32) {
+    let periods = distance(from, to) / (dash + gap);
+    let stretch = periods / periods.round().max(1.0);
+    (dash * stretch, gap * stretch)
 }
 
 /// Arrows of one kind that are under way together, and share a label.
@@ -103,7 +135,7 @@ impl Painter {
         rounds
     }
 
-    fn draw_arrow(&mut self, line: &ArrowLine) {
+    pub fn draw_arrow(&mut self, line: &ArrowLine) {
         let (ArrowHitbox { mut from, to, .. }, ink) = (line.hitbox, line.ink);
         let (width, alpha, head, dash) = match line.stroke {
             Stroke::Strong => (1.6, line.alpha, 9.0, None),
@@ -115,8 +147,21 @@ impl Painter {
             line.dash.or(dash),
         );
         self.owner = Some(ShapeOwner::Arrow(self.scene.arrows.len()));
+        for &bend in &line.bends {
+            // The last piece is straight, so that the head lines up with it.
+            if distance(bend, to) > head + self.mark_radius() {
+                self.line(
+                    [from, bend],
+                    width,
+                    dash.map(|dash| fit_dash(dash, from, bend)),
+                    ink,
+                    alpha,
+                );
+                from = bend;
+            }
+        }
         // A message from a lane to itself would vanish in the lane, so it takes a detour.
-        if (from.1 - to.1).abs() < 1.0 {
+        if line.bends.is_empty() && (from.1 - to.1).abs() < 1.0 {
             let top = (
                 f32::midpoint(from.0, to.0),
                 from.1 - (self.lane_spacing * 0.36).min(22.0),
@@ -189,12 +234,13 @@ impl Painter {
         } else {
             first.ink
         };
-        let style = TextStyle {
+        let style = Font {
             size: if is_faint { SMALL_FONT } else { LABEL_FONT },
             bold: !is_faint,
             ink,
             alpha: first.alpha.max(0.6),
             halo: true,
+            ..Font::PLAIN
         };
         let mut best: Option<(f32, Rect, &String, &ArrowLine)> = None;
         // The slowest message of a round is usually the one that matters.
@@ -244,7 +290,7 @@ impl Painter {
         };
         self.placer.reserve(rect.padded(4.0, 0.5));
         self.placer.add_area(rect.padded(14.0, 8.0), 0.2);
-        let (x, y) = (rect.x + rect.w / 2.0, rect.y + rect.h / 2.0);
+        let (x, y) = centre(rect);
         let ends = if self.is_vertical() {
             ((x, rect.y), (x, rect.y + rect.h))
         } else {

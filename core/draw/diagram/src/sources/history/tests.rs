@@ -162,7 +162,7 @@ fn a_wrapped_figure_labels_every_operation() {
                 judgements[0].operations.len(),
                 "{seed} {preset:?}"
             );
-            let mut texts = crate::layout::log::tests::separate_texts(&figure.scene);
+            let mut texts = crate::sources::log::tests::separate_texts(&figure.scene);
             for label in drawn
                 .into_iter()
                 .map(|n| operation_label(&history.operations[n]))

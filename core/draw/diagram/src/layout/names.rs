@@ -1,28 +1,28 @@
-//! What surrounds the lanes of a log or a history: their names and the ruler.
+//! The names of the lanes.
 
-use super::{NAME_FONT, Painter, TextStyle, truncate_to_width};
+use super::{Font, NAME_FONT, Painter, Size, truncate_to_width};
 use crate::font::text_width;
-use crate::scene::{NameHitbox, Rect, Shape, TextAnchor};
-use crate::theme::ColourRole;
+use crate::scene::{NameHitbox, Rect};
 use lightcone_trace::NodeId;
 use std::collections::BTreeMap;
 
 /// The widest name, in pixels and as a share of the picture.
 const NAME_MAX: (f32, f32) = (200.0, 0.27);
 /// The room before a name and after it.
-const MARGIN: f32 = 6.0;
-const GAP: f32 = 14.0;
-const TICK_BASELINE: f32 = 15.0;
+pub(crate) const NAME_MARGIN: f32 = 6.0;
+pub(crate) const NAME_GAP: f32 = 14.0;
+/// The height of the row of names when time runs downwards.
+pub(crate) const NAME_ROW_HEIGHT: f32 = 44.0;
 
 /// The names of all lanes, shortened to fit a picture.
-pub(crate) struct NameColumn {
+pub struct NameColumn {
     /// Each name, and whether it is shortened.
     names: Vec<(String, bool)>,
-    pub(crate) width: f32,
+    pub width: f32,
 }
 
 impl NameColumn {
-    pub(crate) fn new(names: &[&str], picture_width: f32) -> NameColumn {
+    pub fn new(names: &[&str], picture_width: f32) -> NameColumn {
         let short = shorten_names(names, NAME_FONT, NAME_MAX.0.min(picture_width * NAME_MAX.1));
         let widest = short
             .values()
@@ -34,7 +34,7 @@ impl NameColumn {
             .collect();
         NameColumn {
             names,
-            width: MARGIN + widest + GAP,
+            width: NAME_MARGIN + widest + NAME_GAP,
         }
     }
 }
@@ -90,51 +90,48 @@ fn collisions<'a>(short: &BTreeMap<&'a str, String>) -> Vec<Vec<&'a str>> {
 }
 
 impl Painter {
-    pub(crate) fn draw_name(&mut self, column: &NameColumn, lane: usize, y: f32) {
+    /// Draws a lane up to `end_x`, with its name from a column.
+    pub fn draw_named_lane(&mut self, column: &NameColumn, lane: usize, y: f32, end_x: f32) {
+        self.draw_lane(y, self.plot.x, end_x, 1.0);
         let (name, shortened) = column.names[lane].clone();
-        self.write_at_left(y, name, TextStyle::bold(NAME_FONT, ColourRole::Text));
-        let rect = Rect {
-            x: 0.0,
-            y: y - 12.0,
-            w: column.width - 4.0,
-            h: 24.0,
-        };
+        self.write_name(y, 0.0, name, Font::NAME);
         self.scene.names.push(NameHitbox {
             node: lane as NodeId,
-            rect,
+            rect: self.name_area(y, 24.0),
             shortened,
             toggles_group: false,
         });
     }
 
-    /// Writes a text that does not scroll, in line with the names.
-    pub(crate) fn write_at_left(&mut self, y: f32, text: String, style: TextStyle) {
-        self.add_unclipped(
-            style.shape((MARGIN, y + style.size * 0.35), TextAnchor::Start, text),
-            style.ink,
-            1.0,
-        );
+    /// Writes one line of a lane's name, `offset` pixels lower than a single line would stand.
+    pub(crate) fn write_name(&mut self, y: f32, offset: f32, text: String, style: Font) {
+        let Size { w, h } = self.text_size(&text, style);
+        if self.is_vertical() {
+            let x = NAME_ROW_HEIGHT / 2.0 - 4.0 + offset;
+            self.write_unclipped(Rect::around((x, y), w, h), text, style);
+        } else {
+            let rect = Rect {
+                x: NAME_MARGIN,
+                y: y + offset - h / 2.0,
+                w,
+                h,
+            };
+            self.add_unclipped(
+                self.text_shape(rect, Some(0.0), text, style),
+                style.ink,
+                1.0,
+            );
+        }
     }
 
-    pub(crate) fn write_in_ruler(&mut self, x: f32, text: String) {
-        self.add_unclipped(
-            TextStyle::MUTED.shape((x, TICK_BASELINE), TextAnchor::Middle, text),
-            ColourRole::Muted,
-            1.0,
-        );
-    }
-
-    /// Draws a labelled grid line.
-    pub(crate) fn draw_tick(&mut self, x: f32, label: String) {
-        let Rect { y, h, .. } = self.placer.bounds;
-        let line = Shape::Line {
-            from: (x, y),
-            to: (x, y + h - 8.0),
-            width: 1.0,
-            dash: None,
-        };
-        self.add_unclipped(line, ColourRole::Grid, 1.0);
-        self.write_in_ruler(x, label);
+    /// Where a click hits the name of a lane.
+    pub(crate) fn name_area(&self, y: f32, breadth: f32) -> Rect {
+        Rect {
+            x: 0.0,
+            y: y - breadth / 2.0,
+            w: self.plot.x - 4.0,
+            h: breadth,
+        }
     }
 }
 

@@ -1,0 +1,40 @@
+//! Points and lines, in pixels.
+
+use crate::marks::rounded_rect;
+use crate::scene::{Point, Rect, Shape};
+
+pub fn distance(a: Point, b: Point) -> f32 {
+    let (dx, dy) = (b.0 - a.0, b.1 - a.1);
+    (dx * dx + dy * dy).sqrt()
+}
+
+/// Linear interpolation.
+pub fn lerp(a: Point, b: Point, fraction: f32) -> Point {
+    (a.0 + (b.0 - a.0) * fraction, a.1 + (b.1 - a.1) * fraction)
+}
+
+/// The unit vector from one point to another.
+pub fn direction(from: Point, to: Point) -> Point {
+    let length = distance(from, to).max(0.001);
+    ((to.0 - from.0) / length, (to.1 - from.1) / length)
+}
+
+pub fn distance_to_segment(p: Point, a: Point, b: Point) -> f32 {
+    let (dx, dy) = (b.0 - a.0, b.1 - a.1);
+    let square = (dx * dx + dy * dy).max(0.001);
+    let fraction = ((p.0 - a.0) * dx + (p.1 - a.1) * dy) / square;
+    distance(p, lerp(a, b, fraction.clamp(0.0, 1.0)))
+}
+
+pub fn centre(rect: Rect) -> Point {
+    (rect.x + rect.w / 2.0, rect.y + rect.h / 2.0)
+}
+
+/// A closed path around a rectangle with round corners.
+pub fn outline_points(rect: Rect, radius: f32) -> Vec<Point> {
+    let Shape::Polygon(mut points) = rounded_rect(rect, radius) else {
+        unreachable!("a rounded rectangle is a polygon")
+    };
+    points.push(points[0]);
+    points
+}

@@ -1,0 +1,124 @@
+//! How text looks, and how much of it fits.
+
+use super::{LABEL_FONT, NAME_FONT, SMALL_FONT};
+use crate::font::{UNITS_PER_EM, advance, text_width};
+use crate::legend::wrap_text;
+use crate::scene::{Point, Shape, TextAnchor};
+use crate::theme::ColourRole;
+use lightcone_trace::hints::Hue;
+
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub struct Font {
+    pub size: f32,
+    pub bold: bool,
+    pub ink: ColourRole,
+    pub anchor: TextAnchor,
+    pub(crate) alpha: f32,
+    /// Outline the text in the background colour, to keep it readable over lines.
+    pub(crate) halo: bool,
+}
+
+impl Font {
+    pub const PLAIN: Self = Self {
+        size: LABEL_FONT,
+        bold: false,
+        ink: ColourRole::Text,
+        anchor: TextAnchor::Start,
+        alpha: 1.0,
+        halo: false,
+    };
+    pub const NAME: Self = Self::PLAIN.sized(NAME_FONT).bold();
+    pub const SMALL: Self = Self::PLAIN.sized(SMALL_FONT);
+    pub const MUTED: Self = Self::SMALL.in_ink(ColourRole::Muted);
+
+    pub const fn sized(self, size: f32) -> Self {
+        Self { size, ..self }
+    }
+
+    pub const fn bold(self) -> Self {
+        self.bold_if(true)
+    }
+
+    pub const fn bold_if(self, bold: bool) -> Self {
+        Self { bold, ..self }
+    }
+
+    pub const fn in_ink(self, ink: ColourRole) -> Self {
+        Self { ink, ..self }
+    }
+
+    pub const fn in_hue(self, hue: Hue) -> Self {
+        self.in_ink(ColourRole::ink(hue))
+    }
+
+    pub const fn centred(self) -> Self {
+        Self {
+            anchor: TextAnchor::Middle,
+            ..self
+        }
+    }
+
+    pub const fn right_aligned(self) -> Self {
+        Self {
+            anchor: TextAnchor::End,
+            ..self
+        }
+    }
+
+    pub const fn with_halo(self) -> Self {
+        Self { halo: true, ..self }
+    }
+
+    pub fn width(self, text: &str) -> f32 {
+        text_width(text, self.size, self.bold)
+    }
+
+    pub fn wrap(self, text: &str, width: f32) -> Vec<String> {
+        // `wrap_text` measures the regular weight.
+        let boldness = self.width(text) / text_width(text, self.size, false).max(1.0);
+        let mut lines = wrap_text(text, self.size * boldness, width + 0.1);
+        lines.retain(|line| !line.is_empty());
+        lines
+    }
+
+    /// A text with its anchor on the baseline at `at`.
+    pub fn shape(self, at: Point, text: String) -> Shape {
+        self.shape_along(at, None, text)
+    }
+
+    /// `along` is the direction of writing, as a unit vector.
+    pub fn shape_along(self, at: Point, along: Option<Point>, text: String) -> Shape {
+        Shape::Text {
+            at,
+            size: self.size,
+            bold: self.bold,
+            anchor: self.anchor,
+            text,
+            halo: self.halo,
+            along,
+        }
+    }
+}
+
+/// Puts a text on one line and truncates it to `available_px` pixels with an ellipsis.
+pub(crate) fn truncate_to_width(text: &str, size: f32, bold: bool, available_px: f32) -> String {
+    let line = text.replace(char::is_control, " ");
+    if fitting_prefix(&line, size, bold, available_px).len() == line.len() {
+        return line;
+    }
+    format!(
+        "{}…",
+        fitting_prefix(&line, size, bold, available_px - size)
+    )
+}
+
+/// The longest start of a text that fits into `available_px` pixels.
+pub(crate) fn fitting_prefix(text: &str, size: f32, bold: bool, available_px: f32) -> &str {
+    let mut units = 0;
+    let overflow = text.find(|c| {
+        units += advance(c, bold);
+        units as f32 * size / UNITS_PER_EM as f32 > available_px
+    });
+    &text[..overflow.unwrap_or(text.len())]
+}

@@ -1,0 +1,377 @@
+//! From a run and a view to a scene: [`Content`] says what is drawn, [`Projection`] where, and
+//! [`Painter`] how.
+
+mod background;
+mod cut;
+mod events;
+mod footer;
+mod lane_names;
+mod messages;
+mod partitions;
+mod projection;
+mod ruler;
+mod sections;
+mod steps;
+mod upcoming;
+
+pub use upcoming::ring_upcoming_event;
+
+use crate::content::Content;
+use crate::lanes::{Lane, Lanes};
+use crate::layout::{
+    BandSpan, CONCURRENT_ALPHA, LANE_SPACING_MAX, MarkSpot, Painter, RIGHT_MARGIN, RULER_HEIGHT,
+    sheet,
+};
+use crate::legend::add_footer;
+use crate::scene::{Point, Rect, Scene};
+use crate::{Axis, DiagramIndex, DiagramView, Orientation};
+use lightcone_engine::Run;
+use lightcone_trace::causality::happened_before;
+use lightcone_trace::frame::Frame;
+use lightcone_trace::{NONE, NodeId, RecordId, Trace};
+use projection::Projection;
+
+/// The width of the times beside the lanes when time runs downwards.
+pub(crate) const VERTICAL_RULER_WIDTH: f32 = 76.0;
+/// The further height of an overview's headings.
+const HEADINGS_HEIGHT: f32 = 16.0;
+/// The largest distance between two tracks of a lane.
+const TRACK_SPACING: f32 = 23.0;
+/// Room beyond the outer lanes for step numbers and clocks.
+const LANE_MARGIN: f32 = 38.0;
+/// The distance between lanes in an export when time runs downwards.
+pub(crate) const VERTICAL_LANE_SPACING: f32 = 170.0;
+/// Room for a collapsed lane, with time to the right and downwards.
+const THIN_LANE_SPACING: [f32; 2] = [18.0, 36.0];
+/// The position of omitted lanes.
+const OFF_SCREEN: f32 = -1_000.0;
+/// With more marks than this, lanes show density instead. Exports have a higher limit, since
+/// readers cannot zoom in.
+const MARKS_MAX: usize = 3_000;
+pub(crate) const EXPORT_MARKS_MAX: usize = 50_000;
+
+/// The height of a diagram whose lanes are `spacing` pixels apart.
+pub(crate) fn height_for(lanes: usize, spacing: f32) -> f32 {
+    RULER_HEIGHT + 2.0 * LANE_MARGIN + spacing * lanes.saturating_sub(1) as f32
+}
+
+/// Like [`height_for`], with the tracks and headings of a view.
+pub(crate) fn row_height(lanes: &Lanes, view: &DiagramView, spacing: f32) -> f32 {
+    let tracks = (lanes.all.len() - lanes.count()) as f32 * TRACK_SPACING.min(spacing * 0.38);
+    height_for(lanes.count(), spacing)
+        + tracks
+        + if view.is_overview() {
+            HEADINGS_HEIGHT
+        } else {
+            0.0
+        }
+}
+
+/// The length of the time axis in one row of a view.
+pub(crate) fn axis_length(lanes: &Lanes, view: &DiagramView) -> f32 {
+    let length = if view.orientation == Orientation::Down {
+        view.height
+    } else {
+        view.width
+    };
+    (length - lane_names::names_extent(lanes, view) - RIGHT_MARGIN).max(1.0)
+}
+
+/// Lays out a view of a run.
+pub fn lay_out(run: &Run, index: &DiagramIndex, view: &DiagramView, frame: &Frame) -> Scene {
+    let mut scene = lay_out_rows(run, index, view, frame, view.height);
+    if view.footer {
+        // Only now is it known what the footer says, and so how much of the height it takes.
+        add_footer(&mut scene);
+        scene = lay_out_rows(run, index, view, frame, 2.0 * view.height - scene.height);
+        add_footer(&mut scene);
+        scene.height = scene.height.max(view.height);
+    }
+    scene
+}
+
+fn lay_out_rows(
+    run: &Run,
+    index: &DiagramIndex,
+    view: &DiagramView,
+    frame: &Frame,
+    height: f32,
+) -> Scene {
+    let rows = if view.orientation == Orientation::Right {
+        view.rows.max(1)
+    } else {
+        1
+    };
+    let row_height = height / f32::from(rows);
+    let draw = |row: u8| RunRow::new(run, index, view, frame, row, row_height).draw();
+    sheet::stack(&mut (0..rows).map(draw))
+}
+
+fn marks_max(view: &DiagramView) -> usize {
+    if view.now_us.or(view.seen_us).is_some() {
+        MARKS_MAX
+    } else {
+        EXPORT_MARKS_MAX
+    }
+}
+
+/// Whether a view has too many events for marks and arrows, and shows their density instead.
+pub fn is_dense(run: &Run, index: &DiagramIndex, view: &DiagramView) -> bool {
+    let (first, end) = visible_records(run.trace(), index, view);
+    Content::select(run, index, view, first..end, marks_max(view)).is_dense
+}
+
+/// First record that a view shows, and the one after the last.
+pub fn visible_records(
+    trace: &Trace,
+    index: &DiagramIndex,
+    view: &DiagramView,
+) -> (RecordId, RecordId) {
+    let records = Projection::new(trace, index, view, 0.0, 1.0, None).records();
+    (records.start, records.end)
+}
+
+/// One row of a diagram under construction. Most diagrams have only one.
+struct RunRow<'a> {
+    run: &'a Run,
+    trace: &'a Trace,
+    index: &'a DiagramIndex,
+    view: &'a DiagramView,
+    frame: &'a Frame,
+    projection: Projection<'a>,
+    content: Content,
+    painter: Painter,
+    plot: Rect,
+    is_last_row: bool,
+    /// The place of each of the content's marks.
+    spots: Vec<MarkSpot>,
+    bands: Vec<BandSpan>,
+    enclosures: Vec<partitions::Enclosure>,
+    /// The number of the scene's items that lie behind all arrows, marks and text.
+    backdrop_len: usize,
+    /// The event whose past and future are shown.
+    focus: Option<RecordId>,
+}
+
+impl<'a> RunRow<'a> {
+    fn new(
+        run: &'a Run,
+        index: &'a DiagramIndex,
+        view: &'a DiagramView,
+        frame: &'a Frame,
+        row: u8,
+        height: f32,
+    ) -> RunRow<'a> {
+        let (trace, lanes) = (run.trace(), Lanes::of(run, index, view));
+        let is_vertical = view.orientation == Orientation::Down;
+        let ruler_height = RULER_HEIGHT
+            + if view.is_overview() {
+                HEADINGS_HEIGHT
+            } else {
+                0.0
+            };
+        let (breadth, top) = if is_vertical {
+            (view.width, VERTICAL_RULER_WIDTH)
+        } else {
+            (height, ruler_height)
+        };
+        let plot = Rect {
+            x: lane_names::names_extent(&lanes, view),
+            y: top,
+            w: axis_length(&lanes, view),
+            h: (breadth - top - 2.0).max(1.0),
+        };
+        let is_wrapped = view.rows > 1 && !is_vertical;
+        let projection = Projection::new(
+            trace,
+            index,
+            view,
+            plot.x,
+            plot.w,
+            is_wrapped.then_some(row),
+        );
+        let content = Content::select(run, index, view, projection.records(), marks_max(view));
+        let track_spacing = track_spacing(&lanes, plot.h);
+        let (lane_ys, lane_spacing) =
+            lane_positions(&lanes, view, &plot, track_spacing.unwrap_or(0.0));
+        let middle =
+            |first: usize| f32::midpoint(lane_ys[first], lane_ys[lanes.tracks_from(first).end - 1]);
+        let y_of = |node: usize| lanes.of_node(node as NodeId).map_or(OFF_SCREEN, middle);
+        let lanes = (0..run.names().len()).map(y_of).collect();
+        let size = (view.width, height);
+        let mut painter = Painter::new(size, plot, plot.padded(7.0, 1.0), lane_ys, lane_spacing);
+        painter.scene = Scene {
+            lanes,
+            clip: Some(Rect {
+                x: plot.x - 8.0,
+                y: 0.0,
+                w: plot.w + 16.0,
+                h: breadth,
+            }),
+            orientation: view.orientation,
+            millimetres: view.millimetres,
+            has_pinned_chips: view.axis == Axis::Time,
+            ..painter.scene
+        };
+        painter.track_spacing = track_spacing;
+        painter.piles_marks = !view.folded || projection.scale.is_none();
+        let focus = view
+            .focus
+            .filter(|&id| id < trace.len() && trace.record(id).stamp != NONE);
+        let is_last_row = !is_wrapped || row + 1 == view.rows;
+        RunRow {
+            run,
+            trace,
+            index,
+            view,
+            frame,
+            projection,
+            content,
+            painter,
+            plot,
+            is_last_row,
+            spots: Vec::new(),
+            bands: Vec::new(),
+            enclosures: Vec::new(),
+            backdrop_len: 0,
+            focus,
+        }
+    }
+
+    fn draw(mut self) -> Scene {
+        self.draw_ruler();
+        self.draw_partitions();
+        self.draw_lanes();
+        self.draw_cursor();
+        self.backdrop_len = self.painter.scene.items.len();
+        if self.content.is_dense {
+            self.draw_density();
+            self.draw_hinted_cuts();
+            self.label_bands();
+        } else {
+            self.place_marks();
+            let lines = self.arrow_lines();
+            self.highlight(&lines);
+            let rounds = self.painter.draw_arrows(&lines);
+            self.draw_solid_bands();
+            self.locate_boots();
+            self.draw_marks();
+            self.draw_messages_in_transit(&lines);
+            self.reserve_step_lines();
+            self.draw_hinted_cuts();
+            // Those that can move least choose their places first.
+            if self.projection.scale.is_some() {
+                self.label_bands();
+                self.draw_clocks();
+            } else {
+                // A linear axis has made no room for either, and a word can be shortened.
+                self.draw_clocks();
+                self.label_bands();
+            }
+            self.draw_selection_letters();
+            let shown_callouts = self.draw_steps();
+            self.label_partitions();
+            self.painter.label_arrows(&lines, &rounds);
+            self.label_bars();
+            self.draw_notes(&shown_callouts);
+            self.describe_symbols(&lines);
+        }
+        self.write_note();
+        self.draw_cut();
+        self.draw_lane_names();
+        self.painter.finish()
+    }
+
+    fn plot_end(&self) -> f32 {
+        self.plot.x + self.plot.w
+    }
+
+    fn is_in_row(&self, x: f32) -> bool {
+        self.painter.is_in_row(x)
+    }
+
+    fn lane_y(&self, lane: usize) -> f32 {
+        self.painter.lane_ys[lane]
+    }
+
+    /// Where a record is drawn, or would be. `None` if it has no lane.
+    fn point_of(&self, id: RecordId) -> Option<Point> {
+        let marked = self
+            .content
+            .mark_of(id)
+            .and_then(|mark| self.spots.get(mark))
+            .map(|spot| spot.at);
+        marked.or_else(|| {
+            Some((
+                self.projection.x_of(id),
+                self.lane_y(self.content.lanes.of_node(self.trace.record(id).node)?),
+            ))
+        })
+    }
+
+    /// The position of the current time. `None` in an export of the whole run.
+    fn x_of_now(&self) -> Option<f32> {
+        let now_us = self.view.now_us.or(self.view.seen_us)?;
+        Some(self.projection.x_of_cursor(self.frame.event, now_us))
+    }
+
+    /// Whether the past and the future of the event in focus are bands. They are not if states need
+    /// the lanes.
+    fn shows_cones_as_bands(&self) -> bool {
+        self.trace.bands.is_empty()
+    }
+
+    /// The opacity of a record, which is lower if it is concurrent with the one in focus.
+    fn alpha_of(&self, id: RecordId) -> f32 {
+        let is_related = |focus: RecordId| {
+            focus == id || happened_before(self.trace, id.min(focus), id.max(focus))
+        };
+        if self.shows_cones_as_bands() || self.focus.is_none_or(is_related) {
+            1.0
+        } else {
+            CONCURRENT_ALPHA
+        }
+    }
+}
+
+/// The distance between the tracks of a lane. `None` if no lane has several.
+fn track_spacing(lanes: &Lanes, room: f32) -> Option<f32> {
+    // Tracks need the height of a letter before lanes get room between them.
+    let spacing = |gap: f32| room / (lanes.all.len() as f32 + gap * lanes.count() as f32);
+    (lanes.count() < lanes.all.len())
+        .then(|| spacing(1.3).clamp(15.0, TRACK_SPACING).min(spacing(0.4)))
+}
+
+/// The position of each lane, and the distance between two open ones.
+fn lane_positions(
+    lanes: &Lanes,
+    view: &DiagramView,
+    plot: &Rect,
+    track_spacing: f32,
+) -> (Vec<f32>, f32) {
+    let down = usize::from(view.orientation == Orientation::Down);
+    let thin = lanes.all.iter().filter(|lane| lane.is_thin).count() as f32;
+    let open = lanes.count() as f32 - thin;
+    let narrow = THIN_LANE_SPACING[down].min(plot.h / (thin + open).max(1.0));
+    let room = plot.h - narrow * thin - track_spacing * (lanes.all.len() - lanes.count()) as f32;
+    // Each lane is in the middle of its strip. The outer halves of the outer strips need only the
+    // margin.
+    let even_spacing = room / open.max(1.0);
+    let inner = if down == 0 && open > 1.0 && thin == 0.0 {
+        (room - 2.0 * LANE_MARGIN.min(even_spacing * 0.62)) / (open - 1.0)
+    } else {
+        even_spacing
+    };
+    let spacing = inner.min(LANE_SPACING_MAX[down]);
+    let mut at = plot.y + (room - spacing * open) / 2.0;
+    let place = |lane: &Lane| {
+        let breadth = if lane.is_thin { narrow } else { spacing };
+        at += if lane.is_continuation {
+            track_spacing
+        } else {
+            breadth
+        };
+        at - breadth / 2.0
+    };
+    (lanes.all.iter().map(place).collect(), spacing)
+}

@@ -1,0 +1,351 @@
+//! What stands above the lanes: the cursor's time, the lengths of silences, and round times or the
+//! headings of columns.
+
+use super::{RIGHT_MARGIN, RunRow};
+use crate::layout::{Font, SMALL_FONT, TICK_GAP, truncate_to_width};
+use crate::marks::rounded_rect;
+use crate::scale::Silence;
+use crate::scene::{GapHitbox, Rect, transposed};
+use crate::theme::ColourRole;
+use crate::{Axis, LOGICAL_STEP};
+use lightcone_base::json::millis_text;
+use lightcone_trace::RecordKind;
+use lightcone_trace::hints::Hue;
+
+/// The usual distance between two ticks, with time to the right and downwards.
+const TICK_SPACING_PX: [f32; 2] = [84.0, 46.0];
+/// The room for a step's number before the heading of a column.
+const NUMBER_PX: f32 = 23.0;
+
+impl RunRow<'_> {
+    /// Labels get their room in order of importance: the cursor's time, the silences, the ticks.
+    pub(super) fn draw_ruler(&mut self) {
+        if let Some(plan) = self.view.overview() {
+            return self.draw_sections(plan);
+        }
+        if self.has_columns() {
+            // The headings take the whole ruler.
+            self.painter.ruler_labels.push(self.plot);
+            self.draw_silences(u64::MAX);
+            return self.draw_column_headings();
+        }
+        if self.shows_only_order() {
+            return;
+        }
+        self.painter.ruler_labels = Vec::from_iter(self.draw_cursor_time());
+        let known_us = self
+            .trace
+            .last_us()
+            .max(self.view.now_us.or(self.view.seen_us).unwrap_or(0));
+        let silences = self.draw_silences(known_us);
+        if self.view.axis == Axis::Story {
+            self.label_expanded_gaps(known_us);
+            self.draw_ticks_between(&silences, known_us);
+        } else {
+            self.draw_even_ticks();
+        }
+    }
+
+    pub(super) fn shows_only_order(&self) -> bool {
+        self.view.axis == Axis::Story && self.run.scenario().setup.is_always_holding()
+    }
+
+    pub(super) fn has_columns(&self) -> bool {
+        let is_spaced =
+            self.view.folded && !self.view.is_overview() && self.projection.scale.is_some();
+        is_spaced
+            && !self.painter.is_vertical()
+            && self.content.marks.iter().any(|mark| mark.column.is_some())
+    }
+
+    fn tick_spacing(&self) -> f64 {
+        TICK_SPACING_PX[usize::from(self.painter.is_vertical())].into()
+    }
+
+    fn draw_even_ticks(&mut self) {
+        let (from, to) = (
+            self.projection.units(self.plot.x),
+            self.projection.units(self.plot_end()),
+        );
+        let step = nice_step((to - from) / f64::from(self.plot.w) * self.tick_spacing());
+        let step = if self.view.axis == Axis::Logical {
+            step.max(LOGICAL_STEP)
+        } else {
+            step
+        };
+        let mut tick = (from / step).ceil().max(0.0) * step;
+        while tick <= to {
+            let text = match self.view.axis {
+                Axis::Logical => format!("{}", (tick / LOGICAL_STEP).round() as u64),
+                _ => format_time(tick.round() as u64),
+            };
+            self.painter
+                .draw_tick(self.projection.x(tick), text, TICK_GAP);
+            tick += step;
+        }
+    }
+
+    /// Ticks on the story axis. There are none inside a grey column, where a pixel can stand for
+    /// seconds.
+    fn draw_ticks_between(&mut self, silences: &[Silence], known_us: u64) {
+        let [first, last] = self.projection.range_us();
+        let last = if self.projection.scale.is_some() {
+            last
+        } else {
+            last.min(known_us as f64 + self.index.story_unit())
+        };
+        let starts = std::iter::once(first).chain(
+            silences
+                .iter()
+                .map(|silence| first.max(silence.to_us as f64)),
+        );
+        let ends = silences
+            .iter()
+            .map(|silence| last.min(silence.from_us as f64))
+            .chain([last]);
+        let stretches: Vec<(f64, f64)> = starts.zip(ends).filter(|(from, to)| from <= to).collect();
+        let px = |us: f64| f64::from(self.projection.x_of_time(us));
+        let total_us: f64 = stretches.iter().map(|(from, to)| to - from).sum();
+        let total_px: f64 = stretches.iter().map(|&(from, to)| px(to) - px(from)).sum();
+        let step = nice_step((total_us / total_px.max(1.0) * self.tick_spacing()).max(100.0));
+        for &(from, to) in &stretches {
+            let mut count = 0;
+            // A short stretch may contain no round time, and then gets finer ones.
+            for (step, spacing) in [(step, TICK_GAP), (nice_step(step / 2.5), 30.0)] {
+                if count > 0 {
+                    break;
+                }
+                let times = (0..200)
+                    .map(|i| ((from / step).ceil() + f64::from(i)) * step)
+                    .take_while(|us| *us <= to);
+                for us in times {
+                    count += u32::from(self.painter.draw_tick(
+                        self.projection.x_of_time(us),
+                        format_time(us as u64),
+                        spacing,
+                    ));
+                }
+            }
+            if count == 0 && (to / 1e3).floor() * 1e3 >= from {
+                let us = (f64::midpoint(from, to) / 1e3).round() * 1e3;
+                self.painter.draw_tick(
+                    self.projection.x_of_time(us),
+                    format_time(us as u64),
+                    TICK_GAP,
+                );
+            }
+        }
+    }
+
+    /// Draws the grey columns with their lengths, and returns them.
+    fn draw_silences(&mut self, known_us: u64) -> Vec<Silence> {
+        let silences = self.projection.silences(known_us);
+        for silence in &silences {
+            let (left, right) = (
+                silence.from_px.max(self.plot.x),
+                silence.to_px.min(self.plot_end()),
+            );
+            let column = Rect {
+                x: left,
+                y: self.plot.y,
+                w: (right - left).max(2.0),
+                h: self.plot.h - 6.0,
+            };
+            self.painter.draw_fold(column);
+            let length = format_duration(silence.to_us - silence.from_us);
+            let middle = f32::midpoint(left, right);
+            if !self
+                .painter
+                .write_in_ruler(middle, format!("{length} pass"))
+            {
+                self.painter.write_in_ruler(middle, format!("+{length}"));
+            }
+            let gaps = self.index.gaps(
+                self.projection.units(left),
+                self.projection.units(right),
+                known_us,
+            );
+            if let Some(gap) = gaps.into_iter().max_by_key(|gap| gap.to_us - gap.from_us) {
+                let rect = Rect {
+                    x: middle - column.w.max(48.0) / 2.0,
+                    y: 0.0,
+                    w: column.w.max(48.0),
+                    h: self.plot.y,
+                };
+                self.painter.scene.folds.push(GapHitbox {
+                    from_us: gap.from_us,
+                    rect,
+                });
+            }
+        }
+        silences
+    }
+
+    /// A silence that the user has expanded keeps a label, so that it can be collapsed again.
+    fn label_expanded_gaps(&mut self, known_us: u64) {
+        let (from, to) = (
+            self.projection.units(self.plot.x),
+            self.projection.units(self.plot_end()),
+        );
+        for gap in self
+            .index
+            .gaps(from, to, known_us)
+            .into_iter()
+            .filter(|gap| gap.open)
+        {
+            let text = format!("› {} ‹", format_duration(gap.to_us - gap.from_us));
+            let x = self.projection.x(gap.from).max(self.plot.x);
+            let rect = self.painter.ruler_rect(x, &text, Font::MUTED);
+            self.painter.write_in_ruler(x, text);
+            self.painter.scene.folds.push(GapHitbox {
+                from_us: gap.from_us,
+                rect: Rect {
+                    y: 0.0,
+                    h: self.plot.y,
+                    ..rect
+                },
+            });
+        }
+    }
+
+    /// The step that belongs in the heading of a mark's column: that of its request, or of the
+    /// reply to it.
+    pub(super) fn step_in_heading(&self, mark: usize) -> Option<usize> {
+        let mark = self
+            .content
+            .marks
+            .get(mark)
+            .filter(|mark| mark.column.is_some() && self.view.excerpt.numbered)?;
+        let is_request = |id| id == mark.step.start;
+        self.view.excerpt.events.iter().position(|event| {
+            let record = self.trace.record(event.id);
+            is_request(event.id) || record.kind == RecordKind::Reply && is_request(record.cause)
+        })
+    }
+
+    fn draw_column_headings(&mut self) {
+        let starts = self
+            .content
+            .marks
+            .iter()
+            .enumerate()
+            .filter(|(_, mark)| mark.column.is_some());
+        let starts: Vec<(usize, f32)> = starts
+            .map(|(i, mark)| (i, self.projection.x_of(mark.id) - 10.0))
+            .collect();
+        for (n, &(mark, x)) in starts.iter().enumerate() {
+            if !self.is_in_row(x + 10.0) {
+                continue;
+            }
+            let end = starts
+                .get(n + 1)
+                .map_or(f32::MAX, |(_, next)| *next)
+                .min(self.plot_end() + RIGHT_MARGIN);
+            self.painter.draw_grid_line(x, 2.0);
+            let (step, y) = (self.step_in_heading(mark), self.plot.y / 2.0 + 1.0);
+            if let Some(step) = step {
+                self.draw_number((x + 12.0, y), step);
+            }
+            let style = if step.is_some() {
+                Font::SMALL.bold()
+            } else {
+                Font::MUTED
+            };
+            let left = x + 4.0 + if step.is_some() { NUMBER_PX } else { 0.0 };
+            let heading = self.content.marks[mark]
+                .column
+                .as_deref()
+                .unwrap_or_default();
+            if end - left > 2.0 * SMALL_FONT {
+                let text = truncate_to_width(heading, style.size, style.bold, end - left - 2.0);
+                self.painter.add_unclipped(
+                    style.shape((left, y + SMALL_FONT * 0.35), text),
+                    style.ink,
+                    1.0,
+                );
+            }
+        }
+    }
+
+    /// The place and the time of the cursor, if it is visible.
+    fn cursor(&self) -> Option<(f32, u64)> {
+        self.x_of_now()
+            .filter(|x| self.is_in_row(*x) && !self.view.hides_cursor)
+            .zip(self.view.now_us)
+    }
+
+    fn draw_cursor_time(&mut self) -> Option<Rect> {
+        let ((x, now_us), style) = (
+            self.cursor()?,
+            Font::SMALL.bold().in_ink(ColourRole::Accent),
+        );
+        // With time downwards, the ruler is too narrow for many digits.
+        let texts = [
+            format_time(now_us),
+            format_time(now_us / 1_000 * 1_000),
+            format_duration(now_us),
+        ]
+        .into_iter();
+        let (rect, text) = texts
+            .map(|text| {
+                (
+                    self.painter
+                        .ruler_rect(x.min(self.plot_end() - 4.0), &text, style),
+                    text,
+                )
+            })
+            .find(|(rect, _)| rect.y >= 2.0)?;
+        let rect = Rect {
+            x: rect.x.min(self.plot_end() + RIGHT_MARGIN - rect.w - 7.0),
+            ..rect
+        };
+        let (dx, dy) = if self.painter.is_vertical() {
+            transposed((2.0, 3.0))
+        } else {
+            (7.0, 3.0)
+        };
+        self.painter.add_unclipped(
+            rounded_rect(rect.padded(dx, dy), 9.0),
+            ColourRole::tint(Hue::Blue),
+            1.0,
+        );
+        self.painter.write_unclipped(rect, text, style);
+        Some(rect.padded(dx, 0.0))
+    }
+
+    pub(super) fn draw_cursor(&mut self) {
+        if let Some((x, _)) = self.cursor() {
+            self.painter.line(
+                [(x, self.plot.y), (x, self.plot.y + self.plot.h - 4.0)],
+                1.3,
+                Some((2.0, 3.0)),
+                ColourRole::Accent,
+                1.0,
+            );
+        }
+    }
+}
+
+fn format_time(us: u64) -> String {
+    format!("{} ms", millis_text(us))
+}
+
+/// A length of time, rounded to about three digits.
+fn format_duration(us: u64) -> String {
+    let rounded_ms = |step: u64| (us + step * 500) / (step * 1_000) * step;
+    match us {
+        ..1_000_000 => format!("{} ms", rounded_ms(1)),
+        1_000_000..10_000_000 => format!("{} s", millis_text(rounded_ms(10))),
+        _ => format!("{} s", millis_text(rounded_ms(100))),
+    }
+}
+
+/// The next larger number of the form 1, 2 or 5 times a power of ten.
+fn nice_step(at_least: f64) -> f64 {
+    let power = 10.0_f64.powi(at_least.max(1.0).log10().floor() as i32);
+    [1.0, 2.0, 5.0, 10.0]
+        .into_iter()
+        .map(|f| f * power)
+        .find(|&s| s >= at_least * 0.999)
+        .unwrap_or(power * 10.0)
+}
