@@ -352,11 +352,7 @@ impl Selector<'_> {
                 is_plain && self.run.scenario().lab.spec().diagram.mark_states
             }
             RecordKind::Persist => {
-                let in_group = self
-                    .content
-                    .lanes
-                    .of_node(record.node)
-                    .is_some_and(|lane| self.content.lanes.all[lane].is_group);
+                let in_group = self.content.lanes.is_grouped(record.node);
                 self.note_hidden(if in_group { "" } else { "disk writes" });
                 false
             }
@@ -430,11 +426,7 @@ impl Selector<'_> {
     fn matters(&self, id: RecordId) -> bool {
         let record = self.trace.record(id);
         if let Some(plan) = self.plan.filter(|_| !self.is_pinned(id)) {
-            let is_in_group = self
-                .content
-                .lanes
-                .of_node(record.node)
-                .is_some_and(|lane| self.content.lanes.all[lane].is_group);
+            let is_in_group = self.content.lanes.is_grouped(record.node);
             if !plan.shows(id)
                 || is_in_group && (!plan.is_featured(id) || record.kind == RecordKind::Timeout)
             {
@@ -643,7 +635,7 @@ impl Selector<'_> {
         }
     }
 
-    fn select_arrows(&mut self) {
+    fn arrows_in_range(&self) -> Vec<Arrow> {
         // Between the neighbouring records, so that arrows which only pass through are found too.
         let time = |id: Option<RecordId>| {
             id.filter(|&id| id < self.trace.len())
@@ -653,11 +645,8 @@ impl Selector<'_> {
         let to_us =
             time(Some(self.content.records.end)).map_or(u64::MAX, |us| us.saturating_sub(1));
         let from_us = from_us.min(time(Some(self.content.records.start)).unwrap_or(u64::MAX));
-        let (index, frame_hint) = (
-            self.index,
-            Rc::new(MessageHint::new(Hue::Grey).saying(&[]).faint()),
-        );
-        let arrows: Vec<Arrow> = match self.plan {
+
+        match self.plan {
             Some(plan) => {
                 let later = &plan.records[plan
                     .records
@@ -673,9 +662,14 @@ impl Selector<'_> {
                     .map(|(_, arrow)| arrow)
                     .collect()
             }
-            None => index.arrows_between(from_us, to_us).copied().collect(),
-        };
-        for arrow in arrows {
+            None => self.index.arrows_between(from_us, to_us).copied().collect(),
+        }
+    }
+
+    fn select_arrows(&mut self) {
+        let index = self.index;
+        let frame_hint = Rc::new(MessageHint::new(Hue::Grey).saying(&[]).faint());
+        for arrow in self.arrows_in_range() {
             if index.excludes(arrow.origin) || index.excludes(arrow.end) {
                 continue;
             }

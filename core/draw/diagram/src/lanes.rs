@@ -41,17 +41,18 @@ impl Lanes {
         let (trace, names, hints) = (run.trace(), run.display_names(), &index.hints);
         // What the user points at is always drawn, so it brings back its lane and opens its group.
         let pinned = view.pinned_records(trace, index);
-        let messages: Vec<_> = view
-            .pinned_messages(trace, &pinned)
-            .into_iter()
-            .map(|id| trace.message(id))
-            .collect();
-        let is_needed = |node: NodeId| {
-            index.filter().is_none()
-                && (pinned.iter().any(|&id| trace.record(id).node == node)
-                    || messages
-                        .iter()
-                        .any(|message| message.from == node || message.to == node))
+        let ends_of = |id| [trace.message(id).from, trace.message(id).to];
+        let messages = view.pinned_messages(trace, &pinned);
+        let message_ends = Vec::from_iter(messages.into_iter().map(ends_of));
+        let mut needed = Vec::new();
+        if index.filter().is_none() {
+            needed.extend(pinned.iter().map(|&id| trace.record(id).node));
+            needed.extend(message_ends.as_flattened());
+        }
+        let is_open = |members: &[NodeId]| {
+            let is_member = |node: &NodeId| members.contains(node);
+            let is_singled_out = view.expanded.iter().chain(&view.collapsed).any(is_member);
+            is_singled_out || message_ends.iter().any(|ends| ends.iter().all(is_member))
         };
         let mut lanes = Lanes {
             all: Vec::new(),
@@ -63,9 +64,8 @@ impl Lanes {
             .map_or_else(|| hints.tracks.rows(), |scale| Arc::clone(&scale.tracks));
         let has_groups = view.folded && (!hints.groups_need_overview || view.overview().is_some());
         for node in index.lane_order(names.len(), &view.order) {
-            if lanes.by_node[usize::from(node)].is_some()
-                || view.left_out.contains(&node) && !is_needed(node)
-            {
+            let is_left_out = view.left_out.contains(&node) && !needed.contains(&node);
+            if is_left_out || lanes.of_node(node).is_some() {
                 continue;
             }
             let group = hints
@@ -88,22 +88,16 @@ impl Lanes {
             };
             lanes.by_node[usize::from(node)] = Some(lanes.all.len());
             if let Some((number, group)) = group
-                && let is_member = (|node: &NodeId| group.members.contains(node))
-                && !view.expanded.iter().chain(&view.collapsed).any(is_member)
-                && !messages
-                    .iter()
-                    .any(|message| is_member(&message.from) && is_member(&message.to))
+                && !is_open(&group.members)
             {
-                group
-                    .members
-                    .iter()
-                    .for_each(|&member| lanes.by_node[usize::from(member)] = Some(lanes.all.len()));
-                (lane.name, lane.subtitle) = (
-                    group.name.into(),
-                    format!("{} {}", group.members.len(), group.plural),
-                );
-                (lane.band_slot, lane.is_group, lane.leads_open_group) =
-                    (names.len() + number, true, false);
+                for &member in &group.members {
+                    lanes.by_node[usize::from(member)] = Some(lanes.all.len());
+                }
+                lane.name = group.name.into();
+                lane.subtitle = format!("{} {}", group.members.len(), group.plural);
+                lane.band_slot = names.len() + number;
+                lane.is_group = true;
+                lane.leads_open_group = false;
             }
             lanes.push_with_tracks(lane, &tracks);
         }
@@ -111,14 +105,12 @@ impl Lanes {
     }
 
     fn push_with_tracks(&mut self, lane: Lane, tracks: &[TrackRow]) {
-        let (first, owner) = (
-            self.all.len(),
-            if lane.is_group {
-                TrackOwner::Group
-            } else {
-                TrackOwner::Process(lane.node)
-            },
-        );
+        let first = self.all.len();
+        let owner = if lane.is_group {
+            TrackOwner::Group
+        } else {
+            TrackOwner::Process(lane.node)
+        };
         for row in tracks
             .iter()
             .filter(|row| row.owner == owner && !lane.is_thin)
@@ -162,6 +154,11 @@ impl Lanes {
     /// The position of a process's lane; `None` if it is left out, or for the network.
     pub(crate) fn of_node(&self, node: NodeId) -> Option<usize> {
         *self.by_node.get(usize::from(node))?
+    }
+
+    pub(crate) fn is_grouped(&self, node: NodeId) -> bool {
+        self.of_node(node)
+            .is_some_and(|lane| self.all[lane].is_group)
     }
 
     /// Like [`Lanes::of_node`], but also `None` for a thin lane, which has no marks.
@@ -249,11 +246,10 @@ impl DiagramView {
         {
             let sent = crate::index::sent_messages(record);
             let is_link = record.kind == RecordKind::Link;
-            all.extend(if sent.is_empty() && record.message != NONE && !is_link {
-                record.message..record.message + 1
-            } else {
-                sent
-            });
+            if sent.is_empty() && record.message != NONE && !is_link {
+                all.push(record.message);
+            }
+            all.extend(sent);
         }
         all.retain(|&id| id < trace.message_count());
         all.sort_unstable();

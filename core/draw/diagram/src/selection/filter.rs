@@ -3,7 +3,7 @@
 
 use lightcone_engine::Run;
 use lightcone_trace::causality::happened_before;
-use lightcone_trace::{NO_NODE, NONE, NodeId, RecordId, RecordKind};
+use lightcone_trace::{NO_NODE, NONE, NodeId, RecordId, RecordKind, Trace};
 
 /// The records and lanes that pass a filter.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -97,49 +97,25 @@ impl RecordFilter {
             return Err(format!("no event in this run mentions {quoted}"));
         }
         // Add direct effects and their receipts, since a reply need not mention the key.
-        let effect = |id: &RecordId| {
-            let record = trace.record(*id);
-            record.cause != NONE
-                && record.kind != RecordKind::Receive
-                && is_relevant[record.cause as usize]
-        };
-        let effects: Vec<RecordId> = all.clone().filter(effect).collect();
-        effects
-            .into_iter()
-            .for_each(|id| is_relevant[id as usize] = true);
-        let arrival = |id: &RecordId| {
-            let record = trace.record(*id);
-            record.kind == RecordKind::Receive
-                && record.cause != NONE
-                && is_relevant[record.cause as usize]
-        };
-        let arrivals: Vec<RecordId> = all.clone().filter(arrival).collect();
-        arrivals
-            .into_iter()
-            .for_each(|id| is_relevant[id as usize] = true);
+        add_effects(trace, &mut is_relevant, |kind| kind != RecordKind::Receive);
+        add_effects(trace, &mut is_relevant, |kind| kind == RecordKind::Receive);
         // Add the send of each receipt.
-        for id in all
-            .clone()
-            .filter(|id| trace.record(*id).kind == RecordKind::Receive)
-        {
-            let sent = trace.record(id).cause;
-            if is_relevant[id as usize] && sent != NONE {
-                is_relevant[sent as usize] = true;
+        for id in all {
+            let record = trace.record(id);
+            if is_relevant[id as usize]
+                && record.kind == RecordKind::Receive
+                && record.cause != NONE
+            {
+                is_relevant[record.cause as usize] = true;
             }
         }
         // Add crashes and pauses of the processes involved.
         let lanes = RecordFilter::from_predicate(run, |id| is_relevant[id as usize]).lanes;
-        let changes = |id: &RecordId| {
-            let record = trace.record(*id);
-            matches!(
-                record.kind,
-                RecordKind::Crash | RecordKind::Restart | RecordKind::Pause | RecordKind::Resume
-            ) && lanes[usize::from(record.node)]
-        };
-        all.filter(changes)
-            .for_each(|id| is_relevant[id as usize] = true);
         Ok(RecordFilter::from_predicate(run, |id| {
-            is_relevant[id as usize]
+            use RecordKind::{Crash, Pause, Restart, Resume};
+            let record = trace.record(id);
+            let is_fault = matches!(record.kind, Crash | Restart | Pause | Resume);
+            is_relevant[id as usize] || is_fault && lanes[usize::from(record.node)]
         }))
     }
 
@@ -160,6 +136,17 @@ impl RecordFilter {
         let first = self.records.iter().position(|kept| *kept)?;
         let last = self.records.iter().rposition(|kept| *kept)?;
         Some((first as RecordId, last as RecordId))
+    }
+}
+
+/// Keeps the direct effects of the kept records, but not their effects in turn.
+fn add_effects(trace: &Trace, kept: &mut [bool], is_wanted: fn(RecordKind) -> bool) {
+    // Backwards, because a cause comes before its effect.
+    for id in (0..trace.len()).rev() {
+        let record = trace.record(id);
+        if record.cause != NONE && is_wanted(record.kind) {
+            kept[id as usize] |= kept[record.cause as usize];
+        }
     }
 }
 
