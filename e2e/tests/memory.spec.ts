@@ -122,6 +122,9 @@ test('false sharing is reported with its words, and the controls navigate betwee
   await expect(lines).toContainText(['C1: S, 0x0']);
   await expect(lines).toContainText(['C2: S, 0x0']);
   await expect(page.getByRole('button', { name: 'No later match: false sharing' })).toBeDisabled();
+  const strip = page.locator('.misses');
+  await strip.click({ position: { x: await strip.evaluate((e) => e.clientWidth * 0.72), y: 20 } });
+  await expect(page.getByLabel('Access number')).toHaveValue('6');
   await page.getByLabel('Access number').fill('7');
   await page.getByLabel('Access number').press('Enter');
   await expect(access).toContainText('miss: true sharing');

@@ -16,6 +16,7 @@ pub mod figure;
 pub mod geometry;
 mod graph;
 mod matrix;
+pub mod misses;
 mod ring;
 pub mod slides;
 mod steps;

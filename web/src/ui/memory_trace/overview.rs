@@ -1,22 +1,18 @@
 //! An overview of a trace's misses by cause, with navigation.
 
-use crate::ui::controls::{TextInput, event_value, input_number, is_checked, select_option};
+use crate::ui::controls::{
+    FittedDrawing, TextInput, event_value, input_number, is_checked, select_option,
+};
+use crate::ui::panels::hue_class;
 use lightcone_core::base::format::{pluralize, with_thousands};
 use lightcone_core::coherence::{AccessKind, MissCause, TraceAnalysis};
+use lightcone_figures::misses::{CAUSE_HUES, draw_misses};
 use lightcone_model::memory_trace::{MemoryTraceCommand, MemoryTraceState};
-use wasm_bindgen::JsCast;
 use yew::prelude::*;
 
-/// In SVG units.
-const HEIGHT: u32 = 100;
-
-pub(super) const fn cause_class(cause: MissCause) -> &'static str {
-    match cause {
-        MissCause::Cold => "cold",
-        MissCause::Replaced => "replaced",
-        MissCause::TrueSharing => "truly",
-        MissCause::FalseSharing => "falsely",
-    }
+pub(super) fn cause_class(cause: MissCause) -> Classes {
+    let stripes = (cause == MissCause::FalseSharing).then_some("falsely");
+    classes!(hue_class(CAUSE_HUES[cause as usize]), stripes)
 }
 
 pub(super) fn render_overview(
@@ -25,31 +21,21 @@ pub(super) fn render_overview(
     on_command: &Callback<MemoryTraceCommand>,
 ) -> Html {
     let buckets = &viewer.overview.miss_buckets;
-    let on_click = {
-        let len = analysis.len();
-        on_command.reform(move |e: MouseEvent| {
-            let target = e
-                .current_target()
-                .and_then(|t| t.dyn_into::<web_sys::Element>().ok());
-            let width = target.map_or(1, |t| t.get_bounding_client_rect().width().max(1.0) as i32);
-            MemoryTraceCommand::GoToAccess(
-                (f64::from(e.offset_x()) / f64::from(width) * len as f64).ceil() as usize,
-            )
-        })
-    };
-    let cursor_x = analysis.position() as f64 / analysis.len().max(1) as f64 * buckets.len() as f64;
+    let len = analysis.len() as f32;
+    let onclick = on_command.reform(move |e: MouseEvent| {
+        let width = e.target_unchecked_into::<web_sys::Element>().client_width();
+        let share = e.offset_x() as f32 / width.max(1) as f32;
+        MemoryTraceCommand::GoToAccess((share * len).ceil() as usize)
+    });
+    let cursor = analysis.position() as f32 / len.max(1.0);
+    let drawn = buckets.clone();
+    let draw = move |(width, _)| draw_misses(&drawn, cursor, width);
     html! {
         <figure class="strip">
             <figcaption>{ render_legend(buckets, analysis.len() as u32) }</figcaption>
-            <svg
-                viewBox={format!("0 0 {} {HEIGHT}", buckets.len())}
-                preserveAspectRatio="none"
-                aria-hidden="true"
-                onclick={on_click}
-            >
-                { render_stacked_bars(buckets) }
-                <path class="at" d={format!("M{cursor_x} 0V{HEIGHT}")} />
-            </svg>
+            <div class="misses" {onclick}>
+                <FittedDrawing title="Misses along the trace" {draw} />
+            </div>
             { render_navigation(viewer, analysis, on_command) }
         </figure>
     }
@@ -89,47 +75,6 @@ fn render_legend(buckets: &[[u32; 4]], total: u32) -> Html {
             </b>
             <ul class="causes">{ for MissCause::ALL.map(entry) }</ul>
         </>
-    }
-}
-
-/// Stacked bars, with one path per cause.
-fn render_stacked_bars(buckets: &[[u32; 4]]) -> Html {
-    let max_misses = buckets
-        .iter()
-        .map(|s| s.iter().sum::<u32>())
-        .max()
-        .unwrap_or(0)
-        .max(1);
-    let height = |n: u32| (u64::from(n) * u64::from(HEIGHT)).div_ceil(u64::from(max_misses)) as u32;
-    let shape = |cause: MissCause| {
-        let d: String = buckets
-            .iter()
-            .enumerate()
-            .filter(|(_, s)| s[cause as usize] > 0)
-            .map(|(x, s)| {
-                let (below, to) = (
-                    s[..cause as usize].iter().sum::<u32>(),
-                    s[..=cause as usize].iter().sum::<u32>(),
-                );
-                let (bottom, top) = (
-                    HEIGHT - height(below).min(HEIGHT),
-                    HEIGHT - height(to).min(HEIGHT),
-                );
-                // Narrower bars distinguish false sharing without relying on colour.
-                let width = if cause == MissCause::FalseSharing {
-                    ".6"
-                } else {
-                    "1"
-                };
-                format!("M{x} {bottom}V{top}h{width}V{bottom}z")
-            })
-            .collect();
-        html! {
-            <path class={cause_class(cause)} {d} />
-        }
-    };
-    html! {
-        <>{ for MissCause::ALL.map(shape) }</>
     }
 }
 
