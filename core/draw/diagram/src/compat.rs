@@ -119,9 +119,18 @@ impl Search {
     }
 }
 
-#[doc(hidden)]
 impl Highlights {
+    /// The skip that contains a position.
+    pub fn skip_at(&self, units: f64) -> Option<(f64, f64)> {
+        let next = self.skips.partition_point(|&(_, to)| to <= units);
+        self.skips
+            .get(next)
+            .copied()
+            .filter(|&(from, _)| from < units)
+    }
+
     /// The total length of the skips, in axis units.
+    #[doc(hidden)]
     pub fn skipped(&self) -> f64 {
         self.skips.iter().map(|(from, to)| to - from).sum()
     }

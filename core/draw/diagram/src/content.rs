@@ -5,7 +5,9 @@ mod clocks;
 
 pub(crate) use clocks::{Clock, mark_changes};
 
-use crate::index::{Arrow, RecordHints, SubjectId, arrow_ending_at, has_mark, sent_messages};
+use crate::index::{
+    Arrow, RecordHints, SubjectId, arrow_ending_at, changes_status, has_mark, sent_messages,
+};
 use crate::lanes::Lanes;
 use crate::overview::OverviewPlan;
 use crate::{DiagramIndex, DiagramView, LINK_LAYER};
@@ -58,8 +60,12 @@ pub(crate) struct Transmission {
 }
 
 /// What a view shows of a range of records.
-#[derive(Debug)]
-pub(crate) struct Content {
+pub(crate) struct Content<'a> {
+    pub(crate) run: &'a Run,
+    pub(crate) trace: &'a Trace,
+    pub(crate) index: &'a DiagramIndex,
+    pub(crate) view: &'a DiagramView,
+    plan: Option<&'a OverviewPlan>,
     pub(crate) lanes: Lanes,
     pub(crate) records: Range<RecordId>,
     /// In the order of the trace.
@@ -70,31 +76,27 @@ pub(crate) struct Content {
     pub(crate) hidden: Vec<&'static str>,
     /// Whether there are too many marks to draw. The lists are then incomplete.
     pub(crate) is_dense: bool,
+    pinned: Vec<RecordId>,
     pinned_messages: Vec<MessageId>,
+    /// What an overview draws besides its plan: the pinned records, and both ends of the pinned
+    /// messages. Sorted.
+    additions: Vec<RecordId>,
 }
 
-impl Content {
+impl<'a> Content<'a> {
     pub(crate) fn select(
-        run: &Run,
-        index: &DiagramIndex,
-        view: &DiagramView,
+        run: &'a Run,
+        index: &'a DiagramIndex,
+        view: &'a DiagramView,
         records: Range<RecordId>,
         marks_max: usize,
-    ) -> Content {
+    ) -> Self {
         let trace = run.trace();
         let pinned = view.pinned_records(trace, index);
-        let content = Content {
-            lanes: Lanes::of(run, index, view),
-            records,
-            marks: Vec::new(),
-            arrows: Vec::new(),
-            hidden: Vec::new(),
-            is_dense: false,
-            pinned_messages: view.pinned_messages(trace, &pinned),
-        };
+        let pinned_messages = view.pinned_messages(trace, &pinned);
         let plan = view.overview().map(AsRef::as_ref);
         let mut additions = pinned.clone();
-        for &id in content.pinned_messages.iter().filter(|_| plan.is_some()) {
+        for &id in pinned_messages.iter().filter(|_| plan.is_some()) {
             let message = trace.message(id);
             let arrows = index
                 .arrows_between(message.sent_us, message.sent_us)
@@ -103,22 +105,28 @@ impl Content {
         }
         additions.sort_unstable();
         additions.dedup();
-        let mut selector = Selector {
+        let mut content = Content {
             run,
             trace,
             index,
             view,
             plan,
-            additions,
+            lanes: Lanes::of(run, index, view),
+            records,
+            marks: Vec::new(),
+            arrows: Vec::new(),
+            hidden: Vec::new(),
+            is_dense: false,
             pinned,
-            content,
+            pinned_messages,
+            additions,
         };
-        selector.select_marks(marks_max);
-        if !selector.content.is_dense {
-            selector.select_arrows();
-            clocks::add_clocks(run, index, view, &mut selector.content.marks);
+        content.select_marks(marks_max);
+        if !content.is_dense {
+            content.select_arrows();
+            clocks::add_clocks(run, index, view, &mut content.marks);
         }
-        selector.content
+        content
     }
 
     /// The position in `marks` of the mark that stands for a record.
@@ -131,9 +139,10 @@ impl Content {
     }
 
     /// Whether more than `limit` pairs of arrows cross, with time to scale.
-    pub(crate) fn has_more_crossings_than(&self, trace: &Trace, limit: usize) -> bool {
-        let times =
-            |drawn: &Transmission| [drawn.start, drawn.arrow.end].map(|id| trace.record(id).at_us);
+    pub(crate) fn has_more_crossings_than(&self, limit: usize) -> bool {
+        let times = |drawn: &Transmission| {
+            [drawn.start, drawn.arrow.end].map(|id| self.trace.record(id).at_us)
+        };
         let lane_at = |drawn: &Transmission, us: u64| {
             let ([from_us, to_us], [from, to]) =
                 (times(drawn), drawn.lanes.map(|lane| lane as f64));
@@ -159,15 +168,10 @@ impl Content {
 
     /// Why a message is hidden, as a plural; `None` if it is drawn. The reason is empty if no note
     /// needs to name it.
-    pub(crate) fn hides(
-        &self,
-        run: &Run,
-        index: &DiagramIndex,
-        view: &DiagramView,
-        id: MessageId,
-    ) -> Option<&'static str> {
-        let message = run.trace().message(id);
-        let hint = index.hints.message(id);
+    pub(crate) fn hides(&self, id: MessageId) -> Option<&'static str> {
+        let (run, view) = (self.run, self.view);
+        let message = self.trace.message(id);
+        let hint = self.index.hints.message(id);
         let bookkeeping = hint
             .and_then(|hint| hint.bookkeeping)
             .filter(|_| view.folded);
@@ -185,7 +189,7 @@ impl Content {
             Some(run.message_kind(id))
         } else if from == to && message.from != message.to {
             Some(WITHIN_GROUP)
-        } else if let Some(plan) = view.overview() {
+        } else if let Some(plan) = self.plan {
             (!plan.shows_message(id)).then_some("")
         } else if view.folded
             && view.hides_faint
@@ -198,39 +202,23 @@ impl Content {
     }
 }
 
-struct Selector<'a> {
-    run: &'a Run,
-    trace: &'a Trace,
-    index: &'a DiagramIndex,
-    view: &'a DiagramView,
-    plan: Option<&'a OverviewPlan>,
-    pinned: Vec<RecordId>,
-    /// What an overview draws besides its plan: the pinned records, and both ends of the pinned
-    /// messages. Sorted.
-    additions: Vec<RecordId>,
-    content: Content,
-}
-
 fn starts_step(kind: RecordKind) -> bool {
-    use RecordKind::{Boot, Crash, Pause, Receive, Request, Restart, Resume, Timeout};
-    matches!(
-        kind,
-        Boot | Request | Receive | Timeout | Crash | Restart | Pause | Resume
-    )
+    use RecordKind::{Boot, Receive, Request, Timeout};
+    matches!(kind, Boot | Request | Receive | Timeout) || changes_status(kind)
 }
 
-impl Selector<'_> {
+impl Content<'_> {
     fn select_marks(&mut self, marks_max: usize) {
-        let Range { start: mut id, end } = self.content.records;
+        let Range { start: mut id, end } = self.records;
         while let Some(first) = self
             .next_step(id)
-            .filter(|first| *first < end && !self.content.is_dense)
+            .filter(|first| *first < end && !self.is_dense)
         {
             id = (first + 1..end)
                 .find(|&next| !self.continues_step(first, next))
                 .unwrap_or(end);
             self.select_step(first..id);
-            self.content.is_dense = self.content.marks.len() > marks_max;
+            self.is_dense = self.marks.len() > marks_max;
         }
     }
 
@@ -285,7 +273,7 @@ impl Selector<'_> {
 
     /// The bar at a record, unless all who took part share one lane.
     fn bar(&self, id: RecordId, step: &Range<RecordId>) -> Option<(Vec<usize>, Hue)> {
-        let (bar, all) = (self.plan?.bars.get(&id)?, &self.content.lanes);
+        let (bar, all) = (self.plan?.bars.get(&id)?, &self.lanes);
         let members = bar
             .members
             .iter()
@@ -299,20 +287,19 @@ impl Selector<'_> {
         (lanes.len() > 1).then_some((lanes, bar.hue))
     }
 
-    fn is_pinned(&self, id: RecordId) -> bool {
+    pub(crate) fn is_pinned(&self, id: RecordId) -> bool {
         self.pinned.binary_search(&id).is_ok()
     }
 
     fn note_hidden(&mut self, plural: &'static str) {
-        if !plural.is_empty() && !self.content.hidden.contains(&plural) {
-            self.content.hidden.push(plural);
+        if !plural.is_empty() && !self.hidden.contains(&plural) {
+            self.hidden.push(plural);
         }
     }
 
     /// Whether a message is drawn. If not, the note under the diagram says so.
     fn shows_message(&mut self, id: MessageId) -> bool {
-        self.content
-            .hides(self.run, self.index, self.view, id)
+        self.hides(id)
             .inspect(|plural| self.note_hidden(plural))
             .is_none()
     }
@@ -341,18 +328,15 @@ impl Selector<'_> {
                     .inspect(|plural| self.note_hidden(plural))
                     .is_none()
             }
-            RecordKind::Crash
-            | RecordKind::Restart
-            | RecordKind::Pause
-            | RecordKind::Resume
-            | RecordKind::Link => true,
+            RecordKind::Link => true,
+            kind if changes_status(kind) => true,
             // Without hints or bands, nothing else would show a change of state.
             RecordKind::State => {
                 let is_plain = !self.index.hints.is_from_lab() && self.trace.bands.is_empty();
                 is_plain && self.run.scenario().lab.spec().diagram.mark_states
             }
             RecordKind::Persist => {
-                let in_group = self.content.lanes.is_grouped(record.node);
+                let in_group = self.lanes.is_grouped(record.node);
                 self.note_hidden(if in_group { "" } else { "disk writes" });
                 false
             }
@@ -362,11 +346,11 @@ impl Selector<'_> {
 
     /// Adds the marks for one input of a process and its effects.
     fn select_step(&mut self, step: Range<RecordId>) {
-        let first_mark = self.content.marks.len();
+        let first_mark = self.marks.len();
         let mut unmarked: Vec<RecordId> = Vec::new();
         for id in step.clone() {
             let record = self.trace.record(id);
-            let Some(lane) = self.content.lanes.open(record.node) else {
+            let Some(lane) = self.lanes.open(record.node) else {
                 continue;
             };
             if !has_mark(record.kind) || self.index.excludes(id) {
@@ -374,19 +358,13 @@ impl Selector<'_> {
             }
             let is_named = self.run.event_name(id).is_some();
             if let Some(bar) = self.bar(id, &step).filter(|_| !is_named) {
-                let mark = self.new_mark(id, lane, &step);
-                let (kind, hue) = if mark.chip.is_some() {
-                    (mark.kind, mark.hue)
-                } else {
-                    (RecordKind::Send, bar.1)
-                };
-                self.content.marks.push(Mark {
-                    kind,
-                    hue,
-                    is_faint: false,
-                    bar: Some(bar),
-                    ..mark
-                });
+                let mut mark = self.new_mark(id, lane, &step);
+                if mark.chip.is_none() {
+                    (mark.kind, mark.hue) = (RecordKind::Send, bar.1);
+                }
+                mark.is_faint = false;
+                mark.bar = Some(bar);
+                self.marks.push(mark);
                 continue;
             }
             if !is_named && !self.is_shown(id, record) {
@@ -394,8 +372,8 @@ impl Selector<'_> {
                 continue;
             }
             let may_share = self.view.shares_marks() && !is_named;
-            let track = self.content.lanes.track_of(lane, self.subject(id, &step));
-            let new_marks = &mut self.content.marks[first_mark..];
+            let track = self.lanes.track_of(lane, self.subject(id, &step));
+            let new_marks = &mut self.marks[first_mark..];
             match new_marks.iter_mut().rfind(|mark| mark.chip.is_none()) {
                 Some(host)
                     if may_share
@@ -408,8 +386,8 @@ impl Selector<'_> {
                 }
                 _ => {
                     let mut mark = self.new_mark(id, lane, &step);
-                    mark.is_attached = mark.chip.is_some() && self.content.marks.len() > first_mark;
-                    self.content.marks.push(mark);
+                    mark.is_attached = mark.chip.is_some() && self.marks.len() > first_mark;
+                    self.marks.push(mark);
                 }
             }
         }
@@ -426,7 +404,7 @@ impl Selector<'_> {
     fn matters(&self, id: RecordId) -> bool {
         let record = self.trace.record(id);
         if let Some(plan) = self.plan.filter(|_| !self.is_pinned(id)) {
-            let is_in_group = self.content.lanes.is_grouped(record.node);
+            let is_in_group = self.lanes.is_grouped(record.node);
             if !plan.shows(id)
                 || is_in_group && (!plan.is_featured(id) || record.kind == RecordKind::Timeout)
             {
@@ -458,19 +436,13 @@ impl Selector<'_> {
         let Some(&first) = unmarked.first() else {
             return;
         };
-        let (input, has_marks) = (
-            self.trace.record(first),
-            self.content.marks.len() > first_mark,
-        );
-        let Some(lane) = self.content.lanes.open(input.node) else {
+        let (input, has_marks) = (self.trace.record(first), self.marks.len() > first_mark);
+        let Some(lane) = self.lanes.open(input.node) else {
             return;
         };
         let is_timeout = input.kind == RecordKind::Timeout;
         let changes_band = || {
-            let starts = self
-                .index
-                .hints
-                .lane_bands(&self.content.lanes.all[lane], step);
+            let starts = self.index.hints.lane_bands(&self.lanes.all[lane], step);
             starts
                 .last()
                 .is_some_and(|start| start.record >= step.start && start.band.is_some())
@@ -497,8 +469,8 @@ impl Selector<'_> {
         };
         if let Some(id) = extra_mark {
             let mark = self.new_mark(id, lane, step);
-            self.content.marks.insert(first_mark, mark);
-        } else if is_timeout && !has_marks && !self.content.lanes.all[lane].is_group {
+            self.marks.insert(first_mark, mark);
+        } else if is_timeout && !has_marks && !self.lanes.all[lane].is_group {
             self.note_hidden("timers");
         }
         for &id in unmarked.iter().filter(|&&id| Some(id) != extra_mark) {
@@ -512,7 +484,7 @@ impl Selector<'_> {
                 self.hints(id).cloned().unwrap_or_default(),
                 self.default_note(id),
             );
-            let marks = &mut self.content.marks[first_mark..];
+            let marks = &mut self.marks[first_mark..];
             let host = marks
                 .iter()
                 .rposition(|mark| mark.id < id && !mark.is_attached)
@@ -527,6 +499,10 @@ impl Selector<'_> {
             host.callout = hints.callout.or(host.callout.take());
             host.column = host.column.take().or(hints.column);
         }
+    }
+
+    fn short_label(&self, id: RecordId) -> String {
+        shorten(&self.run.display_label(id), NOTE_CHARS_MAX)
     }
 
     /// The text beside a mark in a lab whose messages do not show what was requested or answered.
@@ -555,20 +531,13 @@ impl Selector<'_> {
         } else {
             ""
         };
-        Some(format!(
-            "{arrow}{}",
-            shorten(&self.run.display_label(id), NOTE_CHARS_MAX)
-        ))
+        Some(format!("{arrow}{}", self.short_label(id)))
     }
 
     fn new_mark(&self, id: RecordId, lane: usize, step: &Range<RecordId>) -> Mark {
         let record = self.trace.record(id);
         let hints = self.hints(id).cloned().unwrap_or_default();
-        let drawn = |message: &MessageId| {
-            self.content
-                .hides(self.run, self.index, self.view, *message)
-                .is_none()
-        };
+        let drawn = |message: &MessageId| self.hides(*message).is_none();
         let message = match record.kind {
             RecordKind::Receive => Some(record.message),
             _ => sent_messages(record).find(drawn),
@@ -577,20 +546,18 @@ impl Selector<'_> {
         let is_chip =
             record.kind == RecordKind::Deliver && self.index.hints.bookkeeping(id).is_none();
         let chip = hints.chip.filter(|_| is_chip);
-        let in_group = self.content.lanes.all[lane].is_group;
+        let in_group = self.lanes.all[lane].is_group;
         let note = match record.kind {
-            RecordKind::Crash | RecordKind::Restart | RecordKind::Pause | RecordKind::Resume
-                if in_group =>
-            {
+            kind if changes_status(kind) && in_group => {
                 Some(crate::tooltips::describe_event(self.run, id))
             }
             RecordKind::Local | RecordKind::State
                 if !self.index.hints.is_from_lab() && self.view.folded =>
             {
-                Some(shorten(&self.run.display_label(id), NOTE_CHARS_MAX))
+                Some(self.short_label(id))
             }
             RecordKind::Reply if self.view.folded && self.default_note(id).is_none() => {
-                Some(shorten(&self.run.display_label(id), NOTE_CHARS_MAX))
+                Some(self.short_label(id))
             }
             _ => self.default_note(id),
         };
@@ -611,7 +578,7 @@ impl Selector<'_> {
             } else {
                 record.kind
             },
-            lane: self.content.lanes.track_of(lane, self.subject(id, step)),
+            lane: self.lanes.track_of(lane, self.subject(id, step)),
             step: step.clone(),
             shared: Vec::new(),
             hue: chip
@@ -635,22 +602,26 @@ impl Selector<'_> {
         }
     }
 
+    pub(crate) fn time_of(&self, id: RecordId) -> Option<u64> {
+        (id < self.trace.len()).then(|| self.trace.record(id).at_us)
+    }
+
+    pub(crate) fn time_before(&self) -> Option<u64> {
+        self.time_of(self.records.start.checked_sub(1)?)
+    }
+
     fn arrows_in_range(&self) -> Vec<Arrow> {
         // Between the neighbouring records, so that arrows which only pass through are found too.
-        let time = |id: Option<RecordId>| {
-            id.filter(|&id| id < self.trace.len())
-                .map(|id| self.trace.record(id).at_us)
-        };
-        let from_us = time(self.content.records.start.checked_sub(1)).map_or(0, |us| us + 1);
-        let to_us =
-            time(Some(self.content.records.end)).map_or(u64::MAX, |us| us.saturating_sub(1));
-        let from_us = from_us.min(time(Some(self.content.records.start)).unwrap_or(u64::MAX));
+        let from_us = self.time_before().map_or(0, |us| us + 1);
+        let to_us = self
+            .time_of(self.records.end)
+            .map_or(u64::MAX, |us| us.saturating_sub(1));
+        let from_us = from_us.min(self.time_of(self.records.start).unwrap_or(u64::MAX));
 
         match self.plan {
             Some(plan) => {
-                let later = &plan.records[plan
-                    .records
-                    .partition_point(|id| *id < self.content.records.start)..];
+                let later =
+                    &plan.records[plan.records.partition_point(|id| *id < self.records.start)..];
                 let known = later
                     .iter()
                     .take_while(|id| **id < self.trace.len())
@@ -689,15 +660,13 @@ impl Selector<'_> {
                 }
                 message => Some(self.trace.message(message).to),
             };
-            let lanes = &self.content.lanes;
+            let lanes = &self.lanes;
             let ends = lanes
                 .of_node(self.trace.record(arrow.origin).node)
                 .zip(receiver.and_then(|node| lanes.of_node(node)));
             if let (Some((from, to)), Some(hint)) = (ends, hint) {
                 let track = |(id, lane): (RecordId, usize)| {
-                    self.content
-                        .mark_of(id)
-                        .map_or(lane, |mark| self.content.marks[mark].lane)
+                    self.mark_of(id).map_or(lane, |mark| self.marks[mark].lane)
                 };
                 let lanes = [(arrow.origin, from), (arrow.end, to)].map(track);
                 let hint = if self.ends_minor_arrow(arrow.end) {
@@ -713,7 +682,7 @@ impl Selector<'_> {
                     .of_arrival(arrow.end)
                     .filter(|_| tells_story)
                     .unwrap_or(arrow.origin);
-                self.content.arrows.push(Transmission {
+                self.arrows.push(Transmission {
                     arrow,
                     start,
                     lanes,

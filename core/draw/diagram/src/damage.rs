@@ -14,8 +14,8 @@ fn union(a: Rect, b: Rect) -> Rect {
     Rect {
         x,
         y,
-        w: (a.x + a.w).max(b.x + b.w) - x,
-        h: (a.y + a.h).max(b.y + b.h) - y,
+        w: a.right().max(b.right()) - x,
+        h: a.bottom().max(b.bottom()) - y,
     }
 }
 
@@ -35,7 +35,7 @@ impl Shape {
                 from, to, width, ..
             } => around_points(&[*from, *to], *width),
             Shape::Fill(r) | Shape::Hatched(r) => {
-                around_points(&[(r.x, r.y), (r.x + r.w, r.y + r.h)], 0.0)
+                around_points(&[(r.x, r.y), (r.right(), r.bottom())], 0.0)
             }
             Shape::Polygon(points) => around_points(points, 0.0),
             Shape::Outline { points, width } | Shape::Path { points, width } => {

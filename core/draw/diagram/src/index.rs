@@ -15,9 +15,9 @@ use hints::HintTable;
 pub(crate) use hints::{BandStart, RecordHints, sent_messages};
 use lightcone_engine::Run;
 use lightcone_trace::frame::Band;
+use lightcone_trace::hints::{BandHint, Hue};
 use lightcone_trace::{MessageId, NONE, NodeId, Record, RecordId, RecordKind, Trace};
 pub use phases::Phase;
-use std::collections::BTreeMap;
 use std::rc::Rc;
 pub(crate) use tracks::{SubjectId, TrackRow};
 
@@ -36,18 +36,6 @@ pub struct Arrow {
     pub end: RecordId,
     /// Whether it is a frame that the link layer added.
     pub link: bool,
-}
-
-/// The time between the arrival of an application's message and its delivery.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct HoldBack {
-    pub node: NodeId,
-    /// The message's original sender.
-    pub origin: NodeId,
-    /// The `receive`, or the `send` at the sender itself.
-    pub from: RecordId,
-    /// The `deliver`; `None` while the message waits.
-    pub to: Option<RecordId>,
 }
 
 #[derive(Clone, Debug)]
@@ -108,14 +96,6 @@ impl<T> IntervalIndex<T> {
     }
 }
 
-/// An application message at one of its receivers.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-struct DeliveryKey {
-    receiver: NodeId,
-    origin: NodeId,
-    sequence: u64,
-}
-
 /// Lookup tables that grow with a run and are rebuilt when its trace is truncated.
 #[derive(Clone, Debug, Default)]
 pub struct DiagramIndex {
@@ -123,11 +103,7 @@ pub struct DiagramIndex {
     indexed_records: u32,
     arrows: IntervalIndex<Arrow>,
     pub(crate) retransmissions: retransmissions::Retransmissions,
-    holds: IntervalIndex<HoldBack>,
-    /// The record at which each undelivered message began to wait.
-    waiting: BTreeMap<DeliveryKey, RecordId>,
-    /// Highest delivered sequence number by receiver and origin.
-    delivered: BTreeMap<(NodeId, NodeId), u64>,
+    holds: compat::HoldTracker,
     /// The logical step of each record.
     steps: Vec<u32>,
     /// Records that change a status: crash, restart, pause, resume, partition, heal.
@@ -157,6 +133,12 @@ pub(super) fn has_mark(kind: RecordKind) -> bool {
             | RecordKind::Refused
             | RecordKind::Violation
     )
+}
+
+/// Whether a record stops a process or lets it go on.
+pub(crate) fn changes_status(kind: RecordKind) -> bool {
+    use RecordKind::{Crash, Pause, Restart, Resume};
+    matches!(kind, Crash | Restart | Pause | Resume)
 }
 
 /// Whether a record takes a step of its own on the logical axis.
@@ -259,31 +241,24 @@ impl DiagramIndex {
                 .next_if(|change| change.record == id)
                 .map(|change| &change.band);
             self.hints.add_record(run, id, band_change, &|message| {
-                self.compressed_axis.routine().is_routine_message(message)
+                self.compressed_axis.routine.is_routine_message(message)
             });
             self.retransmissions.add_record(run, id);
             if let Some((from_us, arrow)) = arrow_ending_at(trace, id, record) {
                 self.arrows.push(from_us, record.at_us, arrow);
             }
-            if record.kind == RecordKind::Crash && !run.scenario().lab.spec().buffers_on_disk {
-                self.waiting.retain(|key, _| key.receiver != record.node);
-            }
+            self.holds.add_record(run, id, record);
             match record.kind {
-                RecordKind::Crash
-                | RecordKind::Restart
-                | RecordKind::Pause
-                | RecordKind::Resume
-                | RecordKind::Partition
-                | RecordKind::Heal => {
+                kind if changes_status(kind)
+                    || matches!(kind, RecordKind::Partition | RecordKind::Heal) =>
+                {
                     self.status_changes.push(id);
                     self.landmarks.push(id);
                 }
                 RecordKind::Request | RecordKind::Act | RecordKind::Network => {
                     self.landmarks.push(id)
                 }
-                RecordKind::Send | RecordKind::Receive | RecordKind::Deliver => {
-                    self.track_hold_back(run, id, record)
-                }
+                RecordKind::Send => self.register_message_kind(run.message_kind(record.message)),
                 RecordKind::Link => self.register_message_kind(LINK_LAYER),
                 RecordKind::Violation => {
                     self.violations.push(id);
@@ -310,12 +285,16 @@ impl DiagramIndex {
 
     /// All known phases, including those after the cursor.
     pub fn phases(&self) -> &[Phase] {
-        self.phases.phases()
+        &self.phases.phases
     }
 
     /// Expands or collapses the gap that starts at `from_us`.
     pub fn toggle_gap(&mut self, run: &Run, from_us: u64) {
-        self.compressed_axis = self.compressed_axis.with_gap_toggled(from_us);
+        self.compressed_axis = self.compressed_axis.cleared();
+        let expanded = &mut self.compressed_axis.expanded_gaps;
+        if !expanded.remove(&from_us) {
+            expanded.insert(from_us);
+        }
         for id in 0..self.indexed_records {
             self.add_to_compressed_axis(run, id);
         }
@@ -360,43 +339,6 @@ impl DiagramIndex {
         }
     }
 
-    /// Follows an application's message from its arrival to its delivery.
-    fn track_hold_back(&mut self, run: &Run, id: RecordId, record: &Record) {
-        if record.kind == RecordKind::Send {
-            self.register_message_kind(run.message_kind(record.message));
-        }
-        let Some((origin, n)) = run.application_message(id) else {
-            return;
-        };
-        let key = DeliveryKey {
-            receiver: record.node,
-            origin,
-            sequence: n,
-        };
-        if record.kind == RecordKind::Deliver {
-            let last = self.delivered.entry((record.node, origin)).or_insert(0);
-            *last = n.max(*last);
-            let Some(from) = self.waiting.remove(&key) else {
-                return;
-            };
-            let hold = HoldBack {
-                node: record.node,
-                origin,
-                from,
-                to: Some(id),
-            };
-            self.holds
-                .push(run.trace().record(from).at_us, record.at_us, hold);
-        } else if (record.kind == RecordKind::Receive || record.node == origin)
-            && self
-                .delivered
-                .get(&(record.node, origin))
-                .is_none_or(|last| n > *last)
-        {
-            self.waiting.entry(key).or_insert(id);
-        }
-    }
-
     /// The arrows that overlap a time range.
     pub fn arrows_between(&self, from_us: u64, to_us: u64) -> impl Iterator<Item = &Arrow> {
         self.arrows.overlapping(from_us, to_us)
@@ -423,7 +365,7 @@ impl DiagramIndex {
 
     /// Whether a record is routine, such as a heartbeat, its reply or its timer.
     pub fn is_routine(&self, id: RecordId) -> bool {
-        self.compressed_axis.routine().is_routine(id)
+        self.compressed_axis.routine.is_routine(id)
     }
 
     /// Whether a summary hides a record that is a message, a delivery, a local event or a timeout.
@@ -440,21 +382,13 @@ impl DiagramIndex {
 
     /// The longest wording and the colour of a process's band, just before the record at
     /// `position`.
-    pub fn drawn_band(
-        &self,
-        node: NodeId,
-        position: RecordId,
-    ) -> Option<(&str, lightcone_trace::hints::Hue)> {
+    pub fn drawn_band(&self, node: NodeId, position: RecordId) -> Option<(&str, Hue)> {
         let band = self.band_hint(node, position)?;
         Some((band.wordings.first()?, band.hue))
     }
 
     /// Like [`DiagramIndex::drawn_band`], with all wordings.
-    pub fn band_hint(
-        &self,
-        node: NodeId,
-        position: RecordId,
-    ) -> Option<&lightcone_trace::hints::BandHint> {
+    pub fn band_hint(&self, node: NodeId, position: RecordId) -> Option<&BandHint> {
         let starts = self.hints.bands(node.into(), &(position..position));
         starts
             .last()
@@ -469,7 +403,7 @@ impl DiagramIndex {
     }
 
     /// The colour of a message's arrow.
-    pub fn message_hue(&self, message: MessageId) -> lightcone_trace::hints::Hue {
+    pub fn message_hue(&self, message: MessageId) -> Hue {
         self.hints
             .message(message)
             .map(|hint| hint.hue)
@@ -505,12 +439,12 @@ impl DiagramIndex {
     }
 
     pub fn is_routine_message(&self, message: MessageId) -> bool {
-        self.compressed_axis.routine().is_routine_message(message)
+        self.compressed_axis.routine.is_routine_message(message)
     }
 
     /// Whether the loss of a routine message caused a timeout.
     pub fn was_missed(&self, message: MessageId) -> bool {
-        self.compressed_axis.routine().was_missed(message)
+        self.compressed_axis.routine.missed.contains(&message)
     }
 
     /// The unit of the compressed axis: the mean message delay in µs.

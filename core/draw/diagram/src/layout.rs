@@ -26,11 +26,10 @@ pub use names::NameColumn;
 pub(crate) use names::{NAME_GAP, NAME_MARGIN, NAME_ROW_HEIGHT};
 pub(crate) use ruler::TICK_GAP;
 pub use text::Font;
-pub(crate) use text::{fitting_prefix, truncate_to_width};
 
 use crate::Orientation;
 use crate::marks::rounded_rect;
-use crate::scene::{Point, Rect, Scene, SceneItem, Shape, ShapeOwner, transposed};
+use crate::scene::{EventHitbox, Point, Rect, Scene, SceneItem, Shape, ShapeOwner};
 use crate::theme::ColourRole;
 use lightcone_trace::hints::Hue;
 
@@ -144,11 +143,8 @@ impl Painter {
 
     pub(crate) fn add_unclipped(&mut self, shape: Shape, ink: ColourRole, alpha: f32) {
         self.scene.items.push(SceneItem {
-            shape,
-            ink,
             alpha,
-            clipped: false,
-            part: None,
+            ..SceneItem::new(shape, ink)
         });
     }
 
@@ -172,6 +168,10 @@ impl Painter {
         );
     }
 
+    pub(crate) fn add_hitbox(&mut self, id: u32, at: Point, folded: bool) {
+        self.scene.events.push(EventHitbox { id, at, folded });
+    }
+
     /// A rounded rectangle with a tint and an outline.
     pub(crate) fn draw_box(&mut self, rect: Rect, radius: f32, hue: Hue, alpha: f32) {
         self.add(rounded_rect(rect, radius), ColourRole::tint(hue), alpha);
@@ -185,11 +185,8 @@ impl Painter {
 
     /// The extent of an upright box along and across the time axis.
     pub(crate) fn upright(&self, w: f32, h: f32) -> Size {
-        if self.is_vertical() {
-            Size { w: h, h: w }
-        } else {
-            Size { w, h }
-        }
+        let (w, h) = self.scene.along((w, h));
+        Size { w, h }
     }
 
     pub(crate) fn text_size(&self, text: &str, style: Font) -> Size {
@@ -218,14 +215,22 @@ impl Painter {
         } else {
             style.centred()
         };
-        style.shape(
-            if self.is_vertical() {
-                transposed(at)
-            } else {
-                at
-            },
-            text,
-        )
+        style.shape(self.scene.along(at), text)
+    }
+
+    /// Writes a text that starts `indent` pixels into `rect`, or else is centred.
+    pub(crate) fn write_indented(
+        &mut self,
+        rect: Rect,
+        indent: Option<f32>,
+        text: String,
+        style: Font,
+    ) {
+        self.add(
+            self.text_shape(rect, indent, text, style),
+            style.ink,
+            style.alpha,
+        );
     }
 
     /// Like [`Painter::write`], for a text that does not scroll.
@@ -251,11 +256,7 @@ impl Painter {
 
     /// Writes a text in the middle of `rect`.
     pub fn write(&mut self, rect: Rect, text: String, style: Font) {
-        self.add(
-            self.text_shape(rect, None, text, style),
-            style.ink,
-            style.alpha,
-        );
+        self.write_indented(rect, None, text, style);
     }
 
     /// Writes a text just above or below a point on a lane, if there is room. Returns whether there
@@ -269,9 +270,7 @@ impl Painter {
     ) -> bool {
         let (Size { w, h }, offset) = (self.text_size(text, style), self.band_half() + 2.5);
         let bounds = self.placer.bounds;
-        let centred = (at.0 - w / 2.0)
-            .min(bounds.x + bounds.w - w - 0.1)
-            .max(bounds.x);
+        let centred = (at.0 - w / 2.0).min(bounds.right() - w - 0.1).max(bounds.x);
         let xs = [
             (centred, 0.0),
             (at.0 - 4.0, 0.1),
@@ -288,7 +287,7 @@ impl Painter {
 
     /// Whether a position on the axis is in this row. Marks outside it are not drawn.
     pub(crate) fn is_in_row(&self, x: f32) -> bool {
-        (self.plot.x - 0.5..=self.plot.x + self.plot.w + 0.5).contains(&x)
+        (self.plot.x - 0.5..=self.plot.right() + 0.5).contains(&x)
     }
 
     /// The finished scene.

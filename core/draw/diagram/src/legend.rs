@@ -78,16 +78,8 @@ impl DiagramNote {
 
     /// Adds what another row of the picture has to say.
     pub(crate) fn merge(&mut self, other: DiagramNote) {
-        for (own, more) in [
-            (&mut self.remarks, other.remarks),
-            (&mut self.hidden, other.hidden),
-        ] {
-            let new: Vec<String> = more
-                .into_iter()
-                .filter(|text| !own.contains(text))
-                .collect();
-            own.extend(new);
-        }
+        extend_with_new(&mut self.remarks, other.remarks);
+        extend_with_new(&mut self.hidden, other.hidden);
     }
 }
 
@@ -123,25 +115,7 @@ impl LegendSymbol {
 
     /// A small picture of the symbol alone.
     pub fn icon(self) -> Scene {
-        let (width, items) = self.shapes();
-        Scene {
-            width,
-            height: ROW_HEIGHT,
-            items,
-            ..Scene::default()
-        }
-    }
-
-    /// The symbol's width and shapes, in a box of one row's height.
-    fn shapes(self) -> (f32, Vec<SceneItem>) {
-        let item = |shape, ink, alpha| SceneItem {
-            shape,
-            ink,
-            alpha,
-            clipped: false,
-            part: None,
-        };
-        let muted = |shape| item(shape, ColourRole::Muted, 1.0);
+        let muted = |shape| SceneItem::new(shape, ColourRole::Muted);
         let (y, centre) = (ROW_HEIGHT / 2.0, (7.0, ROW_HEIGHT / 2.0));
         let line = |dash| Shape::Line {
             from: (0.0, y),
@@ -151,10 +125,13 @@ impl LegendSymbol {
         };
         let arrow = |dash, alpha| {
             [line(dash), arrowhead((0.0, y), (25.0, y), 8.0)]
-                .map(|shape| item(shape, ColourRole::Muted, alpha))
+                .map(|shape| SceneItem {
+                    alpha,
+                    ..muted(shape)
+                })
                 .to_vec()
         };
-        match self {
+        let (width, items) = match self {
             LegendSymbol::Event(RecordKind::Drop) => (
                 26.0,
                 [line(Some((4.0, 3.0)))]
@@ -168,7 +145,7 @@ impl LegendSymbol {
                 (
                     14.0,
                     shapes
-                        .map(|(shape, ink)| item(shape, ink.unwrap_or(ColourRole::Muted), 1.0))
+                        .map(|(shape, ink)| SceneItem::new(shape, ink.unwrap_or(ColourRole::Muted)))
                         .collect(),
                 )
             }
@@ -182,7 +159,7 @@ impl LegendSymbol {
             ),
             LegendSymbol::Violation => (
                 14.0,
-                vec![item(
+                vec![SceneItem::new(
                     Shape::Ring {
                         at: centre,
                         r: 5.5,
@@ -190,30 +167,23 @@ impl LegendSymbol {
                         filled: false,
                     },
                     ColourRole::Bad,
-                    1.0,
                 )],
             ),
             LegendSymbol::Band(BandKey { letter, hue, .. }) => {
-                let style = Font::SMALL.bold().in_ink(ColourRole::ink(hue));
-                let band = item(
-                    rounded_rect(Rect::around((10.0, y), 20.0, 17.0), 4.0),
-                    ColourRole::tint(hue),
-                    1.0,
-                );
+                let band = rounded_rect(Rect::around((10.0, y), 20.0, 17.0), 4.0);
+                let font = Font::SMALL.bold().in_hue(hue).centred();
+                let letter = font.item((10.0, y + SMALL_FONT * 0.35), letter.into());
                 (
                     21.0,
-                    vec![
-                        band,
-                        item(
-                            style
-                                .centred()
-                                .shape((10.0, y + SMALL_FONT * 0.35), letter.into()),
-                            style.ink,
-                            1.0,
-                        ),
-                    ],
+                    vec![SceneItem::new(band, ColourRole::tint(hue)), letter],
                 )
             }
+        };
+        Scene {
+            width,
+            height: ROW_HEIGHT,
+            items,
+            ..Scene::default()
         }
     }
 }
@@ -228,35 +198,28 @@ pub fn add_footer(scene: &mut Scene) {
     }
     let right = scene.width - MARGIN;
     let (mut x, mut top) = (MARGIN, scene.height);
-    let write = |items: &mut Vec<SceneItem>, x: f32, top: f32, style: Font, text: String| {
-        let shape = style.shape((x, top + ROW_HEIGHT / 2.0 + SMALL_FONT * 0.35), text);
-        items.push(SceneItem::new(shape, ColourRole::Muted));
-    };
+    let baseline = |top: f32| top + ROW_HEIGHT / 2.0 + SMALL_FONT * 0.35;
     for &(symbol, meaning) in &scene.legend {
-        let (symbol_width, mut shapes) = symbol.shapes();
-        let width = symbol_width + LABEL_GAP + text_width(meaning, SMALL_FONT, false);
+        let mut icon = symbol.icon();
+        let width = icon.width + LABEL_GAP + Font::SMALL.width(meaning);
         if x > MARGIN && x + width > right {
             (x, top) = (MARGIN, top + ROW_HEIGHT);
         }
-        shapes.iter_mut().for_each(|item| item.shape.shift(x, top));
-        scene.items.extend(shapes);
-        write(
-            &mut scene.items,
-            x + symbol_width + LABEL_GAP,
-            top,
-            Font::MUTED,
-            meaning.into(),
-        );
+        icon.items
+            .iter_mut()
+            .for_each(|item| item.shape.shift(x, top));
+        scene.items.extend(icon.items);
+        scene
+            .items
+            .push(Font::MUTED.item((x + icon.width + LABEL_GAP, baseline(top)), meaning.into()));
         x += width + ENTRY_GAP;
     }
-    if x + text_width(&note, SMALL_FONT, false) <= right {
+    if x + Font::SMALL.width(&note) <= right {
         if !note.is_empty() {
-            write(
-                &mut scene.items,
-                right,
-                top,
-                Font::MUTED.right_aligned(),
-                note,
+            scene.items.push(
+                Font::MUTED
+                    .right_aligned()
+                    .item((right, baseline(top)), note),
             );
         }
     } else {
@@ -270,7 +233,9 @@ pub fn add_footer(scene: &mut Scene) {
             .filter(|line| !line.is_empty())
         {
             top += ROW_HEIGHT - 2.0;
-            write(&mut scene.items, MARGIN, top, Font::MUTED, line);
+            scene
+                .items
+                .push(Font::MUTED.item((MARGIN, baseline(top)), line));
         }
     }
     scene.height = top + ROW_HEIGHT + 3.0;
@@ -279,33 +244,38 @@ pub fn add_footer(scene: &mut Scene) {
 /// Wraps a text to `available_px` pixels, splitting words that are too long.
 pub fn wrap_text(text: &str, size: f32, available_px: f32) -> Vec<String> {
     let fits = |line: &str| text_width(line, size, false) <= available_px;
-    let mut lines = vec![String::new()];
+    let (mut lines, mut line) = (Vec::new(), String::new());
     for word in text.split_whitespace() {
-        let last = lines
-            .last_mut()
-            .expect("the list starts with one line and only grows");
-        let longer = if last.is_empty() {
+        let longer = if line.is_empty() {
             word.to_string()
         } else {
-            format!("{last} {word}")
+            format!("{line} {word}")
         };
         if fits(&longer) {
-            *last = longer;
+            line = longer;
             continue;
         }
-        if !last.is_empty() {
-            lines.push(String::new());
-        }
-        for c in word.chars() {
-            let last = lines
-                .last_mut()
-                .expect("the list starts with one line and only grows");
-            if last.is_empty() || fits(&format!("{last}{c}")) {
-                last.push(c);
-            } else {
-                lines.push(c.to_string());
+        for (i, c) in word.char_indices() {
+            if !line.is_empty() && (i == 0 || !fits(&format!("{line}{c}"))) {
+                lines.push(std::mem::take(&mut line));
             }
+            line.push(c);
         }
     }
+    lines.push(line);
     lines
+}
+
+pub(crate) fn extend_with_new<T: PartialEq>(list: &mut Vec<T>, mut more: Vec<T>) {
+    more.retain(|item| !list.contains(item));
+    list.extend(more);
+}
+
+/// Says how to read vectors. Of more than `named_max` entries, it names only the outer two.
+pub(crate) fn explain_vectors(names: &[String], named_max: usize) -> String {
+    let entries = match names {
+        [first, .., last] if names.len() > named_max => format!("{first}, …, {last}"),
+        _ => names.join(", "),
+    };
+    format!("Clocks read ({entries}). Bold: changed by this event.")
 }

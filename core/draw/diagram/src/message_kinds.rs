@@ -30,19 +30,13 @@ pub fn message_kind_of_record(run: &Run, record: &Record) -> Option<&'static str
 /// in every run.
 pub fn message_style_index(run: &Run, index: &DiagramIndex, message_kind: &str) -> usize {
     let declared = run.scenario().lab.spec().sorts;
-    let undeclared = || {
-        index
-            .kinds()
-            .iter()
-            .filter(|kind| !declared.contains(kind) && **kind != LINK_LAYER)
-    };
-    let position = declared
+    let undeclared = index
+        .kinds()
         .iter()
-        .position(|declared| *declared == message_kind);
-    position.unwrap_or_else(|| {
-        declared.len()
-            + undeclared()
-                .position(|kind| *kind == message_kind)
-                .unwrap_or(0)
-    })
+        .filter(|kind| !declared.contains(kind) && **kind != LINK_LAYER);
+    declared
+        .iter()
+        .chain(undeclared)
+        .position(|kind| *kind == message_kind)
+        .unwrap_or(declared.len())
 }

@@ -51,10 +51,7 @@ pub struct AxisScale {
 /// it stays level.
 fn interpolate(knots: &[Knot], at: f64, input: fn(&Knot) -> f64, output: fn(&Knot) -> f64) -> f64 {
     let next = knots.partition_point(|knot| input(knot) < at);
-    match (
-        next.checked_sub(1).map(|before| &knots[before]),
-        knots.get(next),
-    ) {
+    match (knots[..next].last(), knots.get(next)) {
         (Some(a), Some(b)) => {
             output(a) + (output(b) - output(a)) * (at - input(a)) / (input(b) - input(a))
         }
@@ -67,18 +64,13 @@ impl AxisScale {
     /// The scale of an overview until it is fitted, and on an axis that is linear.
     pub(crate) fn unfitted(plan: OverviewPlan, tracks: Arc<[TrackRow]>) -> AxisScale {
         AxisScale {
-            knots: vec![
-                Knot {
-                    units: 0.0,
-                    us: 0.0,
-                    px: 0.0,
-                },
-                Knot {
-                    units: 1.0,
-                    us: 1.0,
-                    px: 1.0,
-                },
-            ],
+            knots: [0.0, 1.0]
+                .map(|at| Knot {
+                    units: at,
+                    us: at,
+                    px: at as f32,
+                })
+                .into(),
             positions: Vec::new(),
             silences: Vec::new(),
             records: 0..RecordId::MAX,

@@ -27,15 +27,23 @@ pub struct Rect {
 }
 
 impl Rect {
+    pub(crate) fn right(&self) -> f32 {
+        self.x + self.w
+    }
+
+    pub(crate) fn bottom(&self) -> f32 {
+        self.y + self.h
+    }
+
     pub fn overlaps(&self, other: &Rect) -> bool {
-        self.x < other.x + other.w
-            && other.x < self.x + self.w
-            && self.y < other.y + other.h
-            && other.y < self.y + self.h
+        self.x < other.right()
+            && other.x < self.right()
+            && self.y < other.bottom()
+            && other.y < self.bottom()
     }
 
     pub fn contains(&self, p: Point) -> bool {
-        (self.x..=self.x + self.w).contains(&p.0) && (self.y..=self.y + self.h).contains(&p.1)
+        (self.x..=self.right()).contains(&p.0) && (self.y..=self.bottom()).contains(&p.1)
     }
 
     pub fn around(centre: Point, w: f32, h: f32) -> Rect {
@@ -69,7 +77,7 @@ impl Rect {
 }
 
 /// A point with its axes swapped.
-pub(super) fn transposed(point: Point) -> Point {
+fn transposed(point: Point) -> Point {
     let (x, y) = point;
     (y, x)
 }
@@ -123,7 +131,10 @@ pub enum Shape {
 
 impl Shape {
     pub fn shift(&mut self, dx: f32, dy: f32) {
-        let moved = |(x, y): Point| (x + dx, y + dy);
+        self.move_points(|(x, y)| (x + dx, y + dy));
+    }
+
+    fn move_points(&mut self, moved: impl Fn(Point) -> Point) {
         match self {
             Shape::Line { from, to, .. } => (*from, *to) = (moved(*from), moved(*to)),
             Shape::Fill(rect) | Shape::Hatched(rect) => (rect.x, rect.y) = moved((rect.x, rect.y)),
@@ -139,14 +150,8 @@ impl Shape {
     /// Swaps x and y. Text stays upright.
     fn transpose(&mut self) {
         match self {
-            Shape::Line { from, to, .. } => (*from, *to) = (transposed(*from), transposed(*to)),
             Shape::Fill(rect) | Shape::Hatched(rect) => *rect = rect.transposed(),
-            Shape::Polygon(points) | Shape::Outline { points, .. } | Shape::Path { points, .. } => {
-                points.iter_mut().for_each(|p| *p = transposed(*p));
-            }
-            Shape::Disc { at, .. } | Shape::Ring { at, .. } | Shape::Text { at, .. } => {
-                *at = transposed(*at)
-            }
+            _ => self.move_points(transposed),
         }
     }
 }
@@ -312,32 +317,30 @@ impl Scene {
 
     /// Swaps x and y everywhere, so that time runs downwards.
     pub(super) fn transpose(&mut self) {
-        self.items
-            .iter_mut()
-            .for_each(|item| item.shape.transpose());
-        self.events
-            .iter_mut()
-            .for_each(|event| event.at = transposed(event.at));
+        for item in &mut self.items {
+            item.shape.transpose();
+        }
+        for event in &mut self.events {
+            event.at = transposed(event.at);
+        }
         for arrow in &mut self.arrows {
             (arrow.from, arrow.to) = (transposed(arrow.from), transposed(arrow.to));
         }
-        self.names
-            .iter_mut()
-            .for_each(|name| name.rect = name.rect.transposed());
-        self.folds
-            .iter_mut()
-            .for_each(|fold| fold.rect = fold.rect.transposed());
-        self.labels
-            .iter_mut()
-            .for_each(|label| label.line = (transposed(label.line.0), transposed(label.line.1)));
-        self.ballots
-            .iter_mut()
-            .for_each(|(rect, _)| *rect = rect.transposed());
-        self.handles
-            .iter_mut()
-            .for_each(|handle| *handle = transposed(*handle));
-        self.plot = self.plot.map(Rect::transposed);
-        self.clip = self.clip.map(Rect::transposed);
+        for LabelHitbox { line, .. } in &mut self.labels {
+            *line = (transposed(line.0), transposed(line.1));
+        }
+        for handle in &mut self.handles {
+            *handle = transposed(*handle);
+        }
+        let names = self.names.iter_mut().map(|name| &mut name.rect);
+        let rects = names
+            .chain(self.folds.iter_mut().map(|fold| &mut fold.rect))
+            .chain(self.ballots.iter_mut().map(|(rect, _)| rect))
+            .chain(&mut self.plot)
+            .chain(&mut self.clip);
+        for rect in rects {
+            *rect = rect.transposed();
+        }
     }
 
     /// A point's coordinates along and across the time axis.
@@ -363,13 +366,8 @@ impl Scene {
         if let Some((_, id)) = self.ballots.iter().find(|(rect, _)| rect.contains(p)) {
             return Some(*id);
         }
-        let distance = |e: &&EventHitbox| (e.at.0 - p.0).powi(2) + (e.at.1 - p.1).powi(2);
-        let nearest = self
-            .events
-            .iter()
-            .filter(|e| !e.folded)
-            .min_by(|a, b| distance(a).total_cmp(&distance(b)))?;
-        (distance(&nearest) <= HIT_RADIUS * HIT_RADIUS).then_some(nearest.id)
+        let marks = self.events.iter().filter(|event| !event.folded);
+        nearest_in_reach(p, marks.map(|event| (event.id, event.at)))
     }
 
     /// Where an event is drawn, even if it is a chip or shares a mark.
@@ -450,12 +448,12 @@ impl Scene {
 
     /// The lane of the nearest cut handle within reach.
     pub fn handle_at(&self, p: Point) -> Option<NodeId> {
-        let distance = |h: &Point| (h.0 - p.0).powi(2) + (h.1 - p.1).powi(2);
-        let (lane, at) = self
-            .handles
-            .iter()
-            .enumerate()
-            .min_by(|a, b| distance(a.1).total_cmp(&distance(b.1)))?;
-        (distance(at) <= HIT_RADIUS * HIT_RADIUS).then_some(lane as NodeId)
+        nearest_in_reach(p, (0..).zip(self.handles.iter().copied()))
     }
+}
+
+fn nearest_in_reach<T>(p: Point, places: impl Iterator<Item = (T, Point)>) -> Option<T> {
+    let squares = places.map(|(id, at)| (id, (at.0 - p.0).powi(2) + (at.1 - p.1).powi(2)));
+    let (id, square) = squares.min_by(|a, b| a.1.total_cmp(&b.1))?;
+    (square <= HIT_RADIUS * HIT_RADIUS).then_some(id)
 }

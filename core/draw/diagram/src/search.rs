@@ -2,7 +2,7 @@
 //!
 //! Labels are formatted on demand, which is slow, so a long run is searched in slices.
 
-use super::index::DiagramIndex;
+use super::index::{DiagramIndex, sent_messages};
 use lightcone_engine::Run;
 use lightcone_trace::{MessageId, NONE, NodeId, Record, RecordId, RecordKind};
 
@@ -114,29 +114,21 @@ fn tokenize(text: &str) -> Vec<String> {
 /// The exact matches or, failing that, the prefix matches, so that a half-typed name works.
 fn match_by_name<T: Copy>(all: &[(T, &str)], value: &str) -> Vec<T> {
     let value = value.to_lowercase();
-    let exact = all
-        .iter()
-        .filter(|(_, name)| name.to_lowercase() == value)
-        .map(|(item, _)| *item)
-        .collect();
-    let begins = |exact: Vec<T>| match exact.is_empty() {
-        true => all
-            .iter()
-            .filter(|(_, name)| name.to_lowercase().starts_with(&value))
-            .map(|(i, _)| *i)
-            .collect(),
-        false => exact,
+    let matching = |fits: &dyn Fn(String) -> bool| {
+        let found = all.iter().filter(|(_, name)| fits(name.to_lowercase()));
+        Vec::from_iter(found.map(|(item, _)| *item))
     };
-    begins(exact)
+    let exact = matching(&|name| name == value);
+    if exact.is_empty() {
+        matching(&|name| name.starts_with(&value))
+    } else {
+        exact
+    }
 }
 
 fn parse_kind_term(value: &str, index: &DiagramIndex) -> Result<Term, String> {
     let kinds = RecordKind::ALL.map(|kind| (kind, kind.name()));
-    let message_kinds: Vec<(&'static str, &str)> = index
-        .kinds()
-        .iter()
-        .map(|&message_kind| (message_kind, message_kind))
-        .collect();
+    let message_kinds = Vec::from_iter(index.kinds().iter().map(|&kind| (kind, kind)));
     let (found, of_messages) = (
         match_by_name(&kinds, value),
         match_by_name(&message_kinds, value),
@@ -144,11 +136,7 @@ fn parse_kind_term(value: &str, index: &DiagramIndex) -> Result<Term, String> {
     if !found.is_empty() || !of_messages.is_empty() {
         return Ok(Term::Kind(found, of_messages));
     }
-    let names: Vec<&str> = kinds
-        .iter()
-        .map(|k| k.1)
-        .chain(message_kinds.iter().map(|s| s.1))
-        .collect();
+    let names = [&RecordKind::ALL.map(RecordKind::name), index.kinds()].concat();
     Err(format!(
         "kind: “{value}” is not one of {}.",
         names.join(", ")
@@ -156,12 +144,7 @@ fn parse_kind_term(value: &str, index: &DiagramIndex) -> Result<Term, String> {
 }
 
 fn parse_node_term(value: &str, run: &Run) -> Result<Term, String> {
-    let names: Vec<(NodeId, &str)> = run
-        .display_names()
-        .iter()
-        .enumerate()
-        .map(|(i, n)| (i as NodeId, n.as_str()))
-        .collect();
+    let names = Vec::from_iter((0..).zip(run.display_names().iter().map(String::as_str)));
     let found = match_by_name(&names, value);
     if found.is_empty() {
         return Err(format!(
@@ -192,10 +175,7 @@ fn matches_without_label(run: &Run, record: &Record, term: &Term) -> bool {
                 || lost.is_some_and(|m| nodes.contains(&m.from) || nodes.contains(&m.to))
         }
         Term::Message(id) => match record.kind {
-            RecordKind::Send => {
-                has_message
-                    && (record.message..record.message + u32::from(record.count)).contains(id)
-            }
+            RecordKind::Send => has_message && sent_messages(record).contains(id),
             _ => record.message == *id,
         },
     }
@@ -262,11 +242,7 @@ impl Search {
         if forward {
             self.hits.get(after).or(self.hits.first()).copied()
         } else {
-            before
-                .checked_sub(1)
-                .and_then(|i| self.hits.get(i))
-                .or(self.hits.last())
-                .copied()
+            self.hits[..before].last().or(self.hits.last()).copied()
         }
     }
 }

@@ -16,7 +16,7 @@ use lightcone_engine::Run;
 use lightcone_execution::{ClockKind, Execution};
 use lightcone_trace::{NONE, RecordId};
 use std::collections::BTreeMap;
-use std::fmt::Write;
+use std::fmt::{self, Write};
 
 /// Id of the element that holds the scenario.
 pub const SCENARIO_ID: &str = "lightcone-scenario";
@@ -25,6 +25,7 @@ pub const FONT_FAMILY: &str = "Lightcone Sans, IBM Plex Sans, Inter, Helvetica, 
 
 /// With whole clocks, the file of a log would grow with its events times its hosts.
 const TOOLTIP_ENTRIES_MAX: usize = 16;
+const ROUND_JOINS: &str = r#"stroke-linejoin="round""#;
 
 /// Writes the diagram of a run. Each event and arrow is a group whose title is its tooltip on the
 /// page.
@@ -52,7 +53,7 @@ pub fn write_animated(
     seconds: f32,
 ) -> String {
     let metadata = scenario_element(&run.scenario().to_json());
-    let animation = Animation::new(scene, seconds);
+    let animation = Animation { scene, seconds };
     write_scene(scene, theme, title, &metadata, Some(&animation), &|part| {
         describe_part(run, index, part, scene)
     })
@@ -91,22 +92,16 @@ fn write_scene(
         positions,
         describe,
     };
-    let first_row = 0..scene
+    let mut written = scene
         .rows
         .first()
         .map_or(scene.items.len(), |row| row.items.start);
-    writer.write_row(&mut out, &scene.items[first_row], 0.0);
+    writer.write_row(&mut out, &scene.items[..written], 0.0);
     for row in &scene.rows {
         writer.write_row(&mut out, &scene.items[row.items.clone()], row.offset);
+        written = row.items.end;
     }
-    writer.write_row(
-        &mut out,
-        &scene.items[scene
-            .rows
-            .last()
-            .map_or(scene.items.len(), |row| row.items.end)..],
-        0.0,
-    );
+    writer.write_row(&mut out, &scene.items[written..], 0.0);
     out.extend(animation.map(|animation| animation.overlay(theme)));
     out.push_str("</svg>\n");
     out
@@ -149,11 +144,7 @@ impl ItemWriter<'_> {
         };
         if let Some((attributes, lines)) = items[0].part.map(self.describe) {
             let moved = position.map(|(x, y)| {
-                format!(
-                    " transform=\"translate({} {})\"",
-                    format_number(x + offset),
-                    format_number(y)
-                )
+                format!(" transform=\"translate({})\"", format_pair((x + offset, y)))
             });
             let _ = writeln!(
                 out,
@@ -166,7 +157,8 @@ impl ItemWriter<'_> {
         for line in items.chunk_by(continues_text) {
             let (begin, mut first) = (out.len(), line[0].clone());
             first.shape.shift(dx, dy);
-            write_item(out, &first, self.theme);
+            let [ink, paper] = [first.ink, ColourRole::Paper].map(|role| self.theme.hex(role));
+            write_shape(out, &first, ink, paper);
             append_spans(out, &line[1..], self.theme);
             if let Some(animation) = self.animation {
                 animation.add_reveal(out, begin, &line[0], (dx, dy));
@@ -370,35 +362,44 @@ pub fn extract_scenario(svg: &str) -> Option<String> {
 
 /// Formats a number with at most two decimals and no trailing zeros.
 pub fn format_number(value: f32) -> String {
+    number(value).to_string()
+}
+
+/// The same without an allocation, since a picture consists mostly of numbers.
+fn number(value: f32) -> impl fmt::Display {
     let hundredths = (value * 100.0).round() as i64;
     let sign = if hundredths < 0 { "-" } else { "" };
     let (whole, fraction) = (
         hundredths.unsigned_abs() / 100,
         hundredths.unsigned_abs() % 100,
     );
-    match fraction {
-        0 => format!("{sign}{whole}"),
-        _ if fraction % 10 == 0 => format!("{sign}{whole}.{}", fraction / 10),
-        _ => format!("{sign}{whole}.{fraction:02}"),
-    }
+    fmt::from_fn(move |f| match fraction {
+        0 => write!(f, "{sign}{whole}"),
+        _ if fraction % 10 == 0 => write!(f, "{sign}{whole}.{}", fraction / 10),
+        _ => write!(f, "{sign}{whole}.{fraction:02}"),
+    })
+}
+
+fn format_pair((x, y): Point) -> String {
+    format!("{} {}", number(x), number(y))
+}
+
+fn line_attributes(from: Point, to: Point) -> String {
+    let [x1, y1, x2, y2] = [from.0, from.1, to.0, to.1].map(number);
+    format!(r#"x1="{x1}" y1="{y1}" x2="{x2}" y2="{y2}""#)
 }
 
 fn format_points(points: &[Point]) -> String {
     points
         .iter()
-        .map(|(x, y)| format!("{},{}", format_number(*x), format_number(*y)))
+        .map(|(x, y)| format!("{},{}", number(*x), number(*y)))
         .collect::<Vec<_>>()
         .join(" ")
 }
 
 fn rect_attributes(r: &Rect) -> String {
-    format!(
-        "x=\"{}\" y=\"{}\" width=\"{}\" height=\"{}\"",
-        format_number(r.x),
-        format_number(r.y),
-        format_number(r.w),
-        format_number(r.h)
-    )
+    let [x, y, w, h] = [r.x, r.y, r.w, r.h].map(number);
+    format!(r#"x="{x}" y="{y}" width="{w}" height="{h}""#)
 }
 
 /// Writes shapes for an `<svg>` element of a page. They follow its colour scheme, and its
@@ -416,151 +417,97 @@ pub fn write_inline(items: &[SceneItem]) -> String {
     out
 }
 
-fn write_item(out: &mut String, item: &SceneItem, theme: Theme) {
-    write_shape(out, item, theme.hex(item.ink), theme.hex(ColourRole::Paper));
-}
-
 fn write_shape(out: &mut String, item: &SceneItem, ink: &str, paper: &str) {
+    let stroke = |width: f32| format!(r#"stroke="{ink}" stroke-width="{}""#, number(width));
+    let circle = |at: Point, r: f32, fill: &str| {
+        let [x, y, r] = [at.0, at.1, r].map(number);
+        format!(r#"circle cx="{x}" cy="{y}" r="{r}" fill="{fill}""#)
+    };
+    let through = |tag: &str, points: &[Point], fill: &str| {
+        format!(r#"{tag} points="{}" fill="{fill}""#, format_points(points))
+    };
     let alpha = if item.alpha < 0.995 {
         format!(" opacity=\"{}\"", format_number(item.alpha))
     } else {
         String::new()
     };
-    let _ = match &item.shape {
+    let element = match &item.shape {
         Shape::Line {
             from,
             to,
             width,
             dash,
         } => {
-            let dash = dash.map_or(String::new(), |(on, off)| {
-                format!(
-                    " stroke-dasharray=\"{} {}\"",
-                    format_number(on),
-                    format_number(off)
-                )
+            let dash = dash.map_or(String::new(), |dash| {
+                format!(r#" stroke-dasharray="{}""#, format_pair(dash))
             });
-            let (x1, y1, x2, y2) = (
-                format_number(from.0),
-                format_number(from.1),
-                format_number(to.0),
-                format_number(to.1),
-            );
-            writeln!(
-                out,
-                "<line x1=\"{x1}\" y1=\"{y1}\" x2=\"{x2}\" y2=\"{y2}\" stroke=\"{ink}\" \
-                 stroke-width=\"{}\"{dash}{alpha}/>",
-                format_number(*width)
+            format!(
+                "line {} {}{dash}",
+                line_attributes(*from, *to),
+                stroke(*width)
             )
         }
-        Shape::Fill(r) => writeln!(out, "<rect {} fill=\"{ink}\"{alpha}/>", rect_attributes(r)),
-        Shape::Hatched(r) => writeln!(
-            out,
-            "<rect {} fill=\"url(#hatch)\"{alpha}/>",
-            rect_attributes(r)
+        Shape::Fill(r) => format!(r#"rect {} fill="{ink}""#, rect_attributes(r)),
+        Shape::Hatched(r) => format!(r#"rect {} fill="url(#hatch)""#, rect_attributes(r)),
+        Shape::Polygon(points) => through("polygon", points, ink),
+        Shape::Outline { points, width } => format!(
+            "{} {} {ROUND_JOINS}",
+            through("polygon", points, paper),
+            stroke(*width)
         ),
-        Shape::Polygon(p) => writeln!(
-            out,
-            "<polygon points=\"{}\" fill=\"{ink}\"{alpha}/>",
-            format_points(p)
+        Shape::Path { points, width } => format!(
+            "{} {} {ROUND_JOINS}",
+            through("polyline", points, "none"),
+            stroke(*width)
         ),
-        Shape::Outline { points: p, width } => writeln!(
-            out,
-            "<polygon points=\"{}\" fill=\"{paper}\" stroke=\"{ink}\" stroke-width=\"{}\" \
-             stroke-linejoin=\"round\"{alpha}/>",
-            format_points(p),
-            format_number(*width)
-        ),
-        Shape::Disc { at, r } => {
-            writeln!(
-                out,
-                "<circle cx=\"{}\" cy=\"{}\" r=\"{}\" fill=\"{ink}\"{alpha}/>",
-                format_number(at.0),
-                format_number(at.1),
-                format_number(*r)
-            )
-        }
+        Shape::Disc { at, r } => circle(*at, *r, ink),
         Shape::Ring {
             at,
             r,
             width,
             filled,
-        } => writeln!(
-            out,
-            "<circle cx=\"{}\" cy=\"{}\" r=\"{}\" fill=\"{}\" stroke=\"{ink}\" \
-             stroke-width=\"{}\"{alpha}/>",
-            format_number(at.0),
-            format_number(at.1),
-            format_number(*r),
-            if *filled { paper } else { "none" },
-            format_number(*width)
-        ),
-        Shape::Path { points: p, width } => writeln!(
-            out,
-            "<polyline points=\"{}\" fill=\"none\" stroke=\"{ink}\" stroke-width=\"{}\" \
-             stroke-linejoin=\"round\"{alpha}/>",
-            format_points(p),
-            format_number(*width)
-        ),
-        Shape::Text { .. } => write_text(out, item, ink, paper, &alpha),
+        } => {
+            let fill = if *filled { paper } else { "none" };
+            format!("{} {}", circle(*at, *r, fill), stroke(*width))
+        }
+        Shape::Text {
+            at,
+            size,
+            bold,
+            anchor,
+            text,
+            halo,
+            along,
+        } => {
+            let [x, y, size] = [at.0, at.1, *size].map(number);
+            let _ = write!(
+                out,
+                r#"<text x="{x}" y="{y}" font-size="{size}" fill="{ink}""#
+            );
+            out.push_str(match anchor {
+                TextAnchor::Start => "",
+                TextAnchor::Middle => " text-anchor=\"middle\"",
+                TextAnchor::End => " text-anchor=\"end\"",
+            });
+            if *bold {
+                out.push_str(" font-weight=\"600\"");
+            }
+            if *halo {
+                let _ = write!(
+                    out,
+                    r#" stroke="{paper}" stroke-width="3" {ROUND_JOINS} paint-order="stroke""#
+                );
+            }
+            out.push_str(&alpha);
+            if let Some((dx, dy)) = *along {
+                let degrees = format_number(dy.atan2(dx).to_degrees());
+                let _ = write!(out, r#" transform="rotate({degrees} {x} {y})""#);
+            }
+            let _ = writeln!(out, ">{}</text>", escape(text));
+            return;
+        }
     };
-}
-
-fn write_text(
-    out: &mut String,
-    item: &SceneItem,
-    ink: &str,
-    paper: &str,
-    alpha: &str,
-) -> std::fmt::Result {
-    let Shape::Text {
-        at,
-        size,
-        bold,
-        anchor,
-        text,
-        halo,
-        along,
-    } = &item.shape
-    else {
-        unreachable!("the caller passes only text shapes")
-    };
-    let anchor = anchor_attribute(*anchor);
-    let bold = if *bold { " font-weight=\"600\"" } else { "" };
-    let halo = if *halo {
-        format!(
-            " stroke=\"{paper}\" stroke-width=\"3\" stroke-linejoin=\"round\" \
-             paint-order=\"stroke\""
-        )
-    } else {
-        String::new()
-    };
-    let (x, y, size) = (
-        format_number(at.0),
-        format_number(at.1),
-        format_number(*size),
-    );
-    let rotation = along.map_or(String::new(), |(dx, dy)| {
-        format!(
-            " transform=\"rotate({} {x} {y})\"",
-            format_number(dy.atan2(dx).to_degrees())
-        )
-    });
-    let text = escape(text);
-    writeln!(
-        out,
-        "<text x=\"{x}\" y=\"{y}\" font-size=\"{size}\" \
-         fill=\"{ink}\"{anchor}{bold}{halo}{alpha}{rotation}>{text}</text>"
-    )
-}
-
-/// The attribute, behind a space, that says which end of a text stands at its place.
-fn anchor_attribute(anchor: TextAnchor) -> &'static str {
-    match anchor {
-        TextAnchor::Start => "",
-        TextAnchor::Middle => " text-anchor=\"middle\"",
-        TextAnchor::End => " text-anchor=\"end\"",
-    }
+    let _ = writeln!(out, "<{element}{alpha}/>");
 }
 
 /// Text for XML; characters that XML cannot hold become a replacement character.

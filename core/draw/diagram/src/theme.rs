@@ -87,6 +87,16 @@ const PRINT_HUES: Palette = [
 
 /// Number of process colours.
 pub const PROCESS_COLOURS: u8 = 7;
+/// Those colours for each [`Theme`]. Print has fewer.
+const PROCESS_TONES: [&[&str]; 3] = [
+    &[
+        "#0072b2", "#d55e00", "#00825f", "#b4548c", "#86560e", "#134880", "#59606c",
+    ],
+    &[
+        "#4aa8e0", "#f08040", "#20b98a", "#dc93bd", "#e6a817", "#8ccbf2", "#7e8188",
+    ],
+    &["#111111", "#4a4a4a", "#6e6e6e"],
+];
 
 /// A colour scheme.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -100,81 +110,23 @@ pub enum Theme {
 impl Theme {
     /// The colour as `#rrggbb`.
     pub const fn hex(self, ink: ColourRole) -> &'static str {
-        match self {
-            Theme::Light => light_hex(ink),
-            Theme::Dark => dark_hex(ink),
-            Theme::Print => print_hex(ink),
-        }
-    }
-}
-
-const fn light_hex(ink: ColourRole) -> &'static str {
-    match ink {
-        ColourRole::Paper => "#ffffff",
-        ColourRole::Text => "#14171f",
-        ColourRole::Muted => "#5a6270",
-        ColourRole::Grid => "#e9ebef",
-        ColourRole::Lane => "#8b93a1",
-        ColourRole::Accent => "#2353d9",
-        ColourRole::Past => "#0072b2",
-        ColourRole::Future => "#b36b00",
-        ColourRole::Bad => "#c1271d",
-        ColourRole::Hatch => "#828a98",
-        ColourRole::Process(tone) => match tone % PROCESS_COLOURS {
-            0 => "#0072b2",
-            1 => "#d55e00",
-            2 => "#00825f",
-            3 => "#b4548c",
-            4 => "#86560e",
-            5 => "#134880",
-            _ => "#59606c",
-        },
-        ColourRole::Word(hue) => LIGHT_HUES[hue as usize % LIGHT_HUES.len()][0],
-        ColourRole::Band(hue) => LIGHT_HUES[hue as usize % LIGHT_HUES.len()][1],
-    }
-}
-
-const fn dark_hex(ink: ColourRole) -> &'static str {
-    match ink {
-        ColourRole::Paper => "#14171d",
-        ColourRole::Text => "#eef0f4",
-        ColourRole::Muted => "#a2aab8",
-        ColourRole::Grid => "#262b34",
-        ColourRole::Lane => "#6b7484",
-        ColourRole::Accent => "#7ea1ff",
-        ColourRole::Past => "#56b4e9",
-        ColourRole::Future => "#e69f00",
-        ColourRole::Bad => "#ff7b6e",
-        ColourRole::Hatch => "#646e80",
-        ColourRole::Process(tone) => match tone % PROCESS_COLOURS {
-            0 => "#4aa8e0",
-            1 => "#f08040",
-            2 => "#20b98a",
-            3 => "#dc93bd",
-            4 => "#e6a817",
-            5 => "#8ccbf2",
-            _ => "#7e8188",
-        },
-        ColourRole::Word(hue) => DARK_HUES[hue as usize % DARK_HUES.len()][0],
-        ColourRole::Band(hue) => DARK_HUES[hue as usize % DARK_HUES.len()][1],
-    }
-}
-
-const fn print_hex(ink: ColourRole) -> &'static str {
-    match ink {
-        ColourRole::Paper => "#ffffff",
-        ColourRole::Text | ColourRole::Bad | ColourRole::Accent => "#000000",
-        ColourRole::Muted => "#333333",
-        ColourRole::Grid => "#e2e2e2",
-        ColourRole::Lane => "#777777",
-        ColourRole::Past | ColourRole::Future => "#444444",
-        ColourRole::Hatch => "#8f8f8f",
-        ColourRole::Process(tone) => match tone % 3 {
-            0 => "#111111",
-            1 => "#4a4a4a",
-            _ => "#6e6e6e",
-        },
-        ColourRole::Word(hue) => PRINT_HUES[hue as usize % PRINT_HUES.len()][0],
-        ColourRole::Band(hue) => PRINT_HUES[hue as usize % PRINT_HUES.len()][1],
+        let hues = [&LIGHT_HUES, &DARK_HUES, &PRINT_HUES][self as usize];
+        let tones = PROCESS_TONES[self as usize];
+        let by_theme = match ink {
+            ColourRole::Paper => ["#ffffff", "#14171d", "#ffffff"],
+            ColourRole::Text => ["#14171f", "#eef0f4", "#000000"],
+            ColourRole::Muted => ["#5a6270", "#a2aab8", "#333333"],
+            ColourRole::Grid => ["#e9ebef", "#262b34", "#e2e2e2"],
+            ColourRole::Lane => ["#8b93a1", "#6b7484", "#777777"],
+            ColourRole::Accent => ["#2353d9", "#7ea1ff", "#000000"],
+            ColourRole::Past => ["#0072b2", "#56b4e9", "#444444"],
+            ColourRole::Future => ["#b36b00", "#e69f00", "#444444"],
+            ColourRole::Bad => ["#c1271d", "#ff7b6e", "#000000"],
+            ColourRole::Hatch => ["#828a98", "#646e80", "#8f8f8f"],
+            ColourRole::Process(tone) => return tones[tone as usize % tones.len()],
+            ColourRole::Word(hue) => return hues[hue as usize % hues.len()][0],
+            ColourRole::Band(hue) => return hues[hue as usize % hues.len()][1],
+        };
+        by_theme[self as usize]
     }
 }

@@ -5,12 +5,8 @@ use lightcone_spec::{Aggregation, Sample, Series};
 use lightcone_trace::{NodeId, RecordId, RecordKind};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Identifies an application message.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-struct MessageKey {
-    origin: NodeId,
-    sequence: u64,
-}
+/// The origin and the sequence number of an application message.
+type MessageKey = (NodeId, u64);
 
 /// Number of equal time intervals per chart.
 pub const BUCKETS: usize = 60;
@@ -97,17 +93,14 @@ impl BucketSamples {
         for id in 0..end {
             let record = run.trace().record(id);
             let (node, at_us, b) = (record.node, record.at_us, bucket_at(record.at_us, end_us));
-            let message = run
-                .application_message(id)
-                .map(|(origin, sequence)| MessageKey { origin, sequence });
-            match (record.kind, message) {
+            match (record.kind, run.application_message(id)) {
                 (RecordKind::Drop, _) => s.lost[b] += 1,
                 (RecordKind::Send, item) => {
                     s.sent[b] += u64::from(record.count);
-                    if let Some(item) = item {
+                    if let Some(item @ (origin, _)) = item {
                         start_times.entry(item).or_insert(at_us);
                         let is_multicast =
-                            node == item.origin && usize::from(record.count) + 1 == queues.len();
+                            node == origin && usize::from(record.count) + 1 == queues.len();
                         if is_multicast && !delivered.contains(&(node, item)) {
                             queues[usize::from(node)].entry(item).or_insert(None);
                         }
@@ -122,12 +115,12 @@ impl BucketSamples {
                         .or_default()
                         .get_or_insert(at_us);
                 }
-                (RecordKind::Deliver, Some(item)) => {
+                (RecordKind::Deliver, Some(item @ (origin, _))) => {
                     s.delivered[b] += 1;
                     // Some protocols deliver locally before they send.
                     let start_us = *start_times.entry(item).or_insert(at_us);
                     // Skip immediate local deliveries, which would skew the latency.
-                    let is_immediate_local = node == item.origin && at_us == start_us;
+                    let is_immediate_local = node == origin && at_us == start_us;
                     if delivered.insert((node, item)) && !is_immediate_local {
                         s.latency_us[b].push(at_us - start_us);
                     }
@@ -194,18 +187,36 @@ pub fn charts(run: &Run, end_us: u64) -> Vec<Chart> {
         ChartLine::new("sent", s.per_second(&s.sent)),
         ChartLine::new("lost", s.per_second(&s.lost)),
     ];
-    let mut charts = vec![Chart {
-        title: "Messages",
-        unit: "/s",
+    let chart = |title, unit, lines| Chart {
+        title,
+        unit,
         lines,
         bars: false,
-    }];
+    };
+    let mut charts = vec![chart("Messages", "/s", lines)];
     if s.delivered
         .iter()
         .chain(s.longest_queue.iter().flatten())
         .any(|&n| n > 0)
     {
-        charts.extend(s.delivery_charts());
+        charts.extend([
+            chart(
+                "Deliveries",
+                "/s",
+                vec![ChartLine::new("delivered", s.per_second(&s.delivered))],
+            ),
+            chart(
+                "From sending to delivery",
+                "µs",
+                percentile_lines(&s.latency_us),
+            ),
+            chart("Held back", "µs", percentile_lines(&s.held_us)),
+            chart(
+                "Waiting at one process",
+                "",
+                vec![ChartLine::new("most", s.longest_queue)],
+            ),
+        ]);
     }
     charts.extend(lab_charts(run, end_us));
     charts
@@ -276,33 +287,11 @@ fn series_lines(
     samples: &[(usize, Sample)],
     horizon: SampleHorizon,
 ) -> Vec<ChartLine> {
-    let named = |default_name| {
-        if series.line.is_empty() {
-            default_name
-        } else {
-            series.line
-        }
-    };
     let (default_name, values) = match series.fold {
         Aggregation::Spread => return percentile_lines(&by_bucket(samples)),
-        Aggregation::Sum => {
-            return vec![ChartLine::new(
-                named("each"),
-                bucket_sums(&by_bucket(samples)),
-            )];
-        }
-        Aggregation::Once => {
-            return vec![ChartLine::new(
-                named("each"),
-                bucket_sums(&by_bucket(&first_per_key(samples))),
-            )];
-        }
-        Aggregation::Cover => {
-            return vec![ChartLine::new(
-                named("share"),
-                coverage_percentages(samples, horizon),
-            )];
-        }
+        Aggregation::Sum => ("each", bucket_sums(samples)),
+        Aggregation::Once => ("each", bucket_sums(&first_per_key(samples))),
+        Aggregation::Cover => ("share", coverage_percentages(samples, horizon)),
         Aggregation::Ratio => ("mean", cumulative_ratios(samples, 1)),
         Aggregation::Percent => ("share", cumulative_ratios(samples, 100)),
         Aggregation::Total | Aggregation::Bar => (
@@ -318,9 +307,16 @@ fn series_lines(
             }),
         ),
     };
-    let now = values.last().copied().flatten();
+    let now = match series.fold {
+        Aggregation::Sum | Aggregation::Once | Aggregation::Cover => None,
+        _ => values.last().copied().flatten(),
+    };
     vec![ChartLine {
-        name: named(default_name),
+        name: if series.line.is_empty() {
+            default_name
+        } else {
+            series.line
+        },
         values,
         now,
     }]
@@ -353,8 +349,8 @@ fn percentile_lines(samples: &[Vec<u64>]) -> Vec<ChartLine> {
     ]
 }
 
-fn bucket_sums(samples: &[Vec<u64>]) -> Vec<Option<u64>> {
-    samples
+fn bucket_sums(samples: &[(usize, Sample)]) -> Vec<Option<u64>> {
+    by_bucket(samples)
         .iter()
         .map(|values| Some(values.iter().sum()))
         .collect()
@@ -422,36 +418,6 @@ fn coverage_percentages(
         (from < to).then(|| (100 * covered / (to - from)).min(100))
     };
     (0..BUCKETS).map(cover).collect()
-}
-
-impl BucketSamples {
-    fn delivery_charts(self) -> Vec<Chart> {
-        let s = self;
-        let chart = |title, unit, lines| Chart {
-            title,
-            unit,
-            lines,
-            bars: false,
-        };
-        vec![
-            chart(
-                "Deliveries",
-                "/s",
-                vec![ChartLine::new("delivered", s.per_second(&s.delivered))],
-            ),
-            chart(
-                "From sending to delivery",
-                "µs",
-                percentile_lines(&s.latency_us),
-            ),
-            chart("Held back", "µs", percentile_lines(&s.held_us)),
-            chart(
-                "Waiting at one process",
-                "",
-                vec![ChartLine::new("most", s.longest_queue)],
-            ),
-        ]
-    }
 }
 
 /// Charts as CSV: one row per bucket, with its start time first.

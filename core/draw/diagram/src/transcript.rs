@@ -1,7 +1,7 @@
 //! What a view shows, as a list without positions, for formats that do their own layout.
 
 use crate::content::{Content, Mark};
-use crate::index::BandStart;
+use crate::index::{BandStart, changes_status};
 use crate::overview::bands::drawn_bands;
 use crate::{DiagramIndex, DiagramView, visible_records};
 use lightcone_engine::Run;
@@ -54,25 +54,18 @@ impl Transcript {
             .iter()
             .filter(|lane| !lane.is_continuation);
         let lanes = lanes.map(|lane| (lane.node, lane.name.clone())).collect();
-        let reader = Reader {
-            run,
-            index,
-            view,
-            content,
-        };
-        let mut notes = reader.global_notes();
+        let mut notes = content.global_notes();
         notes.extend(
-            reader
-                .content
+            content
                 .marks
                 .iter()
-                .flat_map(|mark| reader.mark_notes(mark)),
+                .flat_map(|mark| content.mark_notes(mark)),
         );
-        notes.extend((0..reader.content.lanes.all.len()).flat_map(|lane| reader.band_notes(lane)));
+        notes.extend((0..content.lanes.all.len()).flat_map(|lane| content.band_notes(lane)));
         notes.sort_by_key(|note| note.id);
         Transcript {
             lanes,
-            arrows: reader.arrows(),
+            arrows: content.transcript_arrows(),
             notes,
         }
     }
@@ -82,11 +75,7 @@ impl Transcript {
 pub fn record_note(run: &Run, id: RecordId) -> String {
     let (kind, label) = (run.trace().record(id).kind, run.display_label(id));
     match kind {
-        RecordKind::Crash
-        | RecordKind::Restart
-        | RecordKind::Pause
-        | RecordKind::Resume
-        | RecordKind::Heal => kind.name().into(),
+        _ if changes_status(kind) || kind == RecordKind::Heal => kind.name().into(),
         RecordKind::Local | RecordKind::State | RecordKind::Act => label,
         _ if label.is_empty() => kind.name().into(),
         _ if label.starts_with(kind.name()) => label,
@@ -94,17 +83,9 @@ pub fn record_note(run: &Run, id: RecordId) -> String {
     }
 }
 
-struct Reader<'a> {
-    run: &'a Run,
-    index: &'a DiagramIndex,
-    view: &'a DiagramView,
-    content: Content,
-}
-
-impl Reader<'_> {
-    fn arrows(&self) -> Vec<TranscriptArrow> {
+impl Content<'_> {
+    fn transcript_arrows(&self) -> Vec<TranscriptArrow> {
         let ended = self
-            .content
             .arrows
             .iter()
             .map(|drawn| drawn.arrow)
@@ -120,10 +101,7 @@ impl Reader<'_> {
             .filter(|flight| !flight.link)
         {
             if let Some(message) = flight.message
-                && self
-                    .content
-                    .hides(self.run, self.index, self.view, message)
-                    .is_none()
+                && self.hides(message).is_none()
                 && !self.index.excludes(flight.origin)
                 && !arrows
                     .iter()
@@ -137,9 +115,9 @@ impl Reader<'_> {
 
     /// `None` if neither end is in the view.
     fn arrow(&self, id: MessageId, copy: u16, end: Option<RecordId>) -> Option<TranscriptArrow> {
-        let (message, lanes) = (self.run.trace().message(id), &self.content.lanes);
+        let (message, lanes) = (self.trace.message(id), &self.lanes);
         let [send, end] =
-            [Some(message.send), end].map(|id| id.filter(|id| self.content.records.contains(id)));
+            [Some(message.send), end].map(|id| id.filter(|id| self.records.contains(id)));
         send.or(end)?;
         // Without its colour, even an arrow that the picture leaves unlabelled needs a label.
         let wording = self
@@ -167,7 +145,7 @@ impl Reader<'_> {
             .index
             .changes()
             .iter()
-            .filter(|&&id| self.run.trace().record(id).node == NO_NODE);
+            .filter(|&&id| self.trace.record(id).node == NO_NODE);
         let spec = self.run.scenario().lab.spec();
         let violations = self.run.violations().into_iter();
         changes
@@ -178,7 +156,7 @@ impl Reader<'_> {
                     format!("rule “{}” violated", spec.plain_name(found.rule)),
                 )
             }))
-            .filter(|(id, _)| self.content.records.contains(id))
+            .filter(|(id, _)| self.records.contains(id))
             .map(|(id, text)| TranscriptNote {
                 id,
                 lanes: Vec::new(),
@@ -212,7 +190,7 @@ impl Reader<'_> {
         {
             texts.push(record_note(self.run, mark.id));
         }
-        let lane = self.content.lanes.all[mark.lane].node;
+        let lane = self.lanes.all[mark.lane].node;
         let notes = texts.into_iter().chain(clock).map(|text| TranscriptNote {
             id: mark.id,
             lanes: vec![lane],
@@ -228,7 +206,7 @@ impl Reader<'_> {
             .as_ref()?
             .0
             .iter()
-            .map(|&lane| &self.content.lanes.all[lane]);
+            .map(|&lane| &self.lanes.all[lane]);
         let names = Vec::from_iter(members.clone().map(|lane| lane.name.as_str()));
         let log = &self.view.overview()?.story.log;
         let kind = log.owner(mark.id).map_or("round of messages", |episode| {
@@ -236,7 +214,7 @@ impl Reader<'_> {
         });
         let text = format!("{kind}: {}", names.join(", "));
         // The round comes before the change of state that its last message causes.
-        let follows_message = self.run.trace().record(mark.step.start).kind == RecordKind::Receive;
+        let follows_message = self.trace.record(mark.step.start).kind == RecordKind::Receive;
         let id = if follows_message {
             mark.step.start
         } else {
@@ -250,13 +228,9 @@ impl Reader<'_> {
     }
 
     fn band_notes(&self, lane: usize) -> Vec<TranscriptNote> {
-        let (lane, records, trace) = (
-            &self.content.lanes.all[lane],
-            &self.content.records,
-            self.run.trace(),
-        );
-        let starts = drawn_bands(trace, self.index, self.view, lane, records);
-        let time = |start: &BandStart| trace.record(start.record).at_us;
+        let starts = drawn_bands(self, lane);
+        let (lane, records) = (&self.lanes.all[lane], &self.records);
+        let time = |start: &BandStart| self.trace.record(start.record).at_us;
         let fold = |start: &BandStart| Some(self.view.overview()?.fold_at(start.record)?.first);
         // Of the bands in one instant or one folded column, only the last has room for a word.
         let crowds =

@@ -2,6 +2,7 @@
 
 use super::histogram::Histogram;
 use crate::index::{DiagramIndex, has_mark};
+use crate::marks::cross;
 use crate::scene::{Rect, Scene, SceneItem, Shape};
 use crate::search::Search;
 use crate::theme::ColourRole;
@@ -245,20 +246,8 @@ impl OverviewLayout<'_> {
                 continue;
             }
             last = x;
-            for (a, b) in [
-                ((x - 3.0, 2.0), (x + 3.0, 8.0)),
-                ((x - 3.0, 8.0), (x + 3.0, 2.0)),
-            ] {
-                self.add_shape(
-                    Shape::Line {
-                        from: a,
-                        to: b,
-                        width: 1.8,
-                        dash: None,
-                    },
-                    ColourRole::Bad,
-                    1.0,
-                );
+            for stroke in cross((x, 5.0), 3.0, 1.8) {
+                self.add_shape(stroke, ColourRole::Bad, 1.0);
             }
         }
         for &id in self.index.violations() {
@@ -312,7 +301,7 @@ impl OverviewLayout<'_> {
         self.fill(now - 0.75, 0.0, 1.5, view.height, ColourRole::Accent, 0.9);
         self.fill(0.0, 0.0, frame.x, view.height, ColourRole::Paper, 0.55);
         self.fill(
-            frame.x + frame.w,
+            frame.right(),
             0.0,
             view.width - frame.x - frame.w,
             view.height,

@@ -21,7 +21,7 @@ const LARGEST_ENTRIES_MAX: usize = 3;
 const NAME_GAP: f32 = 4.0;
 
 /// An event's name and timestamp.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Clock {
     pub(crate) name: String,
     /// A user's name is as prominent as the timestamp.
@@ -97,17 +97,15 @@ pub(super) fn add_clocks(run: &Run, index: &DiagramIndex, view: &DiagramView, ma
         let name = match view.numbers_events {
             true => display_event_name(run, mark.id),
             false => index
-                .hints
-                .record(mark.id)
-                .and_then(|hints| hints.name.clone())
+                .drawn_name(mark.id)
+                .map(String::from)
                 .filter(|_| is_featured || is_named_by_user),
         };
         let mut clock = Clock {
             name: name.unwrap_or_default(),
             is_named_by_user,
-            runs: Vec::new(),
             size,
-            is_wrong: false,
+            ..Clock::default()
         };
         let shared = mark
             .shared

@@ -60,21 +60,12 @@ pub(crate) struct CompressedAxis {
     gaps: Vec<IdleGap>,
     /// Position of each process's last mark.
     last_mark_positions: Vec<f64>,
-    routine: RoutineClassifier,
+    pub(super) routine: RoutineClassifier,
     /// Start times of the gaps that the user has expanded, in µs.
     pub(super) expanded_gaps: BTreeSet<u64>,
 }
 
 impl CompressedAxis {
-    /// Like `cleared`, with the gap at `from_us` toggled.
-    pub(crate) fn with_gap_toggled(&self, from_us: u64) -> CompressedAxis {
-        let mut axis = self.cleared();
-        if !axis.expanded_gaps.remove(&from_us) {
-            axis.expanded_gaps.insert(from_us);
-        }
-        axis
-    }
-
     /// An empty axis that remembers the expanded gaps.
     pub(crate) fn cleared(&self) -> CompressedAxis {
         CompressedAxis {
@@ -150,10 +141,6 @@ impl CompressedAxis {
                     + COMPRESSED_UNITS_MAX * excess / (excess + HALF_SATURATION_UNITS))
     }
 
-    pub(crate) fn routine(&self) -> &RoutineClassifier {
-        &self.routine
-    }
-
     /// The mean message delay in µs.
     pub(crate) fn unit(&self) -> f64 {
         self.unit.max(UNIT_BOUNDS_US.0 as f64)
@@ -172,29 +159,25 @@ impl CompressedAxis {
         let next = self
             .anchors
             .partition_point(|anchor| (anchor.at_us as f64) < us);
-        match (
-            self.anchors.get(next),
-            next.checked_sub(1).map(|last| &self.anchors[last]),
-        ) {
-            (Some(anchor), _) if anchor.at_us as f64 == us => anchor.position,
-            (next, Some(last)) => self
-                .position_after_anchor(last, us)
-                .min(next.map_or(f64::MAX, |next| next.position)),
-            (_, None) => us.max(0.0),
+        match self.anchors.get(next) {
+            Some(anchor) if anchor.at_us as f64 == us => anchor.position,
+            _ => self.position_before_anchor(next, us).unwrap_or(us.max(0.0)),
         }
     }
 
     /// Position of a time between record `id` and the next beat.
     pub(crate) fn position_after_record(&self, id: RecordId, us: f64) -> f64 {
         let next = self.anchors.partition_point(|anchor| anchor.id <= id);
-        match next.checked_sub(1).map(|last| &self.anchors[last]) {
-            Some(last) => self.position_after_anchor(last, us).min(
-                self.anchors
-                    .get(next)
-                    .map_or(f64::MAX, |next| next.position),
-            ),
-            None => us,
-        }
+        self.position_before_anchor(next, us).unwrap_or(us)
+    }
+
+    fn position_before_anchor(&self, next: usize, us: f64) -> Option<f64> {
+        let last = self.anchors[..next].last()?;
+        let limit = self
+            .anchors
+            .get(next)
+            .map_or(f64::MAX, |next| next.position);
+        Some(self.position_after_anchor(last, us).min(limit))
     }
 
     /// The time at a position, in µs.
@@ -202,7 +185,7 @@ impl CompressedAxis {
         let next = self
             .anchors
             .partition_point(|anchor| anchor.position <= position);
-        let Some(last) = next.checked_sub(1).map(|last| &self.anchors[last]) else {
+        let Some(last) = self.anchors[..next].last() else {
             return position;
         };
         let until = self

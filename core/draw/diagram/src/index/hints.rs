@@ -148,10 +148,7 @@ impl HintTable {
         if record.node != NO_NODE {
             self.track_process(run, record, is_routine);
             self.update_band(id, record.node, is_routine);
-            if matches!(
-                record.kind,
-                RecordKind::Crash | RecordKind::Restart | RecordKind::Pause | RecordKind::Resume
-            ) {
+            if super::changes_status(record.kind) {
                 self.tracks.set_status(
                     id,
                     TrackOwner::Process(record.node),
@@ -269,15 +266,11 @@ impl HintTable {
     }
 
     fn change_message(&mut self, message: MessageId, change: &dyn Fn(&mut MessageHint)) {
-        let Some(mut hint) = self
-            .messages
-            .get(message as usize)
-            .map(|hint| MessageHint::clone(hint))
-        else {
-            return;
-        };
-        change(&mut hint);
-        self.messages[message as usize] = self.intern(hint);
+        if let Some(hint) = self.message(message) {
+            let mut hint = MessageHint::clone(hint);
+            change(&mut hint);
+            self.messages[message as usize] = self.intern(hint);
+        }
     }
 
     fn reveal(&mut self, message: MessageId) {

@@ -35,14 +35,10 @@ impl Phase {
 #[derive(Clone, Debug, Default)]
 pub(super) struct PhaseTracker {
     bands: Vec<Option<Band>>,
-    phases: Vec<Phase>,
+    pub(super) phases: Vec<Phase>,
 }
 
 impl PhaseTracker {
-    pub(super) fn phases(&self) -> &[Phase] {
-        &self.phases
-    }
-
     pub(super) fn add_band_change(
         &mut self,
         spec: &Phases,
@@ -116,7 +112,7 @@ mod tests {
             );
         }
         tracker
-            .phases()
+            .phases
             .iter()
             .map(|p| (p.from_us, p.number, p.leader))
             .collect()

@@ -4,8 +4,8 @@
 //! Each lab lists its routine messages; a reply is routine if the message it answers is. A lost
 //! routine message is still shown if its receiver's next input is a non-routine timeout.
 
-use super::super::message_kinds::{LINK_LAYER, message_kind_of_record};
 use super::sent_messages;
+use crate::message_kinds::{LINK_LAYER, message_kind_of_record};
 use lightcone_engine::Run;
 use lightcone_trace::{MessageId, NO_NODE, NONE, Record, RecordId, RecordKind};
 use std::collections::BTreeSet;
@@ -16,7 +16,7 @@ pub(crate) struct RoutineClassifier {
     records: Vec<bool>,
     messages: Vec<bool>,
     /// Routine messages whose loss caused a timeout.
-    missed: BTreeSet<MessageId>,
+    pub(super) missed: BTreeSet<MessageId>,
     /// Per process: whether its last input was routine.
     last_input_is_routine: Vec<bool>,
     /// Per process: the routine messages to it that were lost since its last input.
@@ -102,9 +102,5 @@ impl RoutineClassifier {
             .get(message as usize)
             .copied()
             .unwrap_or_default()
-    }
-
-    pub(crate) fn was_missed(&self, message: MessageId) -> bool {
-        self.missed.contains(&message)
     }
 }

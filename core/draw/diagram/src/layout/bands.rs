@@ -30,6 +30,10 @@ pub(crate) struct BandSpan {
 }
 
 impl BandSpan {
+    pub(crate) fn is_solid(&self) -> bool {
+        self.hint.shape == BandShape::Solid
+    }
+
     fn fill(&self) -> ColourRole {
         match self.hint.shape {
             BandShape::Solid => ColourRole::ink(self.hint.hue),
@@ -55,7 +59,7 @@ impl BandSpan {
 
     /// Whether this is a box that covers the point.
     pub(crate) fn covers(&self, x: f32, y: f32) -> bool {
-        self.hint.shape == BandShape::Solid
+        self.is_solid()
             && self.y == y
             && (self.from - SOLID_OVERHANG..=self.to + SOLID_OVERHANG).contains(&x)
     }
@@ -90,7 +94,7 @@ impl Painter {
             w: span.to - span.from,
             h: 2.0 * half,
         };
-        if span.hint.shape == BandShape::Solid {
+        if span.is_solid() {
             rect.padded(SOLID_OVERHANG, 0.0)
         } else {
             rect.padded(-0.8, 0.0)
@@ -157,7 +161,7 @@ impl Painter {
         }
         self.placer.add_area(
             rect,
-            if span.hint.shape == BandShape::Solid {
+            if span.is_solid() {
                 FORBIDDEN
             } else {
                 BAND_COST
@@ -189,10 +193,7 @@ impl Painter {
     }
 
     fn write_in_band(&mut self, span: &BandSpan, band: Rect, text: &str, cost_max: f32) -> bool {
-        let (is_solid, is_idle) = (
-            span.hint.shape == BandShape::Solid,
-            span.hint.hue == Hue::Grey,
-        );
+        let is_idle = span.hint.hue == Hue::Grey;
         let is_letter =
             text.chars().count() == 1 && text.chars().all(char::is_alphabetic) && band.h >= 20.0;
         let style = span.word_style(band.h, is_letter);
@@ -200,7 +201,7 @@ impl Painter {
         let bounds = self.placer.bounds;
         let (left, right) = (
             band.x.max(bounds.x) + 2.0,
-            (band.x + band.w).min(bounds.x + bounds.w) - w - 2.0,
+            band.right().min(bounds.right()) - w - 2.0,
         );
         if right < left {
             return false;
@@ -211,7 +212,7 @@ impl Painter {
             w,
             h: style.size,
         };
-        let place = if is_solid {
+        let place = if span.is_solid() {
             Some((at(f32::midpoint(left, right)), 0.0))
         } else {
             let (first, step) = (
@@ -227,7 +228,7 @@ impl Painter {
             let is_tail = is_idle
                 && self.track_spacing.is_none()
                 && band.x > bounds.x + 12.0
-                && band.x + band.w > bounds.x + bounds.w - 12.0
+                && band.right() > bounds.right() - 12.0
                 && !is_letter;
             let is_above = |(word, x): &&(String, f32)| {
                 word == text

@@ -46,7 +46,7 @@ impl Painter {
         };
         let mut points = vec![(first.0, self.plot.y)];
         points.extend(crossings);
-        points.push((last.0, self.plot.y + self.plot.h));
+        points.push((last.0, self.plot.bottom()));
         if is_consistent {
             self.add(
                 Shape::Path {

@@ -65,7 +65,7 @@ impl LabelPlacer {
     }
 
     pub fn add_area(&mut self, rect: Rect, cost: f32) {
-        for column in self.columns_of(rect.x, rect.x + rect.w) {
+        for column in self.columns_of(rect.x, rect.right()) {
             self.columns[column].areas.push((rect, cost));
         }
     }
@@ -83,7 +83,7 @@ impl LabelPlacer {
 
     /// The total cost of the lines through a rectangle, except those of one round.
     pub(crate) fn crossings(&self, rect: &Rect, except: Option<usize>) -> f32 {
-        let columns = self.columns_of(rect.x, rect.x + rect.w);
+        let columns = self.columns_of(rect.x, rect.right());
         let mut total = 0.0;
         for column in columns.clone() {
             // A line that spans several columns counts in the first one that it shares with the
@@ -107,11 +107,11 @@ impl LabelPlacer {
     /// bounds.
     pub(crate) fn cover(&self, rect: &Rect) -> f32 {
         if !self.bounds.contains((rect.x, rect.y))
-            || !self.bounds.contains((rect.x + rect.w, rect.y + rect.h))
+            || !self.bounds.contains((rect.right(), rect.bottom()))
         {
             return FORBIDDEN;
         }
-        let areas = self.columns[self.columns_of(rect.x, rect.x + rect.w)]
+        let areas = self.columns[self.columns_of(rect.x, rect.right())]
             .iter()
             .flat_map(|column| &column.areas);
         areas

@@ -1,14 +1,10 @@
 //! Marks, chips and the clocks beside them.
 
 use super::geometry::outline_points;
-use super::{
-    BAR_WIDTH, CHIP_GAP, FAINT_ALPHA, FORBIDDEN, Font, LABEL_FONT, MARK_SPACING, Painter,
-    SMALL_FONT, Size,
-};
+use super::{BAR_WIDTH, CHIP_GAP, FAINT_ALPHA, FORBIDDEN, Font, MARK_SPACING, Painter, Size};
 use crate::content::Clock;
-use crate::font::text_width;
 use crate::marks::{mark_shapes, rounded_rect};
-use crate::scene::{EventHitbox, Point, Rect, Shape, ShapeOwner};
+use crate::scene::{Point, Rect, Shape, ShapeOwner};
 use crate::theme::ColourRole;
 use lightcone_trace::RecordKind;
 use lightcone_trace::hints::Hue;
@@ -21,7 +17,7 @@ const PILE_SHARE_MAX: f32 = 0.6;
 const SIDE_PLACES: u32 = 6;
 
 pub(crate) fn chip_width(text: &str) -> f32 {
-    (text_width(text, LABEL_FONT, true) + 11.0).max(CHIP_PX)
+    (Font::PLAIN.bold().width(text) + 11.0).max(CHIP_PX)
 }
 
 /// A mark and its place.
@@ -130,7 +126,7 @@ impl Painter {
     /// A chip without room before the next mark loses its text, and becomes an ordinary mark.
     fn arrange_chips(&self, spots: &mut [MarkSpot], lane: &[usize]) {
         let (mut edge, mut clock_edges) = (f32::MIN, [f32::MIN; 2]);
-        let end = self.placer.bounds.x + self.placer.bounds.w;
+        let end = self.placer.bounds.right();
         // With time downwards, a chip lies across its lane, in the way of the next arrowhead.
         let clearance = MARK_SPACING / 2.0 - 0.6 + if self.is_vertical() { 5.0 } else { 0.0 };
         for (n, &i) in lane.iter().enumerate() {
@@ -225,11 +221,7 @@ impl Painter {
         self.draw_rings(spot, emphasis);
         self.owner = None;
         self.placer.reserve(self.spot_rect(spot));
-        self.scene.events.push(EventHitbox {
-            id,
-            at: spot.at,
-            folded: false,
-        });
+        self.add_hitbox(id, spot.at, false);
     }
 
     pub fn draw_mark(&mut self, spot: &MarkSpot) {
@@ -342,7 +334,7 @@ impl Painter {
     /// Draws a number in a disc, which gets wider from three digits on.
     pub(crate) fn draw_number(&mut self, at: Point, r: f32, number: usize, ink: ColourRole) {
         let text = number.to_string();
-        let pill = Rect::around(at, text_width(&text, SMALL_FONT, true) + 5.0, 2.0 * r);
+        let pill = Rect::around(at, Font::SMALL.bold().width(&text) + 5.0, 2.0 * r);
         self.add(
             if text.len() > 2 {
                 rounded_rect(pill, r)
@@ -378,9 +370,7 @@ impl Painter {
         let ((x, y), bounds) = (spot.at, self.placer.bounds);
         let off_lane = (y - self.lane_ys[spot.lane]).abs();
         let offset = (mark.h / 2.0 + 1.5).max(self.band_half() + 1.0 - off_lane);
-        let centred = (x - w / 2.0)
-            .min(bounds.x + bounds.w - w - 0.1)
-            .max(bounds.x);
+        let centred = (x - w / 2.0).min(bounds.right() - w - 0.1).max(bounds.x);
         let xs = [
             (centred, 0.0),
             (x - w * 0.75, 0.1),
@@ -444,58 +434,37 @@ impl Painter {
         if self.placer.crossings(&rect, None) > 0.0 {
             self.add(Shape::Fill(rect), ColourRole::Paper, 0.85);
         }
+        let muted = Font {
+            alpha,
+            ..Font::MUTED
+        };
         if !clock.name.is_empty() {
             let is_alone = clock.runs.is_empty();
-            let style = Font {
-                size: clock.name_size(),
-                bold: is_alone,
-                ..Font::MUTED
-            };
+            let mut style = muted.sized(clock.name_size()).bold_if(is_alone);
+            if is_alone || clock.is_named_by_user {
+                style.ink = ColourRole::Text;
+            }
             // On the same baseline as the timestamp.
             let lowered = (clock.size - style.size) * 0.35;
-            let rect = if self.is_vertical() {
-                Rect {
-                    x: rect.x + lowered,
-                    ..rect
-                }
+            let mut rect = rect;
+            if self.is_vertical() {
+                rect.x += lowered;
             } else {
-                Rect {
-                    y: rect.y + lowered,
-                    ..rect
-                }
-            };
-            let ink = if is_alone || clock.is_named_by_user {
-                ColourRole::Text
-            } else {
-                ColourRole::Muted
-            };
-            self.add(
-                self.text_shape(rect, Some(0.0), clock.name.clone(), style),
-                ink,
-                alpha,
-            );
+                rect.y += lowered;
+            }
+            self.write_indented(rect, Some(0.0), clock.name.clone(), style);
         }
         let mut indent = clock.indent();
         for (text, bold) in &clock.runs {
-            let ink = if clock.is_wrong {
-                ColourRole::Bad
+            let mut style = muted.sized(clock.size).bold_if(*bold);
+            if clock.is_wrong {
+                style.ink = ColourRole::Bad;
             } else if *bold || clock.runs.len() == 1 {
-                ColourRole::Text
-            } else {
-                ColourRole::Muted
-            };
-            let style = Font {
-                size: clock.size,
-                bold: *bold,
-                ..Font::MUTED
-            };
+                style.ink = ColourRole::Text;
+            }
             let start = (clock.runs.len() > 1 || indent > 0.0).then_some(indent);
-            self.add(
-                self.text_shape(rect, start, text.clone(), style),
-                ink,
-                alpha,
-            );
-            indent += text_width(text, clock.size, *bold);
+            self.write_indented(rect, start, text.clone(), style);
+            indent += style.width(text);
         }
     }
 }

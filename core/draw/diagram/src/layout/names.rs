@@ -1,7 +1,6 @@
 //! The names of the lanes.
 
-use super::{Font, NAME_FONT, Painter, Size, truncate_to_width};
-use crate::font::text_width;
+use super::{Font, Painter, Size};
 use crate::scene::{NameHitbox, Rect};
 use lightcone_trace::NodeId;
 use std::collections::BTreeMap;
@@ -23,10 +22,10 @@ pub struct NameColumn {
 
 impl NameColumn {
     pub fn new(names: &[&str], picture_width: f32) -> NameColumn {
-        let short = shorten_names(names, NAME_FONT, NAME_MAX.0.min(picture_width * NAME_MAX.1));
+        let short = shorten_names(names, NAME_MAX.0.min(picture_width * NAME_MAX.1));
         let widest = short
             .values()
-            .map(|name| text_width(name, NAME_FONT, true))
+            .map(|name| Font::NAME.width(name))
             .fold(0.0, f32::max);
         let names = names
             .iter()
@@ -40,8 +39,8 @@ impl NameColumn {
 }
 
 /// Shortens bold names so that different ones stay different.
-fn shorten_names<'a>(names: &[&'a str], size: f32, available_px: f32) -> BTreeMap<&'a str, String> {
-    let cut = |text: &str, px: f32| truncate_to_width(text, size, true, px);
+fn shorten_names<'a>(names: &[&'a str], available_px: f32) -> BTreeMap<&'a str, String> {
+    let cut = |text: &str, px: f32| Font::NAME.truncate(text, px);
     let mut short: BTreeMap<&str, String> = names
         .iter()
         .map(|name| (*name, cut(name, available_px)))
@@ -71,7 +70,7 @@ fn shorten_names<'a>(names: &[&'a str], size: f32, available_px: f32) -> BTreeMa
         let suffix = format!(" #{number}");
         short.insert(
             name,
-            cut(name, available_px - text_width(&suffix, size, true)) + &suffix,
+            cut(name, available_px - Font::NAME.width(&suffix)) + &suffix,
         );
     }
     short
@@ -149,7 +148,7 @@ mod tests {
             "db",
         ];
         assert_eq!(
-            Vec::from_iter(shorten_names(&names, 14.0, 120.0).into_values()),
+            Vec::from_iter(shorten_names(&names, 120.0).into_values()),
             ["…node1-1", "…node2-1", "db"]
         );
     }
@@ -160,9 +159,9 @@ mod tests {
             names in prop::collection::btree_set("(aaaaaaaaaaaa|é|b|-){1,6}", 1..12),
             px in 50.0..200.0_f32,
         ) {
-            let short = shorten_names(&Vec::from_iter(names.iter().map(String::as_str)), 14.0, px);
+            let short = shorten_names(&Vec::from_iter(names.iter().map(String::as_str)), px);
             prop_assert_eq!(BTreeSet::from_iter(short.values()).len(), names.len());
-            prop_assert!(short.values().all(|name| text_width(name, 14.0, true) <= px));
+            prop_assert!(short.values().all(|name| Font::NAME.width(name) <= px));
         }
     }
 }

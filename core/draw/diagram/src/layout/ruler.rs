@@ -18,7 +18,7 @@ impl Painter {
         } else {
             2.0
         };
-        let end = self.plot.x + self.plot.w + RIGHT_MARGIN;
+        let end = self.plot.right() + RIGHT_MARGIN;
         Rect {
             x: (x - w / 2.0).min(end - w).max(start),
             y: self.ruler_y - 5.0 - h,
@@ -30,7 +30,7 @@ impl Painter {
     /// Takes a place if it is at least `gap` pixels from all others.
     fn take_ruler_place(&mut self, label: Rect, gap: f32) -> bool {
         let is_apart =
-            |other: &Rect| label.x >= other.x + other.w + gap || other.x >= label.x + label.w + gap;
+            |other: &Rect| label.x >= other.right() + gap || other.x >= label.right() + gap;
         let is_free = label.y >= 0.0 && self.ruler_labels.iter().all(is_apart);
         if is_free {
             self.ruler_labels.push(label);
@@ -61,7 +61,7 @@ impl Painter {
     }
 
     pub(crate) fn draw_grid_line(&mut self, x: f32, top: f32) {
-        let bottom = self.plot.y + self.plot.h - 8.0;
+        let bottom = self.plot.bottom() - 8.0;
         self.line([(x, top), (x, bottom)], 1.0, None, ColourRole::Grid, 0.75);
     }
 

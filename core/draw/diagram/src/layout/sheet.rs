@@ -2,12 +2,9 @@
 
 use super::{Font, SMALL_FONT};
 use crate::FigurePreset;
-use crate::legend::{LegendSymbol, add_footer, wrap_text};
-use crate::scene::{
-    ArrowHitbox, EventHitbox, Point, Rect, Scene, SceneItem, ShapeOwner, WrappedRow,
-};
+use crate::legend::{LegendSymbol, add_footer, extend_with_new, wrap_text};
+use crate::scene::{Scene, ShapeOwner, WrappedRow};
 use crate::selection::SLIDE_ZOOMS;
-use crate::theme::ColourRole;
 
 const WIDTH_DEFAULT: f32 = 1_200.0;
 /// Without a given width, a figure grows to this rather than wrap.
@@ -118,8 +115,9 @@ fn add_text(scene: &mut Scene, caption: &str) -> f32 {
     if !caption.is_empty() {
         for line in wrap_text(caption, SMALL_FONT, scene.width - 2.0 * MARGIN) {
             scene.height += CAPTION_LINE_PX;
-            let shape = Font::MUTED.shape((MARGIN, scene.height), line);
-            scene.items.push(SceneItem::new(shape, ColourRole::Text));
+            scene
+                .items
+                .push(Font::SMALL.item((MARGIN, scene.height), line));
         }
         scene.height += 2.0 * MARGIN;
     }
@@ -139,7 +137,6 @@ pub(crate) fn stack(rows: &mut dyn Iterator<Item = Scene>) -> Scene {
 /// Puts a further row of the axis below a scene.
 fn append_row(scene: &mut Scene, row: Scene, offset: f32) {
     let (dy, first_item, first_arrow) = (scene.height, scene.items.len(), scene.arrows.len());
-    let lower = |(x, y): Point| (x, y + dy);
     for mut item in row.items {
         item.shape.shift(0.0, dy);
         if let Some(ShapeOwner::Arrow(arrow)) = &mut item.part {
@@ -151,35 +148,20 @@ fn append_row(scene: &mut Scene, row: Scene, offset: f32) {
         items: first_item..scene.items.len(),
         offset,
     });
-    scene
-        .events
-        .extend(row.events.into_iter().map(|event| EventHitbox {
-            at: lower(event.at),
-            ..event
-        }));
-    let arrows = row.arrows.into_iter();
-    scene.arrows.extend(arrows.map(|arrow| ArrowHitbox {
-        from: lower(arrow.from),
-        to: lower(arrow.to),
-        ..arrow
-    }));
-    scene
-        .ballots
-        .extend(row.ballots.into_iter().map(|(chip, id)| {
-            (
-                Rect {
-                    y: chip.y + dy,
-                    ..chip
-                },
-                id,
-            )
-        }));
-    let new_symbols: Vec<_> = row
-        .legend
-        .into_iter()
-        .filter(|entry| !scene.legend.contains(entry))
-        .collect();
-    scene.legend.extend(new_symbols);
+    for mut event in row.events {
+        event.at.1 += dy;
+        scene.events.push(event);
+    }
+    for mut arrow in row.arrows {
+        arrow.from.1 += dy;
+        arrow.to.1 += dy;
+        scene.arrows.push(arrow);
+    }
+    for (mut chip, id) in row.ballots {
+        chip.y += dy;
+        scene.ballots.push((chip, id));
+    }
+    extend_with_new(&mut scene.legend, row.legend);
     scene
         .legend
         .sort_by_key(|(symbol, _)| !matches!(symbol, LegendSymbol::Band(_)));

@@ -3,7 +3,7 @@
 use super::{LABEL_FONT, NAME_FONT, SMALL_FONT};
 use crate::font::{UNITS_PER_EM, advance, text_width};
 use crate::legend::wrap_text;
-use crate::scene::{Point, Shape, TextAnchor};
+use crate::scene::{Point, SceneItem, Shape, TextAnchor};
 use crate::theme::ColourRole;
 use lightcone_trace::hints::Hue;
 
@@ -31,6 +31,7 @@ impl Font {
     pub const NAME: Self = Self::PLAIN.sized(NAME_FONT).bold();
     pub const SMALL: Self = Self::PLAIN.sized(SMALL_FONT);
     pub const MUTED: Self = Self::SMALL.in_ink(ColourRole::Muted);
+    pub(crate) const ERROR: Self = Self::SMALL.bold().in_ink(ColourRole::Bad);
 
     pub const fn sized(self, size: f32) -> Self {
         Self { size, ..self }
@@ -87,6 +88,11 @@ impl Font {
         self.shape_along(at, None, text)
     }
 
+    /// The same as an item that does not scroll.
+    pub fn item(self, at: Point, text: String) -> SceneItem {
+        SceneItem::new(self.shape(at, text), self.ink)
+    }
+
     /// `along` is the direction of writing, as a unit vector.
     pub fn shape_along(self, at: Point, along: Option<Point>, text: String) -> Shape {
         Shape::Text {
@@ -99,26 +105,23 @@ impl Font {
             along,
         }
     }
-}
 
-/// Puts a text on one line and truncates it to `available_px` pixels with an ellipsis.
-pub(crate) fn truncate_to_width(text: &str, size: f32, bold: bool, available_px: f32) -> String {
-    let line = text.replace(char::is_control, " ");
-    if fitting_prefix(&line, size, bold, available_px).len() == line.len() {
-        return line;
+    /// Puts a text on one line and truncates it to `available_px` pixels with an ellipsis.
+    pub(crate) fn truncate(self, text: &str, available_px: f32) -> String {
+        let line = text.replace(char::is_control, " ");
+        if self.fitting_prefix(&line, available_px).len() == line.len() {
+            return line;
+        }
+        format!("{}…", self.fitting_prefix(&line, available_px - self.size))
     }
-    format!(
-        "{}…",
-        fitting_prefix(&line, size, bold, available_px - size)
-    )
-}
 
-/// The longest start of a text that fits into `available_px` pixels.
-pub(crate) fn fitting_prefix(text: &str, size: f32, bold: bool, available_px: f32) -> &str {
-    let mut units = 0;
-    let overflow = text.find(|c| {
-        units += advance(c, bold);
-        units as f32 * size / UNITS_PER_EM as f32 > available_px
-    });
-    &text[..overflow.unwrap_or(text.len())]
+    /// The longest start of a text that fits into `available_px` pixels.
+    pub(crate) fn fitting_prefix(self, text: &str, available_px: f32) -> &str {
+        let mut units = 0;
+        let overflow = text.find(|c| {
+            units += advance(c, self.bold);
+            units as f32 * self.size / UNITS_PER_EM as f32 > available_px
+        });
+        &text[..overflow.unwrap_or(text.len())]
+    }
 }

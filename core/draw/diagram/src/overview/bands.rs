@@ -1,23 +1,24 @@
 //! Joins the bands whose differences an overview has no room for.
 
 use super::OverviewPlan;
+use crate::content::Content;
 use crate::index::BandStart;
-use crate::lanes::Lane;
-use crate::{DiagramIndex, DiagramView};
+use lightcone_trace::RecordId;
 use lightcone_trace::hints::{BandHint, Hue};
-use lightcone_trace::{RecordId, Trace};
 use std::borrow::Cow;
 use std::ops::Range;
 use std::sync::Arc;
 
-/// The bands of a lane among some records, joined if the view is an overview.
-pub(crate) fn drawn_bands<'a>(
-    trace: &Trace,
-    index: &'a DiagramIndex,
-    view: &DiagramView,
-    lane: &'a Lane,
-    records: &Range<RecordId>,
-) -> Cow<'a, [BandStart]> {
+/// The bands of a lane, joined if the view is an overview.
+pub(crate) fn drawn_bands<'a>(content: &'a Content, lane: usize) -> Cow<'a, [BandStart]> {
+    let Content {
+        trace,
+        index,
+        view,
+        records,
+        ..
+    } = content;
+    let lane = &content.lanes.all[lane];
     let Some(plan) = view.overview() else {
         return index.hints.lane_bands(lane, records).into();
     };

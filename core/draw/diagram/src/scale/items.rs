@@ -99,7 +99,7 @@ pub(super) struct Collector<'a> {
     pub(super) run: &'a Run,
     pub(super) index: &'a DiagramIndex,
     pub(super) view: &'a DiagramView,
-    pub(super) content: &'a Content,
+    pub(super) content: &'a Content<'a>,
     pub(super) items: Vec<Item>,
 }
 

@@ -10,12 +10,11 @@ use super::items::{
     WORD_PADDING,
 };
 use super::{AxisScale, Knot, Silence};
+use crate::Axis;
 use crate::content::Content;
 use crate::index::TrackRow;
 use crate::layout::MARK_SPACING;
 use crate::overview::{Compression, OverviewPlan};
-use crate::{Axis, DiagramIndex, DiagramView};
-use lightcone_engine::Run;
 use lightcone_trace::RecordId;
 use std::sync::Arc;
 
@@ -167,13 +166,10 @@ pub(crate) struct Spacing {
 
 impl Spacing {
     /// `end_us` extends the axis beyond the last mark.
-    pub(crate) fn new(
-        run: &Run,
-        index: &DiagramIndex,
-        view: &DiagramView,
-        content: &Content,
-        end_us: Option<u64>,
-    ) -> Spacing {
+    pub(crate) fn new(content: &Content, end_us: Option<u64>) -> Spacing {
+        let Content {
+            run, index, view, ..
+        } = content;
         let (trace, records) = (run.trace(), content.records.clone());
         let mut collector = Collector {
             run,
@@ -198,16 +194,12 @@ impl Spacing {
             });
         }
         collector.add_network_events();
-        let time = |id: Option<RecordId>| {
-            id.filter(|&id| id < trace.len())
-                .map(|id| trace.record(id).at_us)
-        };
         let bounds_us = (
-            time(records.start.checked_sub(1)).unwrap_or(0),
-            time(Some(records.end)).unwrap_or(u64::MAX),
+            content.time_before().unwrap_or(0),
+            content.time_of(records.end).unwrap_or(u64::MAX),
         );
         // A mark comes before the change of band that it causes.
-        let mut items = std::mem::take(&mut collector.items);
+        let items = &mut collector.items;
         items.sort_by_cached_key(|item| item.id);
         let instant = |id: RecordId, at_us: u64| Item {
             id,
@@ -236,7 +228,6 @@ impl Spacing {
                 .filter(|&end_us| end_us > last_us)
                 .map(|end_us| instant(RecordId::MAX, end_us)),
         );
-        collector.items = items;
         collector.link_arrows();
         collector.classify_intervals();
         if run.scenario().setup.is_always_holding() && !view.is_overview() {
@@ -244,13 +235,12 @@ impl Spacing {
         }
         let has_columns =
             view.is_overview() || collector.items.iter().any(|item| item.heading_px > 0.0);
-        let (items, delay_us) = (collector.items, index.story_unit());
         Spacing {
-            items,
+            items: collector.items,
             first_bands,
             records,
             bounds_us,
-            delay_us,
+            delay_us: index.story_unit(),
             row_px: 1_000.0,
             is_wrapped: false,
             has_columns,
@@ -479,27 +469,20 @@ impl Spacing {
                     4.0 * self.delay_us
                 },
         );
-        for _ in 0..16 {
-            let px_per_us = f64::midpoint(low, high);
-            *(if self
-                .place(Pass {
-                    px_per_us,
-                    to_scale_us,
-                    label_room,
-                })
-                .length
-                <= length
-            {
-                &mut low
-            } else {
-                &mut high
-            }) = px_per_us;
-        }
-        Pass {
-            px_per_us: low,
+        let pass = |px_per_us| Pass {
+            px_per_us,
             to_scale_us,
             label_room,
+        };
+        for _ in 0..16 {
+            let middle = f64::midpoint(low, high);
+            if self.place(pass(middle)).length <= length {
+                low = middle;
+            } else {
+                high = middle;
+            }
         }
+        pass(low)
     }
 
     /// The scale with the most label room for a length. The scale is longer if marks and clocks

@@ -1,7 +1,7 @@
 //! How a run is shown when it is opened: its axis, its visible range and, on a first visit, the
 //! cursor's time.
 
-use super::super::{Axis, DiagramIndex};
+use crate::{Axis, DiagramIndex};
 use lightcone_engine::Run;
 use lightcone_scenario::Scenario;
 use lightcone_trace::RecordKind;

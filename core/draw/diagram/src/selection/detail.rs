@@ -105,7 +105,7 @@ impl DetailChooser<'_> {
 
     /// Whether arrows are hard to follow even if they have room. An author may want a round in
     /// which all talk to all.
-    pub(super) fn is_tangled(&self, view: &DiagramView, content: &Content) -> bool {
+    pub(super) fn is_tangled(&self, content: &Content) -> bool {
         let is_partition =
             |&id: &RecordId| self.run.trace().record(id).kind == RecordKind::Partition;
         if content.arrows.len() > PARTITIONED_ARROWS_MAX
@@ -114,8 +114,8 @@ impl DetailChooser<'_> {
             return true;
         }
         let limit = CROSSINGS_MAX[usize::from(!self.has_repetition())];
-        (self.has_repetition() || !view.excerpt.is_authored(self.run))
-            && content.has_more_crossings_than(self.run.trace(), limit)
+        (self.has_repetition() || !content.view.excerpt.is_authored(self.run))
+            && content.has_more_crossings_than(limit)
     }
 
     fn has_repetition(&self) -> bool {

@@ -220,15 +220,13 @@ pub fn fit_story_figure(
     } else {
         Story::default()
     });
-    let (trace, chooser) = (
-        run.trace(),
-        DetailChooser {
-            run,
-            index,
-            story,
-            request: detail,
-        },
-    );
+    let trace = run.trace();
+    let chooser = DetailChooser {
+        run,
+        index,
+        story,
+        request: detail,
+    };
     let bound = |units: f64| index.first_record_after(base.axis, trace, units);
     let filtered = index
         .filter()
@@ -273,13 +271,12 @@ pub fn fit_story_figure(
     planner.level = chooser.level(&planner.view);
     let whole = planner.view.clone();
     if requested.is_none() && request.may_skip && planner.view.excerpt.is_authored(run) {
-        planner.records =
-            RangeFinder::new(run, index, &planner.content()).story(&planner.view.excerpt.events);
+        planner.records = RangeFinder::new(&planner.content()).story(&planner.view.excerpt.events);
     }
     planner.hide_idle_lanes();
     if planner.level == DetailLevel::Overview
         || planner.level == DetailLevel::Automatic
-            && (!planner.fits() || chooser.is_tangled(&planner.view, &planner.content()))
+            && (!planner.fits() || chooser.is_tangled(&planner.content()))
     {
         (planner.view, planner.records, planner.level) = (whole, records, DetailLevel::Overview);
         planner.hide_idle_lanes();
@@ -314,7 +311,7 @@ struct Planner<'a> {
 }
 
 impl Planner<'_> {
-    fn content(&self) -> Content {
+    fn content(&self) -> Content<'_> {
         Content::select(
             self.run,
             self.index,
@@ -330,7 +327,7 @@ impl Planner<'_> {
 
     fn hide_idle_lanes(&mut self) {
         if self.view.folded {
-            self.view.left_out = idle_lanes(self.run, self.index, &self.view, &self.content());
+            self.view.left_out = idle_lanes(&self.content());
         }
     }
 
@@ -445,23 +442,14 @@ impl Planner<'_> {
         }
     }
 
-    /// The length of one row of a canvas.
-    fn row_length(&self, lanes: &Lanes, canvas: Canvas) -> f32 {
-        axis_length(
-            lanes,
-            &DiagramView {
-                width: canvas.width,
-                ..self.view.clone()
-            },
-        )
-    }
-
     /// The first of some canvases on which everything fits.
     fn first_fitting(&self, canvases: &[Canvas]) -> Option<Canvas> {
         let content = self.content();
-        let mut spacing = Spacing::new(self.run, self.index, &self.view, &content, None);
+        let mut spacing = Spacing::new(&content, None);
+        let mut view = self.view.clone();
         canvases.iter().copied().find(|&canvas| {
-            let row = self.row_length(&content.lanes, canvas);
+            view.width = canvas.width;
+            let row = axis_length(&content.lanes, &view);
             spacing.set_rows(row, canvas.rows > 1);
             spacing.length_min(canvas.label_room) <= canvas.fill * row * f32::from(canvas.rows)
         })
@@ -479,7 +467,7 @@ impl Planner<'_> {
             if self
                 .first_fitting(&self.canvases())
                 .is_some_and(|canvas| canvas.rows == 1)
-                && !chooser.is_tangled(&self.view, &self.content())
+                && !chooser.is_tangled(&self.content())
             {
                 return;
             }
@@ -516,19 +504,21 @@ impl Planner<'_> {
         let canvas = self.canvas();
         (self.view.width, self.view.rows) = (canvas.width, canvas.rows);
         let content = self.content();
-        let mut spacing = Spacing::new(self.run, self.index, &self.view, &content, None);
+        let mut spacing = Spacing::new(&content, None);
+        let lanes = content.lanes;
         if self.request.size == FigureSize::Growing
             && (self.has_clocks() || self.view.is_overview())
         {
-            let missing = spacing.length_min(LabelRoom::Tight) * 1.05
-                - axis_length(&content.lanes, &self.view);
+            let missing =
+                spacing.length_min(LabelRoom::Tight) * 1.05 - axis_length(&lanes, &self.view);
             self.grow_axis(missing.max(0.0));
         }
         self.set_height();
-        let row = axis_length(&content.lanes, &self.view);
+        let row = axis_length(&lanes, &self.view);
         spacing.set_rows(row, canvas.rows > 1);
-        self.view
-            .set_scale(spacing.fit(row * f32::from(canvas.rows)));
+        let scale = spacing.fit(row * f32::from(canvas.rows));
+        (self.view.from, self.view.to) = scale.range();
+        self.view.scale = Some(scale.into());
         self.view
     }
 
@@ -568,12 +558,11 @@ impl Planner<'_> {
     /// On the time axis and the logical axis, nothing moves. Clocks get room only if the figure is
     /// no preset.
     fn fit_linear_axis(mut self) -> DiagramView {
-        let (content, trace) = (self.content(), self.run.trace());
+        let (marks, trace) = (self.content().marks, self.run.trace());
         let units = |id: RecordId| self.index.units(self.view.axis, trace, id);
-        let marked = content
-            .marks
+        let marked = marks
             .first()
-            .zip(content.marks.last())
+            .zip(marks.last())
             .map(|(first, last)| (units(first.id), units(last.id)));
         let (from, to) = self.request.range.or(marked).unwrap_or((
             0.0,
@@ -595,7 +584,7 @@ impl Planner<'_> {
         (self.view.from, self.view.to) = (from - margin, to + margin);
         self.set_height();
         let is_preset = matches!(self.request.size, FigureSize::Preset(_));
-        if !is_preset && self.has_clocks() && content.marks.len() <= EXPORT_MARKS_MAX / 10 {
+        if !is_preset && self.has_clocks() && marks.len() <= EXPORT_MARKS_MAX / 10 {
             self.grow_until_clocks_fit();
         }
         self.view
@@ -604,7 +593,6 @@ impl Planner<'_> {
     /// Tries ever larger pictures, and keeps the first with room for all clocks, or else the best.
     fn grow_until_clocks_fit(&mut self) {
         let (frame, original) = (self.run.frame(), self.view.clone());
-        let is_down = original.orientation == Orientation::Down;
         let mut best = (u32::MAX, original.clone());
         for (longer, broader) in GROWTH {
             let longer = if self.request.size == FigureSize::Growing {
@@ -613,19 +601,13 @@ impl Planner<'_> {
                 1.0
             };
             self.view = original.clone();
-            self.grow_axis(
-                (longer - 1.0)
-                    * if is_down {
-                        original.height
-                    } else {
-                        original.width
-                    },
-            );
-            *(if is_down {
-                &mut self.view.width
+            if original.orientation == Orientation::Down {
+                self.grow_axis((longer - 1.0) * original.height);
+                self.view.width *= broader;
             } else {
-                &mut self.view.height
-            }) *= broader;
+                self.grow_axis((longer - 1.0) * original.width);
+                self.view.height *= broader;
+            }
             let missing = lay_out(
                 self.run,
                 self.index,

@@ -1,6 +1,7 @@
 //! Filters a run down to the causal past of some events, the effects of one request, or the events
 //! of one key.
 
+use crate::index::changes_status;
 use lightcone_engine::Run;
 use lightcone_trace::causality::happened_before;
 use lightcone_trace::{NO_NODE, NONE, NodeId, RecordId, RecordKind, Trace};
@@ -112,9 +113,8 @@ impl RecordFilter {
         // Add crashes and pauses of the processes involved.
         let lanes = RecordFilter::from_predicate(run, |id| is_relevant[id as usize]).lanes;
         Ok(RecordFilter::from_predicate(run, |id| {
-            use RecordKind::{Crash, Pause, Restart, Resume};
             let record = trace.record(id);
-            let is_fault = matches!(record.kind, Crash | Restart | Pause | Resume);
+            let is_fault = changes_status(record.kind);
             is_relevant[id as usize] || is_fault && lanes[usize::from(record.node)]
         }))
     }

@@ -75,14 +75,15 @@ impl Framing {
         view.expanded = view.expanded_after_toggling(&expanded);
         let content = Content::select(run, index, &view, 0..run.trace().len(), EXPORT_MARKS_MAX);
         let level = chooser.level(&view);
+        let mark_count = content.marks.len();
         let is_crowded = content.lanes.count() > UNCROWDED_LANES_MAX;
         if is_crowded && view.folded && !run.scenario().lab.capabilities().drawing {
-            view.left_out = idle_lanes(run, index, &view, &content);
+            view.left_out = idle_lanes(&content);
         }
         let has_own_order = !view.order.is_empty();
         let summary = match level {
             DetailLevel::Summary => Some(Candidate::new(&chooser, view.clone())),
-            DetailLevel::Automatic if content.marks.len() <= SUMMARY_MARKS_MAX => {
+            DetailLevel::Automatic if mark_count <= SUMMARY_MARKS_MAX => {
                 Some(Candidate::new(&chooser, view.clone())).filter(Candidate::is_clear_summary)
             }
             _ => None,
@@ -120,10 +121,10 @@ impl Candidate {
         let (run, index) = (chooser.run, chooser.index);
         let content = Content::select(run, index, &view, 0..run.trace().len(), EXPORT_MARKS_MAX);
         let axis_px = axis_length(&content.lanes, &view);
-        let mut spacing = Spacing::new(run, index, &view, &content, Some(run.scenario().until_us));
+        let mut spacing = Spacing::new(&content, Some(run.scenario().until_us));
         spacing.set_rows(axis_px, false);
         Candidate {
-            is_tangled: chooser.is_tangled(&view, &content),
+            is_tangled: chooser.is_tangled(&content),
             view,
             spacing,
             axis_px,
@@ -194,28 +195,18 @@ impl DiagramView {
     }
 }
 
-impl DiagramView {
-    /// Shows all of a scale.
-    pub(crate) fn set_scale(&mut self, scale: AxisScale) {
-        (self.from, self.to) = scale.range();
-        self.scale = Some(Rc::new(scale));
-    }
-}
-
 /// The processes that have no part in some content. Empty if that applies to all.
-pub(super) fn idle_lanes(
-    run: &Run,
-    index: &DiagramIndex,
-    view: &DiagramView,
-    content: &Content,
-) -> Vec<NodeId> {
+pub(super) fn idle_lanes(content: &Content) -> Vec<NodeId> {
+    let Content {
+        run, index, view, ..
+    } = content;
     let mut is_active = vec![false; content.lanes.all.len()];
     let ends = content.arrows.iter().flat_map(|drawn| drawn.lanes);
     let in_flight = run.frame().in_flight.into_iter().filter(|flight| {
         content.mark_of(flight.origin).is_some()
             && flight
                 .message
-                .is_some_and(|message| content.hides(run, index, view, message).is_none())
+                .is_some_and(|message| content.hides(message).is_none())
     });
     let targets = in_flight.filter_map(|flight| content.lanes.of_node(flight.to));
     content

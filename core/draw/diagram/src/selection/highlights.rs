@@ -59,15 +59,6 @@ impl Highlights {
         self.events.iter().any(|event| event.id == id)
     }
 
-    /// The skip that contains a position.
-    pub fn skip_at(&self, units: f64) -> Option<(f64, f64)> {
-        let next = self.skips.partition_point(|&(_, to)| to <= units);
-        self.skips
-            .get(next)
-            .copied()
-            .filter(|&(from, _)| from < units)
-    }
-
     /// Whether an author has chosen the steps.
     pub(super) fn is_authored(&self, run: &Run) -> bool {
         !self.events.iter().any(KeyEvent::is_automatic)
@@ -94,20 +85,15 @@ fn eventual_violation(run: &Run) -> Option<&'static str> {
 
 /// Finds quiet places before an author's first step and after the last.
 pub(super) struct RangeFinder<'a> {
-    run: &'a Run,
-    index: &'a DiagramIndex,
-    content: &'a Content,
+    content: &'a Content<'a>,
     /// For each mark, the cost of a cut just before it, which grows with the arrows that it would
     /// sever.
     severed: Vec<u32>,
 }
 
 impl<'a> RangeFinder<'a> {
-    pub(super) fn new(
-        run: &'a Run,
-        index: &'a DiagramIndex,
-        content: &'a Content,
-    ) -> RangeFinder<'a> {
+    pub(super) fn new(content: &'a Content) -> Self {
+        let Content { trace, index, .. } = content;
         let mut changes = vec![0_i32; content.marks.len() + 2];
         for drawn in &content.arrows {
             let after = |id: RecordId| content.marks.partition_point(|mark| mark.step.start <= id);
@@ -118,7 +104,7 @@ impl<'a> RangeFinder<'a> {
             content
                 .marks
                 .get(mark)
-                .map(|mark| run.trace().record(mark.id).at_us)
+                .map(|mark| trace.record(mark.id).at_us)
         };
         let mut open = 0;
         let count = |mark: usize| {
@@ -137,8 +123,6 @@ impl<'a> RangeFinder<'a> {
                 }
         };
         RangeFinder {
-            run,
-            index,
             content,
             severed: (0..=content.marks.len()).map(count).collect(),
         }
@@ -161,9 +145,16 @@ impl<'a> RangeFinder<'a> {
 
     /// The records from the cause of the first step to the last effect of the last one.
     pub(super) fn story(&self, steps: &[KeyEvent]) -> Range<RecordId> {
-        let (trace, marks) = (self.run.trace(), &self.content.marks);
+        let Content {
+            trace,
+            index,
+            marks,
+            records,
+            ..
+        } = self.content;
+
         let Some(((first, last), _)) = steps.first().zip(steps.last()).zip(marks.first()) else {
-            return self.content.records.clone();
+            return records.clone();
         };
         let cause = |&id: &RecordId| {
             let record = trace.record(id);
@@ -173,7 +164,7 @@ impl<'a> RangeFinder<'a> {
                 step_input(trace, id)?
             };
             Some(if input == id { record.cause } else { input })
-                .filter(|&cause| cause != NONE && !self.index.is_routine(cause))
+                .filter(|&cause| cause != NONE && !index.is_routine(cause))
         };
         let origin = std::iter::successors(Some(first.id), cause)
             .take(2 * CAUSES_MAX)
@@ -181,7 +172,7 @@ impl<'a> RangeFinder<'a> {
             .unwrap_or(first.id);
         let (start, end) = (self.mark_at(origin), self.mark_at(last.id) + 1);
         // A fault is only understood together with what it interrupts.
-        let is_fault = self.index.changes().contains(&first.id);
+        let is_fault = index.changes().contains(&first.id);
         let before = start.saturating_sub(usize::from(is_fault));
         let start = self
             .best_cut((before.saturating_sub(QUIET_SEARCH_MARKS)..=before).rev())
@@ -191,15 +182,15 @@ impl<'a> RangeFinder<'a> {
             .unwrap_or(marks.len());
         let time = |mark: usize| trace.record(marks[mark].id).at_us;
         let is_prelude = start > 0
-            && (time(start) - time(start - 1)) as f64 > PRELUDE_DELAYS * self.index.story_unit()
+            && (time(start) - time(start - 1)) as f64 > PRELUDE_DELAYS * index.story_unit()
             && start <= 3;
         let from = if start <= NEGLIGIBLE_MARKS && !is_prelude {
-            self.content.records.start
+            records.start
         } else {
             trace.first_at(time(start)).min(first.id)
         };
         let to = if end + NEGLIGIBLE_MARKS >= marks.len() {
-            self.content.records.end
+            records.end
         } else {
             trace.count_until(time(end - 1)).max(last.id + 1)
         };

@@ -1,6 +1,6 @@
 //! Converts a time range to axis units.
 
-use super::super::{Axis, DiagramIndex, LOGICAL_STEP};
+use crate::{Axis, DiagramIndex, LOGICAL_STEP};
 use lightcone_engine::Run;
 
 /// A time range in axis units. It includes the events at both ends.

@@ -12,15 +12,12 @@ mod visible_range;
 
 pub use figure::HistoryFigure;
 
-use crate::font::text_width;
-use crate::layout::{NameColumn, RIGHT_MARGIN, RULER_HEIGHT, SMALL_FONT, truncate_to_width};
+use crate::layout::{Font, NameColumn, RIGHT_MARGIN, RULER_HEIGHT};
 use crate::scene::{Point, Rect, Scene};
 use axis::HistoryAxis;
 use draw::Window;
 use lightcone_base::json::millis_text;
-use lightcone_consistency::{
-    CheckResult, Consistency, History, Operation, Verdict, operation_label,
-};
+use lightcone_consistency::{CheckResult, Consistency, History, Verdict, operation_label};
 use rows::{assign_rows, shares_rows};
 use std::collections::BTreeSet;
 pub use visible_range::trim_judgements;
@@ -120,19 +117,32 @@ impl HistoryGeometry {
                 } else {
                     String::new()
                 };
-                let reached = judgement.verdict != Verdict::No || placed.contains(&n);
-                geometry.bars.push(OperationBar::new(
-                    judgement,
-                    n,
-                    &operation,
-                    prefix + &operation_label(&operation),
-                    reached,
-                ));
+                let role = if judgement.breaks.contains(&n) {
+                    ViolationRole::Unplaceable
+                } else if judgement.against.contains(&n) {
+                    ViolationRole::Conflicting
+                } else {
+                    ViolationRole::Uninvolved
+                };
+                let label = prefix + &operation_label(&operation);
+                geometry.bars.push(OperationBar {
+                    operation: n,
+                    label: Font::SMALL.bold().truncate(&label, LABEL_WIDTH_MAX),
+                    role,
+                    is_update: !operation.call.only_reads(),
+                    reached: judgement.verdict != Verdict::No
+                        || placed.contains(&n)
+                        || role != ViolationRole::Uninvolved,
+                    from: 0.0,
+                    to: 0.0,
+                    tail: None,
+                    y: 0.0,
+                });
             }
         }
         let axis = HistoryAxis::new(history, judgements, &geometry.bars);
         for bar in &mut geometry.bars {
-            (bar.from, bar.to) = axis.x_range(bar.operation);
+            (bar.from, bar.to) = axis.ranges[&bar.operation];
         }
         geometry.width = axis.width;
         let (mut first, mut y) = (0, 0.0);
@@ -225,38 +235,9 @@ impl HistoryGeometry {
 }
 
 impl OperationBar {
-    fn new(
-        judgement: &CheckResult,
-        n: usize,
-        operation: &Operation,
-        label: String,
-        reached: bool,
-    ) -> OperationBar {
-        let is_update = !operation.call.only_reads();
-        let role = if judgement.breaks.contains(&n) {
-            ViolationRole::Unplaceable
-        } else if judgement.against.contains(&n) {
-            ViolationRole::Conflicting
-        } else {
-            ViolationRole::Uninvolved
-        };
-        let label = truncate_to_width(&label, SMALL_FONT, true, LABEL_WIDTH_MAX);
-        OperationBar {
-            operation: n,
-            label,
-            role,
-            is_update,
-            reached: reached || role != ViolationRole::Uninvolved,
-            from: 0.0,
-            to: 0.0,
-            tail: None,
-            y: 0.0,
-        }
-    }
-
     /// Width of the label, with padding.
     fn label_width(&self) -> f32 {
-        text_width(&self.label, SMALL_FONT, true) + 8.0
+        Font::SMALL.bold().width(&self.label) + 8.0
     }
 }
 
@@ -272,7 +253,7 @@ fn linearization_points(
     let point = |(place, n): (usize, &usize)| {
         let bar = &bars[judgement.operations.binary_search(n).ok()?];
         let x = match judgement.consistency {
-            Consistency::Linearizable => axis.linearization_x(*n)?,
+            Consistency::Linearizable => *axis.linearization_xs.get(n)?,
             _ => f32::midpoint(bar.from, bar.to),
         };
         Some(((x, bar.y + BAR_TOP_PX + BAR_PX / 2.0), place + 1))
@@ -305,14 +286,7 @@ fn time_labels(history: &History, bars: &[OperationBar]) -> Vec<(f32, String)> {
         .filter_map(|bar| Some((bar.from, history.operations[bar.operation].invoked.at_us?)))
         .collect();
     calls.sort_by(|a, b| a.0.total_cmp(&b.0));
-    let mut last = f32::MIN;
-    calls.retain(|(x, _)| {
-        let has_room = x - last >= TICK_DISTANCE_PX;
-        if has_room {
-            last = *x;
-        }
-        has_room
-    });
+    calls.dedup_by(|next, kept| next.0 - kept.0 < TICK_DISTANCE_PX);
     calls
         .into_iter()
         .map(|(x, at_us)| (x, format!("{} ms", millis_text(at_us))))

@@ -26,7 +26,7 @@ use labels::{LABEL_GAP_PX, LabelSlot, TEXT_MAX_PX};
 use lightcone_base::format::pluralize;
 use lightcone_execution::{ClockKind, EventPlacement, Execution};
 use lightcone_trace::RecordKind;
-use screen::{HostLanes, ScreenGeometry};
+use screen::{HostLanes, LogRow};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
@@ -190,7 +190,7 @@ impl LogGeometry {
 
     /// Length of the axis in step widths.
     pub fn length(&self) -> f32 {
-        self.axis.length()
+        self.axis.length
     }
 
     /// Position of a step, in step widths from the left.
@@ -216,9 +216,7 @@ impl LogGeometry {
 
     /// Length of the longest chain of events.
     pub fn steps(&self) -> u32 {
-        self.by_step
-            .last()
-            .map_or(0, |n| self.placed[*n as usize].step)
+        self.by_step.last().map_or(0, |n| self.step(*n))
     }
 
     /// The step of an event, counted from 1.
@@ -236,7 +234,7 @@ impl LogGeometry {
     pub fn extent(&self, execution: &Execution, viewport: &LogViewport<'_>) -> (f32, f32) {
         let lanes = HostLanes::new(execution, viewport.size.0);
         let width = lanes.names.width + self.length() * viewport.step_px + RIGHT_MARGIN;
-        (width, ScreenGeometry::new(&lanes, viewport).full_height)
+        (width, LogRow::new(self, &lanes, viewport).full_height)
     }
 
     /// Where the lanes begin, in pixels from the left.
@@ -250,103 +248,22 @@ impl LogGeometry {
             scroll: (0.0, 0.0),
             ..viewport.clone()
         };
-        ScreenGeometry::new(&HostLanes::new(execution, whole.size.0), &whole)
-            .event_position(self, execution, event)
+        LogRow::new(self, &HostLanes::new(execution, whole.size.0), &whole).event_position(event)
     }
 
     /// Lays out the visible part. As for a run, the scene has a legend and a note, but they are not
     /// drawn.
     pub fn lay_out(&self, execution: &Execution, viewport: &LogViewport<'_>) -> Scene {
         let lanes = HostLanes::new(execution, viewport.size.0);
-        let screen = ScreenGeometry::new(&lanes, viewport);
+        let row = LogRow::new(self, &lanes, viewport);
         // Marks and lines may extend into the viewport from outside.
         let place = viewport.scroll.0 / viewport.step_px;
         let first = self.first_step_after(place).saturating_sub(2);
-        let last = self
-            .first_step_after((place + screen.plot.w / viewport.step_px + 3.0).min(self.length()));
-        let mut scene = self.draw(execution, &screen, &(first..=last));
+        let last =
+            self.first_step_after((place + row.plot.w / viewport.step_px + 3.0).min(self.length()));
+        let mut scene = row.draw(&(first..=last));
         self.describe(execution, &mut scene);
         scene
-    }
-
-    fn draw(
-        &self,
-        execution: &Execution,
-        screen: &ScreenGeometry<'_>,
-        steps: &RangeInclusive<u32>,
-    ) -> Scene {
-        let viewport = screen.viewport;
-        let mut painter = Painter::new(
-            viewport.size,
-            screen.plot,
-            screen.clip,
-            screen.lanes.clone(),
-            viewport.lane_px,
-        );
-        screen.draw_background(&mut painter, execution, self, steps);
-        let bands = self.band_spans(screen);
-        bands.iter().for_each(|band| painter.draw_band(band));
-        let mut lines = self.arrow_lines(execution, screen, steps, &mut painter.scene.note);
-        let rounds = painter.draw_arrows(&lines);
-        let mut with_text = BTreeSet::new();
-        for &n in self.events_in(steps) {
-            if self.gap_hiding(n).is_some()
-                || !screen
-                    .clip
-                    .contains(screen.event_position(self, execution, n))
-            {
-                continue;
-            }
-            self.draw_event(&mut painter, execution, screen, n);
-            let has_room = viewport.step_px >= LABELLED_STEP_MIN_PX
-                && !screen.is_collapsed(execution.events[n as usize].host);
-            if has_room && self.draw_label(&mut painter, execution, screen, n) {
-                with_text.insert(n);
-            }
-        }
-        bands
-            .iter()
-            .for_each(|band| bands::label_band(&mut painter, band));
-        // An event's text already names its message.
-        for line in &mut lines {
-            if screen.is_figure
-                || with_text.contains(&line.hitbox.origin)
-                || line.hitbox.end.is_some_and(|end| with_text.contains(&end))
-            {
-                line.wordings.clear();
-            }
-        }
-        painter.label_arrows(&lines, &rounds);
-        if let Some(cut) = viewport.cut {
-            cut.draw(self, execution, screen, &mut painter);
-        }
-        painter.finish()
-    }
-
-    fn draw_event(
-        &self,
-        painter: &mut Painter,
-        execution: &Execution,
-        screen: &ScreenGeometry<'_>,
-        n: u32,
-    ) {
-        let (at, lane) = (
-            screen.event_position(self, execution, n),
-            execution.events[n as usize].host as usize,
-        );
-        let (ink, alpha) = screen.viewport.chosen[0].map_or((self.inks[n as usize], 1.0), |_| {
-            screen.event_style(execution, n)
-        });
-        let spot = MarkSpot {
-            alpha,
-            ..MarkSpot::new(self.kinds[n as usize], lane, at, ink)
-        };
-        let emphasis = Emphasis {
-            is_selected: screen.viewport.chosen.contains(&Some(n)),
-            is_wrong: self.wrong.contains_key(&n),
-            is_found: screen.viewport.found.binary_search(&n).is_ok(),
-        };
-        painter.draw_event(n, &spot, emphasis);
     }
 
     /// Fills in the legend and the note.
@@ -401,4 +318,70 @@ pub fn lay_out_log(execution: &Execution, compress: bool) -> Scene {
     }
     .lay_out(execution)
     .scene
+}
+
+impl LogRow<'_> {
+    fn draw(&self, steps: &RangeInclusive<u32>) -> Scene {
+        let viewport = self.viewport;
+        let mut painter = Painter::new(
+            viewport.size,
+            self.plot,
+            self.clip,
+            self.lanes.clone(),
+            viewport.lane_px,
+        );
+        self.draw_background(&mut painter, steps);
+        let bands = self.band_spans();
+        bands.iter().for_each(|band| painter.draw_band(band));
+        let mut lines = self.arrow_lines(steps, &mut painter.scene.note);
+        let rounds = painter.draw_arrows(&lines);
+        let mut with_text = BTreeSet::new();
+        for &n in self.log.events_in(steps) {
+            if self.log.gap_hiding(n).is_some() || !self.clip.contains(self.event_position(n)) {
+                continue;
+            }
+            self.draw_event(&mut painter, n);
+            let has_room = viewport.step_px >= LABELLED_STEP_MIN_PX
+                && !self.is_collapsed(self.execution.events[n as usize].host);
+            if has_room && self.draw_label(&mut painter, n) {
+                with_text.insert(n);
+            }
+        }
+        bands
+            .iter()
+            .for_each(|band| bands::label_band(&mut painter, band));
+        // An event's text already names its message.
+        for line in &mut lines {
+            if self.is_figure
+                || with_text.contains(&line.hitbox.origin)
+                || line.hitbox.end.is_some_and(|end| with_text.contains(&end))
+            {
+                line.wordings.clear();
+            }
+        }
+        painter.label_arrows(&lines, &rounds);
+        if let Some(cut) = viewport.cut {
+            cut.draw(self, &mut painter);
+        }
+        painter.finish()
+    }
+
+    fn draw_event(&self, painter: &mut Painter, n: u32) {
+        let (at, lane) = (
+            self.event_position(n),
+            self.execution.events[n as usize].host as usize,
+        );
+        let (ink, alpha) = self.viewport.chosen[0]
+            .map_or((self.log.inks[n as usize], 1.0), |_| self.event_style(n));
+        let spot = MarkSpot {
+            alpha,
+            ..MarkSpot::new(self.log.kinds[n as usize], lane, at, ink)
+        };
+        let emphasis = Emphasis {
+            is_selected: self.viewport.chosen.contains(&Some(n)),
+            is_wrong: self.log.wrong.contains_key(&n),
+            is_found: self.viewport.found.binary_search(&n).is_ok(),
+        };
+        painter.draw_event(n, &spot, emphasis);
+    }
 }

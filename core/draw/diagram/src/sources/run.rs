@@ -58,13 +58,15 @@ pub(crate) fn height_for(lanes: usize, spacing: f32) -> f32 {
 /// Like [`height_for`], with the tracks and headings of a view.
 pub(crate) fn row_height(lanes: &Lanes, view: &DiagramView, spacing: f32) -> f32 {
     let tracks = (lanes.all.len() - lanes.count()) as f32 * TRACK_SPACING.min(spacing * 0.38);
-    height_for(lanes.count(), spacing)
-        + tracks
-        + if view.is_overview() {
-            HEADINGS_HEIGHT
-        } else {
-            0.0
-        }
+    height_for(lanes.count(), spacing) + tracks + headings_height(view)
+}
+
+fn headings_height(view: &DiagramView) -> f32 {
+    if view.is_overview() {
+        HEADINGS_HEIGHT
+    } else {
+        0.0
+    }
 }
 
 /// The length of the time axis in one row of a view.
@@ -79,32 +81,25 @@ pub(crate) fn axis_length(lanes: &Lanes, view: &DiagramView) -> f32 {
 
 /// Lays out a view of a run.
 pub fn lay_out(run: &Run, index: &DiagramIndex, view: &DiagramView, frame: &Frame) -> Scene {
-    let mut scene = lay_out_rows(run, index, view, frame, view.height);
-    if view.footer {
-        // Only now is it known what the footer says, and so how much of the height it takes.
-        add_footer(&mut scene);
-        scene = lay_out_rows(run, index, view, frame, 2.0 * view.height - scene.height);
-        add_footer(&mut scene);
-        scene.height = scene.height.max(view.height);
-    }
-    scene
-}
-
-fn lay_out_rows(
-    run: &Run,
-    index: &DiagramIndex,
-    view: &DiagramView,
-    frame: &Frame,
-    height: f32,
-) -> Scene {
     let rows = if view.orientation == Orientation::Right {
         view.rows.max(1)
     } else {
         1
     };
-    let row_height = height / f32::from(rows);
-    let draw = |row: u8| RunRow::new(run, index, view, frame, row, row_height).draw();
-    sheet::stack(&mut (0..rows).map(draw))
+    let draw_rows = |height: f32| {
+        let row_height = height / f32::from(rows);
+        let draw = |row: u8| RunRow::new(run, index, view, frame, row, row_height).draw();
+        sheet::stack(&mut (0..rows).map(draw))
+    };
+    let mut scene = draw_rows(view.height);
+    if view.footer {
+        // Only now is it known what the footer says, and so how much of the height it takes.
+        add_footer(&mut scene);
+        scene = draw_rows(2.0 * view.height - scene.height);
+        add_footer(&mut scene);
+        scene.height = scene.height.max(view.height);
+    }
+    scene
 }
 
 fn marks_max(view: &DiagramView) -> usize {
@@ -139,7 +134,7 @@ struct RunRow<'a> {
     view: &'a DiagramView,
     frame: &'a Frame,
     projection: Projection<'a>,
-    content: Content,
+    content: Content<'a>,
     painter: Painter,
     plot: Rect,
     is_last_row: bool,
@@ -164,16 +159,10 @@ impl<'a> RunRow<'a> {
     ) -> RunRow<'a> {
         let (trace, lanes) = (run.trace(), Lanes::of(run, index, view));
         let is_vertical = view.orientation == Orientation::Down;
-        let ruler_height = RULER_HEIGHT
-            + if view.is_overview() {
-                HEADINGS_HEIGHT
-            } else {
-                0.0
-            };
         let (breadth, top) = if is_vertical {
             (view.width, VERTICAL_RULER_WIDTH)
         } else {
-            (height, ruler_height)
+            (height, RULER_HEIGHT + headings_height(view))
         };
         let plot = Rect {
             x: lane_names::names_extent(&lanes, view),
@@ -282,10 +271,6 @@ impl<'a> RunRow<'a> {
         self.painter.finish()
     }
 
-    fn plot_end(&self) -> f32 {
-        self.plot.x + self.plot.w
-    }
-
     fn is_in_row(&self, x: f32) -> bool {
         self.painter.is_in_row(x)
     }
@@ -294,13 +279,13 @@ impl<'a> RunRow<'a> {
         self.painter.lane_ys[lane]
     }
 
+    fn spot_of(&self, id: RecordId) -> Option<&MarkSpot> {
+        self.spots.get(self.content.mark_of(id)?)
+    }
+
     /// Where a record is drawn, or would be. `None` if it has no lane.
     fn point_of(&self, id: RecordId) -> Option<Point> {
-        let marked = self
-            .content
-            .mark_of(id)
-            .and_then(|mark| self.spots.get(mark))
-            .map(|spot| spot.at);
+        let marked = self.spot_of(id).map(|spot| spot.at);
         marked.or_else(|| {
             Some((
                 self.projection.x_of(id),

@@ -4,12 +4,11 @@
 //! Timing depends only on positions, so it works on every axis. A `part` is the cursor's progress
 //! from 0 to 1. Viewers without animation show the complete picture.
 
-use super::super::font::text_width;
-use super::super::scene::{
-    ArrowHitbox, Point, Rect, Scene, SceneItem, Shape, ShapeOwner, TextAnchor,
-};
-use super::super::theme::{ColourRole, Theme};
-use super::{format_number, format_points};
+use super::{format_number, format_pair, format_points, line_attributes};
+use crate::font::text_width;
+use crate::layout::geometry::lerp;
+use crate::scene::{ArrowHitbox, Point, Rect, Scene, SceneItem, Shape, ShapeOwner, TextAnchor};
+use crate::theme::{ColourRole, Theme};
 use std::fmt::Write;
 
 /// How long the complete picture is shown before the animation restarts.
@@ -60,7 +59,7 @@ fn progress_range(scene: &Scene, points: &[Point]) -> (f32, f32) {
 }
 
 fn corners(r: &Rect) -> [Point; 2] {
-    [(r.x, r.y), (r.x + r.w, r.y + r.h)]
+    [(r.x, r.y), (r.right(), r.bottom())]
 }
 
 fn reveal_timing(scene: &Scene, item: &SceneItem) -> RevealTiming {
@@ -128,10 +127,7 @@ fn point_at_progress(scene: &Scene, from: Point, to: Point, progress: f32) -> Po
     } else {
         ((progress - a) / (b - a)).clamp(0.0, 1.0)
     };
-    (
-        from.0 + (to.0 - from.0) * fraction,
-        from.1 + (to.1 - from.1) * fraction,
-    )
+    lerp(from, to, fraction)
 }
 
 /// The arrows that get a moving dot, with their colours.
@@ -248,16 +244,12 @@ fn truncate_at_cursor(scene: &Scene, item: &SceneItem, progress: f32) -> SceneIt
 
 /// Writes the SVG animations of a scene.
 pub(super) struct Animation<'a> {
-    scene: &'a Scene,
+    pub(super) scene: &'a Scene,
     /// Duration of one sweep.
-    seconds: f32,
+    pub(super) seconds: f32,
 }
 
-impl<'a> Animation<'a> {
-    pub(super) fn new(scene: &'a Scene, seconds: f32) -> Animation<'a> {
-        Animation { scene, seconds }
-    }
-
+impl Animation<'_> {
     /// An `<animate>` element for (progress, value) steps. `is_discrete` turns interpolation off.
     fn animate(&self, attribute: &str, steps: &[(f32, String)], is_discrete: bool) -> String {
         let cycle_seconds = self.seconds + END_PAUSE_SECONDS;
@@ -269,17 +261,17 @@ impl<'a> Animation<'a> {
             .map(|(progress, _)| time(*progress).to_string())
             .collect();
         let values: Vec<&str> = steps.iter().map(|(_, value)| value.as_str()).collect();
-        let (times, values) = (times.join(";"), values.join(";"));
+        let (mut times, mut values) = (times.join(";"), values.join(";"));
         let mode = if is_discrete {
             " calcMode=\"discrete\""
         } else {
             ""
         };
         // With interpolation, the last key time must be 1.
-        let (times, values) = match steps.last() {
-            Some((_, last)) if !is_discrete => (format!("{times};1"), format!("{values};{last}")),
-            _ => (times, values),
-        };
+        if let Some((_, last)) = steps.last().filter(|_| !is_discrete) {
+            times += ";1";
+            values += &format!(";{last}");
+        }
         format!(
             "<animate attributeName=\"{attribute}\" values=\"{values}\" \
              keyTimes=\"{times}\"{mode} dur=\"{}s\" repeatCount=\"indefinite\"/>",
@@ -312,64 +304,44 @@ impl<'a> Animation<'a> {
             .skip(1)
             .take_while(char::is_ascii_alphanumeric)
             .collect();
-        let (open, close) = match element.strip_suffix("/>\n") {
-            Some(open) => (format!("{open}>"), format!("</{name}>\n")),
+        let _ = match element.strip_suffix("/>\n") {
+            Some(open) => writeln!(out, "{open}>{animation}</{name}>"),
             None => {
-                let end = element.rfind("</").unwrap_or(element.len());
-                (element[..end].to_string(), element[end..].to_string())
+                let (open, close) = element.split_at(element.rfind("</").unwrap_or(element.len()));
+                write!(out, "{open}{animation}{close}")
             }
         };
-        let _ = write!(out, "{open}{animation}{close}");
     }
 
     fn animate_growth(&self, item: &SceneItem, first: f32, last: f32, shift: Point) -> String {
-        let at = |progress: f32| {
-            let mut shape = truncate_at_cursor(self.scene, item, progress).shape;
+        let is_horizontal = self.scene.along((1.0, 0.0)).0 > 0.0;
+        let attributes: &[&str] = match item.shape {
+            // The later end is the one that moves.
+            Shape::Line { from, to, .. }
+                if progress_at(self.scene, from) <= progress_at(self.scene, to) =>
+            {
+                &["x2", "y2"]
+            }
+            Shape::Line { .. } => &["x1", "y1"],
+            Shape::Polygon(_) => &["points"],
+            _ if is_horizontal => &["width"],
+            _ => &["height"],
+        };
+        let value = |attribute: usize, progress: f32| {
+            let mut shape = truncate_at_cursor(self.scene, item, progress.max(first)).shape;
             shape.shift(shift.0, shift.1);
-            shape
+            match shape {
+                Shape::Line { to, .. } => format_number([to.0, to.1][attribute]),
+                Shape::Polygon(points) => format_points(&points),
+                Shape::Fill(r) | Shape::Hatched(r) => format_number(self.scene.along((r.w, r.h)).0),
+                _ => unreachable!("only lines, bands and rectangles grow"),
+            }
         };
-        let steps = |value: fn(&Shape) -> f32| -> Vec<(f32, String)> {
-            [0.0, first, last]
-                .map(|progress| (progress, format_number(value(&at(progress.max(first))))))
-                .to_vec()
+        let animate = |(i, name): (usize, &&str)| {
+            let steps = [0.0, first, last].map(|progress| (progress, value(i, progress)));
+            self.animate(name, &steps, false)
         };
-        match &item.shape {
-            Shape::Line { from, to, .. } => {
-                // The later end is the one that moves.
-                let later = progress_at(self.scene, *from) <= progress_at(self.scene, *to);
-                let end = |shape: &Shape| {
-                    if let Shape::Line { to, .. } = shape {
-                        *to
-                    } else {
-                        (0.0, 0.0)
-                    }
-                };
-                let x = [0.0, first, last]
-                    .map(|progress| (progress, format_number(end(&at(progress.max(first))).0)));
-                let y = [0.0, first, last]
-                    .map(|progress| (progress, format_number(end(&at(progress.max(first))).1)));
-                let (name_x, name_y) = if later { ("x2", "y2") } else { ("x1", "y1") };
-                self.animate(name_x, &x, false) + &self.animate(name_y, &y, false)
-            }
-            Shape::Polygon(_) => {
-                let points = |progress: f32| {
-                    if let Shape::Polygon(points) = at(progress.max(first)) {
-                        format_points(&points)
-                    } else {
-                        String::new()
-                    }
-                };
-                self.animate(
-                    "points",
-                    &[0.0, first, last].map(|progress| (progress, points(progress))),
-                    false,
-                )
-            }
-            _ if self.scene.along((1.0, 0.0)).0 > 0.0 => {
-                self.animate("width", &steps(rect_width), false)
-            }
-            _ => self.animate("height", &steps(rect_height), false),
-        }
+        attributes.iter().enumerate().map(animate).collect()
     }
 
     /// The moving dots and the cursor, which are invisible without animation.
@@ -412,42 +384,20 @@ impl<'a> Animation<'a> {
             return out;
         }
         let ((from, to), (end, _)) = (cursor_line(self.scene, 0.0), cursor_line(self.scene, 1.0));
-        let (dx, dy, cycle_seconds) = (
-            format_number(end.0 - from.0),
-            format_number(end.1 - from.1),
-            self.seconds + END_PAUSE_SECONDS,
-        );
+        let sweep = format_pair((end.0 - from.0, end.1 - from.1));
+        let cycle_seconds = self.seconds + END_PAUSE_SECONDS;
         let _ = writeln!(
             out,
-            "<line x1=\"{}\" y1=\"{}\" x2=\"{}\" y2=\"{}\" stroke=\"{}\" stroke-width=\"1.5\" \
+            "<line {} stroke=\"{}\" stroke-width=\"1.5\" \
              opacity=\"0\"><animateTransform attributeName=\"transform\" type=\"translate\" \
-             values=\"0 0;{dx} {dy};{dx} {dy}\" keyTimes=\"0;{:.4};1\" dur=\"{}s\" \
+             values=\"0 0;{sweep};{sweep}\" keyTimes=\"0;{:.4};1\" dur=\"{}s\" \
              repeatCount=\"indefinite\"/>{}</line>",
-            format_number(from.0),
-            format_number(from.1),
-            format_number(to.0),
-            format_number(to.1),
+            line_attributes(from, to),
             theme.hex(ColourRole::Accent),
             self.seconds / cycle_seconds,
             format_number(cycle_seconds),
             self.animate("opacity", &[(0.0, "1".into()), (1.0, "0".into())], true)
         );
         out
-    }
-}
-
-fn rect_width(shape: &Shape) -> f32 {
-    if let Shape::Fill(r) | Shape::Hatched(r) = shape {
-        r.w
-    } else {
-        0.0
-    }
-}
-
-fn rect_height(shape: &Shape) -> f32 {
-    if let Shape::Fill(r) | Shape::Hatched(r) = shape {
-        r.h
-    } else {
-        0.0
     }
 }

@@ -21,6 +21,7 @@ pub(super) fn summary_steps(
 ) -> [Explanation; 3] {
     let (run, last) = (search.run, search.offending);
     let offending = run.handler(last);
+    let explain = |handler| explain_handler(run, &handler);
     let cited = violation.events.iter().copied().rfind(|&id| id < last);
     let elsewhere = offending
         .as_ref()
@@ -42,15 +43,15 @@ pub(super) fn summary_steps(
         offending
             .as_ref()
             .and_then(|handler| last_change_before_exception(search, handler)),
-        elsewhere.map(|handler| explain_handler(run, &handler)),
-        cited_handler.map(|handler| explain_handler(run, &handler)),
+        elsewhere.map(explain),
+        cited_handler.map(explain),
         search
             .find_fault()
             .or_else(|| search.find_late_message(cited)),
         offending
             .as_ref()
             .and_then(|handler| sender_of(run, handler))
-            .map(|handler| explain_handler(run, &handler)),
+            .map(explain),
     ];
     let mut facts: Vec<Explanation> = Vec::new();
     let mut add = |fact: Explanation, wanted: usize| {
@@ -166,20 +167,12 @@ fn explain_handler(run: &Run, handler: &Handler) -> Explanation {
         handler.input,
         &run.display_names()[usize::from(handler.node)],
     );
-    let (event, changes) = match run.trace().record(input).kind {
-        RecordKind::Timeout => (
-            format!("{name} handles its {}", run.display_label(input)),
-            handler.describe_changes(),
-        ),
-        RecordKind::Request => (
-            format!("{name} is asked to {}", run.display_label(input)),
-            handler.describe_changes(),
-        ),
-        _ => (
-            without_long_fields(crate::tooltips::describe_event(run, input)),
-            handler.describe_changes(),
-        ),
+    let event = match run.trace().record(input).kind {
+        RecordKind::Timeout => format!("{name} handles its {}", run.display_label(input)),
+        RecordKind::Request => format!("{name} is asked to {}", run.display_label(input)),
+        _ => without_long_fields(crate::tooltips::describe_event(run, input)),
     };
+    let changes = handler.describe_changes();
     let sentence = if changes.is_empty() {
         format!("{event}.")
     } else {

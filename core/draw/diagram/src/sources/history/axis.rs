@@ -21,9 +21,9 @@ pub(super) struct HistoryAxis {
     /// History position and x of each call and return, in order.
     endpoints: Vec<(usize, f32)>,
     /// The x range of each operation.
-    ranges: BTreeMap<usize, (f32, f32)>,
+    pub(super) ranges: BTreeMap<usize, (f32, f32)>,
     /// Where each operation took effect.
-    linearization_xs: BTreeMap<usize, f32>,
+    pub(super) linearization_xs: BTreeMap<usize, f32>,
     pub(super) width: f32,
 }
 
@@ -115,20 +115,11 @@ impl HistoryAxis {
         }
     }
 
-    pub(super) fn x_range(&self, operation: usize) -> (f32, f32) {
-        self.ranges[&operation]
-    }
-
-    /// Where an operation took effect, if it has a place in an order.
-    pub(super) fn linearization_x(&self, operation: usize) -> Option<f32> {
-        self.linearization_xs.get(&operation).copied()
-    }
-
     /// The x halfway between the calls or returns on either side of a history position.
     pub(super) fn x_at_position(&self, place: usize) -> f32 {
         let next = self.endpoints.partition_point(|(other, _)| *other <= place);
         match (
-            next.checked_sub(1).map(|n| self.endpoints[n].1),
+            self.endpoints[..next].last().map(|(_, x)| *x),
             self.endpoints.get(next),
         ) {
             (Some(before), Some((_, after))) => f32::midpoint(before, *after),

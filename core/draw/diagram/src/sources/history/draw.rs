@@ -4,14 +4,13 @@ use super::{
     BAR_PX, BAR_TOP_PX, FAULT_ROW_PX, HistoryGeometry, HistoryViewport, KEY_ROW_PX, OperationBar,
     POINT_RADIUS_PX, ROW_PX, VIOLATION_ROW_PX, ViolationRole,
 };
-use crate::font::text_width;
+use crate::layout::geometry::centre;
 use crate::layout::{
-    FORBIDDEN, Font, LABEL_FONT, NameColumn, Painter, RIGHT_MARGIN, RULER_HEIGHT, SMALL_FONT, Size,
-    TICK_GAP, truncate_to_width,
+    FORBIDDEN, Font, NameColumn, Painter, RIGHT_MARGIN, RULER_HEIGHT, Size, TICK_GAP,
 };
 use crate::legend::LegendSymbol;
 use crate::marks::cross;
-use crate::scene::{EventHitbox, Point, Rect, Scene, Shape, ShapeOwner};
+use crate::scene::{Point, Rect, Scene, Shape, ShapeOwner};
 use crate::theme::ColourRole;
 use lightcone_trace::hints::{BandKey, Hue};
 
@@ -20,27 +19,12 @@ const STRETCH_MAX: Point = (6.0, 2.0);
 /// Opacity of operations that the search did not reach.
 const UNREACHED_ALPHA: f32 = 0.4;
 const CORNER_RADIUS: f32 = 4.0;
-const BAR_KEYS: [BandKey; 4] = [
-    BandKey {
-        letter: "",
-        meaning: "Update",
-        hue: Hue::Blue,
-    },
-    BandKey {
-        letter: "",
-        meaning: "Read",
-        hue: Hue::Grey,
-    },
-    BandKey {
-        letter: "×",
-        meaning: "Fails the check",
-        hue: Hue::Red,
-    },
-    BandKey {
-        letter: "",
-        meaning: "Conflicts with it (bold)",
-        hue: Hue::Amber,
-    },
+/// The letter, the meaning and the colour of each kind of bar.
+const BAR_KEYS: [(&str, &str, Hue); 4] = [
+    ("", "Update", Hue::Blue),
+    ("", "Read", Hue::Grey),
+    ("×", "Fails the check", Hue::Red),
+    ("", "Conflicts with it (bold)", Hue::Amber),
 ];
 
 impl OperationBar {
@@ -107,10 +91,6 @@ impl<'a> Window<'a> {
         self.y(row_top + BAR_TOP_PX + BAR_PX / 2.0)
     }
 
-    fn right(&self) -> f32 {
-        self.plot.x + self.plot.w
-    }
-
     fn bar_rect(&self, bar: &OperationBar) -> Rect {
         Rect {
             x: self.x(bar.from),
@@ -152,8 +132,9 @@ impl<'a> Window<'a> {
         self.draw_orders(&mut painter);
         self.draw_violation(&mut painter);
         // The label of a bar that an edge cuts takes what room the others leave.
-        let is_cut =
-            |bar: &OperationBar| self.x(bar.from) < self.plot.x || self.x(bar.to) > self.right();
+        let is_cut = |bar: &OperationBar| {
+            self.x(bar.from) < self.plot.x || self.x(bar.to) > self.plot.right()
+        };
         for cut in [false, true] {
             bars.iter()
                 .filter(|bar| is_cut(bar) == cut)
@@ -175,7 +156,7 @@ impl<'a> Window<'a> {
                 self.x(*from).max(self.plot.x),
                 RULER_HEIGHT + *line as f32 * FAULT_ROW_PX,
             );
-            let w = self.x(*to).min(self.right()) - x;
+            let w = self.x(*to).min(self.plot.right()) - x;
             if w < 2.0 {
                 continue;
             }
@@ -185,10 +166,12 @@ impl<'a> Window<'a> {
             ] {
                 painter.add_unclipped(Shape::Fill(Rect { x, y, w, h }), ColourRole::Hatch, alpha);
             }
-            let label = truncate_to_width(label, SMALL_FONT, false, w - 8.0);
+            let label = Font::SMALL.truncate(label, w - 8.0);
             if label.chars().count() > 2 {
-                let shape = Font::MUTED.shape((x + 4.0, y + 13.0), label);
-                painter.add_unclipped(shape, ColourRole::Text, 1.0);
+                painter
+                    .scene
+                    .items
+                    .push(Font::SMALL.item((x + 4.0, y + 13.0), label));
             }
         }
     }
@@ -198,14 +181,14 @@ impl<'a> Window<'a> {
         for (top, heading) in &self.geometry.headings {
             let y = self.y(top + KEY_ROW_PX / 2.0);
             if is_visible(y) {
-                let text = truncate_to_width(heading, LABEL_FONT, true, self.right());
+                let text = Font::PLAIN.bold().truncate(heading, self.plot.right());
                 painter.write_name(y, 0.0, text, Font::PLAIN.bold().in_ink(ColourRole::Muted));
             }
         }
         for (n, (top, _)) in self.geometry.lanes.iter().enumerate() {
             let y = self.lane_y(*top);
             if is_visible(y) {
-                painter.draw_named_lane(&self.names, n, y, self.right());
+                painter.draw_named_lane(&self.names, n, y, self.plot.right());
             }
         }
     }
@@ -226,9 +209,9 @@ impl<'a> Window<'a> {
         );
         painter.draw_box(rect, CORNER_RADIUS, bar.hue(), alpha);
         if let Some(tail) = bar.tail {
-            for y in [rect.y, rect.y + rect.h] {
+            for y in [rect.y, rect.bottom()] {
                 painter.line(
-                    [(rect.x + rect.w, y), (self.x(tail), y)],
+                    [(rect.right(), y), (self.x(tail), y)],
                     1.1,
                     Some((4.0, 3.0)),
                     ink,
@@ -237,8 +220,7 @@ impl<'a> Window<'a> {
             }
         }
         if bar.role == ViolationRole::Unplaceable {
-            let centre = (rect.x + rect.w / 2.0, rect.y + rect.h / 2.0);
-            cross(centre, 5.0, 2.4)
+            cross(centre(rect), 5.0, 2.4)
                 .into_iter()
                 .for_each(|stroke| painter.add(stroke, ink, 1.0));
         }
@@ -246,11 +228,7 @@ impl<'a> Window<'a> {
         if self.viewport.chosen == Some(bar.operation) {
             painter.draw_outline(rect.padded(3.0, 3.0), ColourRole::Accent);
         }
-        painter.scene.events.push(EventHitbox {
-            id,
-            at: (rect.x, rect.y),
-            folded: false,
-        });
+        painter.add_hitbox(id, (rect.x, rect.y), false);
         painter.scene.ballots.push((self.area(bar), id));
     }
 
@@ -258,13 +236,13 @@ impl<'a> Window<'a> {
         let style = match bar.role {
             ViolationRole::Uninvolved if bar.reached => Font::SMALL,
             ViolationRole::Uninvolved => Font::MUTED,
-            _ => Font::SMALL.bold().in_ink(ColourRole::ink(bar.hue())),
+            _ => Font::SMALL.bold().in_hue(bar.hue()),
         };
-        let text = truncate_to_width(&bar.label, style.size, style.bold, self.plot.w);
+        let text = style.truncate(&bar.label, self.plot.w);
         let (rect, Size { w, h }) = (self.bar_rect(bar), painter.text_size(&text, style));
-        let [left, right] = [rect.x + 1.0, rect.x + rect.w - w - 3.0]
-            .map(|x| x.min(self.right() - w).max(self.plot.x));
-        let (above, below) = (rect.y - h - 3.0, rect.y + rect.h + 1.0);
+        let [left, right] = [rect.x + 1.0, rect.right() - w - 3.0]
+            .map(|x| x.min(self.plot.right() - w).max(self.plot.x));
+        let (above, below) = (rect.y - h - 3.0, rect.bottom() + 1.0);
         let places = [(left, above, 0.0), (right, above, 0.1), (left, below, 9.0)];
         let places = places.map(|(x, y, cost)| (Rect { x, y, w, h }, cost));
         if rect.overlaps(&self.plot) {
@@ -280,7 +258,7 @@ impl<'a> Window<'a> {
                 .windows(2)
                 .map(|pair| [place(pair[0].0), place(pair[1].0)])
             {
-                if from.0.max(to.0) > self.plot.x && from.0.min(to.0) < self.right() {
+                if from.0.max(to.0) > self.plot.x && from.0.min(to.0) < self.plot.right() {
                     painter.line([from, to], 1.3, None, ColourRole::Text, 0.55);
                     painter.placer.add_line(from, to, 1.0, 0);
                 }
@@ -297,11 +275,8 @@ impl<'a> Window<'a> {
         let Some((at, label)) = &self.geometry.violation else {
             return;
         };
-        let (x, style) = (
-            self.x(*at),
-            Font::SMALL.bold().in_ink(ColourRole::Bad).with_halo(),
-        );
-        if x <= self.plot.x || x > self.right() {
+        let (x, style) = (self.x(*at), Font::ERROR.with_halo());
+        if x <= self.plot.x || x > self.plot.right() {
             return;
         }
         let (from, to) = (
@@ -318,17 +293,16 @@ impl<'a> Window<'a> {
             style.ink,
             1.0,
         );
-        let fits_before = x > text_width(label, style.size, true) + 6.0;
+        let fits_before = x > style.width(label) + 6.0;
         let (x, style) = if fits_before {
             (x - 6.0, style.right_aligned())
         } else {
             (x + 6.0, style)
         };
-        painter.add_unclipped(
-            style.shape((x, self.plot.y - 6.0), label.clone()),
-            style.ink,
-            1.0,
-        );
+        painter
+            .scene
+            .items
+            .push(style.item((x, self.plot.y - 6.0), label.clone()));
     }
 
     fn describe(&self, scene: &mut Scene) {
@@ -339,6 +313,11 @@ impl<'a> Window<'a> {
         } = self.geometry;
         let used = BAR_KEYS
             .into_iter()
+            .map(|(letter, meaning, hue)| BandKey {
+                letter,
+                meaning,
+                hue,
+            })
             .filter(|key| bars.iter().any(|bar| bar.hue() == key.hue));
         scene.legend = used
             .map(|key| (LegendSymbol::Band(key), key.meaning))

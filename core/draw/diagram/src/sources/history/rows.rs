@@ -11,6 +11,7 @@ const BAR_SPACING_PX: f32 = 8.0;
 /// returned.
 const PROCESSES_MAX: usize = 8;
 
+#[derive(Default)]
 struct Row {
     processes: Vec<Rc<str>>,
     /// Where its last bar ends, and whether that operation never returned.
@@ -55,12 +56,7 @@ pub(super) fn assign_rows(
                 .filter(|_| shared_rows && is_new())
         };
         let at = own.or_else(reusable_row).unwrap_or_else(|| {
-            rows.push(Row {
-                processes: Vec::new(),
-                end: 0.0,
-                open: false,
-                bars: Vec::new(),
-            });
+            rows.push(Row::default());
             rows.len() - 1
         });
         let row = &mut rows[at];

@@ -72,7 +72,7 @@ fn points_ascend_within_their_bars_and_labels_do_not_overlap() {
         }
         for (n, a) in geometry.bars.iter().enumerate() {
             assert!(
-                a.to - a.from >= text_width(&a.label, SMALL_FONT, true),
+                a.to - a.from >= Font::SMALL.bold().width(&a.label),
                 "seed {seed}: {}",
                 a.label
             );

@@ -1,9 +1,7 @@
 //! The arrows of a log.
 
-use super::{LogGeometry, ScreenGeometry};
-use crate::layout::{
-    ArrowEnd, ArrowLine, CONCURRENT_ALPHA, LABEL_FONT, MARK_RADIUS, truncate_to_width,
-};
+use super::{LogGeometry, LogRow};
+use crate::layout::{ArrowEnd, ArrowLine, CONCURRENT_ALPHA, Font, MARK_RADIUS};
 use crate::legend::{DiagramNote, LegendSymbol};
 use crate::scene::{ArrowHitbox, Point, Scene};
 use crate::theme::ColourRole;
@@ -79,7 +77,7 @@ impl LogGeometry {
                 ColourRole::ink(*hues.entry(request).or_insert(next))
             };
             let label = (!kind.is_empty() && !is_reply)
-                .then(|| truncate_to_width(kind, LABEL_FONT, true, LABEL_WIDTH_MAX_PX).into());
+                .then(|| Font::PLAIN.bold().truncate(kind, LABEL_WIDTH_MAX_PX).into());
             arrows.extend(events[0].or(events[1]).map(|origin| LogArrow {
                 events,
                 hosts,
@@ -160,22 +158,40 @@ impl LogGeometry {
         numbers
     }
 
+    /// Adds the kinds of arrows in a scene to its legend.
+    pub(super) fn describe_arrows(&self, execution: &Execution, scene: &mut Scene) {
+        let has = |test: fn(&LogArrow) -> bool| {
+            scene
+                .arrows
+                .iter()
+                .any(|arrow| test(&self.drawn_arrows[arrow.message as usize]))
+        };
+        let lacks_send = execution.clocks == ClockKind::Vector && has(|arrow| !arrow.is_certain);
+        let entries = [
+            has(|arrow| arrow.is_reply).then_some((LegendSymbol::Routine, "Reply")),
+            has(LogArrow::is_lost).then_some((LegendSymbol::Event(RecordKind::Drop), "Lost")),
+            lacks_send.then_some((LegendSymbol::Notification, "Send not logged")),
+        ];
+        scene.legend.extend(entries.into_iter().flatten());
+    }
+}
+
+impl LogRow<'_> {
     /// The arrows in view. A row of a figure has only those with an end in it, so that no arrow is
     /// drawn more than twice.
     pub(super) fn arrow_lines(
         &self,
-        execution: &Execution,
-        screen: &ScreenGeometry<'_>,
+
         steps: &RangeInclusive<u32>,
         note: &mut DiagramNote,
     ) -> Vec<ArrowLine> {
         let mut numbers = Vec::new();
-        if !screen.is_figure {
+        if !self.is_figure {
             let earlier = (0..)
-                .zip(&self.drawn_arrows)
-                .take_while(|(_, arrow)| self.step(arrow.origin) < *steps.start());
+                .zip(&self.log.drawn_arrows)
+                .take_while(|(_, arrow)| self.log.step(arrow.origin) < *steps.start());
             let passing = earlier.filter(|(_, arrow)| {
-                arrow.events[1].is_some_and(|end| self.step(end) > *steps.end())
+                arrow.events[1].is_some_and(|end| self.log.step(end) > *steps.end())
             });
             numbers.extend(passing.map(|(n, _)| n).take(PASSING_MAX + 1));
         }
@@ -183,36 +199,24 @@ impl LogGeometry {
             numbers.clear();
             note.hidden.push(PASSING_ARROWS.into());
         }
-        numbers.extend(self.arrows_ending_in(steps));
-        let mut lines = Vec::from_iter(
-            numbers
-                .into_iter()
-                .map(|n| self.arrow_line(execution, screen, n)),
-        );
+        numbers.extend(self.log.arrows_ending_in(steps));
+        let mut lines = Vec::from_iter(numbers.into_iter().map(|n| self.arrow_line(n)));
         lines.retain(|line| {
             let ArrowHitbox { from, to, .. } = line.hitbox;
-            from.1.max(to.1) >= screen.clip.y && from.1.min(to.1) <= screen.clip.y + screen.clip.h
+            from.1.max(to.1) >= self.clip.y && from.1.min(to.1) <= self.clip.bottom()
         });
         lines
     }
 
-    fn end_points(
-        &self,
-        execution: &Execution,
-        screen: &ScreenGeometry<'_>,
-        arrow: &LogArrow,
-    ) -> [Point; 2] {
-        let (at, plot) = (
-            screen.event_position(self, execution, arrow.origin),
-            screen.plot,
-        );
+    fn end_points(&self, arrow: &LogArrow) -> [Point; 2] {
+        let (at, plot) = (self.event_position(arrow.origin), self.plot);
         if let [Some(_), Some(end)] = arrow.events {
-            return [at, screen.event_position(self, execution, end)].map(|(x, y)| {
+            return [at, self.event_position(end)].map(|(x, y)| {
                 let is_far =
-                    screen.is_figure && !(plot.x - plot.w..plot.x + 2.0 * plot.w).contains(&x);
+                    self.is_figure && !(plot.x - plot.w..plot.x + 2.0 * plot.w).contains(&x);
                 (
                     if is_far {
-                        x.clamp(plot.x - BEYOND_PX, plot.x + plot.w + BEYOND_PX)
+                        x.clamp(plot.x - BEYOND_PX, plot.right() + BEYOND_PX)
                     } else {
                         x
                     },
@@ -222,15 +226,14 @@ impl LogGeometry {
         }
         // It stops short of the other lane, since no event there is known to belong to it.
         let is_send = arrow.events[0].is_some();
-        let lane_y = screen.y(arrow.hosts[usize::from(is_send)]);
-        let gap = (OPEN_GAP_LANES * screen.viewport.lane_px)
+        let lane_y = self.y(arrow.hosts[usize::from(is_send)]);
+        let gap = (OPEN_GAP_LANES * self.viewport.lane_px)
             .min((lane_y - at.1).abs() / 2.0)
             .copysign(lane_y - at.1);
-        let x =
-            at.0 + OPEN_LENGTH_STEPS * screen.viewport.step_px * if is_send { 1.0 } else { -1.0 };
+        let x = at.0 + OPEN_LENGTH_STEPS * self.viewport.step_px * if is_send { 1.0 } else { -1.0 };
         let open = (
-            if screen.is_figure {
-                x.clamp(plot.x, plot.x + plot.w)
+            if self.is_figure {
+                x.clamp(plot.x, plot.right())
             } else {
                 x
             },
@@ -239,28 +242,16 @@ impl LogGeometry {
         if is_send { [at, open] } else { [open, at] }
     }
 
-    fn arrow_line(
-        &self,
-        execution: &Execution,
-        screen: &ScreenGeometry<'_>,
-        message: u32,
-    ) -> ArrowLine {
-        let arrow = &self.drawn_arrows[message as usize];
-        let ([from, to], origin, end) = (
-            self.end_points(execution, screen, arrow),
-            arrow.origin,
-            arrow.events[1],
-        );
+    fn arrow_line(&self, message: u32) -> ArrowLine {
+        let arrow = &self.log.drawn_arrows[message as usize];
+        let ([from, to], origin, end) = (self.end_points(arrow), arrow.origin, arrow.events[1]);
         let last = end.unwrap_or(origin);
-        let (sent, received) = (
-            screen.event_style(execution, origin),
-            screen.event_style(execution, last),
-        );
-        let is_backwards = screen
+        let (sent, received) = (self.event_style(origin), self.event_style(last));
+        let is_backwards = self
             .viewport
             .cut
-            .is_some_and(|cut| cut.is_backwards(self, execution, origin, last));
-        let (ink, alpha) = match screen.viewport.chosen[0] {
+            .is_some_and(|cut| cut.is_backwards(self, origin, last));
+        let (ink, alpha) = match self.viewport.chosen[0] {
             _ if is_backwards => (ColourRole::Bad, 1.0),
             Some(selected) if selected == origin => received,
             Some(selected) if selected == last || sent == received => sent,
@@ -295,22 +286,5 @@ impl LogGeometry {
             is_heavy: is_backwards,
             wordings: arrow.label.iter().map(ToString::to_string).collect(),
         }
-    }
-
-    /// Adds the kinds of arrows in a scene to its legend.
-    pub(super) fn describe_arrows(&self, execution: &Execution, scene: &mut Scene) {
-        let has = |test: fn(&LogArrow) -> bool| {
-            scene
-                .arrows
-                .iter()
-                .any(|arrow| test(&self.drawn_arrows[arrow.message as usize]))
-        };
-        let lacks_send = execution.clocks == ClockKind::Vector && has(|arrow| !arrow.is_certain);
-        let entries = [
-            has(|arrow| arrow.is_reply).then_some((LegendSymbol::Routine, "Reply")),
-            has(LogArrow::is_lost).then_some((LegendSymbol::Event(RecordKind::Drop), "Lost")),
-            lacks_send.then_some((LegendSymbol::Notification, "Send not logged")),
-        ];
-        scene.legend.extend(entries.into_iter().flatten());
     }
 }

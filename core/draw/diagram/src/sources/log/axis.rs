@@ -23,9 +23,9 @@ pub(super) struct StepGap {
 #[derive(Clone, Debug, Default)]
 pub(super) struct StepAxis {
     /// Empty if the steps are evenly spaced.
-    positions: Vec<f32>,
-    gaps: Vec<StepGap>,
-    length: f32,
+    pub positions: Vec<f32>,
+    pub gaps: Vec<StepGap>,
+    pub length: f32,
 }
 
 impl StepAxis {
@@ -67,16 +67,6 @@ impl StepAxis {
         axis
     }
 
-    /// Moves the steps, and keeps the folds.
-    pub(super) fn set_positions(&mut self, positions: Vec<f32>, length: f32) {
-        (self.positions, self.length) = (positions, length);
-    }
-
-    /// Length of the axis in step widths.
-    pub(super) fn length(&self) -> f32 {
-        self.length
-    }
-
     pub(super) fn position(&self, step: u32) -> f32 {
         if self.positions.is_empty() {
             return step as f32;
@@ -93,10 +83,6 @@ impl StepAxis {
             return position.max(0.0) as u32 + 1;
         }
         self.positions.partition_point(|p| *p <= position) as u32
-    }
-
-    pub(super) fn gaps(&self) -> &[StepGap] {
-        &self.gaps
     }
 
     /// The collapsed fold that contains a step.
@@ -118,10 +104,7 @@ mod tests {
         let busy: Vec<bool> = "-x.....xx..x......".chars().map(|c| c == 'x').collect();
         let axis = StepAxis::compressed(&busy, &[]);
         assert_eq!(
-            axis.gaps()
-                .iter()
-                .map(|f| (f.from, f.to))
-                .collect::<Vec<_>>(),
+            axis.gaps.iter().map(|f| (f.from, f.to)).collect::<Vec<_>>(),
             [(2, 6), (12, 17)]
         );
         assert_eq!(
@@ -130,7 +113,7 @@ mod tests {
         );
         assert_eq!(
             (
-                axis.length(),
+                axis.length,
                 axis.collapsed_gap_at(4).map(|f| f.from),
                 axis.collapsed_gap_at(9)
             ),
@@ -150,13 +133,13 @@ mod tests {
             (
                 opened.position(6),
                 opened.collapsed_gap_at(4),
-                opened.gaps().len()
+                opened.gaps.len()
             ),
             (6.0, None, 2)
         );
         let even = StepAxis::even(17);
         assert_eq!(
-            (even.position(9), even.first_step_after(9.5), even.length()),
+            (even.position(9), even.first_step_after(9.5), even.length),
             (9.0, 10, 17.0)
         );
     }

@@ -1,6 +1,6 @@
 //! The bands of a log: roles, terms or whatever word the user chose.
 
-use super::{LogGeometry, ScreenGeometry};
+use super::LogRow;
 use crate::layout::{BandSpan, FORBIDDEN, Font, Painter};
 use crate::theme::ColourRole;
 use lightcone_execution::{Band, BandTone};
@@ -12,18 +12,18 @@ const LEAD_PX: f32 = 9.0;
 /// A band this wide has room for words, so a letter is not enough.
 const WIDE_PX: f32 = 110.0;
 
-impl LogGeometry {
+impl LogRow<'_> {
     /// The visible parts of the bands.
-    pub(super) fn band_spans(&self, screen: &ScreenGeometry<'_>) -> Vec<BandSpan> {
-        let (left, right) = (screen.clip.x, screen.clip.x + screen.clip.w);
-        let lead_px = LEAD_PX.min(screen.viewport.step_px / 2.0);
-        let start = |band: &&Band| screen.x(self.place_of(self.step(band.event))) - lead_px;
+    pub(super) fn band_spans(&self) -> Vec<BandSpan> {
+        let (left, right) = (self.clip.x, self.clip.right());
+        let lead_px = LEAD_PX.min(self.viewport.step_px / 2.0);
+        let start = |band: &&Band| self.x(self.log.place_of(self.log.step(band.event))) - lead_px;
         let mut spans = Vec::new();
-        for (host, y) in screen
+        for (host, y) in self
             .visible_lanes()
-            .filter(|(host, _)| !screen.is_collapsed(*host))
+            .filter(|(host, _)| !self.is_collapsed(*host))
         {
-            let bands = &screen.shared.bands[host as usize];
+            let bands = &self.shared.bands[host as usize];
             let bands = &bands[bands
                 .partition_point(|band| start(band) <= left)
                 .saturating_sub(1)..];
@@ -34,7 +34,7 @@ impl LogGeometry {
             {
                 let to = bands
                     .get(n + 1)
-                    .map_or(screen.x(self.length() + 0.5), start);
+                    .map_or(self.x(self.log.length() + 0.5), start);
                 let (from, to) = (start(band).max(left - lead_px), to.min(right + lead_px));
                 let mut wordings = band.wordings.clone();
                 wordings.pop_if(|last| {

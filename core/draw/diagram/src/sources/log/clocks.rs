@@ -2,6 +2,7 @@
 
 use super::LogGeometry;
 use crate::content::{Clock, mark_changes};
+use crate::legend::explain_vectors;
 use lightcone_base::format::{capitalised, pluralize};
 use lightcone_execution::{ClockKind, Execution};
 use lightcone_spec::ClockLabels;
@@ -18,8 +19,7 @@ const EXPLAINED_MAX: usize = 2;
 pub(super) struct ShownClocks {
     /// Each event's Lamport clock. Empty if they are not shown.
     lamport: Vec<u64>,
-    /// The host of each entry of a vector. Empty if vectors are not shown.
-    entries: Vec<u32>,
+    has_vectors: bool,
     /// Whether the vectors count only writes, so that they are in the events' fields.
     are_versions: bool,
 }
@@ -82,10 +82,6 @@ impl LogGeometry {
                 Some(ClockLabels::Vector) => (false, true),
                 Some(ClockLabels::Both) => (true, true),
             };
-        // The lanes have the order of a logged list, so a vector reads as it does in the log.
-        let entries: Vec<u32> = (0..execution.hosts.len() as u32)
-            .filter(|_| shows_vectors)
-            .collect();
         let lamport = if shows_lamport {
             self.lamport_clocks(execution)
         } else {
@@ -93,7 +89,7 @@ impl LogGeometry {
         };
         self.clocks = ShownClocks {
             lamport,
-            entries,
+            has_vectors: shows_vectors && !execution.hosts.is_empty(),
             are_versions: execution.has_version_vectors(),
         };
     }
@@ -148,33 +144,26 @@ impl LogGeometry {
         }
         let is_wrong = self.wrong.contains_key(&n);
         (!runs.is_empty()).then(|| Clock {
-            name: String::new(),
-            is_named_by_user: false,
             runs,
             size: CLOCK_FONT,
             is_wrong,
+            ..Clock::default()
         })
     }
 
     fn vector(&self, execution: &Execution, n: u32) -> Option<Vec<u64>> {
-        let entries = Some(&self.clocks.entries).filter(|entries| !entries.is_empty())?;
-        if !self.clocks.are_versions {
-            return Some(
-                entries
-                    .iter()
-                    .map(|host| execution.events[n as usize].entry(*host))
-                    .collect(),
-            );
+        if !self.clocks.has_vectors {
+            return None;
         }
-        let (_, text) = execution.events[n as usize]
-            .fields
-            .iter()
-            .find(|(name, _)| name == "clock")?;
-        let by_host = Vec::from_iter(text.trim_matches(['(', ')']).split(','));
-        entries
-            .iter()
-            .map(|host| by_host.get(*host as usize)?.trim().parse().ok())
-            .collect()
+        // The lanes have the order of a logged list, so a vector reads as it does in the log.
+        let hosts = 0..execution.hosts.len() as u32;
+        let event = &execution.events[n as usize];
+        if !self.clocks.are_versions {
+            return Some(hosts.map(|host| event.entry(host)).collect());
+        }
+        let (_, text) = event.fields.iter().find(|(name, _)| name == "clock")?;
+        let mut entries = text.trim_matches(['(', ')']).split(',');
+        hosts.map(|_| entries.next()?.trim().parse().ok()).collect()
     }
 
     /// Such as "line 7", or "line 7 of b.log" if there are several files.
@@ -207,23 +196,13 @@ impl LogGeometry {
             };
             remarks.push(format!("Lamport clocks {source}."));
         }
-        let names = Vec::from_iter(
-            self.clocks
-                .entries
-                .iter()
-                .map(|host| execution.hosts[*host as usize].as_str()),
-        );
-        let entries = match names[..] {
-            [] => return remarks,
-            [first, .., last] if names.len() > ENTRIES_MAX => format!("{first}, …, {last}"),
-            _ => names.join(", "),
-        };
+        if !self.clocks.has_vectors {
+            return remarks;
+        }
         if execution.clocks != ClockKind::Vector && !self.clocks.are_versions {
             remarks.push("Vector clocks computed from the arrows.".into());
         }
-        remarks.push(format!(
-            "Clocks read ({entries}). Bold: changed by this event."
-        ));
+        remarks.push(explain_vectors(&execution.hosts, ENTRIES_MAX));
         remarks
     }
 

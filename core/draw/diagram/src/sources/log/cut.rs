@@ -1,6 +1,6 @@
 //! Cuts through an imported log.
 
-use super::{LogGeometry, ScreenGeometry};
+use super::{LogGeometry, LogRow};
 use crate::layout::{Painter, cut_position};
 use lightcone_execution::Execution;
 
@@ -59,14 +59,9 @@ impl LogCut {
     }
 
     /// Whether a message is received inside, but sent outside.
-    pub(super) fn is_backwards(
-        &self,
-        geometry: &LogGeometry,
-        execution: &Execution,
-        from: u32,
-        to: u32,
-    ) -> bool {
-        self.contains(geometry, execution, to) && !self.contains(geometry, execution, from)
+    pub(super) fn is_backwards(&self, row: &LogRow<'_>, from: u32, to: u32) -> bool {
+        let contains = |event| self.contains(row.log, row.execution, event);
+        contains(to) && !contains(from)
     }
 
     /// Lists the messages that cross the cut.
@@ -85,17 +80,12 @@ impl LogCut {
         report
     }
 
-    pub(super) fn draw(
-        &self,
-        geometry: &LogGeometry,
-        execution: &Execution,
-        screen: &ScreenGeometry<'_>,
-        painter: &mut Painter,
-    ) {
+    pub(super) fn draw(&self, row: &LogRow<'_>, painter: &mut Painter) {
+        let (geometry, execution) = (row.log, row.execution);
         let consistent = !geometry
             .arrows
             .iter()
-            .any(|&(from, to, _)| self.is_backwards(geometry, execution, from, to));
+            .any(|&(from, to, _)| self.is_backwards(row, from, to));
         let mut handles = Vec::new();
         for (host, &outside) in (0..).zip(&self.first_step_outside) {
             let sides = painter
@@ -104,10 +94,10 @@ impl LogCut {
                 .iter()
                 .filter(|event| execution.events[event.id as usize].host == host)
                 .map(|event| (event.at.0, geometry.step(event.id) < outside));
-            let wanted_x = screen.x(geometry.place_of(outside) - 0.5);
+            let wanted_x = row.x(geometry.place_of(outside) - 0.5);
             handles.push((
                 cut_position(wanted_x, sides, MARK_CLEARANCE_PX),
-                screen.y(host),
+                row.y(host),
             ));
         }
         painter.draw_cut(&handles, &handles, consistent, None);

@@ -2,7 +2,7 @@
 
 use super::arrows::PASSING_ARROWS;
 use super::labels::LABEL_GAP_PX;
-use super::screen::{HostLanes, ScreenGeometry};
+use super::screen::{HostLanes, LogRow};
 use super::{LOG_LANE_PX, LOG_STEP_PX, LogGeometry, LogViewport};
 use crate::FigurePreset;
 use crate::layout::sheet::{self, ImportedFigure, Sheet};
@@ -277,9 +277,8 @@ impl Planner<'_> {
         }
         let total = rows.len() as f32 * length;
         positions.resize(self.geometry.steps() as usize + 1, place(total + FOLD_PX));
-        self.geometry
-            .axis
-            .set_positions(positions, total / LOG_STEP_PX);
+        self.geometry.axis.positions = positions;
+        self.geometry.axis.length = total / LOG_STEP_PX;
     }
 
     fn draw(&mut self, sheet: Sheet) -> ImportedFigure {
@@ -306,9 +305,14 @@ impl Planner<'_> {
                     (frame_px + length, row.height() + spare_px),
                 )
             };
-            let screen =
-                ScreenGeometry::of_row(&lanes, &viewport, row.hosts.clone(), row.margin_px);
-            geometry.draw(execution, &screen, &row.steps)
+            let screen = LogRow::of_row(
+                geometry,
+                &lanes,
+                &viewport,
+                row.hosts.clone(),
+                row.margin_px,
+            );
+            screen.draw(&row.steps)
         }));
         let end = rows.last().map_or(self.last, |row| *row.steps.end());
         geometry.describe(execution, &mut scene);

@@ -4,12 +4,10 @@
 //! A label's place follows from its neighbours alone. So it needs no search, and does not jump when
 //! the view scrolls.
 
-use super::{LogGeometry, ScreenGeometry};
+use super::{LogGeometry, LogRow};
 use crate::content::Clock;
-use crate::font::text_width;
-use crate::layout::{Font, Painter, SMALL_FONT, fitting_prefix, truncate_to_width};
+use crate::layout::{Font, Painter};
 use crate::scene::Rect;
-use crate::theme::ColourRole;
 use lightcone_execution::Execution;
 use lightcone_trace::RecordKind;
 
@@ -60,14 +58,10 @@ impl EventLabel {
 /// Breaks a text into lines of similar length.
 fn break_text(text: &str, width: f32, lines_max: usize) -> Vec<String> {
     let text = text.replace(char::is_control, " ");
-    let mut rest = fitting_prefix(
-        text.trim(),
-        SMALL_FONT,
-        false,
-        (TEXT_LINES_MAX + 1) as f32 * TEXT_MAX_PX,
-    );
+    let mut rest =
+        Font::SMALL.fitting_prefix(text.trim(), (TEXT_LINES_MAX + 1) as f32 * TEXT_MAX_PX);
     let mut lines = Vec::new();
-    if width < text_width(rest, SMALL_FONT, false).min(TEXT_MIN_PX) {
+    if width < Font::SMALL.width(rest).min(TEXT_MIN_PX) {
         return lines;
     }
     while !rest.is_empty() && lines.len() < lines_max {
@@ -76,9 +70,9 @@ fn break_text(text: &str, width: f32, lines_max: usize) -> Vec<String> {
         } else {
             width
         };
-        let count = ((text_width(rest, SMALL_FONT, false) / line_px).ceil() as usize)
-            .min(lines_max - lines.len());
-        let longest = fitting_prefix(rest, SMALL_FONT, false, width).len();
+        let count =
+            ((Font::SMALL.width(rest) / line_px).ceil() as usize).min(lines_max - lines.len());
+        let longest = Font::SMALL.fitting_prefix(rest, width).len();
         let breaks = rest
             .match_indices([' ', '(', ',', '/', '=', '{'])
             .take_while(|(at, _)| *at < longest);
@@ -90,12 +84,7 @@ fn break_text(text: &str, width: f32, lines_max: usize) -> Vec<String> {
         } else {
             breaks.min_by_key(cost).map_or(longest, |(at, _)| at + 1)
         };
-        lines.push(truncate_to_width(
-            rest[..end].trim_end(),
-            SMALL_FONT,
-            false,
-            width,
-        ));
+        lines.push(Font::SMALL.truncate(rest[..end].trim_end(), width));
         rest = rest[end..].trim_start();
     }
     lines
@@ -158,8 +147,10 @@ impl LogGeometry {
             (((reach - OFFSET_PX) / LINE_PX) as usize).max(1) - usize::from(clock.is_some());
         let mut lines = Vec::new();
         if self.wrong.contains_key(&n) && width >= TEXT_MIN_PX {
-            let place = truncate_to_width(&self.locate(event.line), SMALL_FONT, true, text_px);
-            lines.push((place, Font::SMALL.bold().in_ink(ColourRole::Bad)));
+            let place = Font::SMALL
+                .bold()
+                .truncate(&self.locate(event.line), text_px);
+            lines.push((place, Font::ERROR));
         }
         let texts = break_text(
             &event.text,
@@ -180,30 +171,23 @@ impl LogGeometry {
             .map(|other| (self.place_of(self.step(other)) - place).abs())
             .fold(to_ends, f32::min)
     }
+}
 
+impl LogRow<'_> {
     /// Draws an event's label, and returns whether its text had room.
-    pub(super) fn draw_label(
-        &self,
-        painter: &mut Painter,
-        execution: &Execution,
-        screen: &ScreenGeometry<'_>,
-        n: u32,
-    ) -> bool {
-        let label = match screen.is_figure {
-            true => self.label(execution, n, screen.plot.w - LABEL_GAP_PX, f32::MAX),
+    pub(super) fn draw_label(&self, painter: &mut Painter, n: u32) -> bool {
+        let label = match self.is_figure {
+            true => self
+                .log
+                .label(self.execution, n, self.plot.w - LABEL_GAP_PX, f32::MAX),
             false => {
-                let width = self.label_room(n) * screen.viewport.step_px - LABEL_GAP_PX;
-                self.label(execution, n, width, screen.viewport.lane_px / 2.0)
+                let width = self.log.label_room(n) * self.viewport.step_px - LABEL_GAP_PX;
+                self.log
+                    .label(self.execution, n, width, self.viewport.lane_px / 2.0)
             }
         };
-        let ((x, y), is_below) = (
-            screen.event_position(self, execution, n),
-            self.slots[n as usize].is_below,
-        );
-        let (alpha, has_text) = (
-            screen.event_style(execution, n).1.max(0.5),
-            !label.lines.is_empty(),
-        );
+        let ((x, y), is_below) = (self.event_position(n), self.log.slots[n as usize].is_below);
+        let (alpha, has_text) = (self.event_style(n).1.max(0.5), !label.lines.is_empty());
         // Lines are counted from the lane.
         let line_rect = |line: usize, w: f32| {
             let distance = OFFSET_PX + LINE_PX * (line as f32 + 0.5);
@@ -218,7 +202,7 @@ impl LogGeometry {
             painter.placer.reserve(rect);
             painter.write_clock(rect, clock, alpha);
         } else {
-            painter.scene.clockless += u32::from(self.clock(execution, n).is_some());
+            painter.scene.clockless += u32::from(self.log.clock(self.execution, n).is_some());
         }
         let (first, count) = (usize::from(label.clock.is_some()), label.lines.len());
         for (i, (text, style)) in label.lines.into_iter().enumerate() {

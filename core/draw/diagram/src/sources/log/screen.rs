@@ -1,10 +1,8 @@
 //! Where the lanes and steps of a log lie in a viewport, or in one row of a figure.
 
 use super::{LogGeometry, LogViewport};
-use crate::font::text_width;
 use crate::layout::{
-    CONCURRENT_ALPHA, NameColumn, Painter, RIGHT_MARGIN, RULER_HEIGHT, SMALL_FONT, TICK_GAP,
-    truncate_to_width,
+    CONCURRENT_ALPHA, Font, NameColumn, Painter, RIGHT_MARGIN, RULER_HEIGHT, TICK_GAP,
 };
 use crate::scene::{GapHitbox, Point, Rect};
 use crate::theme::ColourRole;
@@ -23,6 +21,7 @@ const TICK_DISTANCES_PX: [f32; 2] = [60.0, 130.0];
 
 /// What all rows of a picture share.
 pub(super) struct HostLanes<'a> {
+    execution: &'a Execution,
     pub(super) names: NameColumn,
     /// The bands of each host.
     pub(super) bands: Vec<Vec<&'a Band>>,
@@ -36,6 +35,7 @@ impl HostLanes<'_> {
             .iter()
             .for_each(|band| bands[execution.events[band.event as usize].host as usize].push(band));
         HostLanes {
+            execution,
             names: NameColumn::new(
                 &Vec::from_iter(execution.hosts.iter().map(String::as_str)),
                 width,
@@ -45,7 +45,10 @@ impl HostLanes<'_> {
     }
 }
 
-pub(super) struct ScreenGeometry<'a> {
+/// The part of a log that is in a viewport, or in one row of a figure.
+pub(super) struct LogRow<'a> {
+    pub(super) log: &'a LogGeometry,
+    pub(super) execution: &'a Execution,
     pub(super) viewport: &'a LogViewport<'a>,
     pub(super) shared: &'a HostLanes<'a>,
     /// The hosts that have a lane, ascending, and the position of each.
@@ -60,25 +63,27 @@ pub(super) struct ScreenGeometry<'a> {
     pub(super) is_figure: bool,
 }
 
-impl<'a> ScreenGeometry<'a> {
+impl<'a> LogRow<'a> {
     pub(super) fn new(
+        log: &'a LogGeometry,
         shared: &'a HostLanes<'a>,
         viewport: &'a LogViewport<'a>,
-    ) -> ScreenGeometry<'a> {
+    ) -> Self {
         let hosts = (0..shared.bands.len() as u32).collect();
         let margin_px = (viewport.lane_px / 2.0).clamp(COLLAPSED_PX, LANE_MARGIN_MAX_PX);
-        ScreenGeometry {
+        LogRow {
             is_figure: false,
-            ..ScreenGeometry::of_row(shared, viewport, hosts, margin_px)
+            ..LogRow::of_row(log, shared, viewport, hosts, margin_px)
         }
     }
 
     pub(super) fn of_row(
+        log: &'a LogGeometry,
         shared: &'a HostLanes<'a>,
         viewport: &'a LogViewport<'a>,
         hosts: Vec<u32>,
         margin_px: f32,
-    ) -> ScreenGeometry<'a> {
+    ) -> Self {
         let (mut lanes, mut y) = (Vec::with_capacity(hosts.len()), RULER_HEIGHT + margin_px);
         for host in &hosts {
             lanes.push(y);
@@ -105,7 +110,9 @@ impl<'a> ScreenGeometry<'a> {
             w: (width - left - RIGHT_MARGIN).max(0.0),
             h: (height - RULER_HEIGHT).max(0.0),
         };
-        ScreenGeometry {
+        LogRow {
+            log,
+            execution: shared.execution,
             viewport,
             shared,
             hosts,
@@ -142,28 +149,23 @@ impl<'a> ScreenGeometry<'a> {
             .filter(|(_, y)| self.clip.contains((self.plot.x, *y)))
     }
 
-    pub(super) fn event_position(
-        &self,
-        geometry: &LogGeometry,
-        execution: &Execution,
-        event: u32,
-    ) -> Point {
+    pub(super) fn event_position(&self, event: u32) -> Point {
         (
-            self.x(geometry.place_of(geometry.step(event))),
-            self.y(execution.events[event as usize].host),
+            self.x(self.log.place_of(self.log.step(event))),
+            self.y(self.execution.events[event as usize].host),
         )
     }
 
     /// The colour and opacity of an event.
-    pub(super) fn event_style(&self, execution: &Execution, event: u32) -> (ColourRole, f32) {
+    pub(super) fn event_style(&self, event: u32) -> (ColourRole, f32) {
         let own = ColourRole::Text;
         match self.viewport.chosen[0] {
             None => (own, 1.0),
             Some(selected) if selected == event => (own, 1.0),
-            Some(selected) if execution.is_before(event, selected) => {
+            Some(selected) if self.execution.is_before(event, selected) => {
                 (ColourRole::ink(Hue::Blue), 1.0)
             }
-            Some(selected) if execution.is_before(selected, event) => {
+            Some(selected) if self.execution.is_before(selected, event) => {
                 (ColourRole::ink(Hue::Green), 1.0)
             }
             Some(_) => (own, CONCURRENT_ALPHA),
@@ -171,20 +173,15 @@ impl<'a> ScreenGeometry<'a> {
     }
 
     /// Draws each fold as a grey column with its number of events.
-    fn draw_gaps(
-        &self,
-        painter: &mut Painter,
-        geometry: &LogGeometry,
-        steps: &RangeInclusive<u32>,
-    ) {
-        let gaps = geometry.axis.gaps();
+    fn draw_gaps(&self, painter: &mut Painter, steps: &RangeInclusive<u32>) {
+        let gaps = &self.log.axis.gaps;
         let later = &gaps[gaps.partition_point(|gap| gap.to < *steps.start())..];
         for gap in later.iter().take_while(|gap| gap.from <= *steps.end()) {
             // An expanded fold keeps a mark at its start, so that it can be collapsed again.
             let (place, w) = match gap.expanded {
-                true => (geometry.place_of(gap.from) - 0.5, 4.0),
+                true => (self.log.place_of(gap.from) - 0.5, 4.0),
                 false => (
-                    geometry.place_of(gap.from.max(*steps.start())),
+                    self.log.place_of(gap.from.max(*steps.start())),
                     self.viewport.step_px.min(28.0),
                 ),
             };
@@ -197,13 +194,13 @@ impl<'a> ScreenGeometry<'a> {
                 w,
                 ..self.plot
             });
-            let count = geometry.events_in(&(gap.from..=gap.to)).len();
+            let count = self.log.events_in(&(gap.from..=gap.to)).len();
             let label = if gap.expanded {
                 format!("› {count} ‹")
             } else {
                 format!("{count} events")
             };
-            let half = text_width(&label, SMALL_FONT, false) / 2.0 + 4.0;
+            let half = Font::SMALL.width(&label) / 2.0 + 4.0;
             let rect = Rect {
                 x: x - half,
                 y: 0.0,
@@ -219,17 +216,11 @@ impl<'a> ScreenGeometry<'a> {
     }
 
     /// Draws step numbers or times, lanes and host names.
-    pub(super) fn draw_background(
-        &self,
-        painter: &mut Painter,
-        execution: &Execution,
-        geometry: &LogGeometry,
-        steps: &RangeInclusive<u32>,
-    ) {
-        self.draw_gaps(painter, geometry, steps);
+    pub(super) fn draw_background(&self, painter: &mut Painter, steps: &RangeInclusive<u32>) {
+        self.draw_gaps(painter, steps);
         // The times of a trace come from clocks that may disagree.
-        let has_times =
-            execution.order == EventOrder::Times && execution.clocks == ClockKind::Inferred;
+        let has_times = self.execution.order == EventOrder::Times
+            && self.execution.clocks == ClockKind::Inferred;
         let distance_px = TICK_DISTANCES_PX[usize::from(has_times)];
         let every = TICK_STEPS.saturating_mul(
             (distance_px / (TICK_STEPS as f32 * self.viewport.step_px))
@@ -241,24 +232,24 @@ impl<'a> ScreenGeometry<'a> {
             .clone()
             .filter(|step| *step == first || step.is_multiple_of(every))
         {
-            let Some(&event) = geometry.events_in(&(step..=step)).first() else {
+            let Some(&event) = self.log.events_in(&(step..=step)).first() else {
                 continue;
             };
-            let label = match execution.events[event as usize]
+            let label = match self.execution.events[event as usize]
                 .short_time()
                 .filter(|_| has_times)
             {
-                Some(time) => truncate_to_width(time, SMALL_FONT, false, distance_px),
+                Some(time) => Font::SMALL.truncate(time, distance_px),
                 None if step == first => format!("step {step}"),
                 None => step.to_string(),
             };
-            if geometry.axis.collapsed_gap_at(step).is_none() {
-                painter.draw_tick(self.x(geometry.place_of(step)), label, TICK_GAP);
+            if self.log.axis.collapsed_gap_at(step).is_none() {
+                painter.draw_tick(self.x(self.log.place_of(step)), label, TICK_GAP);
             }
         }
         let end = self
-            .x(geometry.length() + 0.5)
-            .clamp(self.plot.x, self.plot.x + self.plot.w);
+            .x(self.log.length() + 0.5)
+            .clamp(self.plot.x, self.plot.right());
         for (host, y) in self.visible_lanes() {
             painter.draw_named_lane(&self.shared.names, host as usize, y, end);
         }

@@ -3,7 +3,7 @@
 
 use super::RunRow;
 use crate::index::has_mark;
-use crate::layout::{BandSpan, MarkSpot, SMALL_FONT};
+use crate::layout::{BandSpan, Font, MarkSpot, SMALL_FONT};
 use crate::overview::bands::drawn_bands;
 use crate::scene::{Rect, Shape};
 use crate::theme::ColourRole;
@@ -26,7 +26,7 @@ impl RunRow<'_> {
             self.painter.draw_lane(
                 self.lane_y(lane),
                 self.plot.x,
-                self.plot_end(),
+                self.plot.right(),
                 if is_thin { 0.5 } else { 1.0 },
             );
             if !is_thin {
@@ -42,20 +42,14 @@ impl RunRow<'_> {
         for band in self
             .bands
             .iter()
-            .filter(|band| band.hint.shape != BandShape::Solid || self.content.is_dense)
+            .filter(|band| !band.is_solid() || self.content.is_dense)
         {
             self.painter.draw_band(band);
         }
     }
 
     fn collect_bands(&mut self, lane: usize) {
-        let starts = drawn_bands(
-            self.trace,
-            self.index,
-            self.view,
-            &self.content.lanes.all[lane],
-            &self.content.records,
-        );
+        let starts = drawn_bands(&self.content, lane);
         // What a process starts with reaches to the left edge, even if the axis starts later than
         // the run.
         let x_of = |id: RecordId| {
@@ -72,60 +66,44 @@ impl RunRow<'_> {
             let end = starts.get(i + 1).map(|next| x_of(next.record));
             let end = end.or_else(|| self.end_of_unfinished_box(start.band.as_ref()?, from));
             let to = end
-                .unwrap_or(self.plot_end())
-                .min(self.plot_end())
+                .unwrap_or(self.plot.right())
+                .min(self.plot.right())
                 .max(from);
-            let (left, is_idle) = (
-                from.max(self.plot.x),
-                start
-                    .band
-                    .as_ref()
-                    .is_some_and(|band| band.hue == Hue::Grey),
-            );
+            let left = from.max(self.plot.x);
+            from = to;
+            let Some(hint) = &start.band else { continue };
+            let mut span = BandSpan {
+                y: self.lane_y(lane),
+                from: left,
+                to,
+                hint: Arc::clone(hint),
+                is_darker: false,
+            };
             let is_folded = self
                 .view
                 .overview()
                 .is_some_and(|plan| plan.fold_at(start.record).is_some());
-            if let Some(hint) = start
-                .band
-                .as_ref()
-                .filter(|_| is_folded && (0.0..SLIVER_PX_MAX).contains(&(to - left)))
-            {
+            if is_folded && (0.0..SLIVER_PX_MAX).contains(&(to - left)) {
                 // Thousands of turns may share a few pixels.
                 let is_covered = slivers
                     .iter()
                     .rev()
                     .take(4)
                     .any(|other| other.hint.hue == hint.hue && to - other.from < 2.0);
-                slivers.extend((!is_covered).then(|| BandSpan {
-                    y: self.lane_y(lane),
-                    from: left,
-                    to,
-                    hint: Arc::clone(hint),
-                    is_darker: false,
-                }));
-            } else if let Some(hint) = start.band.as_ref().filter(|_| to - left >= 1.5) {
+                if !is_covered {
+                    slivers.push(span);
+                }
+            } else if to - left >= 1.5 {
+                let is_idle = hint.hue == Hue::Grey;
                 idle_count = if is_idle { idle_count + 1 } else { 0 };
-                let hint = match hint.shape {
-                    BandShape::Solid if !self.view.shares_marks() || is_folded => {
-                        Arc::new(BandHint {
-                            shape: BandShape::Plain,
-                            footnote: None,
-                            ..BandHint::clone(hint)
-                        })
-                    }
-                    _ => Arc::clone(hint),
-                };
-                let is_darker = is_idle && idle_count % 2 == 0;
-                self.bands.push(BandSpan {
-                    y: self.lane_y(lane),
-                    from: left,
-                    to,
-                    hint,
-                    is_darker,
-                });
+                span.is_darker = is_idle && idle_count % 2 == 0;
+                if span.is_solid() && (!self.view.shares_marks() || is_folded) {
+                    let plain = Arc::make_mut(&mut span.hint);
+                    plain.shape = BandShape::Plain;
+                    plain.footnote = None;
+                }
+                self.bands.push(span);
             }
-            from = to;
         }
         slivers
             .iter()
@@ -142,16 +120,12 @@ impl RunRow<'_> {
         let known = self
             .x_of_now()?
             .max(self.projection.x_of(self.trace.len() - 1));
-        Some(known.max(from + crate::font::text_width(name, SMALL_FONT, true) + SMALL_FONT))
+        Some(known.max(from + Font::SMALL.bold().width(name) + SMALL_FONT))
     }
 
     /// Adds bands for the causal past and future of an event.
     fn collect_cones(&mut self, focus: RecordId) {
-        let name = self
-            .index
-            .hints
-            .record(focus)
-            .and_then(|hints| hints.name.as_deref());
+        let name = self.index.drawn_name(focus);
         let band = |hue: Hue, word: &str| {
             let long = name
                 .filter(|_| self.view.folded)
@@ -178,24 +152,20 @@ impl RunRow<'_> {
             let span = |from: f32, to: f32, hint: &Arc<BandHint>| BandSpan {
                 y: self.lane_y(lane),
                 from: from.max(self.plot.x),
-                to: to.min(self.plot_end()),
+                to: to.min(self.plot.right()),
                 hint: Arc::clone(hint),
                 is_darker: false,
             };
             let before = last_past.map(|id| span(self.plot.x, self.projection.x_of(id), &past));
             let after =
-                first_future.map(|id| span(self.projection.x_of(id), self.plot_end(), &future));
+                first_future.map(|id| span(self.projection.x_of(id), self.plot.right(), &future));
             self.bands.extend(before.into_iter().chain(after));
         }
     }
 
     /// Boxes lie on top of the arrows that reach them.
     pub(super) fn draw_solid_bands(&mut self) {
-        for band in self
-            .bands
-            .iter()
-            .filter(|band| band.hint.shape == BandShape::Solid)
-        {
+        for band in self.bands.iter().filter(|band| band.is_solid()) {
             self.painter.draw_band(band);
         }
     }

@@ -1,7 +1,7 @@
 //! Where the lab's cuts and the user's cross the lanes.
 
 use super::RunRow;
-use crate::layout::{Font, Size, cut_position, truncate_to_width};
+use crate::layout::{Font, Size, cut_position};
 use crate::scene::{Point, Rect};
 use crate::theme::ColourRole;
 use lightcone_trace::hints::CutHint;
@@ -31,13 +31,9 @@ impl RunRow<'_> {
     }
 
     fn write_cut_error(&mut self, error: &str) {
-        let style = Font::SMALL.bold().in_ink(ColourRole::Bad).with_halo();
-        let room = if self.painter.is_vertical() {
-            self.plot.h
-        } else {
-            self.plot.w
-        };
-        let text = truncate_to_width(error, style.size, style.bold, room);
+        let style = Font::ERROR.with_halo();
+        let room = self.painter.upright(self.plot.w, self.plot.h).w;
+        let text = style.truncate(error, room);
         let Size { w, h } = self.painter.text_size(&text, style);
         let rect = Rect { w, h, ..self.plot };
         self.painter.placer.reserve(rect);
@@ -76,7 +72,7 @@ impl RunRow<'_> {
             lines.extend(points.windows(2).map(|pair| [pair[0], pair[1]]));
         }
         lines.retain(|[from, to]| {
-            from.0.max(to.0) >= self.plot.x && from.0.min(to.0) <= self.plot_end()
+            from.0.max(to.0) >= self.plot.x && from.0.min(to.0) <= self.plot.right()
         });
         for [from, to] in lines {
             self.painter
@@ -85,12 +81,8 @@ impl RunRow<'_> {
         }
         let style = Font::PLAIN.bold().with_halo();
         let Size { w, h } = self.painter.text_size(&cut.label, style);
-        let in_row = Vec::from_iter(
-            crossings
-                .into_iter()
-                .flatten()
-                .filter(|at| self.is_in_row(at.0)),
-        );
+        let mut in_row = Vec::from_iter(crossings.into_iter().flatten());
+        in_row.retain(|at| self.is_in_row(at.0));
         let rows = in_row
             .into_iter()
             .rev()
@@ -126,15 +118,10 @@ impl RunRow<'_> {
 
     pub(super) fn draw_cut(&mut self) {
         let Some(cut) = &self.view.cut else { return };
-        let place = |(node, (&(units, bound), &y)): (usize, (&(f64, RecordId), &f32))| {
-            (self.cut_x(node as NodeId, units, bound), y)
-        };
-        let handles: Vec<Point> = cut
-            .handles
-            .iter()
-            .zip(&self.painter.scene.lanes)
-            .enumerate()
-            .map(place)
+        let lanes = (0..).zip(&self.painter.scene.lanes);
+        let handles: Vec<Point> = lanes
+            .zip(&cut.handles)
+            .map(|((node, &y), &(units, bound))| (self.cut_x(node, units, bound), y))
             .collect();
         let in_order: Vec<Point> = self
             .content

@@ -4,7 +4,7 @@ use super::RunRow;
 use crate::Axis;
 use crate::content::{Clock, Mark};
 use crate::layout::{Emphasis, Font, MarkSpot, Size};
-use crate::scene::{EventHitbox, Point, Rect, ShapeOwner};
+use crate::scene::{Point, Rect, ShapeOwner};
 use crate::theme::ColourRole;
 use lightcone_base::format::shorten;
 use lightcone_trace::{RecordId, RecordKind};
@@ -22,25 +22,18 @@ const INLINE_COST_MAX: f32 = 7.5;
 impl RunRow<'_> {
     pub(super) fn place_marks(&mut self) {
         let spot = |mark: &Mark| {
-            let x = self.projection.x_of(mark.id);
-            let extent = |clock: &Clock| {
-                if self.painter.is_vertical() {
-                    clock.size + 4.0
-                } else {
-                    clock.width()
-                }
-            };
+            let at = (self.projection.x_of(mark.id), self.lane_y(mark.lane));
+            let extent = |clock: &Clock| self.painter.upright(clock.width(), clock.size + 4.0).w;
             MarkSpot {
                 kind: mark.kind,
                 lane: mark.lane,
-                x,
-                at: (x, self.lane_y(mark.lane)),
+                x: at.0,
+                at,
                 ink: ColourRole::ink(mark.hue),
                 alpha: self.alpha_of(mark.id),
                 is_faint: mark.is_faint,
                 chip: mark.chip.clone(),
-                pin: (mark.chip.is_some() && self.view.axis == Axis::Time)
-                    .then(|| (x, self.lane_y(mark.lane))),
+                pin: (mark.chip.is_some() && self.view.axis == Axis::Time).then_some(at),
                 clock_px: mark.clock.as_ref().map_or(0.0, |clock| extent(clock) + 7.0),
             }
         };
@@ -56,56 +49,41 @@ impl RunRow<'_> {
     }
 
     pub(super) fn draw_marks(&mut self) {
-        let pinned = self.view.pinned_records(self.trace, self.index);
-        for i in 0..self.spots.len() {
-            let (spot, id) = (self.spots[i].clone(), self.content.marks[i].id);
+        for (mark, spot) in self.content.marks.iter().zip(&self.spots) {
             if !self.is_in_row(spot.x) {
                 continue;
             }
-            let shared = self.content.marks[i].shared.clone();
+            let (id, shared) = (mark.id, &mark.shared);
             let position = spot.pin.unwrap_or((spot.x, spot.at.1));
             // A pinned record gets a group of its own in an SVG file, even if it shares the mark.
             for owner in shared
                 .iter()
                 .copied()
-                .filter(|id| pinned.binary_search(id).is_ok())
+                .filter(|id| self.content.is_pinned(*id))
                 .chain([id])
             {
                 self.painter.owner = Some(ShapeOwner::Event(owner));
-                if let Some((lanes, hue)) =
-                    self.content.marks[i].bar.as_ref().filter(|_| owner == id)
-                {
+                if let Some((lanes, hue)) = mark.bar.as_ref().filter(|_| owner == id) {
                     let area = self.painter.draw_bar(spot.at.0, lanes, *hue);
                     self.painter.scene.ballots.push((area, id));
                 }
                 if self.is_in_box(spot.x, spot.lane) {
                     self.painter.draw_anchor(spot.at);
                 } else {
-                    self.painter.draw_mark(&spot);
+                    self.painter.draw_mark(spot);
                 }
             }
             let emphasis = self.emphasis(&|other| other == id || shared.contains(&other));
-            self.painter.draw_rings(&spot, emphasis);
+            self.painter.draw_rings(spot, emphasis);
             self.painter.owner = None;
-            let (chip, scene) = (
-                spot.chip
-                    .is_some()
-                    .then(|| (self.painter.spot_rect(&spot), id)),
-                &mut self.painter.scene,
-            );
-            scene.ballots.extend(chip);
-            scene.events.push(EventHitbox {
-                id,
-                at: position,
-                folded: false,
-            });
-            scene
-                .events
-                .extend(shared.into_iter().map(|id| EventHitbox {
-                    id,
-                    at: position,
-                    folded: true,
-                }));
+            if spot.chip.is_some() {
+                let area = self.painter.spot_rect(spot);
+                self.painter.scene.ballots.push((area, id));
+            }
+            self.painter.add_hitbox(id, position, false);
+            for &id in shared {
+                self.painter.add_hitbox(id, position, true);
+            }
         }
     }
 
@@ -121,11 +99,7 @@ impl RunRow<'_> {
             if let Some(lane) =
                 lane.filter(|_| self.content.mark_of(id).is_none() && self.is_in_row(x))
             {
-                self.painter.scene.events.push(EventHitbox {
-                    id,
-                    at: (x, self.lane_y(lane)),
-                    folded: true,
-                });
+                self.painter.add_hitbox(id, (x, self.lane_y(lane)), true);
             }
         }
     }
@@ -198,7 +172,7 @@ impl RunRow<'_> {
         }
         for (id, letter) in self.view.chosen.into_iter().zip(["a", "b"]) {
             if let Some(at) = id
-                .and_then(|id| Some(self.spots[self.content.mark_of(id)?].at))
+                .and_then(|id| Some(self.spot_of(id)?.at))
                 .filter(|at| self.is_in_row(at.0))
             {
                 self.painter

@@ -4,7 +4,7 @@ use super::RunRow;
 use crate::Axis;
 use crate::content::WITHIN_GROUP;
 use crate::layout::{ArrowEnd, ArrowLine};
-use crate::legend::LegendSymbol;
+use crate::legend::{DiagramNote, LegendSymbol, explain_vectors};
 use lightcone_base::format::pluralize;
 use lightcone_trace::hints::Stroke;
 use lightcone_trace::{NodeId, RecordKind};
@@ -93,7 +93,7 @@ impl RunRow<'_> {
         {
             remarks.push("Dashed arrows that end between lanes are still in transit.".into());
         }
-        remarks.extend(self.explain_clocks().or_else(|| self.name_clocks()));
+        remarks.extend(self.explain_clocks());
         if self.painter.scene.clockless > 0 && !self.content.is_dense {
             let noun = if self.view.labels == lightcone_spec::ClockLabels::None {
                 "name"
@@ -123,39 +123,17 @@ impl RunRow<'_> {
             .into_iter()
             .chain(self.content.hidden.iter().map(name))
             .collect();
-        (
-            self.painter.scene.note.remarks,
-            self.painter.scene.note.hidden,
-        ) = (remarks, hidden);
+        self.painter.scene.note = DiagramNote { remarks, hidden };
     }
 
-    fn name_clocks(&self) -> Option<String> {
-        self.content
-            .marks
-            .iter()
-            .filter_map(|mark| mark.clock.as_ref())
-            .find(|clock| !clock.runs.is_empty())?;
-        self.index
-            .clock_title(self.view.labels)
-            .map(|title| format!("{title}."))
-    }
-
-    /// Says how to read vectors in which changes are marked.
+    /// Names the clocks, or says how to read vectors in which changes are marked.
     fn explain_clocks(&self) -> Option<String> {
-        self.content
-            .marks
-            .iter()
-            .filter_map(|mark| mark.clock.as_ref())
-            .find(|clock| clock.runs.len() > 1)?;
-        let entries = match self.run.display_names() {
-            [first, .., last] if self.run.names().len() > ENTRIES_NAMED_MAX => {
-                format!("{first}, …, {last}")
-            }
-            names => names.join(", "),
-        };
-        Some(format!(
-            "Clocks read ({entries}). Bold: changed by this event."
-        ))
+        let clocks = self.content.marks.iter().flat_map(|mark| &mark.clock);
+        match clocks.map(|clock| clock.runs.len()).max()? {
+            0 => None,
+            1 => Some(format!("{}.", self.index.clock_title(self.view.labels)?)),
+            _ => Some(explain_vectors(self.run.display_names(), ENTRIES_NAMED_MAX)),
+        }
     }
 
     /// The lanes that are left out, such as "idle clients".

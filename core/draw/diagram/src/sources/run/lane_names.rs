@@ -1,11 +1,8 @@
 //! The names of the lanes, with their roles.
 
 use super::{RunRow, THIN_LANE_SPACING};
-use crate::font::text_width;
 use crate::lanes::{Lane, Lanes};
-use crate::layout::{
-    Font, NAME_FONT, NAME_GAP, NAME_MARGIN, NAME_ROW_HEIGHT, SMALL_FONT, Size, truncate_to_width,
-};
+use crate::layout::{Font, NAME_FONT, NAME_GAP, NAME_MARGIN, NAME_ROW_HEIGHT, SMALL_FONT, Size};
 use crate::scene::{NameHitbox, Rect, Shape};
 use crate::theme::ColourRole;
 use crate::{DiagramView, Orientation};
@@ -31,7 +28,7 @@ fn subjects_extent(lanes: &Lanes) -> f32 {
         .filter_map(|lane| lane.track.as_ref())
         .filter(|row| !row.label.is_empty());
     labels
-        .map(|row| text_width(&row.label, SMALL_FONT, false).min(SUBJECT_PX_MAX) + NAME_MARGIN)
+        .map(|row| Font::SMALL.width(&row.label).min(SUBJECT_PX_MAX) + NAME_MARGIN)
         .fold(0.0, f32::max)
 }
 
@@ -46,11 +43,7 @@ pub(super) fn names_extent(lanes: &Lanes, view: &DiagramView) -> f32 {
         } else {
             0.0
         };
-        (text_width(&lane.name, NAME_FONT, true) + chevron).max(text_width(
-            &lane.subtitle,
-            SMALL_FONT,
-            false,
-        ))
+        (Font::NAME.width(&lane.name) + chevron).max(Font::SMALL.width(&lane.subtitle))
     };
     (lanes.all.iter().map(width).fold(0.0, f32::max)
         + subjects_extent(lanes)
@@ -82,7 +75,7 @@ impl RunRow<'_> {
             .painter
             .track_spacing
             .filter(|_| self.painter.is_vertical());
-        let text = truncate_to_width(subject, SMALL_FONT, false, across.unwrap_or(SUBJECT_PX_MAX));
+        let text = Font::SMALL.truncate(subject, across.unwrap_or(SUBJECT_PX_MAX));
         let Size { w, h } = self.painter.text_size(&text, Font::MUTED);
         let gap = if self.painter.is_vertical() {
             1.0
@@ -127,14 +120,14 @@ impl RunRow<'_> {
         } else {
             self.plot.x - NAME_MARGIN - 8.0 - subjects_extent(&self.content.lanes)
         };
-        let name = truncate_to_width(&lane.name, size, true, available_px);
+        let name = style.truncate(&lane.name, available_px);
         let has_subtitle =
             !lane.subtitle.is_empty() && !lane.is_thin && breadth >= SUBTITLE_SPACING_MIN;
-        let (shortened, name_width) = (name != lane.name, text_width(&name, size, true));
+        let (shortened, name_width) = (name != lane.name, style.width(&name));
         let offset = if has_subtitle { -7.0 } else { 0.0 };
         self.painter.write_name(y, offset, name, style);
         if has_subtitle {
-            let subtitle = truncate_to_width(&lane.subtitle, SMALL_FONT, false, available_px);
+            let subtitle = Font::SMALL.truncate(&lane.subtitle, available_px);
             self.painter.write_name(y, 8.0, subtitle, Font::MUTED);
         }
         if has_chevron(lane, self.view) {

@@ -10,7 +10,7 @@ use crate::theme::ColourRole;
 use lightcone_trace::causality::path;
 use lightcone_trace::frame::InFlightFrame;
 use lightcone_trace::hints::{Hue, MessageHint, Stroke};
-use lightcone_trace::{DropReason, MessageId, NONE, RecordId, RecordKind, drop_reason};
+use lightcone_trace::{DropReason, NONE, RecordId, RecordKind, drop_reason};
 
 /// The opacity of an arrow that only passes through the picture, or is beside the point of an
 /// explanation.
@@ -36,17 +36,14 @@ impl RunRow<'_> {
             .collect();
         lines.extend(growing);
         lines.retain(|line| {
-            line.hitbox.to.0 >= self.plot.x - 8.0 && line.hitbox.from.0 <= self.plot_end() + 8.0
+            line.hitbox.to.0 >= self.plot.x - 8.0 && line.hitbox.from.0 <= self.plot.right() + 8.0
         });
         lines
     }
 
     fn is_flight_shown(&self, flight: &InFlightFrame) -> bool {
         let is_listed = match flight.message.filter(|_| !flight.link) {
-            Some(message) => self
-                .content
-                .hides(self.run, self.index, self.view, message)
-                .is_none(),
+            Some(message) => self.content.hides(message).is_none(),
             None => !self.view.hidden.contains(&LINK_LAYER),
         };
         // The page lists held messages beside the diagram. The user's own are part of the picture
@@ -63,7 +60,7 @@ impl RunRow<'_> {
 
     /// The end of an arrow at a record: its mark, or the edge of the box that stands for it.
     fn end_point(&self, id: RecordId, lane: usize, other_lane: usize) -> (Point, f32) {
-        let spot = self.content.mark_of(id).map(|mark| self.spots[mark].at);
+        let spot = self.spot_of(id).map(|spot| spot.at);
         let (x, y) = spot.unwrap_or((self.projection.x_of(id), self.lane_y(lane)));
         if self.is_in_box(x, lane) {
             let y = self.lane_y(lane);
@@ -118,7 +115,7 @@ impl RunRow<'_> {
             .lanes
             .iter()
             .any(|&lane| self.content.lanes.all[lane].is_thin);
-        let is_passing = from.0 < self.plot.x && to.0 > self.plot_end() && self.view.rows <= 1;
+        let is_passing = from.0 < self.plot.x && to.0 > self.plot.right() && self.view.rows <= 1;
         if end != ArrowEnd::Lost {
             line.alpha = line.alpha.min(self.alpha_of(arrow.end));
         }
@@ -300,11 +297,8 @@ impl RunRow<'_> {
     /// Whether an arrow explains something. Retransmissions do not, since there can be any number
     /// of them.
     fn is_evidence(&self, arrow: &ArrowHitbox) -> bool {
-        let is_cited = |message: MessageId| {
-            self.view.evidence.contains(&message)
-                && self.trace.message(message).send == arrow.origin
-        };
-        is_cited(arrow.message)
+        self.view.evidence.contains(&arrow.message)
+            && self.trace.message(arrow.message).send == arrow.origin
     }
 
     /// Underlays the arrows behind an explanation, and one causal path between the two selected

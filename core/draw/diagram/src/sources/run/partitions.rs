@@ -42,11 +42,11 @@ impl RunRow<'_> {
             let from = self.projection.x_of(id);
             let end = self.end_of_partition(id);
             let to = end.map_or(f32::MAX, |end| self.projection.x_of(end));
-            if to <= self.plot.x || from >= self.plot_end() {
+            if to <= self.plot.x || from >= self.plot.right() {
                 continue;
             }
             // An end beyond the row is clipped, and so stays open.
-            let span = from.max(self.plot.x - 20.0)..to.min(self.plot_end() + 20.0);
+            let span = from.max(self.plot.x - 20.0)..to.min(self.plot.right() + 20.0);
             let sides = FaultState::sides_of(groups, self.run.names().len());
             for side in &sides[..sides.len() - 1] {
                 self.enclose(side, &span, [Some(id), end]);
@@ -170,7 +170,7 @@ fn places_along(part: Rect, Size { w, h }: Size) -> Vec<(Rect, f32)> {
     let reach = slack + 12.0;
     let rows = [
         (part.y - h - 1.5, 0.0),
-        (part.y + part.h + 1.5, 0.1),
+        (part.bottom() + 1.5, 0.1),
         (part.y - h / 2.0, 0.2),
     ];
     let mut places = Vec::new();

@@ -152,7 +152,7 @@ impl<'a> Projection<'a> {
 
     /// The grey columns, with their positions on screen. The run is known up to `known_us`.
     pub(super) fn silences(&self, known_us: u64) -> Vec<Silence> {
-        let all: Vec<Silence> = match self.scale {
+        let mut all: Vec<Silence> = match self.scale {
             Some(scale) => {
                 let moved = |px: f32| self.to_screen(px.into());
                 scale
@@ -186,8 +186,7 @@ impl<'a> Projection<'a> {
             }
             None => Vec::new(),
         };
-        all.into_iter()
-            .filter(|silence| silence.to_px > self.left && silence.from_px < self.left + self.width)
-            .collect()
+        all.retain(|silence| silence.to_px > self.left && silence.from_px < self.left + self.width);
+        all
     }
 }

@@ -2,10 +2,10 @@
 //! headings of columns.
 
 use super::{RIGHT_MARGIN, RunRow};
-use crate::layout::{Font, SMALL_FONT, TICK_GAP, truncate_to_width};
+use crate::layout::{Font, SMALL_FONT, TICK_GAP};
 use crate::marks::rounded_rect;
 use crate::scale::Silence;
-use crate::scene::{GapHitbox, Rect, transposed};
+use crate::scene::{GapHitbox, Rect};
 use crate::theme::ColourRole;
 use crate::{Axis, LOGICAL_STEP};
 use lightcone_base::json::millis_text;
@@ -58,15 +58,19 @@ impl RunRow<'_> {
             && self.content.marks.iter().any(|mark| mark.column.is_some())
     }
 
+    fn visible_units(&self) -> (f64, f64) {
+        (
+            self.projection.units(self.plot.x),
+            self.projection.units(self.plot.right()),
+        )
+    }
+
     fn tick_spacing(&self) -> f64 {
         TICK_SPACING_PX[usize::from(self.painter.is_vertical())].into()
     }
 
     fn draw_even_ticks(&mut self) {
-        let (from, to) = (
-            self.projection.units(self.plot.x),
-            self.projection.units(self.plot_end()),
-        );
+        let (from, to) = self.visible_units();
         let step = nice_step((to - from) / f64::from(self.plot.w) * self.tick_spacing());
         let step = if self.view.axis == Axis::Logical {
             step.max(LOGICAL_STEP)
@@ -108,31 +112,22 @@ impl RunRow<'_> {
         let total_us: f64 = stretches.iter().map(|(from, to)| to - from).sum();
         let total_px: f64 = stretches.iter().map(|&(from, to)| px(to) - px(from)).sum();
         let step = nice_step((total_us / total_px.max(1.0) * self.tick_spacing()).max(100.0));
-        for &(from, to) in &stretches {
-            let mut count = 0;
-            // A short stretch may contain no round time, and then gets finer ones.
-            for (step, spacing) in [(step, TICK_GAP), (nice_step(step / 2.5), 30.0)] {
-                if count > 0 {
-                    break;
-                }
-                let times = (0..200)
+        let mut draw_tick = |us: f64, spacing: f32| {
+            let x = self.projection.x_of_time(us);
+            self.painter.draw_tick(x, format_time(us as u64), spacing)
+        };
+        for (from, to) in stretches {
+            let mut draw_multiples = |step: f64, spacing: f32| {
+                (0..200)
                     .map(|i| ((from / step).ceil() + f64::from(i)) * step)
-                    .take_while(|us| *us <= to);
-                for us in times {
-                    count += u32::from(self.painter.draw_tick(
-                        self.projection.x_of_time(us),
-                        format_time(us as u64),
-                        spacing,
-                    ));
-                }
-            }
-            if count == 0 && (to / 1e3).floor() * 1e3 >= from {
-                let us = (f64::midpoint(from, to) / 1e3).round() * 1e3;
-                self.painter.draw_tick(
-                    self.projection.x_of_time(us),
-                    format_time(us as u64),
-                    TICK_GAP,
-                );
+                    .take_while(|us| *us <= to)
+                    .fold(false, |any, us| draw_tick(us, spacing) | any)
+            };
+            // A short stretch may contain no round time, and then gets finer ones.
+            let has_tick =
+                draw_multiples(step, TICK_GAP) || draw_multiples(nice_step(step / 2.5), 30.0);
+            if !has_tick && (to / 1e3).floor() * 1e3 >= from {
+                draw_tick((f64::midpoint(from, to) / 1e3).round() * 1e3, TICK_GAP);
             }
         }
     }
@@ -143,7 +138,7 @@ impl RunRow<'_> {
         for silence in &silences {
             let (left, right) = (
                 silence.from_px.max(self.plot.x),
-                silence.to_px.min(self.plot_end()),
+                silence.to_px.min(self.plot.right()),
             );
             let column = Rect {
                 x: left,
@@ -183,10 +178,7 @@ impl RunRow<'_> {
 
     /// A silence that the user has expanded keeps a label, so that it can be collapsed again.
     fn label_expanded_gaps(&mut self, known_us: u64) {
-        let (from, to) = (
-            self.projection.units(self.plot.x),
-            self.projection.units(self.plot_end()),
-        );
+        let (from, to) = self.visible_units();
         for gap in self
             .index
             .gaps(from, to, known_us)
@@ -240,7 +232,7 @@ impl RunRow<'_> {
             let end = starts
                 .get(n + 1)
                 .map_or(f32::MAX, |(_, next)| *next)
-                .min(self.plot_end() + RIGHT_MARGIN);
+                .min(self.plot.right() + RIGHT_MARGIN);
             self.painter.draw_grid_line(x, 2.0);
             let (step, y) = (self.step_in_heading(mark), self.plot.y / 2.0 + 1.0);
             if let Some(step) = step {
@@ -257,12 +249,11 @@ impl RunRow<'_> {
                 .as_deref()
                 .unwrap_or_default();
             if end - left > 2.0 * SMALL_FONT {
-                let text = truncate_to_width(heading, style.size, style.bold, end - left - 2.0);
-                self.painter.add_unclipped(
-                    style.shape((left, y + SMALL_FONT * 0.35), text),
-                    style.ink,
-                    1.0,
-                );
+                let text = style.truncate(heading, end - left - 2.0);
+                self.painter
+                    .scene
+                    .items
+                    .push(style.item((left, y + SMALL_FONT * 0.35), text));
             }
         }
     }
@@ -290,17 +281,17 @@ impl RunRow<'_> {
             .map(|text| {
                 (
                     self.painter
-                        .ruler_rect(x.min(self.plot_end() - 4.0), &text, style),
+                        .ruler_rect(x.min(self.plot.right() - 4.0), &text, style),
                     text,
                 )
             })
             .find(|(rect, _)| rect.y >= 2.0)?;
         let rect = Rect {
-            x: rect.x.min(self.plot_end() + RIGHT_MARGIN - rect.w - 7.0),
+            x: rect.x.min(self.plot.right() + RIGHT_MARGIN - rect.w - 7.0),
             ..rect
         };
         let (dx, dy) = if self.painter.is_vertical() {
-            transposed((2.0, 3.0))
+            (3.0, 2.0)
         } else {
             (7.0, 3.0)
         };
@@ -316,7 +307,7 @@ impl RunRow<'_> {
     pub(super) fn draw_cursor(&mut self) {
         if let Some((x, _)) = self.cursor() {
             self.painter.line(
-                [(x, self.plot.y), (x, self.plot.y + self.plot.h - 4.0)],
+                [(x, self.plot.y), (x, self.plot.bottom() - 4.0)],
                 1.3,
                 Some((2.0, 3.0)),
                 ColourRole::Accent,

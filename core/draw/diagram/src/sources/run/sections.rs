@@ -1,10 +1,9 @@
 //! The steps of an overview: their headings, the frames of open ones, and folded columns.
 
 use super::{RIGHT_MARGIN, RunRow};
-use crate::font::text_width;
 use crate::layout::{Font, SMALL_FONT};
 use crate::overview::{OverviewPlan, Section, StepDetail};
-use crate::scene::{EventHitbox, GapHitbox, Rect};
+use crate::scene::{GapHitbox, Rect};
 use crate::theme::ColourRole;
 use lightcone_trace::hints::Hue;
 
@@ -29,9 +28,9 @@ impl RunRow<'_> {
                 .and_then(|next| self.projection.x_of_planned(next.first));
             let next = next
                 .map_or(f32::MAX, |next| next - OVERHANG)
-                .min(self.plot_end() + RIGHT_MARGIN - 3.0);
+                .min(self.plot.right() + RIGHT_MARGIN - 3.0);
             let last = self.projection.x_of_planned(section.last).unwrap_or(next);
-            let bottom = self.plot.y + self.plot.h - 3.0;
+            let bottom = self.plot.bottom() - 3.0;
             let mut target = Rect {
                 x: x - OVERHANG,
                 y: 0.0,
@@ -88,10 +87,10 @@ impl RunRow<'_> {
     }
 
     fn clipped_column(&self, left: f32, right: f32, top: f32, bottom: f32) -> Option<Rect> {
-        let is_visible = left < self.plot_end() && right > self.plot.x + OVERHANG;
+        let is_visible = left < self.plot.right() && right > self.plot.x + OVERHANG;
         let (left, right) = (
             left.max(self.plot.x - 20.0),
-            right.min(self.plot_end() + 20.0),
+            right.min(self.plot.right() + 20.0),
         );
         is_visible.then_some(Rect {
             x: left,
@@ -105,11 +104,7 @@ impl RunRow<'_> {
     fn locate_section(&mut self, section: &Section, x: f32) {
         if self.content.mark_of(section.first).is_none() {
             let y = self.point_of(section.first).map_or(self.plot.y, |(_, y)| y);
-            self.painter.scene.events.push(EventHitbox {
-                id: section.first,
-                at: (x, y),
-                folded: true,
-            });
+            self.painter.add_hitbox(section.first, (x, y), true);
         }
     }
 
@@ -124,8 +119,7 @@ impl RunRow<'_> {
             self.draw_number((x, LINE_YS[0]), step);
         }
         if self.painter.is_vertical() {
-            let fits =
-                text_width(&section.time, SMALL_FONT, false) < self.plot.y - NUMBER_PX && end > x;
+            let fits = Font::SMALL.width(&section.time) < self.plot.y - NUMBER_PX && end > x;
             let rect = Rect {
                 x: x - SMALL_FONT / 2.0,
                 y: NUMBER_PX + 2.0,
@@ -133,19 +127,15 @@ impl RunRow<'_> {
                 h: 0.0,
             };
             if fits {
-                self.painter.add(
-                    self.painter
-                        .text_shape(rect, Some(0.0), section.time.clone(), Font::MUTED),
-                    ColourRole::Muted,
-                    1.0,
-                );
+                self.painter
+                    .write_indented(rect, Some(0.0), section.time.clone(), Font::MUTED);
             }
             return;
         }
         let left = x - OVERHANG + if step.is_some() { NUMBER_PX } else { 5.0 };
         let heading = [&section.heading, section.short_heading()]
             .into_iter()
-            .find(|text| left + text_width(text, SMALL_FONT, true) < end);
+            .find(|text| left + Font::SMALL.bold().width(text) < end);
         let Some(heading) = heading else { return };
         let mut write = |x: f32, line: usize, text: &str, style: Font| {
             if x + style.width(text) < end {
@@ -155,20 +145,12 @@ impl RunRow<'_> {
         };
         write(left, 0, heading, Font::SMALL.bold());
         write(left, 1, &section.time, Font::MUTED);
-        let close = end - text_width(CLOSE, SMALL_FONT, false) - OVERHANG;
+        let close = end - Font::SMALL.width(CLOSE) - OVERHANG;
         if section.is_open
             && self.view.now_us.is_some()
-            && close > left + text_width(heading, SMALL_FONT, true) + OVERHANG
+            && close > left + Font::SMALL.bold().width(heading) + OVERHANG
         {
-            write(
-                close,
-                0,
-                CLOSE,
-                Font {
-                    ink: ColourRole::Accent,
-                    ..Font::MUTED
-                },
-            );
+            write(close, 0, CLOSE, Font::SMALL.in_ink(ColourRole::Accent));
         }
     }
 }

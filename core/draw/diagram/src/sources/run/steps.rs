@@ -4,7 +4,7 @@ use super::RunRow;
 use crate::KeyEvent;
 use crate::layout::{FORBIDDEN, Font, Size};
 use crate::marks::point_before_end;
-use crate::scene::{EventHitbox, Point, Rect, Shape, ShapeOwner};
+use crate::scene::{Point, Rect, Shape, ShapeOwner};
 use crate::theme::ColourRole;
 use lightcone_trace::{Action, RecordId, RecordKind};
 
@@ -44,12 +44,9 @@ impl RunRow<'_> {
                     self.projection.x_of(id),
                     self.plot.y + 2.0 * NUMBER_RADIUS + 10.0,
                 );
-                self.painter.placer.add_line(
-                    (x, top),
-                    (x, self.plot.y + self.plot.h),
-                    0.5,
-                    usize::MAX,
-                );
+                self.painter
+                    .placer
+                    .add_line((x, top), (x, self.plot.bottom()), 0.5, usize::MAX);
             }
         }
     }
@@ -138,7 +135,7 @@ impl RunRow<'_> {
             && let Some(rule) = self.view.excerpt.eventual_violation
         {
             let text = format!("rule “{}” violated in the end", spec.plain_name(rule));
-            self.write_violation(self.plot_end(), text);
+            self.write_violation(self.plot.right(), text);
         }
     }
 
@@ -148,7 +145,7 @@ impl RunRow<'_> {
         if !self.content.records.contains(&id) {
             return None;
         }
-        if let Some(spot) = self.content.mark_of(id).map(|mark| &self.spots[mark]) {
+        if let Some(spot) = self.spot_of(id) {
             return self.is_in_row(spot.x).then_some(spot.at);
         }
         let (x, kind) = (self.projection.x_of(id), self.trace.record(id).kind);
@@ -162,15 +159,12 @@ impl RunRow<'_> {
             .iter()
             .find(|arrow| arrow.end == Some(id))
             .map(|arrow| arrow.to);
-        let (top, bottom) = (self.plot.y + 2.0, self.plot.y + self.plot.h - 6.0);
+        let (top, bottom) = (self.plot.y + 2.0, self.plot.bottom() - 6.0);
         // A request that is refused, or has to wait, concerns only its process.
-        let requester = self.run.action_of(id).and_then(|action| {
-            if let Action::Request(request) = action {
-                self.content.lanes.of_node(request.node)
-            } else {
-                None
-            }
-        });
+        let requester = match self.run.action_of(id) {
+            Some(Action::Request(request)) => self.content.lanes.of_node(request.node),
+            _ => None,
+        };
         let local = self
             .enclosure_corner(id)
             .or(requester.map(|lane| (x, self.lane_y(lane))));
@@ -202,11 +196,7 @@ impl RunRow<'_> {
             }
         }
         self.painter.owner = None;
-        self.painter.scene.events.push(EventHitbox {
-            id,
-            at: (x, at.1),
-            folded: cross.is_some(),
-        });
+        self.painter.add_hitbox(id, (x, at.1), cross.is_some());
         // A violation's number goes to the event that completes it.
         let culprit = self
             .view
@@ -216,7 +206,7 @@ impl RunRow<'_> {
             .filter(|&highlighted| highlighted < id && kind == RecordKind::Violation)
             .max();
         let culprit = culprit
-            .and_then(|highlighted| Some(&self.spots[self.content.mark_of(highlighted)?]))
+            .and_then(|highlighted| self.spot_of(highlighted))
             .filter(|spot| (spot.x - x).abs() < 1.0);
         Some(culprit.map_or(at, |spot| spot.at))
     }
@@ -228,12 +218,7 @@ impl RunRow<'_> {
             2.0 * NUMBER_RADIUS,
             self.painter.band_half() + NUMBER_RADIUS + 3.0,
         );
-        let is_lowest = self.painter.lane_ys.len() > 1
-            && self
-                .painter
-                .lane_ys
-                .last()
-                .is_some_and(|last| at.1 >= last - 1.0);
+        let is_lowest = matches!(self.painter.lane_ys[..], [_, .., last] if at.1 >= last - 1.0);
         let outwards = if is_lowest { 1.0 } else { -1.0 };
         let rows = [
             (outwards, 0.0),
@@ -328,12 +313,12 @@ impl RunRow<'_> {
 
     /// A violation concerns all lanes, so its text may go anywhere across them.
     fn write_violation(&mut self, x: f32, text: String) {
-        let style = Font::SMALL.bold().in_ink(ColourRole::Bad).with_halo();
+        let style = Font::ERROR.with_halo();
         let (Size { w, h }, plot) = (self.painter.text_size(&text, style), self.plot);
         if !self.is_in_row(x) {
             return;
         }
-        let inside = |left: f32| left.min(plot.x + plot.w - w).max(plot.x);
+        let inside = |left: f32| left.min(plot.right() - w).max(plot.x);
         let xs = [
             (x + 5.0, 0.0),
             (x - 5.0 - w, 0.0),

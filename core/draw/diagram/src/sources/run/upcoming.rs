@@ -41,7 +41,6 @@ pub fn ring_upcoming_event(
         },
         Font::SMALL
             .bold()
-            .in_ink(ink)
             .centred()
             .shape((at.0, at.1 + SMALL_FONT * 0.35), "?".into()),
     ];
