@@ -36,6 +36,13 @@ fn warning(text: impl Into<String>) -> Chip {
 }
 
 impl Card {
+    fn new(title: &str) -> Card {
+        Card {
+            heading: vec![Chip::bold(title)],
+            ..Card::default()
+        }
+    }
+
     fn add_row(&mut self, cells: Vec<Vec<Chip>>) {
         self.table.rows.push(ChipRow::new(cells));
         self.selections.push(None);
@@ -120,10 +127,7 @@ fn way_cells(way: &CacheWay) -> Vec<Vec<Chip>> {
 }
 
 fn cache_card(cache: &CachePanelData) -> Card {
-    let mut card = Card {
-        heading: vec![Chip::bold(&cache.name)],
-        ..Card::default()
-    };
+    let mut card = Card::new(&cache.name);
     if !cache.up {
         card.heading.push(Chip::new(
             "down: its lines are lost",
@@ -163,7 +167,8 @@ fn cache_card(cache: &CachePanelData) -> Card {
 }
 
 fn bus_card(bus: &BusPanelData) -> Card {
-    let mut heading = vec![Chip::bold("Bus")];
+    let mut card = Card::new("Bus");
+    let heading = &mut card.heading;
     if let Some(active) = &bus.now {
         heading.push(Chip::new(
             format!("{} {}", active.what, active.line),
@@ -185,17 +190,11 @@ fn bus_card(bus: &BusPanelData) -> Card {
     heading.extend(bus.queue.iter().map(|next| {
         warning(format!("next: {} {} by {}", next.what, next.line, next.by)).with_question(next.why)
     }));
-    Card {
-        heading,
-        ..Card::default()
-    }
+    card
 }
 
 fn memory_card(memory: &[MemoryLine]) -> Card {
-    let mut card = Card {
-        heading: vec![Chip::bold("Memory")],
-        ..Card::default()
-    };
+    let mut card = Card::new("Memory");
     card.heading.extend(
         memory
             .is_empty()
@@ -223,10 +222,7 @@ fn memory_card(memory: &[MemoryLine]) -> Card {
 }
 
 fn log_card(log: &[FinishedTransaction]) -> Card {
-    let mut card = Card {
-        heading: vec![Chip::bold("Bus log")],
-        ..Card::default()
-    };
+    let mut card = Card::new("Bus log");
     for FinishedTransaction {
         what,
         line,
@@ -313,13 +309,7 @@ pub(crate) fn draw_caches(
         } else {
             vec![(x, y), (x, turn_y), (trunk_x, turn_y), (trunk_x, bus_y)]
         };
-        drawing.add(
-            lightcone_diagram::scene::Shape::Path {
-                points,
-                width: stroke,
-            },
-            ink,
-        );
+        drawing.path(points, stroke, ink);
     }
     let width = drawing.width;
     let bar = bus_card(bus).draw(width);

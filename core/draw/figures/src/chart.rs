@@ -345,7 +345,7 @@ fn describe(chart: &Chart) -> String {
 fn draw_line(drawing: &mut Drawing, points: Vec<Point>, index: usize) {
     match LINE_STYLES[index % LINE_STYLES.len()] {
         _ if points.len() < 2 => {}
-        (hue, None) => drawing.add(Shape::Path { points, width: 2.0 }, ColourRole::ink(hue)),
+        (hue, None) => drawing.path(points, 2.0, ColourRole::ink(hue)),
         (hue, Some(dash)) => drawing.dashed_path(&points, 1.8, dash, ColourRole::ink(hue)),
     }
 }
@@ -353,15 +353,13 @@ fn draw_line(drawing: &mut Drawing, points: Vec<Point>, index: usize) {
 /// Draws both axes and the scale of the horizontal one, which ends the chart.
 fn draw_axes(drawing: &mut Drawing, plot: Rect, (step, end): (u64, u64), unit: &str, title: &str) {
     let bottom = plot.y + plot.h;
-    drawing.add(
-        Shape::Path {
-            points: vec![
-                (plot.x, plot.y),
-                (plot.x, bottom),
-                (plot.x + plot.w, bottom),
-            ],
-            width: 1.0,
-        },
+    drawing.path(
+        vec![
+            (plot.x, plot.y),
+            (plot.x, bottom),
+            (plot.x + plot.w, bottom),
+        ],
+        1.0,
         ColourRole::Lane,
     );
     for value in ticks(step, end) {

@@ -44,7 +44,6 @@ struct Process {
 pub struct Cluster {
     processes: Vec<Process>,
     network: NetworkFrame,
-    messages: Vec<MessageMarker>,
     now_us: u64,
 }
 
@@ -96,22 +95,7 @@ impl Cluster {
         Cluster {
             processes: (0..).zip(&frame.processes).map(process).collect(),
             network: frame.network.clone(),
-            messages: Vec::new(),
             now_us: frame.at_us,
-        }
-    }
-
-    pub(crate) fn with_messages(self, run: &Run, index: &DiagramIndex, frame: &Frame) -> Cluster {
-        let flights = frame
-            .in_flight
-            .iter()
-            .filter(|flight| !flight.link)
-            .take(MESSAGES_SHOWN_MAX);
-        Cluster {
-            messages: flights
-                .map(|flight| MessageMarker::new(run, index, flight))
-                .collect(),
-            ..self
         }
     }
 
@@ -167,13 +151,9 @@ impl Cluster {
     }
 
     /// All parts in one picture, with a legend.
-    pub(crate) fn draw_still(&self, room: Point) -> Drawing {
+    pub(crate) fn draw_still(&self, messages: &[MessageMarker], room: Point) -> Drawing {
         let timers = TimerArc::all(self.processes.iter().map(|process| &process.frame));
-        let legend = symbols::legend(
-            &self.messages,
-            !timers.is_empty(),
-            room.0.min(STILL_SIZE_MAX.0),
-        );
+        let legend = symbols::legend(messages, !timers.is_empty(), room.0.min(STILL_SIZE_MAX.0));
         let size = self.size_in((
             room.0.min(STILL_SIZE_MAX.0),
             (room.1 - legend.height).min(STILL_SIZE_MAX.1),
@@ -189,7 +169,7 @@ impl Cluster {
         for (_, process) in processes {
             drawing.place(process, (0.0, 0.0));
         }
-        for message in &self.messages {
+        for message in messages {
             let (from, to) = message.path(&boxes);
             // A still picture cannot show the direction by moving.
             drawing.arrow(from, to, 0.8, ColourRole::ink(message.hue));
@@ -240,15 +220,12 @@ impl Process {
             .centred()
             .with_halo()
             .in_ink(ink);
-        let place = |words: &String| {
+        for words in &self.wordings {
             let size = (font.width(words), font.size);
-            Some((
-                placer.place_box(size, label_candidates(node, size, middle))?,
-                words.clone(),
-            ))
-        };
-        if let Some((at, words)) = self.wordings.iter().find_map(place) {
-            drawing.text(at, &words, font);
+            if let Some(at) = placer.place_box(size, label_candidates(node, size, middle)) {
+                drawing.text(at, words, font);
+                break;
+            }
         }
         if self.frame.waiting > 0 {
             let at = (rect.x + rect.w - 2.0, rect.y + 1.0);

@@ -130,6 +130,10 @@ impl Drawing {
         );
     }
 
+    pub(crate) fn path(&mut self, points: Vec<Point>, width: f32, ink: ColourRole) {
+        self.add(Shape::Path { points, width }, ink);
+    }
+
     pub(crate) fn arrow(&mut self, from: Point, to: Point, width: f32, ink: ColourRole) {
         self.line(from, point_before_end(from, to, 6.0), width, ink);
         self.add(arrowhead(from, to, 7.0 + 1.5 * width), ink);
@@ -257,12 +261,12 @@ impl Drawing {
     }
 
     pub(crate) fn scaled(mut self, factor: f32) -> Drawing {
-        self.items
-            .iter_mut()
-            .for_each(|item| scale_shape(&mut item.shape, factor));
-        self.hotspots
-            .iter_mut()
-            .for_each(|hotspot| scale_rect(&mut hotspot.rect, factor));
+        for item in &mut self.items {
+            scale_shape(&mut item.shape, factor);
+        }
+        for hotspot in &mut self.hotspots {
+            scale_rect(&mut hotspot.rect, factor);
+        }
         Drawing {
             width: self.width * factor,
             height: self.height * factor,
@@ -282,12 +286,10 @@ impl Drawing {
 }
 
 fn scale_rect(rect: &mut Rect, factor: f32) {
-    *rect = Rect {
-        x: rect.x * factor,
-        y: rect.y * factor,
-        w: rect.w * factor,
-        h: rect.h * factor,
-    };
+    let Rect { x, y, w, h } = rect;
+    for length in [x, y, w, h] {
+        *length *= factor;
+    }
 }
 
 /// Strokes keep their width.

@@ -4,7 +4,7 @@ use crate::drawing::{Drawing, Font, join_parts, largest, state_hue};
 use crate::geometry::{
     LabelPlacer, NodeBox, beside_line, direction, lerp, message_path, points_on_ellipse,
 };
-use lightcone_diagram::scene::{Point, Shape};
+use lightcone_diagram::scene::Point;
 use lightcone_diagram::theme::ColourRole;
 use lightcone_trace::frame::{GraphEdge, GraphNode, Highlight};
 use lightcone_trace::hints::Hue;
@@ -177,11 +177,9 @@ impl GraphLayout {
         let (ink, width) =
             highlight_ink(edge.mark).map_or((ColourRole::Lane, 1.3), |ink| (ink, 2.6));
         if edge.from == edge.to {
-            self.drawing.add(
-                Shape::Path {
-                    points: vec![(to.0, to.1 - 12.0), (from.0, from.1 - 22.0), from],
-                    width,
-                },
+            self.drawing.path(
+                vec![(to.0, to.1 - 12.0), (from.0, from.1 - 22.0), from],
+                width,
                 ink,
             );
         }

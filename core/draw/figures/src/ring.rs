@@ -397,29 +397,17 @@ impl RingLayout<'_> {
             } else {
                 ring.hue(index)
             };
-            let is_plain = !matches!(member.mark, Highlight::Bad | Highlight::Held);
-            self.drawing.fill(
-                node.rect(),
-                NODE_RADIUS,
-                if is_plain {
-                    ColourRole::ink(hue)
-                } else {
-                    ColourRole::tint(hue)
-                },
-            );
-            if !is_plain {
-                self.drawing
-                    .dashed_outline(node.rect(), NODE_RADIUS, ColourRole::ink(hue));
-            }
-            self.drawing.text(
-                node.centre,
-                &member.name,
-                if is_plain {
-                    NODE_FONT.in_ink(ColourRole::Paper)
-                } else {
-                    NODE_FONT.in_hue(hue)
-                },
-            );
+            let (rect, ink) = (node.rect(), ColourRole::ink(hue));
+            let text_ink = if matches!(member.mark, Highlight::Bad | Highlight::Held) {
+                self.drawing.fill(rect, NODE_RADIUS, ColourRole::tint(hue));
+                self.drawing.dashed_outline(rect, NODE_RADIUS, ink);
+                ink
+            } else {
+                self.drawing.fill(rect, NODE_RADIUS, ink);
+                ColourRole::Paper
+            };
+            self.drawing
+                .text(node.centre, &member.name, NODE_FONT.in_ink(text_ink));
             let number = ring.details.size.map(|size| {
                 ((u128::from(position) * u128::from(size) + (1 << 31)) >> 32).to_string()
             });
@@ -580,13 +568,8 @@ impl RingLayout<'_> {
                     top + height - LABEL_LINE_PX / 2.0,
                 ),
             );
-            self.drawing.add(
-                Shape::Path {
-                    points: vec![at, bend, end],
-                    width: 0.8,
-                },
-                ColourRole::Lane,
-            );
+            self.drawing
+                .path(vec![at, bend, end], 0.8, ColourRole::Lane);
             self.drawing.add(
                 Shape::Ring {
                     at,

@@ -2,7 +2,7 @@
 
 use crate::caches::draw_caches;
 use crate::chart::Charts;
-use crate::cluster::Cluster;
+use crate::cluster::{Cluster, MESSAGES_SHOWN_MAX, MessageMarker};
 use crate::drawing::Drawing;
 use crate::graph::draw_graph;
 use crate::matrix::Matrix;
@@ -50,7 +50,7 @@ enum Content {
     Graph(Vec<GraphNode>, Vec<GraphEdge>),
     Ring(Ring),
     Caches(Vec<CachePanelData>, BusPanelData, Vec<MemoryLine>),
-    Cluster(Cluster),
+    Cluster(Cluster, Vec<MessageMarker>),
     Charts(Charts),
 }
 
@@ -183,9 +183,16 @@ impl<'a> ViewSource<'a> {
         });
         let content = match (panel, title) {
             (Some(panel), _) => return View::of_panel(run, &frame, &panel),
-            (_, CLUSTER_VIEW) => Content::Cluster(
-                Cluster::new(run, self.index, &frame, &[]).with_messages(run, self.index, &frame),
-            ),
+            (_, CLUSTER_VIEW) => {
+                let flights = frame.in_flight.iter().filter(|flight| !flight.link);
+                let messages = flights
+                    .take(MESSAGES_SHOWN_MAX)
+                    .map(|flight| MessageMarker::new(run, self.index, flight));
+                Content::Cluster(
+                    Cluster::new(run, self.index, &frame, &[]),
+                    messages.collect(),
+                )
+            }
             (_, CHARTS_VIEW) => Content::Charts(self.charts()),
             _ => {
                 let chart = title
@@ -322,7 +329,7 @@ impl View {
             Content::Graph(nodes, edges) => draw_graph(nodes, edges, room),
             Content::Ring(ring) => ring.draw(room),
             Content::Caches(caches, bus, memory) => draw_caches(caches, bus, memory, room),
-            Content::Cluster(cluster) => cluster.draw_still(room),
+            Content::Cluster(cluster, messages) => cluster.draw_still(messages, room),
             Content::Charts(charts) => charts.draw(room),
         }
     }

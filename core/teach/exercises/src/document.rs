@@ -56,7 +56,7 @@ impl ShapeList {
     }
 
     pub(crate) fn text(&mut self, at: Point, font: Font, text: impl Into<String>) {
-        self.add(font.shape(at, text.into()), font.ink);
+        self.items.push(font.item(at, text.into()));
     }
 
     /// Draws a circled number.

@@ -9,7 +9,7 @@ use lightcone_trace::{
     Action, LAYER_LINK, MessageId, NO_NODE, NONE, NodeId, Record, RecordId, RecordKind, Trace,
     causality,
 };
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// The given events and messages, with their names.
 pub(super) struct GivenEvents {
@@ -29,9 +29,7 @@ impl GivenEvents {
         protocol_exercise: Option<&LabExercise>,
     ) -> GivenEvents {
         let (trace, names) = (run.trace(), run.names());
-        let is_turn_based =
-            protocol_exercise.is_some_and(|protocol_exercise| !protocol_exercise.turns.is_empty());
-        let records = if is_turn_based {
+        let records = if protocol_exercise.is_some_and(super::has_turns) {
             first_sequential_requests(run, max_events)
         } else {
             first_events(trace, max_events, protocol_exercise.is_some())
@@ -63,7 +61,7 @@ impl GivenEvents {
                 says: description,
             });
         }
-        let mut messages = given_messages(trace, names, &records, &ids);
+        let mut messages = given_messages(run, &records, &ids);
         if let Some(protocol_exercise) = protocol_exercise {
             annotate_messages(run, protocol_exercise.kind, &mut messages);
         }
@@ -165,7 +163,6 @@ fn request_label(action: &Action) -> Option<String> {
 /// rules do not cover faults.
 fn first_events(trace: &Trace, max_events: usize, stop_at_fault: bool) -> Vec<RecordId> {
     let mut records = Vec::new();
-    let mut known = BTreeSet::new();
     for id in 0..trace.len() {
         let record = trace.record(id);
         if stop_at_fault
@@ -179,12 +176,11 @@ fn first_events(trace: &Trace, max_events: usize, stop_at_fault: bool) -> Vec<Re
         if !causality::is_event(record) || record.node == NO_NODE {
             continue;
         }
-        let sent = |message: MessageId| known.contains(&trace.message(message).send);
+        let sent = |message: MessageId| records.contains(&trace.message(message).send);
         if record.kind == RecordKind::Receive && (record.message == NONE || !sent(record.message)) {
             break;
         }
         records.push(id);
-        known.insert(id);
         if records.len() == max_events {
             break;
         }
@@ -244,28 +240,25 @@ fn message_ids(record: &Record) -> std::ops::Range<MessageId> {
 
 /// The messages that the chosen events send, with their receipts among those events.
 fn given_messages(
-    trace: &Trace,
-    names: &[String],
+    run: &Run,
     records: &[RecordId],
     ids: &BTreeMap<RecordId, String>,
 ) -> BTreeMap<MessageId, Message> {
+    let (trace, names) = (run.trace(), run.names());
     let name = |node: u16| names.get(usize::from(node)).cloned().unwrap_or_default();
     let mut all = BTreeMap::new();
     for &id in records {
         let record = trace.record(id);
         for message in message_ids(record) {
             if record.kind == RecordKind::Send {
-                let (from, to) = (name(record.node), name(trace.message(message).to));
-                let sent = ids[&id].clone();
-                let (id, received) = (message_name(message), Vec::new());
                 all.insert(
                     message,
                     Message {
-                        id,
-                        from,
-                        to,
-                        sent,
-                        received,
+                        id: message_name(message),
+                        from: name(record.node),
+                        to: name(trace.message(message).to),
+                        sent: ids[&id].clone(),
+                        received: Vec::new(),
                         lost: false,
                         says: None,
                     },

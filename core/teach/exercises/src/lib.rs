@@ -121,11 +121,7 @@ impl Level {
 
 impl From<Level> for u8 {
     fn from(level: Level) -> u8 {
-        match level {
-            Level::One => 1,
-            Level::Two => 2,
-            Level::Three => 3,
-        }
+        level as u8 + 1
     }
 }
 
@@ -352,11 +348,10 @@ impl Exercise {
         let spec = run.scenario().lab.spec();
         check_kind_supported(spec, kind)?;
         let protocol_exercise = spec.exercises.own(kind);
-        let is_turn_based =
-            protocol_exercise.is_some_and(|protocol_exercise| !protocol_exercise.turns.is_empty());
-        protocol_exercise.map_or(Ok(()), |protocol_exercise| {
-            check_assumptions(run, protocol_exercise)
-        })?;
+        let is_turn_based = protocol_exercise.is_some_and(has_turns);
+        if let Some(exercise) = protocol_exercise {
+            check_assumptions(run, exercise)?;
+        }
         let scenario = run.scenario().clone();
         let rerun = if is_turn_based {
             given_events::rerun_showing_subject(run)
@@ -374,20 +369,14 @@ impl Exercise {
                 "the start of this run is not suitable for questions of kind {kind}"
             ));
         }
-        let GivenEvents {
-            lanes,
-            messages,
-            event_names: ids,
-            ..
-        } = given;
         let mut exercise = Exercise {
             kind,
             level,
             seed,
             edition,
             scenario,
-            lanes,
-            messages,
+            lanes: given.lanes,
+            messages: given.messages,
             questions: Vec::new(),
         };
         exercise.questions = match edition {
@@ -397,7 +386,9 @@ impl Exercise {
             Edition::Second => exercise.pick_evenly(candidates, &mut rng),
         };
         let record = |question: &Question| {
-            ids.iter()
+            given
+                .event_names
+                .iter()
                 .find(|(_, id)| **id == question.about[0])
                 .map(|(id, _)| *id)
         };
@@ -492,9 +483,12 @@ impl Exercise {
 
     /// Whether the states of all processes are asked for after each request.
     fn is_turn_based(&self) -> bool {
-        self.protocol_exercise()
-            .is_some_and(|protocol_exercise| !protocol_exercise.turns.is_empty())
+        self.protocol_exercise().is_some_and(has_turns)
     }
+}
+
+fn has_turns(exercise: &LabExercise) -> bool {
+    !exercise.turns.is_empty()
 }
 
 /// Checks that a run meets the assumptions of a protocol-specific exercise.

@@ -13,6 +13,7 @@ use crate::document::{Document, MARGIN, PageFormat, SMALL_SIZE, TEXT, TEXT_SIZE}
 use lightcone_diagram::scene::Scene;
 use lightcone_diagram::theme::ColourRole;
 use lightcone_spec::ExerciseKind;
+use question_rows::QuestionGrid;
 
 /// Question numbers as drawn in the picture.
 const CIRCLED_DIGITS: &str = "①②③④⑤⑥⑦⑧⑨";
@@ -190,17 +191,12 @@ impl Exercise {
     pub(super) fn write_body(&self, document: &mut Document, picture: &Scene, with_answers: bool) {
         document.paragraph(&self.task(), TEXT_SIZE, false);
         document.figure(picture);
-        let rows = question_rows::build_rows(self);
-        let (shapes, top) =
-            document.reserve_block(question_rows::total_height(&rows, with_answers));
-        question_rows::draw(&rows, shapes, top, with_answers);
+        QuestionGrid::new(self, with_answers).write(document);
     }
 
     /// The room that [`Exercise::write_body`] needs with blanks.
     pub(super) fn body_height(&self, document: &Document, picture: &Scene) -> f32 {
         let text = document.paragraph_height(&self.task(), TEXT_SIZE);
-        text + picture.height
-            + SMALL_SIZE
-            + question_rows::total_height(&question_rows::build_rows(self), false)
+        text + picture.height + SMALL_SIZE + QuestionGrid::new(self, false).height()
     }
 }

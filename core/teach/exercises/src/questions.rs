@@ -1,10 +1,12 @@
 //! Generates the candidate questions for each kind of exercise.
 
 use super::given_events::{GivenEvents, message_name, multicast_names};
+use super::report::format_vector;
 use super::{ORDER_QUESTION_EVENTS, Question};
 use lightcone_base::clock::Relation;
 use lightcone_base::random::Rng;
 use lightcone_engine::Run;
+pub(super) use lightcone_protocol::episodes::join_with_and;
 use lightcone_trace::frame::Band;
 use lightcone_trace::{NodeId, RecordId, RecordKind, Trace, causality};
 use std::collections::BTreeSet;
@@ -32,13 +34,12 @@ pub(super) fn random_index(rng: &mut Rng, count: usize) -> usize {
 pub(super) fn clock_questions(trace: &Trace, given: &GivenEvents) -> Vec<Question> {
     let make_question = |id: &RecordId| {
         let (name, clock) = (given.event_names.get(id)?, trace.vector(trace.record(*id))?);
-        let parts: Vec<String> = clock.iter().map(u32::to_string).collect();
         let process = &given.lanes[usize::from(trace.record(*id).node)].process;
         let text = format!("What is {process}'s vector clock at event {name}?");
         Some(new_question(
             vec![name.clone()],
             text,
-            vec![format!("({})", parts.join(", "))],
+            vec![format_vector(&clock)],
         ))
     };
     let knows_others = |id: &&RecordId| {
@@ -97,9 +98,7 @@ pub(super) fn order_questions(trace: &Trace, given: &GivenEvents, rng: &mut Rng)
         let set: Vec<RecordId> = (0..ORDER_QUESTION_EVENTS)
             .map(|_| remaining.swap_remove(random_index(rng, remaining.len())))
             .collect();
-        let mut lanes: Vec<_> = set.iter().map(|id| trace.record(*id).node).collect();
-        lanes.sort_unstable();
-        lanes.dedup();
+        let lanes = BTreeSet::from_iter(set.iter().map(|id| trace.record(*id).node));
         // The order is obvious if the events span too few lanes.
         if lanes.len()
             < 3.min(
@@ -121,11 +120,9 @@ pub(super) fn order_questions(trace: &Trace, given: &GivenEvents, rng: &mut Rng)
         }
         let name = |id: &RecordId| given.event_names[id].clone();
         let subjects: Vec<String> = set.iter().map(name).collect();
-        let mut sorted = subjects.clone();
-        sorted.sort();
         if questions
             .iter()
-            .any(|known| sorted.iter().all(|name| known.about.contains(name)))
+            .any(|known| subjects.iter().all(|name| known.about.contains(name)))
         {
             continue;
         }
@@ -193,14 +190,12 @@ pub(super) fn cut_questions(trace: &Trace, given: &GivenEvents, rng: &mut Rng) -
         // Receipts after the given events are outside the cut.
         let given_only = |id: &RecordId| given.event_names.contains_key(id);
         let cut = causality::cut(trace, &bounds);
-        let mut breaking: Vec<_> = cut
+        let breaking: BTreeSet<_> = cut
             .backwards
             .iter()
             .filter(|(_, receive)| given_only(receive))
             .map(|(message, _)| *message)
             .collect();
-        breaking.sort_unstable();
-        breaking.dedup();
         let accept = if breaking.is_empty() {
             vec!["consistent".into()]
         } else {
@@ -215,18 +210,12 @@ pub(super) fn cut_questions(trace: &Trace, given: &GivenEvents, rng: &mut Rng) -
 /// The question about the cut that ends at these events.
 pub(super) fn cut_question_text(subjects: &[String]) -> String {
     // Event 0 means that the cut contains no event of that process.
-    let (none, some): (Vec<String>, Vec<String>) = subjects
-        .iter()
-        .cloned()
-        .partition(|event| event.ends_with(".0"));
-    let none: Vec<String> = none
-        .iter()
-        .map(|event| event.trim_end_matches(".0").to_string())
-        .collect();
+    let (none, some): (Vec<_>, Vec<_>) = subjects.iter().partition(|event| event.ends_with(".0"));
+    let processes = none.iter().map(|event| event.trim_end_matches(".0"));
     let none = if none.is_empty() {
         String::new()
     } else {
-        format!(" (with no events from {})", join_with_and(&none))
+        format!(" (with no events from {})", join_with_and(processes))
     };
     format!(
         "Is the cut that ends at {}{none} consistent? If not, name a message that makes it \
@@ -348,10 +337,7 @@ pub(super) fn turn_state_questions(
     nodes: &[NodeId],
 ) -> Vec<Question> {
     let trace = run.trace();
-    let names: Vec<String> = nodes
-        .iter()
-        .map(|node| run.names()[usize::from(*node)].clone())
-        .collect();
+    let names = join_with_and(nodes.iter().map(|node| &run.names()[usize::from(*node)]));
     let make_question = |(i, event): (usize, &RecordId)| {
         let next =
             (event + 1..trace.len()).find(|id| trace.record(*id).kind == RecordKind::Request);
@@ -367,10 +353,7 @@ pub(super) fn turn_state_questions(
             .map(|node| Some(state_before(trace, *node, end)?.word))
             .collect();
         let name = given.event_names.get(event)?;
-        let text = format!(
-            "What is the state of the line in {} after {name}?",
-            join_with_and(&names)
-        );
+        let text = format!("What is the state of the line in {names} after {name}?");
         Some(new_question(
             vec![name.clone()],
             text,
@@ -383,13 +366,4 @@ pub(super) fn turn_state_questions(
         .enumerate()
         .filter_map(make_question)
         .collect()
-}
-
-/// `a, b and c`.
-pub(super) fn join_with_and(names: &[String]) -> String {
-    match names {
-        [] => String::new(),
-        [one] => one.clone(),
-        [rest @ .., last] => format!("{} and {last}", rest.join(", ")),
-    }
 }

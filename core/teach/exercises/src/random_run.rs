@@ -16,9 +16,12 @@ const TURN_US: u64 = 40_000;
 /// Length of the run: the last message arrives before its end.
 const UNTIL_US: u64 = 400_000;
 
+fn uniform(min_us: u64, max_us: u64) -> Delay {
+    Delay::Uniform { min_us, max_us }
+}
+
 /// The network of a level: FIFO, then reordering, then also losses.
 fn link_settings(level: Level) -> LinkSettings {
-    let uniform = |min_us, max_us| Delay::Uniform { min_us, max_us };
     let plain = LinkSettings {
         fifo: false,
         loss_ppm: 0,
@@ -70,35 +73,27 @@ pub(super) fn random_scenario(
             Value::Int(sizes[level as usize]),
         );
     }
-    let protocol_exercise = spec.exercises.own(kind);
-    let needs = protocol_exercise
-        .map_or(&[][..], |protocol_exercise| protocol_exercise.needs)
-        .iter()
-        .copied();
-    let more = protocol_exercise
-        .map_or(&[][..], |protocol_exercise| protocol_exercise.setup)
-        .iter()
-        .map(|(field, values)| (*field, values[level as usize]));
-    for (field, value) in needs.chain(more) {
-        // A test checks that the lab accepts all these values.
-        scenario = scenario.with_setup_field(field, value).unwrap_or(scenario);
+    if let Some(exercise) = spec.exercises.own(kind) {
+        let by_level = exercise
+            .setup
+            .iter()
+            .map(|(field, values)| (*field, values[level as usize]));
+        for (field, value) in exercise.needs.iter().copied().chain(by_level) {
+            // A test checks that the lab accepts all these values.
+            scenario = scenario.with_setup_field(field, value).unwrap_or(scenario);
+        }
+        match (kind, exercise.turns) {
+            // States change without any requests.
+            (ExerciseKind::States, []) => return scenario,
+            (ExerciseKind::States, _) => {
+                return with_sequential_requests(scenario, exercise, level, seed);
+            }
+            _ => {}
+        }
     }
     if kind == ExerciseKind::HoldBack {
         // Vary delays widely, so that effects overtake their causes.
-        scenario.network.delay = Delay::Uniform {
-            min_us: 2_000,
-            max_us: 90_000,
-        };
-    }
-    match protocol_exercise
-        .filter(|protocol_exercise| protocol_exercise.kind == ExerciseKind::States)
-    {
-        // States change without any requests.
-        Some(LabExercise { turns: [], .. }) => return scenario,
-        Some(protocol_exercise) => {
-            return with_sequential_requests(scenario, protocol_exercise, level, seed);
-        }
-        None => {}
+        scenario.network.delay = uniform(2_000, 90_000);
     }
     let processes = scenario.processes();
     let allowed_operations = spec.exercises.operations;
@@ -143,10 +138,7 @@ pub(super) fn vary_delays(scenario: &mut Scenario, kind: ExerciseKind, attempt: 
         _ if attempt % 4 == 3 => {}
         // Without requests, only timers change states. Slow messages make them compete.
         ExerciseKind::States if scenario.acts.is_empty() => {
-            scenario.network.delay = Delay::Uniform {
-                min_us: 5_000,
-                max_us: 200_000,
-            };
+            scenario.network.delay = uniform(5_000, 200_000);
             scenario.until_us = 2 * UNTIL_US;
         }
         ExerciseKind::States => {}
@@ -158,10 +150,7 @@ pub(super) fn vary_delays(scenario: &mut Scenario, kind: ExerciseKind, attempt: 
 /// Makes each link either fast or slow, so that whole chains of messages overtake a single one.
 fn skew_links(scenario: &mut Scenario) {
     let (processes, mut rng) = (scenario.processes(), Rng::new(!scenario.seed));
-    scenario.network.delay = Delay::Uniform {
-        min_us: 2_000,
-        max_us: 12_000,
-    };
+    scenario.network.delay = uniform(2_000, 12_000);
     for (from, to) in processes
         .iter()
         .flat_map(|from| processes.iter().map(move |to| (from, to)))
@@ -186,10 +175,7 @@ fn with_sequential_requests(
     level: Level,
     seed: u64,
 ) -> Scenario {
-    let delay = Delay::Uniform {
-        min_us: 500,
-        max_us: 1_500,
-    };
+    let delay = uniform(500, 1_500);
     scenario.network = LinkSettings {
         delay,
         ..link_settings(Level::One)
@@ -219,11 +205,9 @@ fn with_sequential_requests(
 
 /// The processes that accept an operation.
 fn accepting_nodes(operation: &Operation, processes: &[ProcessInfo]) -> Vec<NodeId> {
-    let accepts = |p: &ProcessInfo| operation.is_taken_by(p.role);
-    processes
-        .iter()
-        .enumerate()
-        .filter(|(_, p)| accepts(p))
-        .map(|(i, _)| i as NodeId)
+    (0..)
+        .zip(processes)
+        .filter(|(_, process)| operation.is_taken_by(process.role))
+        .map(|(node, _)| node)
         .collect()
 }

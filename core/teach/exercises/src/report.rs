@@ -14,6 +14,7 @@ use lightcone_engine::Run;
 use lightcone_engine::story::Story;
 use lightcone_export::picture::Page;
 use lightcone_export::table;
+use lightcone_trace::frame::Panel;
 use lightcone_trace::{RecordId, RecordKind, causality};
 use serde::{Deserialize, Serialize};
 
@@ -53,7 +54,7 @@ fn find_event(run: &Run, name: &str) -> Option<RecordId> {
         .nth(number.parse::<usize>().ok()?.checked_sub(1)?)
 }
 
-fn format_vector(clock: &[u32]) -> String {
+pub(crate) fn format_vector(clock: &[u32]) -> String {
     format!(
         "({})",
         clock
@@ -253,21 +254,11 @@ impl Report<'_> {
             .views()
             .into_iter()
             .find(|panel| panel.title() == title)?;
-        let table::TextTable {
-            columns,
-            rows,
-            conclusion,
-        } = table::TextTable::from_panel(&panel)?;
-        let caption = format!(
-            "The run up to {} ms. {conclusion}",
-            millis_text(run.trace().last_us())
-        );
-        Some(TextTable {
-            title: title.into(),
-            says: caption.trim_end().into(),
-            columns,
-            rows,
-        })
+        let mut table = panel_table(&panel)?;
+        let end = millis_text(run.trace().last_us());
+        let caption = format!("The run up to {end} ms. {}", table.says);
+        table.says = caption.trim_end().into();
+        Some(table)
     }
 
     /// The events in the questions. Those in the figures are listed too, unless the lab's table
@@ -291,23 +282,20 @@ impl Report<'_> {
     }
 }
 
+fn panel_table(panel: &Panel) -> Option<TextTable> {
+    let table = table::TextTable::from_panel(panel)?;
+    Some(TextTable {
+        title: panel.title().into(),
+        says: table.conclusion,
+        columns: table.columns,
+        rows: table.rows,
+    })
+}
+
 /// The lab's table up to the cursor, with all its rows. A lab without one gets its events and their
 /// clocks.
 pub fn complete_table(run: &Run) -> TextTable {
-    let from_view = || {
-        let view = run.unabridged_table()?;
-        let table::TextTable {
-            columns,
-            rows,
-            conclusion,
-        } = table::TextTable::from_panel(&view)?;
-        Some(TextTable {
-            title: view.title().into(),
-            says: conclusion,
-            columns,
-            rows,
-        })
-    };
+    let from_view = || panel_table(&run.unabridged_table()?);
     run.summary_table().or_else(from_view).unwrap_or_else(|| {
         let index = DiagramIndex::of(run);
         let events = Vec::from_iter(

@@ -7,7 +7,7 @@ use super::questions::random_index;
 use super::{Exercise, QUESTIONS_MAX, Question};
 use lightcone_base::random::Rng;
 use lightcone_spec::ExerciseKind;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Edition 2 insists on an event at every process for this many runs. In some labs, a few always
 /// start late.
@@ -20,33 +20,29 @@ impl Exercise {
     /// Edition 1: whether it has enough questions, distinct answers, events and receipts for its
     /// level.
     pub(super) fn fits_level(&self) -> bool {
-        let protocol_exercise = self.protocol_exercise();
-        let given = self.level.max_given(protocol_exercise);
-        if protocol_exercise.is_some_and(|protocol_exercise| !protocol_exercise.turns.is_empty()) {
+        let given = self.level.max_given(self.protocol_exercise());
+        if self.is_turn_based() {
             return self.questions.len() == given && self.distinct_answer_count() > given / 2;
         }
         let full = self.questions.len() == QUESTIONS_MAX && self.distinct_answer_count() >= 2;
-        let events: usize = self.lanes.iter().map(|lane| lane.events.len()).sum();
-        let received = self
-            .messages
-            .iter()
-            .filter(|message| !message.received.is_empty())
-            .count();
+        let events = self.events().count();
         full && events == given
-            && received * 4 >= events
+            && self.received_count() * 4 >= events
             && self.trivial_question_count() <= QUESTIONS_MAX / 2
     }
 
     /// Edition 1: a score for choosing among exercises that do not fit.
     pub(super) fn fallback_score(&self) -> usize {
-        let received = self
-            .messages
-            .iter()
-            .filter(|message| !message.received.is_empty())
-            .count();
         1 + (self.questions.len() - self.trivial_question_count()) * 8
             + self.distinct_answer_count() * 6
-            + received
+            + self.received_count()
+    }
+
+    fn received_count(&self) -> usize {
+        self.messages
+            .iter()
+            .filter(|message| !message.received.is_empty())
+            .count()
     }
 
     /// Number of trivial hold-back questions, whose answer is `none`.
@@ -59,14 +55,11 @@ impl Exercise {
 
     /// Number of distinct answers.
     fn distinct_answer_count(&self) -> usize {
-        let mut all: Vec<&String> = self
+        let answers = self
             .questions
             .iter()
-            .filter_map(|question| question.accept.first())
-            .collect();
-        all.sort_unstable();
-        all.dedup();
-        all.len()
+            .filter_map(|question| question.accept.first());
+        BTreeSet::from_iter(answers).len()
     }
 
     /// Edition 2: how far the exercise from run number `attempt` is from a good one; 0 if it is
@@ -91,13 +84,8 @@ impl Exercise {
         let omits_lanes = self.protocol_exercise().is_none()
             && attempt < ATTEMPTS_FOR_ALL_LANES
             && drawn < self.scenario.processes().len();
-        let received = self
-            .messages
-            .iter()
-            .filter(|message| !message.received.is_empty())
-            .count();
-        let is_sparse =
-            self.events().count() < size || !self.is_turn_based() && received * 4 < size;
+        let is_sparse = self.events().count() < size
+            || !self.is_turn_based() && self.received_count() * 4 < size;
         16 * (wanted - self.questions.len() + self.lanes.len() - drawn)
             + 4 * uneven
             + 2 * usize::from(is_sparse)
@@ -209,10 +197,9 @@ pub(super) fn pick_balanced(
     rng: &mut Rng,
 ) -> Vec<Question> {
     let group_key = |question: &Question| match (kind, question.accept[0].as_str()) {
-        (ExerciseKind::Relation, answer) => answer.to_string(),
+        (ExerciseKind::Relation | ExerciseKind::States, answer) => answer.to_string(),
         (ExerciseKind::Cut, answer) => (answer == "consistent").to_string(),
         (ExerciseKind::HoldBack, answer) => (answer == "none").to_string(),
-        (ExerciseKind::States, answer) => answer.to_string(),
         (ExerciseKind::Clocks | ExerciseKind::Order, _) => String::new(),
     };
     let mut groups: BTreeMap<String, Vec<Question>> = BTreeMap::new();

@@ -179,19 +179,12 @@ pub fn lay_out_nodes(
 /// The nearest position without overlap, or the current one if there is none.
 pub fn nearest_free_position(boxes: &[NodeBox], node: usize, size: Point) -> Point {
     let (here, (hw, hh)) = (boxes[node].centre, boxes[node].half_size);
-    let others = || {
-        boxes
-            .iter()
-            .enumerate()
-            .filter(|(i, _)| *i != node)
-            .map(|(_, node_box)| node_box)
-    };
     let overlaps = |(x, y): Point| {
-        let near = |s: &NodeBox| {
-            (s.centre.0 - x).abs() < s.half_size.0 + hw + NODE_GAP_PX
-                && (s.centre.1 - y).abs() < s.half_size.1 + hh + NODE_GAP_PX
-        };
-        others().any(near)
+        boxes.iter().enumerate().any(|(i, other)| {
+            i != node
+                && (other.centre.0 - x).abs() < other.half_size.0 + hw + NODE_GAP_PX
+                && (other.centre.1 - y).abs() < other.half_size.1 + hh + NODE_GAP_PX
+        })
     };
     let inside = |(x, y): Point| {
         (hw + 2.0..=size.0 - hw - 2.0).contains(&x) && (hh + 2.0..=size.1 - hh - 2.0).contains(&y)
@@ -200,15 +193,9 @@ pub fn nearest_free_position(boxes: &[NodeBox], node: usize, size: Point) -> Poi
         return here;
     }
     let steps = (size.0.max(size.1) / SEARCH_STEP_PX) as usize;
-    let rings = (1..steps).flat_map(|i| {
-        points_on_ellipse(
-            16,
-            here,
-            (i as f32 * SEARCH_STEP_PX, i as f32 * SEARCH_STEP_PX),
-        )
-    });
-    rings
-        .into_iter()
+    (1..steps)
+        .map(|i| i as f32 * SEARCH_STEP_PX)
+        .flat_map(|radius| points_on_ellipse(16, here, (radius, radius)))
         .find(|at| inside(*at) && !overlaps(*at))
         .unwrap_or(here)
 }

@@ -13,6 +13,7 @@ use lightcone_diagram::theme::ColourRole;
 use lightcone_spec::Delay;
 use lightcone_trace::frame::{LinkFrame, NetworkFrame};
 use lightcone_trace::hints::Hue;
+use std::collections::BTreeMap;
 
 /// With more processes, only links with their own settings are drawn.
 const WIRED_PROCESSES_MAX: usize = 10;
@@ -135,18 +136,11 @@ pub fn describe_network(network: &NetworkFrame, names: &[String]) -> String {
     let name = |i: u16| names[usize::from(i)].as_str();
     let mut sentences = Vec::new();
     if let Some(groups) = &network.groups {
-        let mut numbers = groups.clone();
-        numbers.sort();
-        numbers.dedup();
-        let members = |g: &u16| -> Vec<&str> {
-            names
-                .iter()
-                .zip(groups)
-                .filter(|(_, of)| *of == g)
-                .map(|(name, _)| name.as_str())
-                .collect()
-        };
-        let sides: Vec<String> = numbers.iter().map(|g| members(g).join(" ")).collect();
+        let mut members: BTreeMap<u16, Vec<&str>> = BTreeMap::new();
+        for (name, group) in names.iter().zip(groups) {
+            members.entry(*group).or_default().push(name);
+        }
+        let sides = Vec::from_iter(members.values().map(|side| side.join(" ")));
         sentences.push(format!(
             "The network is partitioned: {}.",
             sides.join(" | ")

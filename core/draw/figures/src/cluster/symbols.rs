@@ -139,11 +139,9 @@ pub fn badge_symbol(status: BadgeStatus) -> Drawing {
                 Shape::Disc { at: ORIGIN, r: 5.6 },
                 ColourRole::ink(Hue::Green),
             );
-            symbol.add(
-                Shape::Path {
-                    points: vec![(-3.0, 0.0), (-0.8, 2.4), (3.0, -2.4)],
-                    width: 1.6,
-                },
+            symbol.path(
+                vec![(-3.0, 0.0), (-0.8, 2.4), (3.0, -2.4)],
+                1.6,
                 ColourRole::Paper,
             );
         }
@@ -214,7 +212,7 @@ impl TimerArc {
             }
         }
         let mut drawing = Drawing::default();
-        drawing.add(Shape::Path { points, width: 2.4 }, ColourRole::Lane);
+        drawing.path(points, 2.4, ColourRole::Lane);
         drawing
     }
 }

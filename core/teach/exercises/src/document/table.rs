@@ -2,7 +2,6 @@
 
 use super::{Document, LINE_HEIGHT, MARGIN, PARAGRAPH_GAP, SMALL, SMALL_SIZE, wrap_lines};
 use lightcone_base::table::TextTable;
-use lightcone_diagram::font::text_width;
 use lightcone_diagram::theme::ColourRole;
 
 /// Space between columns.
@@ -69,11 +68,7 @@ fn column_widths(table: &TextTable, mut available_px: f32) -> Vec<f32> {
             .iter()
             .chain([&table.columns])
             .flat_map(|row| row[column].lines());
-        cells
-            .map(|line| text_width(line, SMALL_SIZE, false))
-            .fold(0.0, f32::max)
-            + GUTTER
-            + 1.0
+        cells.map(|line| SMALL.width(line)).fold(0.0, f32::max) + GUTTER + 1.0
     };
     let count = table.columns.len();
     let mut widths: Vec<f32> = (0..count).map(needed).collect();

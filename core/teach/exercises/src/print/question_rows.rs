@@ -1,9 +1,9 @@
 //! The questions of a sheet, with blanks or checkboxes.
 
 use crate::document::{
-    LINE_HEIGHT, MARGIN, SMALL, SMALL_SIZE, ShapeList, TEXT, TEXT_SIZE, TEXT_WIDTH,
+    Document, LINE_HEIGHT, MARGIN, SMALL, SMALL_SIZE, ShapeList, TEXT, TEXT_SIZE, TEXT_WIDTH,
 };
-use crate::{Exercise, Question};
+use crate::{Exercise, Question, split_event_id};
 use lightcone_diagram::scene::{Point, Shape};
 use lightcone_diagram::theme::ColourRole;
 use lightcone_export::picture::wrap_text;
@@ -41,7 +41,7 @@ impl AnswerField {
 }
 
 /// A question as it is laid out.
-pub(super) struct QuestionRow {
+struct QuestionRow {
     heading: String,
     fields: Vec<AnswerField>,
     /// Other correct answers.
@@ -58,31 +58,21 @@ impl QuestionRow {
     }
 }
 
-pub(super) fn build_rows(exercise: &Exercise) -> Vec<QuestionRow> {
-    exercise
-        .questions
-        .iter()
-        .map(|question| build_row(exercise, question))
-        .collect()
-}
-
 fn build_row(exercise: &Exercise, question: &Question) -> QuestionRow {
     let answer = question.accept[0].as_str();
-    let process = || {
-        question.about[0]
-            .rsplit_once('.')
-            .map_or(String::new(), |(process, _)| process.to_string())
-    };
+    let process = || split_event_id(&question.about[0]).0.to_string();
     let blank = |width: f32, text: &str| AnswerField::Blank(width, text.to_string());
     let word = |text: &str| AnswerField::Text(text.to_string());
+    let blanks = |width: f32, list: &str| {
+        let pairs = list
+            .split(", ")
+            .flat_map(|part| [word(","), blank(width, part)]);
+        Vec::from_iter(pairs.skip(1))
+    };
     let (heading, fields) = match exercise.kind {
         ExerciseKind::Clocks => {
-            let numbers = answer.trim_matches(['(', ')']).split(", ");
             let mut fields = vec![word("(")];
-            for (i, number) in numbers.enumerate() {
-                fields.extend((i > 0).then(|| word(",")));
-                fields.push(blank(29.0, number));
-            }
+            fields.extend(blanks(29.0, answer.trim_matches(['(', ')'])));
             fields.push(word(")"));
             (process(), fields)
         }
@@ -93,12 +83,7 @@ fn build_row(exercise: &Exercise, question: &Question) -> QuestionRow {
                 .map(|name| TEXT.bold().width(name))
                 .fold(46.0, f32::max)
                 + 8.0;
-            let mut fields = Vec::new();
-            for (i, event) in answer.split(", ").enumerate() {
-                fields.extend((i > 0).then(|| word(",")));
-                fields.push(blank(width, event));
-            }
-            (question.about.join(", "), fields)
+            (question.about.join(", "), blanks(width, answer))
         }
         ExerciseKind::Relation => {
             let (choices, correct) = question.relation_choices();
@@ -127,8 +112,8 @@ fn build_row(exercise: &Exercise, question: &Question) -> QuestionRow {
         }
         ExerciseKind::HoldBack => (process(), vec![blank(190.0, answer)]),
         ExerciseKind::States if exercise.is_turn_based() => {
-            let events = exercise.lanes.iter().flat_map(|lane| &lane.events);
-            let detail = events
+            let detail = exercise
+                .events()
                 .filter(|event| event.id == question.about[0])
                 .find_map(|event| event.says.clone());
             let states = exercise.lanes.iter().zip(answer.split(", "));
@@ -162,128 +147,124 @@ fn build_row(exercise: &Exercise, question: &Question) -> QuestionRow {
     }
 }
 
-/// The layout of the questions. `below` puts the fields under their heading instead of beside it.
-struct RowLayout {
+/// The questions in their columns.
+pub(super) struct QuestionGrid {
+    rows: Vec<QuestionRow>,
+    with_answers: bool,
     columns: usize,
     width: f32,
     indent: f32,
+    /// Whether the fields are under their heading instead of beside it.
     fields_below: bool,
 }
 
-fn choose_layout(rows: &[QuestionRow]) -> RowLayout {
-    let half = (TEXT_WIDTH - COLUMN_GAP) / 2.0;
-    let heading_width = rows
-        .iter()
-        .map(|row| TEXT.bold().width(&row.heading))
-        .fold(0.0, f32::max);
-    let fields = rows
-        .iter()
-        .map(QuestionRow::fields_width)
-        .fold(0.0, f32::max);
-    let indent = if heading_width > 0.0 {
-        heading_width + 2.0 * FIELD_GAP
-    } else {
-        FIELD_GAP
-    };
-    let inline_width = NUMBER_WIDTH + indent + fields;
-    if inline_width <= half {
-        RowLayout {
-            columns: 2,
-            width: half,
-            indent,
-            fields_below: false,
-        }
-    } else if inline_width <= TEXT_WIDTH {
-        RowLayout {
-            columns: 1,
-            width: TEXT_WIDTH,
-            indent,
-            fields_below: false,
-        }
-    } else {
-        RowLayout {
-            columns: 1,
-            width: TEXT_WIDTH,
-            indent: 0.0,
-            fields_below: true,
+impl QuestionGrid {
+    pub(super) fn new(exercise: &Exercise, with_answers: bool) -> Self {
+        let rows = Vec::from_iter(
+            exercise
+                .questions
+                .iter()
+                .map(|question| build_row(exercise, question)),
+        );
+        let half = (TEXT_WIDTH - COLUMN_GAP) / 2.0;
+        let heading_width = rows
+            .iter()
+            .map(|row| TEXT.bold().width(&row.heading))
+            .fold(0.0, f32::max);
+        let fields = rows
+            .iter()
+            .map(QuestionRow::fields_width)
+            .fold(0.0, f32::max);
+        let indent = if heading_width > 0.0 {
+            heading_width + 2.0 * FIELD_GAP
+        } else {
+            FIELD_GAP
+        };
+        let inline_width = NUMBER_WIDTH + indent + fields;
+        let (columns, width) = if inline_width <= half {
+            (2, half)
+        } else {
+            (1, TEXT_WIDTH)
+        };
+        let fields_below = inline_width > TEXT_WIDTH;
+        QuestionGrid {
+            rows,
+            with_answers,
+            columns,
+            width,
+            indent: if fields_below { 0.0 } else { indent },
+            fields_below,
         }
     }
-}
 
-/// The lines that list other correct answers.
-fn other_answer_lines(row: &QuestionRow, layout: &RowLayout, with_answers: bool) -> Vec<String> {
-    if !with_answers || row.other_answers.is_empty() {
-        return Vec::new();
+    /// The lines that list other correct answers.
+    fn other_answer_lines(&self, row: &QuestionRow) -> Vec<String> {
+        if !self.with_answers || row.other_answers.is_empty() {
+            return Vec::new();
+        }
+        wrap_text(
+            &format!("or {}", row.other_answers),
+            SMALL_SIZE,
+            self.width - NUMBER_WIDTH - self.indent,
+        )
     }
-    wrap_text(
-        &format!("or {}", row.other_answers),
-        SMALL_SIZE,
-        layout.width - NUMBER_WIDTH - layout.indent,
-    )
-}
 
-fn line_heights(rows: &[QuestionRow], layout: &RowLayout, with_answers: bool) -> Vec<f32> {
-    let one = |row: &QuestionRow| {
-        let more =
-            other_answer_lines(row, layout, with_answers).len() as f32 * SMALL_SIZE * LINE_HEIGHT;
-        ROW_HEIGHT
-            + more
-            + if layout.fields_below {
-                TEXT_SIZE * LINE_HEIGHT
-            } else {
-                0.0
+    fn line_heights(&self) -> Vec<f32> {
+        let one = |row: &QuestionRow| {
+            let more = self.other_answer_lines(row).len() as f32 * SMALL_SIZE * LINE_HEIGHT;
+            ROW_HEIGHT
+                + more
+                + if self.fields_below {
+                    TEXT_SIZE * LINE_HEIGHT
+                } else {
+                    0.0
+                }
+        };
+        let lines = self.rows.len().div_ceil(self.columns);
+        // Downwards first, then the next column.
+        let line = |i: usize| {
+            (0..self.columns)
+                .filter_map(|c| self.rows.get(c * lines + i))
+                .map(one)
+                .fold(0.0, f32::max)
+        };
+        (0..lines).map(line).collect()
+    }
+
+    pub(super) fn height(&self) -> f32 {
+        self.line_heights().iter().sum()
+    }
+
+    /// Draws all questions.
+    pub(super) fn write(&self, document: &mut Document) {
+        let (shapes, top) = document.reserve_block(self.height());
+        let heights = self.line_heights();
+        for (i, row) in self.rows.iter().enumerate() {
+            let (column, line) = (i / heights.len(), i % heights.len());
+            let x = MARGIN + column as f32 * (self.width + COLUMN_GAP);
+            let mut y = top + heights[..line].iter().sum::<f32>() + ROW_HEIGHT * 0.6;
+            shapes.circled_number((x + 8.5, y - 4.2), i + 1);
+            shapes.text((x + NUMBER_WIDTH, y), TEXT.bold(), row.heading.clone());
+            if self.fields_below {
+                y += TEXT_SIZE * LINE_HEIGHT + 6.0;
             }
-    };
-    let lines = rows.len().div_ceil(layout.columns);
-    // Downwards first, then the next column.
-    let line = |i: usize| {
-        (0..layout.columns)
-            .filter_map(|c| rows.get(c * lines + i))
-            .map(one)
-            .fold(0.0, f32::max)
-    };
-    (0..lines).map(line).collect()
-}
-
-pub(super) fn total_height(rows: &[QuestionRow], with_answers: bool) -> f32 {
-    line_heights(rows, &choose_layout(rows), with_answers)
-        .iter()
-        .sum()
-}
-
-/// Draws all questions.
-pub(super) fn draw(rows: &[QuestionRow], shapes: &mut ShapeList, top: f32, with_answers: bool) {
-    let layout = choose_layout(rows);
-    let heights = line_heights(rows, &layout, with_answers);
-    for (i, row) in rows.iter().enumerate() {
-        let (column, line) = (i / heights.len(), i % heights.len());
-        let x = MARGIN + column as f32 * (layout.width + COLUMN_GAP);
-        let mut y = top + heights[..line].iter().sum::<f32>() + ROW_HEIGHT * 0.6;
-        shapes.circled_number((x + 8.5, y - 4.2), i + 1);
-        shapes.text((x + NUMBER_WIDTH, y), TEXT.bold(), row.heading.clone());
-        if layout.fields_below {
-            y += TEXT_SIZE * LINE_HEIGHT + 6.0;
-        }
-        let mut at = x + NUMBER_WIDTH + layout.indent;
-        for field in &row.fields {
-            draw_field(shapes, field, (at, y), with_answers);
-            at += field.width() + FIELD_GAP;
-        }
-        for (n, text) in other_answer_lines(row, &layout, with_answers)
-            .into_iter()
-            .enumerate()
-        {
-            let at = (
-                x + NUMBER_WIDTH + layout.indent,
-                y + SMALL_SIZE * LINE_HEIGHT * (n as f32 + 1.0) + 3.0,
-            );
-            shapes.text(at, SMALL, text);
+            let mut at = x + NUMBER_WIDTH + self.indent;
+            for field in &row.fields {
+                draw_field(shapes, field, (at, y), self.with_answers);
+                at += field.width() + FIELD_GAP;
+            }
+            for (n, text) in self.other_answer_lines(row).into_iter().enumerate() {
+                let at = (
+                    x + NUMBER_WIDTH + self.indent,
+                    y + SMALL_SIZE * LINE_HEIGHT * (n as f32 + 1.0) + 3.0,
+                );
+                shapes.text(at, SMALL, text);
+            }
         }
     }
 }
 
-fn draw_field(shapes: &mut ShapeList, field: &AnswerField, position: Point, with_answers: bool) {
-    let (x, y) = position;
+fn draw_field(shapes: &mut ShapeList, field: &AnswerField, (x, y): Point, with_answers: bool) {
     match field {
         AnswerField::Text(text) => shapes.text((x, y), TEXT, text.clone()),
         AnswerField::Blank(width, answer) => {

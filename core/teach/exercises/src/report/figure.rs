@@ -87,7 +87,7 @@ impl ReportFigures {
         let folded = is_overview || detail.is_some() && !needs_all;
         let mut steps = ResolvedSteps::with_story(run, &story).events;
         steps.retain(|event| event.step.figure);
-        let builder = FigureBuilder {
+        let mut builder = FigureBuilder {
             run,
             index,
             axis,
@@ -95,6 +95,11 @@ impl ReportFigures {
             folded,
             is_overview,
             steps,
+            drawn: ReportFigures {
+                extent: caption_words(run, None),
+                shows_clocks,
+                ..ReportFigures::default()
+            },
         };
         let starts = Vec::from_iter(
             story
@@ -109,33 +114,24 @@ impl ReportFigures {
             builder.events(range.clone()).nth(EVENTS_MAX)
         };
         range.end = limit.unwrap_or(range.end);
-        let mut report_figures = ReportFigures {
-            extent: caption_words(run, None),
-            shows_clocks,
-            ..ReportFigures::default()
-        };
         if range.is_empty() {
-            report_figures.extent += " This part of the run has no events.";
-            return report_figures;
+            builder.drawn.extent += " This part of the run has no events.";
+            return builder.drawn;
         }
         if is_overview {
-            builder.draw_overview(
-                range.clone(),
-                &starts[..starts.len().min(STEPS_MAX)],
-                &mut report_figures,
-            );
+            builder.draw_overview(range.clone(), &starts[..starts.len().min(STEPS_MAX)]);
         } else {
-            builder.draw(range.clone(), &mut report_figures);
+            builder.draw(range.clone());
         }
         if range != (0..trace.len()) {
             let [from, to] =
                 [range.start, range.end - 1].map(|id| millis_text(trace.record(id).at_us));
-            report_figures.extent += &format!(" Only the part from {from} ms to {to} ms is shown.");
+            builder.drawn.extent += &format!(" Only the part from {from} ms to {to} ms is shown.");
         }
-        if range.any(|id| is_event(trace.record(id)) && !report_figures.events.contains(&id)) {
-            report_figures.extent += " Routine events are counted but not listed.";
+        if range.any(|id| is_event(trace.record(id)) && !builder.drawn.events.contains(&id)) {
+            builder.drawn.extent += " Routine events are counted but not listed.";
         }
-        report_figures
+        builder.drawn
     }
 }
 
@@ -156,6 +152,7 @@ struct FigureBuilder<'a> {
     is_overview: bool,
     /// The numbered steps of the whole run.
     steps: Vec<KeyEvent>,
+    drawn: ReportFigures,
 }
 
 impl FigureBuilder<'_> {
@@ -168,7 +165,7 @@ impl FigureBuilder<'_> {
 
     /// Uses the user's axis if the names fit, and otherwise the story axis. A figure that is too
     /// tall is split in two.
-    fn draw(&self, range: Range<RecordId>, report_figures: &mut ReportFigures) {
+    fn draw(&mut self, range: Range<RecordId>) {
         let events: Vec<RecordId> = self.events(range.clone()).collect();
         let time = |id: RecordId| self.run.trace().record(id).at_us;
         // A figure shows whole instants.
@@ -190,37 +187,29 @@ impl FigureBuilder<'_> {
             if scene.clockless == 0 && scene.height <= HEIGHT_MAX
                 || axis == Axis::Story && middle.is_none()
             {
-                return self.add(scene, report_figures);
+                return self.add(scene);
             }
         }
         if let Some(middle) = middle {
-            self.draw(range.start..middle, report_figures);
-            self.draw(middle..range.end, report_figures);
+            self.draw(range.start..middle);
+            self.draw(middle..range.end);
         }
     }
 
     /// An overview that is too tall is split between two steps. `starts` has the first record of
     /// each.
-    fn draw_overview(
-        &self,
-        range: Range<RecordId>,
-        starts: &[RecordId],
-        report_figures: &mut ReportFigures,
-    ) {
+    fn draw_overview(&mut self, range: Range<RecordId>, starts: &[RecordId]) {
         let mut view = self.view(Axis::Story, &range);
         if view.height * SQUEEZE_MIN <= HEIGHT_MAX || starts.len() < 2 {
             view.height = view.height.min(HEIGHT_MAX);
-            return self.add(
-                lay_out(self.run, self.index, &view, &self.run.frame()),
-                report_figures,
-            );
+            return self.add(lay_out(self.run, self.index, &view, &self.run.frame()));
         }
         let (earlier, later) = starts.split_at(starts.len() / 2);
-        self.draw_overview(range.start..later[0], earlier, report_figures);
-        self.draw_overview(later[0]..range.end, later, report_figures);
+        self.draw_overview(range.start..later[0], earlier);
+        self.draw_overview(later[0]..range.end, later);
     }
 
-    fn add(&self, scene: Scene, report_figures: &mut ReportFigures) {
+    fn add(&mut self, scene: Scene) {
         // A bar has no name.
         let is_bar =
             |id: RecordId| self.is_overview && scene.ballots.iter().any(|(_, bar)| *bar == id);
@@ -229,10 +218,10 @@ impl FigureBuilder<'_> {
             .iter()
             .filter(|event| !event.folded)
             .map(|event| event.id);
-        report_figures
+        self.drawn
             .events
             .extend(drawn.filter(|&id| is_event(self.run.trace().record(id)) && !is_bar(id)));
-        report_figures.figures.push(scene);
+        self.drawn.figures.push(scene);
     }
 
     fn view(&self, axis: Axis, range: &Range<RecordId>) -> DiagramView {
