@@ -13,23 +13,14 @@ impl Execution {
         let both = [self, other];
         let host_events = both.map(Execution::by_host);
         let placements = both.map(Execution::placements);
-        let names: BTreeMap<&str, [Option<usize>; 2]> =
-            both.iter()
-                .enumerate()
-                .fold(BTreeMap::new(), |mut names, (side, execution)| {
-                    for (host_index, host) in execution.hosts.iter().enumerate() {
-                        names.entry(host.as_str()).or_default()[side] = Some(host_index);
-                    }
-                    names
-                });
+        let mut lanes: BTreeMap<&str, [&[u32]; 2]> = BTreeMap::new();
+        for (side, execution) in both.iter().enumerate() {
+            for (host, events) in execution.hosts.iter().zip(&host_events[side]) {
+                lanes.entry(host).or_default()[side] = events;
+            }
+        }
         let event = |side: usize, n: u32| &both[side].events[n as usize];
-        let differences = names.values().filter_map(|host_indices| {
-            let list = |side: usize| {
-                host_indices[side].map_or(&[][..], |host_index| {
-                    host_events[side][host_index].as_slice()
-                })
-            };
-            let (one, two) = (list(0), list(1));
+        let differences = lanes.into_values().filter_map(|[one, two]| {
             let same = one.iter().zip(two).take_while(|(a, b)| {
                 let (a, b) = (event(0, **a), event(1, **b));
                 a.text == b.text && clock_by_host_name(self, a) == clock_by_host_name(other, b)

@@ -31,10 +31,9 @@ pub enum Relation {
     Unknown,
 }
 
-#[derive(PartialEq, Eq, PartialOrd, Ord)]
-struct LamportStamp {
-    clock: u64,
-    host: u32,
+fn pair_count<T>(items: &[T]) -> u64 {
+    let count = items.len() as u64;
+    count * count.saturating_sub(1) / 2
 }
 
 impl Execution {
@@ -44,63 +43,37 @@ impl Execution {
     /// With inconsistent clocks, all pairs are compared, unless there are more than
     /// [`PAIRS_EVENTS_MAX`] events: then the entries are used anyway.
     pub fn pairs(&self) -> PairCounts {
-        let pair_count = |n: u64| n * n.saturating_sub(1) / 2;
-        let total = pair_count(self.events.len() as u64);
-        if self.clocks == ClockKind::Lamport {
-            return self.count_lamport_pairs(total, pair_count);
-        }
-        let happens_before = if self.impossible.is_empty() || self.events.len() > PAIRS_EVENTS_MAX {
+        let total = pair_count(&self.events);
+        let happens_before = if self.clocks == ClockKind::Lamport {
+            self.by_host().iter().map(|list| pair_count(list)).sum()
+        } else if self.impossible.is_empty() || self.events.len() > PAIRS_EVENTS_MAX {
             self.count_ordered_by_entries().min(total)
         } else {
             self.count_ordered_by_comparison()
         };
-        if self.clocks == ClockKind::Inferred {
-            return PairCounts {
-                happens_before,
-                concurrent: 0,
-                open: total - happens_before,
-            };
-        }
-        PairCounts {
-            happens_before,
-            concurrent: total - happens_before,
-            open: 0,
-        }
-    }
-
-    /// Events of one host are ordered. Events of different hosts with equal clocks are concurrent.
-    fn count_lamport_pairs(&self, total: u64, pair_count: impl Fn(u64) -> u64) -> PairCounts {
-        let happens_before = self
-            .by_host()
-            .iter()
-            .map(|list| pair_count(list.len() as u64))
-            .sum::<u64>();
-        let mut stamps: Vec<LamportStamp> = self
-            .lamport
-            .iter()
-            .zip(&self.events)
-            .map(|(value, event)| LamportStamp {
-                clock: *value,
-                host: event.host,
-            })
-            .collect();
-        stamps.sort_unstable();
-        let concurrent_pairs = |stamps: &[LamportStamp]| {
-            let own = stamps
-                .chunk_by(|a, b| a == b)
-                .map(|same| pair_count(same.len() as u64))
-                .sum::<u64>();
-            pair_count(stamps.len() as u64) - own
+        let concurrent = match self.clocks {
+            ClockKind::Lamport => self.count_lamport_ties(),
+            ClockKind::Inferred => 0,
+            ClockKind::Vector | ClockKind::Messages => total - happens_before,
         };
-        let concurrent = stamps
-            .chunk_by(|a, b| a.clock == b.clock)
-            .map(concurrent_pairs)
-            .sum::<u64>();
         PairCounts {
             happens_before,
             concurrent,
             open: total - happens_before - concurrent,
         }
+    }
+
+    /// Events of different hosts with equal clocks are concurrent.
+    fn count_lamport_ties(&self) -> u64 {
+        let hosts = self.events.iter().map(|event| event.host);
+        let mut stamps = Vec::from_iter(self.lamport.iter().zip(hosts));
+        stamps.sort_unstable();
+        let ties: u64 = stamps
+            .chunk_by(|(a, _), (b, _)| a == b)
+            .map(pair_count)
+            .sum();
+        let within_hosts: u64 = stamps.chunk_by(|a, b| a == b).map(pair_count).sum();
+        ties - within_hosts
     }
 
     /// The relation between two events, as far as the clocks determine it.

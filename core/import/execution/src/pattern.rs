@@ -59,13 +59,13 @@ impl Execution {
             }));
         }
         messages.sort_unstable();
-        messages
-            .iter()
-            .for_each(|message| sent[self.host_index(message.send)].push(*message));
-        messages.sort_unstable_by_key(|message| (message.receive, message.send));
-        messages
-            .iter()
-            .for_each(|message| received[self.host_index(message.receive)].push(*message));
+        for &message in &messages {
+            sent[self.host_index(message.send)].push(message);
+            received[self.host_index(message.receive)].push(message);
+        }
+        for list in &mut received {
+            list.sort_by_key(|message| message.receive);
+        }
         let search = PatternSearch {
             execution: self,
             arrows: rest,
@@ -79,7 +79,6 @@ impl Execution {
                 .match_remaining(0, lanes, &mut events)
                 .then_some(events)
         };
-        messages.sort_unstable();
         messages.iter().filter_map(match_from).collect()
     }
 

@@ -108,11 +108,9 @@ impl Execution {
                         Some((*event_indices.get(next[host])?, host))
                     });
                 let Some((n, host)) = heads.min() else { break };
-                let sources: Vec<(u32, bool)> = placements[n as usize].heard.clone();
-                placements[n as usize].heard = sources
-                    .into_iter()
-                    .filter(|(source, _)| placements[*source as usize].step > 0)
-                    .collect();
+                let mut sources = placements[n as usize].heard.clone();
+                sources.retain(|(source, _)| placements[*source as usize].step > 0);
+                placements[n as usize].heard = sources;
                 assign_step(placements, n, &mut last[host]);
                 next[host] += 1;
                 remaining -= 1;
@@ -127,28 +125,22 @@ impl Execution {
         n: u32,
     ) -> Vec<(u32, bool)> {
         let event = &self.events[n as usize];
-        let advanced_entries = event.clock.iter().filter(|(host, entry)| {
-            *host != event.host && previous.is_none_or(|previous| previous.entry(*host) < *entry)
-        });
-        let sources: Vec<CandidateSource> = advanced_entries
-            .filter_map(|(host, entry)| {
-                let event_indices = &host_events[host as usize];
-                let known_count = event_indices
-                    .partition_point(|n| self.events[*n as usize].own_entry() <= entry);
-                Some(CandidateSource {
-                    host,
-                    entry,
-                    event: event_indices[known_count.checked_sub(1)?],
-                })
-            })
-            .filter(|source| {
-                // Skip a source that was already known: the new events are all missing from the
-                // log.
-                previous.is_none_or(|previous| {
-                    previous.entry(source.host) < self.events[source.event as usize].own_entry()
-                })
-            })
-            .collect();
+        let own_entry = |n: u32| self.events[n as usize].own_entry();
+        let mut sources = Vec::new();
+        for (host, entry) in event.clock.iter() {
+            let is_new = |entry| previous.is_none_or(|previous| previous.entry(host) < entry);
+            if host == event.host || !is_new(entry) {
+                continue;
+            }
+            let lane = &host_events[host as usize];
+            let known_count = lane.partition_point(|&n| own_entry(n) <= entry);
+            // Skip a source that was already known: the new events are all missing from the log.
+            if let Some(&event) = lane[..known_count].last()
+                && is_new(own_entry(event))
+            {
+                sources.push(CandidateSource { host, entry, event });
+            }
+        }
         let implies = |witness: &CandidateSource, source: &CandidateSource| {
             self.events[witness.event as usize].entry(source.host) >= source.entry
         };
@@ -161,12 +153,7 @@ impl Execution {
             })
         });
         direct
-            .map(|source| {
-                (
-                    source.event,
-                    self.events[source.event as usize].own_entry() == source.entry,
-                )
-            })
+            .map(|source| (source.event, own_entry(source.event) == source.entry))
             .collect()
     }
 }

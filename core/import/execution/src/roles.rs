@@ -49,13 +49,12 @@ impl RoleReader {
     pub(super) fn new(execution: &Execution) -> RoleReader {
         let usual_id = |events: Vec<u32>| {
             let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
-            let texts = events
-                .iter()
-                .take(SAMPLED_EVENTS)
-                .map(|n| &*execution.events[*n as usize].text);
-            texts
-                .filter_map(|text| leading_id(&tokenize(text, 0)))
-                .for_each(|id| *counts.entry(id).or_default() += 1);
+            for &n in events.iter().take(SAMPLED_EVENTS) {
+                let tokens = tokenize(&execution.events[n as usize].text, 0);
+                if let Some(id) = leading_id(&tokens) {
+                    *counts.entry(id).or_default() += 1;
+                }
+            }
             let total: usize = counts.values().sum();
             counts
                 .into_iter()
@@ -64,17 +63,15 @@ impl RoleReader {
         };
         let ids = Vec::from_iter(execution.by_host().into_iter().map(usual_id));
         let mut users: BTreeMap<&str, usize> = BTreeMap::new();
-        ids.iter()
-            .flatten()
-            .for_each(|id| *users.entry(id).or_default() += 1);
+        for id in ids.iter().flatten() {
+            *users.entry(id).or_default() += 1;
+        }
         // If only one process starts its sentences with an id, or two with the same, they talk
         // about another.
+        let is_own = |id: &&str| users.len() > 1 && users[id] == 1;
         let own_ids = ids
             .iter()
-            .map(|id| {
-                id.filter(|id| users.len() > 1 && users[id] == 1)
-                    .map(String::from)
-            })
+            .map(|id| id.filter(is_own).map(String::from))
             .collect();
         RoleReader {
             names: HostNames::new(&execution.hosts),
@@ -92,40 +89,29 @@ impl RoleReader {
             (!is_followed_by_other && self.is_about_self(clause(&tokens, at), event.host))
                 .then_some(role)
         };
-        let in_prefix = || {
-            let tokens = tokenize(prefix(event), 0);
-            // `leader=2` names the leader, and `Leader@358` is a place in the source code.
-            let is_key = |at: usize| {
-                tokens.get(at + 1).is_some_and(|next| {
-                    next.is_attached()
-                        && next.gap.contains(['=', ':', '@', '-'])
-                        && self
-                            .names
-                            .at_start(&tokens[at + 1..])
-                            .is_none_or(|(host, _)| host != event.host)
-                })
+        let in_text = (0..tokens.len()).rev().find_map(stated);
+        in_text
+            .or_else(|| self.role_in_prefix(event))
+            .or_else(|| role_in_field(event, &tokens))
+    }
+
+    fn role_in_prefix<'a>(&self, event: &'a LogEvent) -> Option<&'a str> {
+        let tokens = tokenize(prefix(event), 0);
+        let is_own_role = |at: usize| {
+            let rest = &tokens[at + 1..];
+            let Some(next) = rest.first() else {
+                return true;
             };
-            let is_topic = |at: usize| tokens.get(at + 1).is_some_and(|next| next.is("election"));
-            (0..tokens.len())
-                .find(|at| ROLES.contains(tokens[*at].text) && !is_key(*at) && !is_topic(*at))
-                .map(|at| tokens[at].text)
+            let named = self.names.at_start(rest).map(|(host, _)| host);
+            // `leader=2` names the leader, and `Leader@358` is a place in the source code.
+            let is_key = next.is_attached()
+                && next.gap.contains(['=', ':', '@', '-'])
+                && named != Some(event.host);
+            !is_key && !next.is("election")
         };
-        let is_transition = tokens.iter().any(|token| ROLE_KEYS.contains(token.text));
-        let in_field = || {
-            event
-                .fields
-                .iter()
-                .find(|(name, value)| {
-                    (ROLE_KEYS.contains(name) || is_transition && name == "to")
-                        && ROLES.contains(value)
-                })
-                .map(|(_, value)| value.as_str())
-        };
-        (0..tokens.len())
-            .rev()
-            .find_map(stated)
-            .or_else(in_prefix)
-            .or_else(in_field)
+        let at =
+            (0..tokens.len()).find(|&at| ROLES.contains(tokens[at].text) && is_own_role(at))?;
+        Some(tokens[at].text)
     }
 
     /// Whether the tokens start with the name or id of a process other than `host`.
@@ -147,14 +133,14 @@ impl RoleReader {
             let is_object = governor.is_some_and(|word| {
                 QUANTITIES.contains(word.text) && !Words("info debug of").contains(word.text)
             });
-            let is_count = clause.get(at + 1).is_some_and(|next| next.is("votes"));
+            let next = clause.get(at + 1);
+            let is_count = next.is_some_and(|next| next.is("votes"));
             let word = clause[at].text;
             let is_denied =
                 NEGATIONS.contains(word) && word != "T" || OTHER_SUBJECTS.contains(word);
             // As in "anna became leader".
-            let is_subject = clause
-                .get(at + 1)
-                .is_some_and(|verb| verb.gap == " " && FINITE_VERBS.contains(verb.text));
+            let is_subject =
+                next.is_some_and(|verb| verb.gap == " " && FINITE_VERBS.contains(verb.text));
             let is_stranger = is_subject
                 && !clause[at].is_number
                 && !OWN_SUBJECTS.contains(word)
@@ -167,13 +153,24 @@ impl RoleReader {
     }
 }
 
+fn role_in_field<'a>(event: &'a LogEvent, tokens: &[Token<'_>]) -> Option<&'a str> {
+    let is_transition = tokens.iter().any(|token| ROLE_KEYS.contains(token.text));
+    let is_key = |name: &str| ROLE_KEYS.contains(name) || is_transition && name == "to";
+    let (_, role) = event
+        .fields
+        .iter()
+        .find(|(name, value)| is_key(name) && ROLES.contains(value))?;
+    Some(role)
+}
+
 /// The role that the sentence's subject takes at a word, whoever that is.
 fn role_at<'a>(tokens: &[Token<'a>], at: usize) -> Option<&'a str> {
     let word = tokens[at];
     if !ROLES.contains(word.text) && !word.is("election") {
         return None;
     }
-    let is_whole = tokens.get(at + 1).is_none_or(|next| match next.gap {
+    let next = tokens.get(at + 1);
+    let is_whole = next.is_none_or(|next| match next.gap {
         _ if Words("false is").contains(next.text) => false,
         " " => next.is_number || FILLERS.contains(next.text) || ROLE_ENDINGS.contains(next.text),
         gap => !["=", "'", "-"].contains(&gap),
@@ -190,10 +187,10 @@ fn role_at<'a>(tokens: &[Token<'a>], at: usize) -> Option<&'a str> {
             .then_some("leader")
             .or(CAMPAIGN_STEMS.starts(link).then_some("candidate"));
     }
-    let is_taken = if ["->", "=>", "→"]
+    let follows_arrow = ["->", "=>", "→"]
         .iter()
-        .any(|arrow| word.gap.contains(arrow))
-    {
+        .any(|arrow| word.gap.contains(arrow));
+    let is_taken = if follows_arrow {
         ROLES.contains(link) || ROLE_KEYS.contains(link)
     } else if Words("is am m").contains(link) {
         before.next().is_none_or(|subject| {
@@ -204,17 +201,13 @@ fn role_at<'a>(tokens: &[Token<'a>], at: usize) -> Option<&'a str> {
     } else if Words("to as into").contains(link) {
         // "Switching to the new leader" is what a follower does.
         let is_definite = link == "to" && Words("the new").contains(tokens[at - 1].text);
-        !is_definite
-            && before
-                .find(|word| !CHANGE_WORDS.contains(word) && !ROLES.contains(word))
-                .is_some_and(|verb| CHANGING_STEMS.starts(verb))
+        let verb = before.find(|word| !CHANGE_WORDS.contains(word) && !ROLES.contains(word));
+        !is_definite && verb.is_some_and(|verb| CHANGING_STEMS.starts(verb))
     } else {
         // The voters say "elected a new leader" and "elected leader: anna".
-        let is_vote = link.eq_ignore_ascii_case("elected")
-            && (!tokens[at - 1].is(link)
-                || tokens
-                    .get(at + 1)
-                    .is_some_and(|next| next.gap.contains(':')));
+        let has_article = !tokens[at - 1].is(link);
+        let names_winner = next.is_some_and(|next| next.gap.contains(':'));
+        let is_vote = link.eq_ignore_ascii_case("elected") && (has_article || names_winner);
         BECOMING_STEMS.starts(link) && !is_vote
     };
     is_taken.then_some(word.text)

@@ -83,26 +83,23 @@ pub(super) fn markup(head: &str) -> Option<FileKind> {
     let lower = head.to_ascii_lowercase();
     // A log may begin with a name in angle brackets, such as Erlang's <0.84.0>, but never closes
     // it.
-    if !["?xml", "!doctype", "!--", "svg", "html"].contains(&&*name)
-        && !lower.contains(&format!("</{name}>"))
-    {
+    let is_closed = lower.contains(&format!("</{name}>"));
+    if !is_closed && !matches!(&*name, "?xml" | "!doctype" | "!--" | "svg" | "html") {
         return None;
     }
-    Some(
-        if lower.contains("<html")
-            || lower.starts_with("<!doctype html")
-            || ["head", "body", "div"].contains(&&*name)
-        {
-            unsupported(
-                "a web page (HTML)",
-                "if it shows a log or trace, download the raw file instead",
-            )
-        } else if lower.contains("<svg") {
-            FileKind::Svg
-        } else {
-            unsupported("an XML document", USE_A_LOG)
-        },
-    )
+    let is_html = lower.contains("<html")
+        || lower.starts_with("<!doctype html")
+        || matches!(&*name, "head" | "body" | "div");
+    Some(if is_html {
+        unsupported(
+            "a web page (HTML)",
+            "if it shows a log or trace, download the raw file instead",
+        )
+    } else if lower.contains("<svg") {
+        FileKind::Svg
+    } else {
+        unsupported("an XML document", USE_A_LOG)
+    })
 }
 
 pub(super) fn source_code(head: &str) -> Option<FileKind> {
@@ -120,9 +117,8 @@ pub(super) fn source_code(head: &str) -> Option<FileKind> {
         });
     }
     // Code in a guide or around a scenario is an example.
-    if lines.iter().any(|line| line.starts_with("```"))
-        && (first.starts_with("```json") || *first == "---" || first.starts_with("# "))
-    {
+    let has_fence = lines.iter().any(|line| line.starts_with("```"));
+    if has_fence && (first.starts_with("```json") || starts_markdown(first)) {
         return None;
     }
     let count = |kind: FileKind, patterns: &[(&str, &str)]| {
@@ -142,12 +138,17 @@ pub(super) fn source_code(head: &str) -> Option<FileKind> {
     (count >= 2 && 30 * count >= lines.len().min(SOURCE_LINES)).then_some(kind)
 }
 
+fn starts_markdown(line: &str) -> bool {
+    line == "---" || line.starts_with("# ")
+}
+
 fn is_python_import(line: &str) -> bool {
     let is_module = |name: &str| {
         name.chars()
             .all(|c| c.is_alphanumeric() || matches!(c, '_' | '.'))
     };
-    matches!(line.split(' ').collect::<Vec<_>>()[..], ["import", name] | ["from", name, "import", ..] if is_module(name))
+    let words = Vec::from_iter(line.split(' '));
+    matches!(words[..], ["import", name] | ["from", name, "import", ..] if is_module(name))
 }
 
 /// Memory traces, Jepsen's results, Markdown, YAML, and spans that are printed as text.
@@ -158,6 +159,7 @@ pub(super) fn data(head: &str) -> Option<FileKind> {
         .collect();
     let first = *lines.first()?;
     let count = |start: &str| lines.iter().filter(|line| line.starts_with(start)).count();
+    let is_markdown = starts_markdown(first) && (count("## ") > 0 || count("```") > 1);
     if is_memory_trace(head, &lines) {
         Some(FileKind::MemoryTrace)
     } else if first.starts_with("{:") && head.contains(":valid? ") {
@@ -170,10 +172,7 @@ pub(super) fn data(head: &str) -> Option<FileKind> {
             "OpenTelemetry spans printed as text",
             "export them as OTLP JSON with the Collector's file exporter",
         ))
-    } else if (first == "---" || first.starts_with("# "))
-        && (count("## ") > 0 || count("```") > 1)
-        && !is_yaml(&lines)
-    {
+    } else if is_markdown && !is_yaml(&lines) {
         Some(unsupported(
             "a Markdown document",
             "if it contains a log, save that part as a file of its own",
@@ -186,10 +185,10 @@ pub(super) fn data(head: &str) -> Option<FileKind> {
 
 /// A name with `before:` and `after:` below it has the shape of YAML.
 fn has_vector_clocks(head: &str) -> bool {
-    let executions = import_log(head, &[], &Corrections::default())
-        .map(|imported| imported.log.executions)
-        .unwrap_or_default();
-    executions.iter().any(|execution| {
+    let Some(imported) = import_log(head, &[], &Corrections::default()) else {
+        return false;
+    };
+    imported.log.executions.iter().any(|execution| {
         execution.hosts.len() > 1
             && (execution.clocks == ClockKind::Vector || execution.has_version_vectors())
     })
@@ -205,8 +204,8 @@ fn is_memory_trace(head: &str, lines: &[&str]) -> bool {
         };
         words().any(is_address) && words().all(|word| is_address(word) || is_label(word))
     };
-    2 * lines.iter().filter(is_bare_access).count() > lines.len()
-        && TraceReader::new(PROCESSORS_MAX).recognises(head)
+    let accesses = lines.iter().filter(is_bare_access).count();
+    2 * accesses > lines.len() && TraceReader::new(PROCESSORS_MAX).recognises(head)
 }
 
 /// A log's lines may all look like `S1: text`, so YAML must also have nested keys.
@@ -232,12 +231,12 @@ fn is_yaml(lines: &[&str]) -> bool {
         .iter()
         .partition(|line| line.starts_with(' ') || line.starts_with("- "));
     // The last line may be cut off.
-    let keys = top.iter().take_while(|line| is_key(line)).count();
+    let has_only_keys = top.iter().rev().skip(1).all(|line| is_key(line));
     let opens_block =
         |pair: &[&str]| pair[0].trim_end().ends_with(':') && pair[1].starts_with([' ', '-']);
     let nested_keys = nested
         .iter()
         .filter(|line| is_key(line.trim_start_matches([' ', '-'])))
         .count();
-    keys + 1 >= top.len() && 4 * nested_keys >= lines.len() && lines.windows(2).any(opens_block)
+    has_only_keys && 4 * nested_keys >= lines.len() && lines.windows(2).any(opens_block)
 }

@@ -52,22 +52,10 @@ pub(super) fn check_causal(history: &History, limits: SearchLimits) -> CheckResu
     let mut returns: Vec<usize> = (0..history.operations.len())
         .filter(|n| history.operations[*n].returned.is_some())
         .collect();
-    returns.sort_by_key(|n| {
-        history.operations[*n]
-            .returned
-            .map(|position| position.place)
-    });
-    let mut result = CheckResult {
-        verdict: Verdict::Yes,
-        consistency: Consistency::Causal,
-        part: None,
-        process: None,
-        operations: (0..history.operations.len()).collect(),
-        order: returns.clone(),
-        breaks: Vec::new(),
-        instead: Vec::new(),
-        against: Vec::new(),
-    };
+    returns.sort_by_key(|n| history.operations[*n].return_place());
+    let operations = (0..history.operations.len()).collect();
+    let mut result = CheckResult::new(Verdict::Yes, Consistency::Causal, operations);
+    result.order = returns.clone();
     match check_prefix(history, &returns, usize::MAX, limits) {
         CausalResult::Consistent => {}
         CausalResult::LimitExceeded => result.verdict = Verdict::Unknown,
@@ -105,8 +93,8 @@ fn shortest_failing_prefix(
     while passing_len + 1 < failing_len {
         let middle = passing_len.midpoint(failing_len);
         let end_position = history.operations[returns[middle - 1]]
-            .returned
-            .map_or(0, |position| position.place);
+            .return_place()
+            .unwrap_or(0);
         match check_prefix(history, &returns[..middle], end_position, limits) {
             CausalResult::Violated(contradiction) => {
                 (failing_len, contradiction_found) = (middle, contradiction)
@@ -174,8 +162,8 @@ impl<'a> HistoryPrefix<'a> {
     ) -> Result<HistoryPrefix<'a>, Contradiction> {
         let last = returns
             .last()
-            .and_then(|n| history.operations[*n].returned)
-            .map_or(0, |position| position.place);
+            .and_then(|n| history.operations[*n].return_place())
+            .unwrap_or(0);
         let called = history
             .operations
             .iter()
@@ -324,12 +312,8 @@ fn candidate_writes(
         };
         write.key == read.key && written == value && ids_match
     };
-    let mut found: Vec<Option<usize>> = operations
-        .iter()
-        .enumerate()
-        .filter(|(_, write)| is_candidate(write))
-        .map(|(n, _)| Some(n))
-        .collect();
+    let writes = (0..operations.len()).filter(|&n| is_candidate(operations[n]));
+    let mut found = Vec::from_iter(writes.map(Some));
     let is_initial_value =
         *value == Value::Nil || matches!(value, Value::Text(text) if text.is_empty());
     if is_initial_value && read.write.is_none() {

@@ -5,7 +5,7 @@ use super::model::Model;
 use super::operation::{Call, History, Operation};
 use super::parse::LineError;
 use super::queue;
-use super::search::{LongestPrefix, OrderConstraint, OrderSearch, SearchResult};
+use super::search::{OrderConstraint, OrderSearch, SearchResult};
 use super::verdict::{CheckResult, Consistency, SearchLimits, Verdict};
 use super::workloads::check_workload;
 use std::collections::BTreeMap;
@@ -34,17 +34,13 @@ pub fn check_history(
 }
 
 /// Operations that can be checked independently of all others.
+#[derive(Default)]
 struct Part {
     /// `None` if the part spans all keys, or its operations have none.
     key: Option<Rc<str>>,
     /// Indices into the history.
     operations: Vec<usize>,
-}
-
-/// A part that waits for its turn.
-struct WaitingPart {
-    part: Part,
-    /// Its search from the previous round, unless that used too much memory.
+    /// The search so far, if the part is postponed and there is memory to keep it.
     suspended: Option<OrderSearch>,
 }
 
@@ -59,9 +55,9 @@ pub struct IncrementalCheck {
     limits: SearchLimits,
     part_count: usize,
     /// Parts still due in this round, next one last.
-    pending: Vec<WaitingPart>,
+    pending: Vec<Part>,
     /// Parts postponed to the next round.
-    postponed: Vec<WaitingPart>,
+    postponed: Vec<Part>,
     /// Time slices per part in this round.
     slices_per_part: usize,
     /// How many of them the current part has used.
@@ -91,54 +87,30 @@ impl IncrementalCheck {
         } else {
             consistency
         };
-        let mut pending: Vec<Part> = match consistency {
-            Consistency::Linearizable | Consistency::TotalQueue => split_by_key(history)
-                .into_iter()
-                .rev()
-                .map(|(key, operations)| Part { key, operations })
-                .collect(),
-            _ => vec![Part {
-                key: None,
-                operations: (0..history.operations.len()).collect(),
-            }],
-        };
-        if pending.is_empty() {
-            pending.push(Part {
-                key: None,
-                operations: Vec::new(),
-            });
-        }
-        let pending: Vec<_> = pending
-            .into_iter()
-            .map(|part| WaitingPart {
-                part,
-                suspended: None,
-            })
-            .collect();
-        let (part_count, postponed, results) = (pending.len(), Vec::new(), Vec::new());
+        let pending = split_into_parts(history, consistency);
         Ok(IncrementalCheck {
             model,
             consistency,
             limits,
-            part_count,
+            part_count: pending.len(),
             pending,
-            postponed,
+            postponed: Vec::new(),
             slices_per_part: FIRST_ROUND_SLICES,
             slices_used: 0,
             current: None,
-            results,
+            results: Vec::new(),
         })
     }
 
     /// Runs one time slice and returns false when done. Pass the same history as to `new`.
     pub fn step(&mut self, history: &History) -> bool {
-        let (part, mut search) = match self.current.take() {
+        let (mut part, mut search) = match self.current.take() {
             Some(search) => search,
             None => {
                 if self.pending.is_empty() && !self.begin_round(history) {
                     return false;
                 }
-                let Some(WaitingPart { part, suspended }) = self.pending.pop() else {
+                let Some(mut part) = self.pending.pop() else {
                     return false;
                 };
                 self.slices_used = 0;
@@ -152,19 +124,18 @@ impl IncrementalCheck {
                     return false;
                 }
                 if let Some(search_result) = self.check_without_search(history, &part) {
-                    self.results
-                        .push(build_result(history, self.consistency, part, search_result));
+                    self.finish_part(history, part, search_result);
                     return true;
                 }
-                let search = suspended.unwrap_or_else(|| self.start_search(history, &part));
+                let search = part
+                    .suspended
+                    .take()
+                    .unwrap_or_else(|| self.start_search(history, &part));
                 (part, search)
             }
         };
         match search.step(self.limits, STEPS_PER_SLICE) {
-            Some(search_result) => {
-                self.results
-                    .push(build_result(history, self.consistency, part, search_result))
-            }
+            Some(search_result) => self.finish_part(history, part, search_result),
             None => {
                 self.slices_used += 1;
                 let should_yield =
@@ -172,10 +143,8 @@ impl IncrementalCheck {
                 if should_yield && self.slices_used >= self.slices_per_part {
                     let fits_in_memory =
                         search.memory_bytes() <= self.limits.bytes / (4 * self.part_count);
-                    self.postponed.push(WaitingPart {
-                        part,
-                        suspended: fits_in_memory.then_some(search),
-                    });
+                    part.suspended = fits_in_memory.then_some(search);
+                    self.postponed.push(part);
                 } else {
                     self.current = Some((part, search));
                 }
@@ -218,20 +187,33 @@ impl IncrementalCheck {
             .any(|result| result.verdict == Verdict::No)
     }
 
+    fn finish_part(&mut self, history: &History, part: Part, found: SearchResult) {
+        let to_history_indices =
+            |indices: Vec<usize>| indices.iter().map(|&n| part.operations[n]).collect();
+        let mut result = CheckResult::new(Verdict::Yes, self.consistency, part.operations.clone());
+        result.part = part.key;
+        match found {
+            SearchResult::Order(order) => result.order = to_history_indices(order),
+            SearchResult::LimitReached => result.verdict = Verdict::Unknown,
+            SearchResult::NoOrder(prefix) => {
+                result.verdict = Verdict::No;
+                result.order = to_history_indices(prefix.order);
+                result.breaks = to_history_indices(prefix.unplaceable);
+                result.instead = prefix.allowed_results;
+                result.against = Vec::from_iter(conflicting_change(history, &result));
+            }
+        }
+        self.results.push(result);
+    }
+
     /// Starts a round for the postponed parts. Returns false if there are none or a part has
     /// failed.
     fn begin_round(&mut self, history: &History) -> bool {
         let mut postponed = std::mem::take(&mut self.postponed);
         if self.has_violation() {
-            let unknown = |waiting: WaitingPart| {
-                build_result(
-                    history,
-                    self.consistency,
-                    waiting.part,
-                    SearchResult::LimitReached,
-                )
-            };
-            self.results.extend(postponed.into_iter().map(unknown));
+            for part in postponed {
+                self.finish_part(history, part, SearchResult::LimitReached);
+            }
             return false;
         }
         postponed.reverse();
@@ -275,77 +257,36 @@ fn severity_key(history: &History, result: &CheckResult) -> (u8, usize) {
 
 /// Splits by key: a history is linearizable if each object's history is (Herlihy and Wing 1990,
 /// theorem 1). A read of the whole lock table, or a transaction, ties all keys into one part.
-fn split_by_key(history: &History) -> BTreeMap<Option<Rc<str>>, Vec<usize>> {
-    let spans_all_keys = history
-        .operations
-        .iter()
-        .any(|o| o.key.is_none() && matches!(o.call, Call::Table(..) | Call::Txn(_)));
-    let mut parts: BTreeMap<Option<Rc<str>>, Vec<usize>> = BTreeMap::new();
-    for (n, operation) in history.operations.iter().enumerate() {
-        let key = if spans_all_keys {
-            None
-        } else {
-            operation.key.clone()
-        };
-        parts.entry(key).or_default().push(n);
+/// The part to check first comes last.
+fn split_into_parts(history: &History, consistency: Consistency) -> Vec<Part> {
+    if history.operations.is_empty() {
+        return vec![Part::default()];
     }
-    parts
+    let spans_all_keys =
+        |o: &Operation| o.key.is_none() && matches!(o.call, Call::Table(..) | Call::Txn(_));
+    let is_local = matches!(
+        consistency,
+        Consistency::Linearizable | Consistency::TotalQueue
+    ) && !history.operations.iter().any(spans_all_keys);
+    let mut parts: BTreeMap<_, Part> = BTreeMap::new();
+    for (n, operation) in history.operations.iter().enumerate() {
+        let key = operation.key.clone().filter(|_| is_local);
+        let part = parts.entry(key.clone()).or_default();
+        part.key = key;
+        part.operations.push(n);
+    }
+    parts.into_values().rev().collect()
 }
 
-fn build_result(
-    history: &History,
-    consistency: Consistency,
-    part: Part,
-    search_result: SearchResult,
-) -> CheckResult {
-    let Part { key, operations } = part;
-    let to_history_indices = |indices: Vec<usize>| -> Vec<usize> {
-        indices.into_iter().map(|n| operations[n]).collect()
-    };
-    let (verdict, dead_end) = match search_result {
-        SearchResult::Order(order) => (
-            Verdict::Yes,
-            LongestPrefix {
-                order,
-                ..LongestPrefix::default()
-            },
-        ),
-        SearchResult::NoOrder(dead_end) => (Verdict::No, dead_end),
-        SearchResult::LimitReached => (Verdict::Unknown, LongestPrefix::default()),
-    };
-    let (order, unplaceable) = (
-        to_history_indices(dead_end.order),
-        to_history_indices(dead_end.unplaceable),
-    );
-    // Where several answers were possible, no single operation is to blame.
-    let failing = unplaceable
-        .first()
-        .filter(|_| dead_end.allowed_results.len() == 1)
-        .map(|n| &history.operations[*n]);
-    // The last change explains what a register holds, but not the head of a queue or what a
-    // transaction reads.
-    let failing =
-        failing.filter(|failing| !matches!(failing.call, Call::Dequeue(_) | Call::Txn(_)));
-    let changes_key = |n: &&usize| {
-        let other = &history.operations[**n];
-        failing.is_some_and(|failing| failing.key == other.key) && !other.call.only_reads()
-    };
-    let conflicting = order
-        .iter()
-        .rev()
-        .find(changes_key)
-        .copied()
-        .into_iter()
-        .collect();
-    CheckResult {
-        verdict,
-        consistency,
-        part: key,
-        process: None,
-        order,
-        breaks: unplaceable,
-        instead: dead_end.allowed_results,
-        against: conflicting,
-        operations,
+fn conflicting_change(history: &History, result: &CheckResult) -> Option<usize> {
+    let failing = &history.operations[*result.breaks.first()?];
+    // Where several answers were possible, no single operation is to blame. The last change
+    // explains what a register holds, but not the head of a queue or what a transaction reads.
+    if result.instead.len() != 1 || matches!(failing.call, Call::Dequeue(_) | Call::Txn(_)) {
+        return None;
     }
+    result.order.iter().copied().rfind(|&n| {
+        let other = &history.operations[n];
+        other.key == failing.key && !other.call.only_reads()
+    })
 }

@@ -6,6 +6,8 @@ mod locks;
 mod queues;
 mod store;
 
+pub(super) use store::may_lead_to;
+
 use super::operation::{Call, Operation};
 use super::verdict::Consistency;
 use locks::LockTable;
@@ -121,6 +123,7 @@ impl ModelState {
 }
 
 /// Interned states and cached transitions.
+#[derive(Default)]
 pub(super) struct StateTable {
     states: Vec<ModelState>,
     /// State numbers by hash, to avoid comparing long values.
@@ -145,13 +148,7 @@ impl StateTable {
                 unreachable!("workloads need no search")
             }
         };
-        let mut states = StateTable {
-            states: Vec::new(),
-            ids_by_hash: BTreeMap::new(),
-            transitions: Vec::new(),
-            transition_count: 0,
-            extra_items: 0,
-        };
+        let mut states = StateTable::default();
         states.intern(initial);
         states
     }
@@ -170,7 +167,7 @@ impl StateTable {
         n: usize,
         operation: &Operation,
     ) -> Option<u32> {
-        if Self::is_read_only(operation) {
+        if operation.call.only_reads() {
             return self.states[state as usize]
                 .allows_read(operation)
                 .then_some(state);
@@ -245,11 +242,6 @@ impl StateTable {
         self.intern(ModelState::Overwritten)
     }
 
-    /// Whether the read could have seen the operation's value, possibly after appends.
-    pub(super) fn may_lead_to(operation: &Operation, read: &Operation) -> bool {
-        store::may_lead_to(operation, read)
-    }
-
     /// What an operation would have found in a state, in words.
     pub(super) fn describe(&self, state: u32, operation: &Operation) -> String {
         match &self.states[state as usize] {
@@ -258,11 +250,6 @@ impl StateTable {
             ModelState::Queues(queues) => queues.describe(operation),
             ModelState::Overwritten => "something else".into(),
         }
-    }
-
-    /// Whether an operation never changes the state.
-    pub(super) fn is_read_only(operation: &Operation) -> bool {
-        operation.call.only_reads()
     }
 }
 

@@ -151,7 +151,24 @@ pub struct Operation {
     pub write: Option<Rc<str>>,
 }
 
+impl HistoryPosition {
+    pub(crate) fn just_after(self) -> Self {
+        let place = self.place + 1;
+        Self { place, ..self }
+    }
+}
+
 impl Operation {
+    pub(crate) fn return_place(&self) -> Option<usize> {
+        Some(self.returned?.place)
+    }
+
+    /// Whether this returned before `other` was called.
+    pub(crate) fn precedes(&self, other: &Operation) -> bool {
+        self.return_place()
+            .is_some_and(|place| place < other.invoked.place)
+    }
+
     /// One step of this transaction as an operation of its own.
     pub(super) fn transaction_step(&self, (key, call): &(Rc<str>, Call)) -> Operation {
         // Jepsen's independent keys give each group of registers its own namespace.

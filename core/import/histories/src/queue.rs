@@ -48,7 +48,7 @@ pub(crate) fn check_fifo(operations: &[&Operation]) -> Option<SearchResult> {
         match &operations[n].call {
             _ if sweep.placed[n] => {}
             Call::Enqueue(value) if is_return => {
-                drop(sweep.stored.insert(now, StoredValue { enqueue: n, value }))
+                sweep.stored.insert(now, StoredValue { enqueue: n, value });
             }
             _ if is_return => {
                 let head = sweep

@@ -33,9 +33,7 @@ pub fn operation_label(operation: &Operation) -> String {
 
 /// A summary of one or two sentences, to show beside the chart of the operations.
 pub fn format_summary(history: &History, result: &CheckResult) -> String {
-    let describe = |operation: &Operation| {
-        format!("“{}” by {}", operation_label(operation), operation.process)
-    };
+    let describe = |operation: &Operation| format!("“{operation}” by {}", operation.process);
     match (result.verdict, result.consistency) {
         (_, Consistency::SetFull | Consistency::Counter | Consistency::UniqueIds) => {
             result.instead.concat() + "."
@@ -65,16 +63,8 @@ pub fn format_summary(history: &History, result: &CheckResult) -> String {
             let allowed_results = result.instead.join(", or ");
             match consistency {
                 Consistency::Linearizable => {
-                    let finished_before = |n: &&usize| {
-                        history.operations[**n]
-                            .returned
-                            .is_some_and(|position| position.place < failing.invoked.place)
-                    };
-                    let conflicting = result
-                        .against
-                        .iter()
-                        .find(finished_before)
-                        .map(|n| &history.operations[*n]);
+                    let mut against = result.against.iter().map(|&n| &history.operations[n]);
+                    let conflicting = against.find(|other| other.precedes(failing));
                     let reason = conflicting
                         .map(|o| format!(", since {} finished before it began", describe(o)))
                         .unwrap_or_default();
@@ -166,33 +156,23 @@ fn format_violation(history: &History, result: &CheckResult) -> String {
 
 /// Describes an operation with its process, call and return.
 pub fn describe_operation(operation: &Operation) -> String {
+    let called = format_position(operation.invoked);
     let interval = match operation.returned {
-        Some(returned) if returned.line == operation.invoked.line => {
-            format_position(operation.invoked, "")
-        }
-        Some(returned) => {
-            format!(
-                "{}, {}",
-                format_position(operation.invoked, "called "),
-                format_position(returned, "returned ")
-            )
-        }
-        None => format!(
-            "{}, never returned",
-            format_position(operation.invoked, "called ")
-        ),
+        Some(returned) if returned.line == operation.invoked.line => called,
+        Some(returned) => format!("called {called}, returned {}", format_position(returned)),
+        None => format!("called {called}, never returned"),
     };
     format!("{operation}, by {} ({interval})", operation.process)
 }
 
-fn format_position(position: HistoryPosition, prefix: &str) -> String {
+fn format_position(position: HistoryPosition) -> String {
     match position.at_us {
         Some(us) => format!(
-            "{prefix}on line {} at {} ms",
+            "on line {} at {} ms",
             position.line,
             lightcone_base::json::millis_text(us)
         ),
-        None => format!("{prefix}on line {}", position.line),
+        None => format!("on line {}", position.line),
     }
 }
 
@@ -206,10 +186,7 @@ fn explain_violation(history: &History, result: &CheckResult, operation: &Operat
         Consistency::Linearizable => {
             let overlaps = |n: &&usize| {
                 let other = &history.operations[**n];
-                let ended = other
-                    .returned
-                    .is_some_and(|position| position.place < operation.invoked.place);
-                !ended && !std::ptr::eq(other, operation)
+                !other.precedes(operation) && !std::ptr::eq(other, operation)
             };
             let concurrent = result.order.iter().filter(overlaps).count();
             let overlap_text = match concurrent {

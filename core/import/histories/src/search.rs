@@ -16,7 +16,7 @@ mod prune;
 mod tests;
 mod visited;
 
-use super::model::{Model, StateTable};
+use super::model::{Model, StateTable, may_lead_to};
 use super::operation::{Call, Operation};
 use super::verdict::SearchLimits;
 use lightcone_base::random::mix_in;
@@ -445,7 +445,7 @@ impl OrderSearch {
             }
             let n = node as usize / 2;
             if Self::is_call(node) && n != candidate {
-                has_matching_write |= StateTable::may_lead_to(&self.operations[n], next_read);
+                has_matching_write |= may_lead_to(&self.operations[n], next_read);
                 is_observed |= self.states.may_be_seen_by(state, &self.operations[n]);
             }
             node = self.next[node as usize];
@@ -460,7 +460,7 @@ impl OrderSearch {
             while Self::is_call(node) {
                 let n = node as usize / 2;
                 let operation = &self.operations[n];
-                let is_valid_read = StateTable::is_read_only(operation)
+                let is_valid_read = operation.call.only_reads()
                     && self.states.next_state(state, n, operation).is_some();
                 if is_valid_read {
                     self.toggle_placed(n);

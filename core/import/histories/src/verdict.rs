@@ -144,3 +144,20 @@ pub struct CheckResult {
     /// have seen.
     pub against: Vec<usize>,
 }
+
+impl CheckResult {
+    /// A result without evidence.
+    pub(crate) fn new(verdict: Verdict, consistency: Consistency, operations: Vec<usize>) -> Self {
+        CheckResult {
+            verdict,
+            consistency,
+            part: None,
+            process: None,
+            operations,
+            order: Vec::new(),
+            breaks: Vec::new(),
+            instead: Vec::new(),
+            against: Vec::new(),
+        }
+    }
+}

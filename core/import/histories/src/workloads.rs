@@ -89,16 +89,12 @@ pub(crate) fn check_workload(history: &History, consistency: Consistency) -> Opt
     }
     finding.breaks.truncate(MARKED_MAX);
     finding.against.truncate(MARKED_MAX);
+    let operations = (0..history.operations.len()).collect();
     Some(CheckResult {
-        verdict: finding.verdict,
-        consistency,
-        part: None,
-        process: None,
-        operations: (0..history.operations.len()).collect(),
-        order: Vec::new(),
         breaks: finding.breaks,
         instead: vec![finding.evidence],
         against: finding.against,
+        ..CheckResult::new(finding.verdict, consistency, operations)
     })
 }
 

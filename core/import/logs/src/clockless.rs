@@ -16,7 +16,7 @@ pub(crate) use fields::TableColumns;
 pub(crate) use line_prefix::{container_name, is_logger_word, message_range};
 pub(crate) use message_text::read_message_end;
 pub(crate) use order::infer_order;
-pub(crate) use process::{Guess, ProcessFinder, guess_processes, list_examples, rank_processes};
+pub(crate) use process::{Guess, ProcessFinder, likely_processes, list_examples, rank_processes};
 pub use process::{ProcessChoice, ProcessRule};
 pub(crate) use vocabulary::{Action, CLOCK_WORDS, letter_runs};
 

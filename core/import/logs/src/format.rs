@@ -11,15 +11,15 @@ mod without_vectors;
 
 pub use line_template::LineTemplate;
 pub(crate) use line_template::split_words;
-pub(crate) use position::range_in;
+pub(crate) use position::{count_filled_lines, range_in};
 
 use self::line_template::HostPosition;
 use self::position::{EventRanges, lines_with_offsets};
 use self::without_vectors::parse_plain_line;
 use super::clock::{ParsedClock, find_clocks};
-use super::clockless::{TableColumns, guess_processes};
+use super::clockless::{TableColumns, likely_processes};
 use super::field_names::{CLOCK, EVENT, HOST, RECEIVE, SEND, has_json_events, is_json_document};
-use super::matches::UNMATCHED;
+use super::matches::push_offsets;
 use super::read::is_json_event;
 use lightcone_base::decode::truncate_to_bytes;
 use lightcone_base::json::split_records;
@@ -130,12 +130,7 @@ impl LogFormat {
             return Some(LogFormat::JsonLines);
         }
         let is_table = TableColumns::find_header(start, None).is_some();
-        let has_processes = || {
-            is_table
-                || guess_processes(text)
-                    .first()
-                    .is_some_and(|choice| choice.is_likely)
-        };
+        let has_processes = || is_table || likely_processes(text).is_some();
         if !without_vectors::has_bare_vectors(start) && has_processes() {
             return Some(LogFormat::WithoutClocks);
         }
@@ -214,15 +209,7 @@ impl LogFormat {
         let line_count = LogFormat::Plain.event_ranges(text).len();
         let matches_format = |format: &LogFormat| {
             let rows = format.event_ranges(text);
-            let ids = |sent| {
-                rows.iter()
-                    .filter(|row| {
-                        row.message_id
-                            .as_ref()
-                            .is_some_and(|(kind, _)| *kind == sent)
-                    })
-                    .count()
-            };
+            let ids = |is_send| rows.iter().filter_map(|row| row.id(is_send)).count();
             let (sends, receives) = (ids(true), ids(false));
             let clocks = rows.iter().filter(|row| row.clock.is_some()).count();
             2 * clocks > line_count
@@ -307,28 +294,16 @@ impl LogFormat {
         let mut rows = Vec::with_capacity(text.len() / 8);
         let ids = self.has_message_ids();
         self.for_each_event(text, &mut |row| {
-            let mut push_range = |range: Option<&Range<usize>>| match range {
-                Some(range) => {
-                    rows.extend([(start + range.start) as u32, (start + range.end) as u32])
-                }
-                None => rows.extend([UNMATCHED; 2]),
-            };
-            [
-                Some(&row.full),
-                Some(&row.host),
-                row.clock.as_ref(),
-                Some(&row.description),
-            ]
-            .into_iter()
-            .for_each(&mut push_range);
+            let ends = [row.id(true), row.id(false)];
+            let parts = [
+                Some(row.full),
+                Some(row.host),
+                row.clock,
+                Some(row.description),
+            ];
+            push_offsets(&mut rows, start, parts);
             if ids {
-                let id = |sends| {
-                    row.message_id
-                        .as_ref()
-                        .filter(|(kind, _)| *kind == sends)
-                        .map(|(_, id)| id)
-                };
-                [id(true), id(false)].into_iter().for_each(&mut push_range);
+                push_offsets(&mut rows, start, ends);
             }
         });
         rows
@@ -373,7 +348,7 @@ impl LogFormat {
                 .for_each(on_event),
             LogFormat::Plain => {
                 let rows = lines
-                    .filter_map(|(offset, line)| parse_plain_line(line, offset))
+                    .filter_map(|(_, line)| parse_plain_line(text, line))
                     .collect();
                 without_vectors::skip_peers(text, rows).for_each(on_event)
             }
@@ -423,19 +398,12 @@ fn parse_one_line_event(line: &str, offset: usize) -> Option<EventRanges> {
     let host_end = line.find(' ')?;
     let end = host_end + 1 + line[host_end + 1..].find('}')? + 1;
     let description = line[end..].trim_start_matches([' ', '\t']);
-    let is_valid = host_end > 0
-        && line[host_end + 1..].starts_with('{')
-        && !description.is_empty()
-        && description.len() < line.len() - end;
-    (is_valid
-        && !description.starts_with(char::is_whitespace)
-        && !line[..host_end].contains(char::is_whitespace))
-    .then(|| EventRanges {
+    let start = line.len() - description.len();
+    let is_described = start > end && description.starts_with(|c: char| !c.is_whitespace());
+    is_described.then_some(EventRanges {
         full: offset..offset + line.len(),
-        host: offset..offset + host_end,
-        clock: Some(offset + host_end + 1..offset + end),
-        description: offset + line.len() - description.len()..offset + line.len(),
-        message_id: None,
+        description: offset + start..offset + line.len(),
+        ..parse_clock_line(&line[..end], offset)?
     })
 }
 

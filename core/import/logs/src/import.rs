@@ -8,7 +8,7 @@ mod tests;
 
 use crate::clockless::{Guess, ProcessRule, container_name};
 use crate::corrections::{Corrections, LinePart, ValueRule};
-use crate::format::{LogFormat, suggested_expression};
+use crate::format::{LogFormat, count_filled_lines, suggested_expression};
 use crate::read::lines::{Line, LogText, file_of, numbered_lines};
 use crate::read::printed_clocks::{self, Notation};
 use crate::read::{ParsedLog, clockless, read_with_format, table};
@@ -106,7 +106,7 @@ pub fn import_log(
             .for_each(receives::check_merges);
     }
     let lines_total = if best.lines.is_empty() {
-        text.lines().filter(|line| !line.trim().is_empty()).count()
+        count_filled_lines(text)
     } else {
         best.lines.len()
     };
@@ -183,16 +183,16 @@ fn read_with_clocks<'a>(source: &LogText<'a>) -> Option<Candidate<'a>> {
     let is_by_source = source.choices.first().is_some_and(|choice| {
         choice.has_several() && matches!(choice.rule, ProcessRule::File | ProcessRule::PREFIX)
     });
-    rules.extend(Vec::from_iter(
-        [
-            ProcessRule::Numbered,
-            ProcessRule::Position(1),
-            ProcessRule::After("terminal".into()),
-            ProcessRule::File,
-        ]
-        .into_iter()
-        .filter(|rule| !rules.contains(rule)),
-    ));
+    for rule in [
+        ProcessRule::Numbered,
+        ProcessRule::Position(1),
+        ProcessRule::After("terminal".into()),
+        ProcessRule::File,
+    ] {
+        if !rules.contains(&rule) {
+            rules.push(rule);
+        }
+    }
     if let Some(rule) = source.corrections.process_rule() {
         rules = vec![rule];
     } else if is_by_source || source.text.len() > SEARCHED_BYTES_MAX {

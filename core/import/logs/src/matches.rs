@@ -39,6 +39,16 @@ impl MatchOffsets<'_> {
     }
 }
 
+impl ExecutionMatches {
+    pub(super) fn new(label: &str, range: Range<usize>) -> Self {
+        Self {
+            label: label.into(),
+            range,
+            rows: Vec::new(),
+        }
+    }
+}
+
 impl LogMatches {
     /// The column of a group. Column 0 is the whole match.
     pub(super) fn column(&self, name: &str) -> Option<usize> {
@@ -55,5 +65,19 @@ impl LogMatches {
         part.rows
             .chunks_exact(2 * (self.groups.len() + 1))
             .map(MatchOffsets)
+    }
+}
+
+/// Appends ranges of a text that begins at `start` in the log.
+pub(super) fn push_offsets(
+    rows: &mut Vec<u32>,
+    start: usize,
+    ranges: impl IntoIterator<Item = Option<Range<usize>>>,
+) {
+    for range in ranges {
+        rows.extend(match range {
+            Some(range) => [(start + range.start) as u32, (start + range.end) as u32],
+            None => [UNMATCHED; 2],
+        });
     }
 }

@@ -17,7 +17,7 @@ pub use spans::has_spans;
 use self::builder::{ExecutionBuilder, RawEvent};
 use super::clockless::{ProcessChoice, ProcessRule};
 use super::field_names::{CLOCK, EVENT, HOST, RECEIVE, SEND};
-use super::format::{LogFormat, parse_separator};
+use super::format::{LogFormat, count_filled_lines, parse_separator};
 use super::matches::{ExecutionMatches, LogMatches};
 use super::regex::{LogParser, Regex};
 use lightcone_base::format::{shorten, with_thousands};
@@ -86,42 +86,18 @@ pub fn read_log(
     parser: &LogParser,
     delimiter: Option<&Regex>,
 ) -> ParsedLog {
-    let Some(delimiter) = delimiter else {
-        return match parser {
-            LogParser::Known(format) => read_with_format(text, first_line, *format),
-            LogParser::Groups { regex, groups } => {
-                let part = ExecutionMatches {
-                    range: 0..text.len(),
-                    rows: regex.match_offsets(text, 0, groups),
-                    ..ExecutionMatches::default()
-                };
-                read_matches(
-                    text,
-                    first_line,
-                    &LogMatches {
-                        groups: groups.clone(),
-                        parts: vec![part],
-                    },
-                )
+    let parts = delimiter.map(|delimiter| delimiter.split_executions(text));
+    match (parser, parts) {
+        (LogParser::Known(format), None) => read_with_format(text, first_line, *format),
+        (LogParser::Known(format), Some(parts)) => read_split_log(text, first_line, *format, parts),
+        (LogParser::Groups { regex, groups }, parts) => {
+            let mut parts = parts.unwrap_or_else(|| vec![ExecutionMatches::new("", 0..text.len())]);
+            for part in &mut parts {
+                part.rows =
+                    regex.match_offsets(&text[part.range.clone()], part.range.start, groups);
             }
-        };
-    };
-    let parts = delimiter.split_executions(text);
-    match parser {
-        LogParser::Known(format) => read_split_log(text, first_line, *format, parts),
-        LogParser::Groups { regex, groups } => {
-            let with_matches = |part: ExecutionMatches| ExecutionMatches {
-                rows: regex.match_offsets(&text[part.range.clone()], part.range.start, groups),
-                ..part
-            };
-            read_matches(
-                text,
-                first_line,
-                &LogMatches {
-                    groups: groups.clone(),
-                    parts: parts.into_iter().map(with_matches).collect(),
-                },
-            )
+            let groups = groups.clone();
+            read_matches(text, first_line, &LogMatches { groups, parts })
         }
     }
 }
@@ -137,11 +113,7 @@ pub fn read_with_format(text: &str, first_line: usize, format: LogFormat) -> Par
         let end = offset + piece.len();
         // In the log of a Maelstrom node, such a line is debugging output.
         if let Some(label) = parse_separator(piece).filter(|_| format != LogFormat::Maelstrom) {
-            parts.push(ExecutionMatches {
-                label: label.to_string(),
-                range: end..end,
-                rows: Vec::new(),
-            });
+            parts.push(ExecutionMatches::new(label, end..end));
         } else if let Some(part) = parts.last_mut() {
             part.range.end = end;
         }
@@ -222,11 +194,8 @@ pub fn read_matches(text: &str, first_line: usize, matches: &LogMatches) -> Pars
     let [host, clock, event, send, receive] =
         [HOST, CLOCK, EVENT, SEND, RECEIVE].map(|name| matches.column(name));
     let standard_columns = [host, clock, event, send, receive];
-    let extra_columns: Vec<(usize, &String)> = matches
-        .groups
-        .iter()
-        .enumerate()
-        .map(|(n, name)| (n + 1, name))
+    let extra_columns: Vec<(usize, &String)> = (1..)
+        .zip(&matches.groups)
         .filter(|(n, _)| !standard_columns.contains(&Some(*n)))
         .collect();
     for part in &matches.parts {
@@ -321,10 +290,7 @@ fn count_unmatched_lines(
         range.end = range.start + log_text[range.clone()].rfind('\n').unwrap_or(0);
     }
     let text = &log_text[range.clone()];
-    let unmatched = text
-        .split('\n')
-        .filter(|line| !line.trim().is_empty())
-        .count();
+    let unmatched = count_filled_lines(text);
     if unmatched == 0 {
         return;
     }

@@ -2,7 +2,7 @@
 
 use super::field_names::{EVENT, HOST};
 use super::format::{LogFormat, describe_unknown_log, suggested_expression};
-use super::matches::{ExecutionMatches, UNMATCHED};
+use super::matches::{ExecutionMatches, push_offsets};
 use std::fmt;
 
 /// Maximum length of an expression. Bounds the parser's recursion into nested groups.
@@ -51,40 +51,26 @@ impl Regex {
             .filter(|regex_match| !regex_match.range().is_empty())
         {
             let named = groups.iter().map(|name| regex_match.named_group(name));
-            for range in std::iter::once(Some(regex_match.range())).chain(named) {
-                let (from, to) = range.map_or((UNMATCHED, UNMATCHED), |r| {
-                    ((start + r.start) as u32, (start + r.end) as u32)
-                });
-                rows.extend([from, to]);
-            }
+            push_offsets(&mut rows, start, [Some(regex_match.range())]);
+            push_offsets(&mut rows, start, named);
         }
         rows
     }
 
     /// Splits a text at each match. The group `trace` names the following part.
     pub(super) fn split_executions(&self, text: &str) -> Vec<ExecutionMatches> {
-        let mut parts = vec![ExecutionMatches::default()];
-        for regex_match in self
+        let mut parts = Vec::new();
+        let (mut label, mut start) = ("", 0);
+        for delimiter in self
             .0
             .find_iter(text)
-            .filter(|regex_match| !regex_match.range().is_empty())
+            .filter(|found| !found.range().is_empty())
         {
-            let label = regex_match
-                .named_group("trace")
-                .map(|range| text[range].to_string())
-                .unwrap_or_default();
-            if let Some(part) = parts.last_mut() {
-                part.range.end = regex_match.start();
-            }
-            parts.push(ExecutionMatches {
-                label,
-                range: regex_match.end()..regex_match.end(),
-                rows: Vec::new(),
-            });
+            parts.push(ExecutionMatches::new(label, start..delimiter.start()));
+            label = &text[delimiter.named_group("trace").unwrap_or_default()];
+            start = delimiter.end();
         }
-        if let Some(part) = parts.last_mut() {
-            part.range.end = text.len();
-        }
+        parts.push(ExecutionMatches::new(label, start..text.len()));
         parts
     }
 }

@@ -57,9 +57,10 @@ fn check_remote_entries(
     is_increasing: bool,
 ) {
     let mut last: Vec<Option<&LogEvent>> = vec![None; host_events.len()];
-    let mut warnings = Vec::new();
     for event in &execution.events {
         let previous = last[event.host as usize].replace(event);
+        let mut report_error =
+            |message: &str| execution.impossible.push(Warning::new(event.line, message));
         for (host, entry) in event.clock.iter().filter(|(host, _)| *host != event.host) {
             if previous.is_some_and(|previous| previous.entry(host) >= entry) {
                 continue;
@@ -71,7 +72,7 @@ fn check_remote_entries(
                     "the entry for {other_host} is {entry}, but {other_host}'s own entry never \
                      exceeds {maximum}"
                 );
-                warnings.push(Warning::new(event.line, &message));
+                report_error(&message);
             } else if is_increasing {
                 let event_indices = &host_events[host as usize];
                 let last = event_indices
@@ -86,7 +87,7 @@ fn check_remote_entries(
                         "this event and event {entry} of {other_host} each claim to follow the \
                          other"
                     );
-                    warnings.push(Warning::new(event.line, &message));
+                    report_error(&message);
                     continue;
                 }
                 if let Some((third, minimum)) =
@@ -97,12 +98,11 @@ fn check_remote_entries(
                         "this event follows event {entry} of {other_host}; its entry for {third} \
                          must be at least {minimum}"
                     );
-                    warnings.push(Warning::new(event.line, &message));
+                    report_error(&message);
                 }
             }
         }
     }
-    execution.impossible.extend(warnings);
 }
 
 /// An entry for another host that decreases from `before` to `after`.

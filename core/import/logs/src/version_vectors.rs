@@ -38,11 +38,8 @@ pub(crate) fn counts_only_writes(execution: &Execution) -> bool {
         let previous = last[event.host as usize].replace(event);
         let grows =
             |host: u32| event.entry(host) > previous.map_or(0, |previous| previous.entry(host));
-        if event
-            .clock
-            .iter()
-            .any(|(host, _)| host != event.host && grows(host))
-        {
+        let learns = |(host, _)| host != event.host && grows(host);
+        if event.clock.iter().any(learns) {
             counts.add(grows(event.host), &event.text);
         }
     }
@@ -90,27 +87,20 @@ pub(crate) fn match_writes(execution: &mut Execution) {
     for (n, event) in (0..).zip(&execution.events) {
         let state = &mut states[event.host as usize];
         let known = |host: u32| state.get(&host).copied().unwrap_or(0);
-        let news = Vec::from_iter(
-            event
-                .clock
-                .iter()
-                .filter(|(host, entry)| *host != event.host && *entry > known(*host)),
-        );
+        let is_news = |&(host, entry): &(u32, u64)| host != event.host && entry > known(host);
+        let news = Vec::from_iter(event.clock.iter().filter(is_news));
         let sources = Vec::from_iter(
             news.iter()
                 .filter_map(|write| Some((*write, *writes.get(write)?))),
         );
-        let is_implied = |((host, entry), source): &((u32, u64), u32)| {
-            sources
+        for &((host, entry), source) in &sources {
+            let is_implied = sources
                 .iter()
-                .any(|(_, other)| other != source && clock_of(other).entry(*host) >= *entry)
-        };
-        execution.messages.extend(
-            sources
-                .iter()
-                .filter(|source| !is_implied(source))
-                .map(|(_, source)| (*source, n)),
-        );
+                .any(|(_, other)| *other != source && clock_of(other).entry(host) >= entry);
+            if !is_implied {
+                execution.messages.push((source, n));
+            }
+        }
         let is_write = writes.get(&(event.host, event.own_entry())) == Some(&n);
         let is_own_clock =
             is_write || !(prints_stamps && is_stamp(event) || event.clock.is_empty());
@@ -119,10 +109,8 @@ pub(crate) fn match_writes(execution: &mut Execution) {
             .find(|(host, entry)| is_own_clock && event.entry(**host) < **entry);
         let error = match fallen {
             Some((host, entry)) => {
-                let (name, other) = (
-                    &execution.hosts[event.host as usize],
-                    &execution.hosts[*host as usize],
-                );
+                let name = &execution.hosts[event.host as usize];
+                let other = &execution.hosts[*host as usize];
                 Some(format!(
                     "{name}'s entry for {other} falls below its previous value of {entry}"
                 ))
@@ -135,10 +123,8 @@ pub(crate) fn match_writes(execution: &mut Execution) {
             .impossible
             .extend(error.map(|error| Warning::new(event.line, &error)));
         for (host, entry) in event.clock.iter() {
-            state
-                .entry(host)
-                .and_modify(|known| *known = entry.max(*known))
-                .or_insert(entry);
+            let known = state.entry(host).or_default();
+            *known = entry.max(*known);
         }
     }
     for event in &mut execution.events {
@@ -199,8 +185,6 @@ fn check_write(
 }
 
 fn format_clock(clock: &VectorClock, host_count: usize) -> String {
-    format!(
-        "({})",
-        Vec::from_iter((0..host_count as u32).map(|host| clock.entry(host).to_string())).join(",")
-    )
+    let entries = (0..host_count as u32).map(|host| clock.entry(host).to_string());
+    format!("({})", Vec::from_iter(entries).join(","))
 }

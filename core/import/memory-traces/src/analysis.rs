@@ -438,16 +438,14 @@ impl TraceAnalysis {
         } else {
             CacheEvent::BusRd
         };
-        others.fold(OtherCopies::default(), |copies, p| {
+        let mut copies = OtherCopies::default();
+        for p in others {
             let state = self.bus.state(p, address);
-            let holders = copies.holders | u64::from(state.is_valid()) << p;
-            let flushes = lookup_transition(protocol, state, event)
+            copies.holders |= u64::from(state.is_valid()) << p;
+            copies.flushes |= lookup_transition(protocol, state, event)
                 .is_some_and(|entry| entry.does == CacheAction::Flush);
-            OtherCopies {
-                holders,
-                flushes: copies.flushes || flushes,
-            }
-        })
+        }
+        copies
     }
 
     fn miss_cause(&self, processor: usize, line: u64, address: u64) -> MissCause {
@@ -610,8 +608,8 @@ impl TraceAnalysis {
         };
         let before = states(&self.bus_at_cursor);
         let BusOutcome {
-            asked: first_transaction,
-            then: second_transaction,
+            asked,
+            then,
             evicted,
             from,
         } = self.bus_at_cursor.serve(access);
@@ -626,8 +624,8 @@ impl TraceAnalysis {
             line: self.geometry.base_address(line),
             set: self.geometry.set(line),
             course: self.outcomes[index],
-            asked: first_transaction,
-            then: second_transaction,
+            asked,
+            then,
             from,
             evicted: evicted.map(|(line, state)| (self.geometry.base_address(line), state)),
             changes: changes

@@ -326,35 +326,23 @@ impl TraceReader {
         let address = parsed.ok_or_else(|| {
             format!("expected a {base} address of at most 64 bits, found {address:?}")
         })?;
-        let read = Access {
-            processor,
-            write: false,
-            address,
-            escape: None,
+        let mut emit = |write, escape| {
+            on_access(Access {
+                processor,
+                write,
+                address,
+                escape,
+            })
         };
         match label {
-            AccessLabel::Read => on_access(read),
-            AccessLabel::Write => on_access(Access {
-                write: true,
-                ..read
-            }),
-            AccessLabel::Modify => [
-                read,
-                Access {
-                    write: true,
-                    ..read
-                },
-            ]
-            .into_iter()
-            .for_each(on_access),
-            AccessLabel::Misc => on_access(Access {
-                escape: Some(DineroEscape::Misc),
-                ..read
-            }),
-            AccessLabel::Flush => on_access(Access {
-                escape: Some(DineroEscape::Flush),
-                ..read
-            }),
+            AccessLabel::Read => emit(false, None),
+            AccessLabel::Write => emit(true, None),
+            AccessLabel::Modify => {
+                emit(false, None);
+                emit(true, None);
+            }
+            AccessLabel::Misc => emit(false, Some(DineroEscape::Misc)),
+            AccessLabel::Flush => emit(false, Some(DineroEscape::Flush)),
         }
         Ok(())
     }
@@ -413,13 +401,9 @@ static HEX_DIGIT_VALUES: [u8; 256] = {
     let mut table = [16; 256];
     let mut byte = 0;
     while byte < 256 {
-        let b = byte as u8;
-        table[byte] = match b {
-            b'0'..=b'9' => b - b'0',
-            b'a'..=b'f' => b - b'a' + 10,
-            b'A'..=b'F' => b - b'A' + 10,
-            _ => 16,
-        };
+        if let Some(value) = (byte as u8 as char).to_digit(16) {
+            table[byte] = value as u8;
+        }
         byte += 1;
     }
     table

@@ -39,16 +39,8 @@ impl TransitiveRelation {
 
     /// All predecessors of `n`.
     pub(super) fn predecessors(&self, n: usize) -> Vec<usize> {
-        let bits = |(word, bits): (usize, &u64)| {
-            let bits = *bits;
-            (0..64)
-                .filter(move |bit| bits & (1 << bit) != 0)
-                .map(move |bit| word * 64 + bit)
-        };
-        self.predecessor_bits[n]
-            .iter()
-            .enumerate()
-            .flat_map(bits)
+        (0..self.predecessor_bits.len())
+            .filter(|&other| self.precedes(other, n))
             .collect()
     }
 }

@@ -26,40 +26,37 @@ impl Lock {
     /// The index of a process's grant with this token. Without an exact match, `None` matches any
     /// token.
     fn holder_index(&self, process: &str, token: Option<u64>) -> Option<usize> {
-        let is_own = |h: &&Holder| *h.process == *process;
         let exact = |h: &Holder| *h.process == *process && h.token == token;
-        let loose = |h: &Holder| is_own(&h) && (h.token.is_none() || token.is_none());
+        let loose = |h: &Holder| *h.process == *process && (h.token.is_none() || token.is_none());
         self.holders
             .iter()
             .position(exact)
             .or_else(|| self.holders.iter().position(loose))
     }
 
-    fn acquire(&mut self, process: &Rc<str>, mode: LockMode, token: Option<u64>) -> Option<()> {
-        let existing = self.holder_index(process, token).filter(|&index| {
+    /// Returns false if the grant is impossible.
+    fn acquire(&mut self, process: &Rc<str>, mode: LockMode, token: Option<u64>) -> bool {
+        let is_reentry = self.holder_index(process, token).is_some_and(|index| {
             let held = &self.holders[index];
             (held.mode == LockMode::Exclusive || mode == LockMode::Shared)
                 && (held.token == token || token.is_none())
         });
-        if existing.is_some() {
-            return Some(());
+        if is_reentry {
+            return true;
         }
         // An upgrade replaces the process's shared grant.
         let upgrades = |h: &Holder| {
             h.process == *process && h.mode == LockMode::Shared && mode == LockMode::Exclusive
         };
-        let is_compatible = |h: &Holder| {
-            h.mode == LockMode::Shared && mode == LockMode::Shared
-                || upgrades(h)
-                || has_unknown_token(h, process)
-        };
-        if !self.holders.iter().all(is_compatible)
-            || token.is_some_and(|token| token <= self.highest_token)
-        {
-            return None;
+        // This reply may reveal the token of a grant whose own reply was lost.
+        let is_replaced = |h: &Holder| upgrades(h) || h.process == *process && h.token.is_none();
+        let is_compatible =
+            |h: &Holder| h.mode == LockMode::Shared && mode == LockMode::Shared || is_replaced(h);
+        let is_stale = token.is_some_and(|token| token <= self.highest_token);
+        if is_stale || !self.holders.iter().all(is_compatible) {
+            return false;
         }
-        self.holders
-            .retain(|h| !upgrades(h) && !has_unknown_token(h, process));
+        self.holders.retain(|h| !is_replaced(h));
         self.holders.push(Holder {
             process: Rc::clone(process),
             mode,
@@ -67,7 +64,7 @@ impl Lock {
         });
         self.holders.sort();
         self.highest_token = token.unwrap_or(self.highest_token);
-        Some(())
+        true
     }
 
     /// Removes a grant. Returns false if there is none.
@@ -77,11 +74,6 @@ impl Lock {
             .map(|index| self.holders.remove(index))
             .is_some()
     }
-}
-
-/// Whether `held` is a grant to `process` with an unknown token, which a later reply may reveal.
-fn has_unknown_token(held: &Holder, process: &Rc<str>) -> bool {
-    held.process == *process && held.token.is_none()
 }
 
 /// Locks by name, and counters.
@@ -97,41 +89,43 @@ impl LockTable {
         let (key, process) = (&operation.key, &operation.process);
         let mut next = self.clone();
         let mut lock = next.locks.remove(key).unwrap_or_default();
-        match &operation.call {
-            Call::Acquire(mode, token) => lock.acquire(process, *mode, *token)?,
+        let is_legal = match operation.call {
+            Call::Acquire(mode, token) => lock.acquire(process, mode, token),
             // A nested release: the process still holds the lock.
-            Call::Release(token, hold_count) if *hold_count > 0 => {
-                lock.holder_index(process, *token).map(|_| ())?
-            }
-            Call::Release(token, _) => {
+            Call::Release(token, 1..) => lock.holder_index(process, token).is_some(),
+            Call::Release(token, 0) => {
                 let expired = token.is_some_and(|token| lock.expired_tokens.contains(&token));
-                (lock.release(process, *token) || expired).then_some(())?;
+                lock.release(process, token) || expired
             }
-            Call::NotHeld => lock.holder_index(process, None).is_none().then_some(())?,
+            Call::NotHeld => lock.holder_index(process, None).is_none(),
             Call::Expire(token) => {
-                lock.release(process, *token);
+                lock.release(process, token);
                 lock.expired_tokens.extend(token);
+                true
             }
-            Call::Table(held, hidden) => self.matches_snapshot(held, hidden).then_some(())?,
+            Call::Table(ref held, ref hidden) => self.matches_snapshot(held, hidden),
             Call::Increment(value) => {
                 let current = next.counters.remove(key);
-                let incremented = current.map_or(*value, |current| current.checked_add(1));
-                (value.is_none() || *value == incremented).then_some(())?;
-                incremented.map(|incremented| next.counters.insert(key.clone(), incremented));
+                let incremented = current.map_or(value, |current| current.checked_add(1));
+                if let Some(incremented) = incremented {
+                    next.counters.insert(key.clone(), incremented);
+                }
+                value.is_none() || value == incremented
             }
             Call::Counter(value) => {
-                next.counters
-                    .insert(key.clone(), *value)
-                    .is_none_or(|current| current == *value)
-                    .then_some(())?;
+                let current = next.counters.insert(key.clone(), value);
+                current.is_none_or(|current| current == value)
             }
-            Call::Lost => drop(next.counters.remove(key)),
-            _ => return None,
-        }
+            Call::Lost => {
+                next.counters.remove(key);
+                true
+            }
+            _ => false,
+        };
         if lock != Lock::default() {
             next.locks.insert(key.clone(), lock);
         }
-        Some(next)
+        is_legal.then_some(next)
     }
 
     /// Whether `held` matches the lock table, ignoring `hidden` locks.
@@ -144,11 +138,10 @@ impl LockTable {
             .filter(|h| is_visible(&h.process, Some(&h.resource)))
             .collect();
         for (resource, lock) in &self.locks {
-            for holder in lock
-                .holders
-                .iter()
-                .filter(|h| is_visible(&h.process, resource.as_deref()))
-            {
+            for holder in &lock.holders {
+                if !is_visible(&holder.process, resource.as_deref()) {
+                    continue;
+                }
                 let same = |h: &HeldLock| {
                     Some(&h.resource) == resource.as_ref()
                         && h.process == holder.process
@@ -193,22 +186,17 @@ impl LockTable {
 
 /// Describes a lock's holders; `None` if it is free.
 fn describe_holders(name: Option<&str>, lock: &Lock) -> Option<String> {
-    let holders: Vec<String> = lock
-        .holders
-        .iter()
-        .map(|h| {
-            let mode_text = if h.mode == LockMode::Shared {
-                " in shared mode"
-            } else {
-                ""
-            };
-            let token = h
-                .token
-                .map(|t| format!(" with token {t}"))
-                .unwrap_or_default();
-            format!("{}{mode_text}{token}", h.process)
-        })
-        .collect();
+    let mut holders = Vec::new();
+    for holder in &lock.holders {
+        let mut text = holder.process.to_string();
+        if holder.mode == LockMode::Shared {
+            text += " in shared mode";
+        }
+        if let Some(token) = holder.token {
+            text += &format!(" with token {token}");
+        }
+        holders.push(text);
+    }
     let name = name.map(|name| format!("{name} ")).unwrap_or_default();
     (!holders.is_empty()).then(|| format!("{name}held by {}", holders.join(" and ")))
 }

@@ -99,7 +99,8 @@ fn grows_into(stored: &Value, observed: &Value) -> bool {
     }
 }
 
-pub(super) fn may_lead_to(operation: &Operation, read: &Operation) -> bool {
+/// Whether the read could have seen the operation's value, possibly after appends.
+pub(crate) fn may_lead_to(operation: &Operation, read: &Operation) -> bool {
     match (&operation.call, &read.call) {
         (Call::Write(value) | Call::Cas(_, value), Call::Read(observed)) => {
             operation.key == read.key && grows_into(value, observed)

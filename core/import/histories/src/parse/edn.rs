@@ -15,12 +15,11 @@ use clojure_reader::error::Code;
 pub(super) fn parse(text: &str, model: Model) -> Result<History, LineError> {
     let text = &preprocess(text)?;
     let mut reader = EdnReader {
-        text,
-        offset: 0,
+        rest: text,
         line: 1,
     };
     reader.skip_whitespace();
-    let closing = match reader.rest().chars().next() {
+    let closing = match reader.rest.chars().next() {
         Some('[') => Some(']'),
         Some('(') => Some(')'),
         _ => None,
@@ -37,43 +36,33 @@ pub(super) fn parse(text: &str, model: Model) -> Result<History, LineError> {
 /// The first value in a line of another format.
 pub(super) fn parse_first_value(text: &str, line: usize) -> Result<RawValue, LineError> {
     let text = &preprocess(text).map_err(|e| LineError::new(line, e.what))?;
-    EdnReader {
-        text,
-        offset: 0,
-        line,
-    }
-    .next_value()
+    EdnReader { rest: text, line }.next_value()
 }
 
 struct EdnReader<'a> {
-    text: &'a str,
-    offset: usize,
+    rest: &'a str,
     line: usize,
 }
 
-impl<'a> EdnReader<'a> {
-    fn rest(&self) -> &'a str {
-        &self.text[self.offset..]
-    }
-
+impl EdnReader<'_> {
     fn advance(&mut self, bytes: usize) {
-        self.line += self.rest()[..bytes].matches('\n').count();
-        self.offset += bytes;
+        self.line += self.rest[..bytes].matches('\n').count();
+        self.rest = &self.rest[bytes..];
     }
 
     /// Skips white space, commas and comments.
     fn skip_whitespace(&mut self) {
         loop {
-            let rest = self.rest();
+            let rest = self.rest;
             let blank = rest.len()
                 - rest
                     .trim_start_matches(|c: char| c.is_whitespace() || c == ',')
                     .len();
             self.advance(blank);
-            if !self.rest().starts_with(';') {
+            if !self.rest.starts_with(';') {
                 return;
             }
-            let comment = self.rest().find('\n').unwrap_or(self.rest().len());
+            let comment = self.rest.find('\n').unwrap_or(self.rest.len());
             self.advance(comment);
         }
     }
@@ -82,7 +71,7 @@ impl<'a> EdnReader<'a> {
     fn next_event(&mut self, closing: Option<char>) -> Result<Option<JepsenEvent>, LineError> {
         self.skip_whitespace();
         let line = self.line;
-        match (self.rest().chars().next(), closing) {
+        match (self.rest.chars().next(), closing) {
             (None, None) => Ok(None),
             (None, Some(end)) => Err(LineError::new(
                 line,
@@ -91,7 +80,7 @@ impl<'a> EdnReader<'a> {
             (next, _) if next == closing => {
                 self.advance(1);
                 self.skip_whitespace();
-                if self.rest().is_empty() {
+                if self.rest.is_empty() {
                     Ok(None)
                 } else {
                     Err(LineError::new(
@@ -111,7 +100,7 @@ impl<'a> EdnReader<'a> {
     }
 
     fn next_value(&mut self) -> Result<RawValue, LineError> {
-        let rest = self.rest();
+        let rest = self.rest;
         match edn::read(rest) {
             Ok((value, after)) => {
                 self.advance(rest.len() - after.len());

@@ -52,7 +52,7 @@ impl JepsenEvent {
         let Some(process) = map.get("process") else {
             return error("the key :process is missing".into());
         };
-        let Some(kind) = map.get("type").and_then(RawValue::as_str) else {
+        let Some(kind) = map.str_at("type") else {
             return error("the key :type is missing or is not a keyword".into());
         };
         let phase = match kind.trim_start_matches(':') {
@@ -73,7 +73,7 @@ impl JepsenEvent {
         let Some(process) = process.to_name() else {
             return error(":process: expected a number or a name".into());
         };
-        let f = match map.get("f").and_then(RawValue::as_str) {
+        let f = match map.str_at("f") {
             Some(f) => f.trim_start_matches(':'),
             None if nemesis => "",
             None => return error("the key :f is missing or is not a keyword".into()),
@@ -91,10 +91,7 @@ impl JepsenEvent {
         Ok(JepsenEvent {
             line,
             // Jepsen's times are in nanoseconds.
-            at_us: map
-                .get("time")
-                .and_then(RawValue::as_u64)
-                .map(|ns| ns / 1_000),
+            at_us: map.u64_at("time").map(|ns| ns / 1_000),
             process: process.into(),
             phase,
             function: f.into(),
@@ -105,7 +102,7 @@ impl JepsenEvent {
                 .find_map(|key| map.get(key))
                 .and_then(RawValue::as_str)
                 .map(Into::into),
-            token: map.get("token").and_then(RawValue::as_u64),
+            token: map.u64_at("token"),
             is_nemesis: nemesis,
             is_final: map
                 .get("final?")
@@ -115,6 +112,12 @@ impl JepsenEvent {
 
     fn error<T>(&self, message: String) -> Result<T, LineError> {
         Err(LineError::new(self.line, message))
+    }
+
+    fn unexpected_value(&self, function: &str, expected: &str) -> LineError {
+        let found = excerpt(&self.value.canonical_text());
+        let message = format!(":value of :{function}: expected {expected}, found {found}");
+        LineError::new(self.line, message)
     }
 
     /// Splits a `[key value]` pair into `key` and `value`.
@@ -146,21 +149,11 @@ impl JepsenEvent {
             "delete" | "del" | "remove" => Call::Write(Value::Nil),
             "cas" | "compare-and-set" => match self.value.as_list() {
                 Some([from, to]) => Call::Cas(from.to_value(), to.to_value()),
-                _ => {
-                    let found = excerpt(&self.value.canonical_text());
-                    return self.error(format!(
-                        ":value of :cas: expected [expected new], found {found}"
-                    ));
-                }
+                _ => return Err(self.unexpected_value("cas", "[expected new]")),
             },
             "append" => match &self.value {
                 RawValue::Text(text) => Call::Append(text.as_str().into()),
-                other => {
-                    let found = excerpt(&other.canonical_text());
-                    return self.error(format!(
-                        ":value of :append: expected a string, found {found}"
-                    ));
-                }
+                _ => return Err(self.unexpected_value("append", "a string")),
             },
             "txn" => self.parse_transaction()?,
             "enqueue" | "enq" if self.value == RawValue::Nil => {
@@ -473,22 +466,20 @@ fn complete_operation(
     let Some(operation) = slot else { return Ok(()) };
     operation.returned = Some(position);
     operation.key = event.key.clone().or(operation.key.take());
-    match &operation.call {
-        Call::Read(_) | Call::Txn(_) | Call::Dequeue(_) | Call::Acquire(..) | Call::Release(..) => {
-            let result = event.parse_call(model)?;
-            operation.call = match (&operation.call, result) {
-                // The return may omit the lock mode or the released token.
-                (Call::Acquire(mode, _), Call::Acquire(_, token)) => Call::Acquire(*mode, token),
-                (Call::Release(called_token, _), Call::Release(token, hold_count)) => {
-                    Call::Release(token.or(*called_token), hold_count)
-                }
-                (_, result) => result,
-            };
+    operation.call = match operation.call {
+        // The return may omit the lock mode or the released token.
+        Call::Acquire(mode, _) => {
+            event.lock_mode()?;
+            Call::Acquire(mode, event.fencing_token())
         }
-        Call::ReadSet { .. } | Call::ReadSum { .. } | Call::Generate(_) => {
-            operation.call = event.parse_call(model)?
-        }
-        _ => {}
-    }
+        Call::Release(called_token, _) => Call::Release(event.fencing_token().or(called_token), 0),
+        Call::Read(_)
+        | Call::Txn(_)
+        | Call::Dequeue(_)
+        | Call::ReadSet { .. }
+        | Call::ReadSum { .. }
+        | Call::Generate(_) => event.parse_call(model)?,
+        _ => return Ok(()),
+    };
     Ok(())
 }

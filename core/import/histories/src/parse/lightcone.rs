@@ -42,14 +42,14 @@ impl<'a> RecordLine<'a> {
     }
 
     fn string_field(&self, key: &str) -> Result<&'a str, LineError> {
-        match self.record.get(key).and_then(RawValue::as_str) {
+        match self.record.str_at(key) {
             Some(word) => Ok(word),
             None => self.error(format!("the key \"{key}\" is missing or is not a string")),
         }
     }
 
     fn operation_id(&self) -> Result<u64, LineError> {
-        match self.record.get("operation").and_then(RawValue::as_u64) {
+        match self.record.u64_at("operation") {
             Some(number) => Ok(number),
             None => self.error("the key \"operation\" is missing or is not a whole number"),
         }
@@ -72,14 +72,13 @@ impl<'a> RecordLine<'a> {
         HistoryPosition {
             place: index,
             line: self.number,
-            at_us: self.record.get("at_us").and_then(RawValue::as_u64),
+            at_us: self.record.u64_at("at_us"),
         }
     }
 }
 
 /// Builds a history from parsed records and their line numbers.
 pub(super) fn parse(lines: &[(usize, RawValue)], model: Model) -> Result<History, LineError> {
-    let empty = RawValue::Map(Vec::new());
     let mut calls: Vec<OpenCall<'_>> = Vec::new();
     let mut call_indices: BTreeMap<u64, usize> = BTreeMap::new();
     let mut operations: Vec<Operation> = Vec::new();
@@ -87,13 +86,13 @@ pub(super) fn parse(lines: &[(usize, RawValue)], model: Model) -> Result<History
         let line = RecordLine {
             number: *line,
             record,
-            data: record.get("data").unwrap_or(&empty),
+            data: record.get("data").unwrap_or(&RawValue::Nil),
         };
         let position = line.position(2 * n);
         line.check_spelling(record, &["data"])?;
         match line.string_field("type")? {
             "invoke" => {
-                let Some(op) = line.data.get("op").and_then(RawValue::as_str) else {
+                let Some(op) = line.data.str_at("op") else {
                     return line.error("data: the key \"op\" is missing or is not a string");
                 };
                 if call_indices
@@ -102,7 +101,7 @@ pub(super) fn parse(lines: &[(usize, RawValue)], model: Model) -> Result<History
                 {
                     return line.error("this operation has already been called");
                 }
-                let args = line.data.get("args").unwrap_or(&empty);
+                let args = line.data.get("args").unwrap_or(&RawValue::Nil);
                 line.check_spelling(line.data, &["args"])?;
                 if matches!(op, "get" | "read" | "put" | "write" | "delete") {
                     line.check_spelling(args, &["key", "value"])?;
@@ -118,8 +117,7 @@ pub(super) fn parse(lines: &[(usize, RawValue)], model: Model) -> Result<History
                     }
                     _ => line.string_field("process")?.into(),
                 };
-                let is_register =
-                    line.data.get("model").and_then(RawValue::as_str) == Some("register");
+                let is_register = line.data.str_at("model") == Some("register");
                 calls.push(OpenCall {
                     process,
                     op: op.into(),
@@ -142,8 +140,7 @@ pub(super) fn parse(lines: &[(usize, RawValue)], model: Model) -> Result<History
                 // An unknown operation is left out, so a misspelt one must not pass for it.
                 if let Some(op) = line
                     .data
-                    .get("op")
-                    .and_then(RawValue::as_str)
+                    .str_at("op")
                     .filter(|op| is_misspelling(op, &open_call.op))
                 {
                     let (call, op, call_line) =
@@ -155,13 +152,7 @@ pub(super) fn parse(lines: &[(usize, RawValue)], model: Model) -> Result<History
                 open_call.reply = Some((position, line.data));
             }
             "start" => {
-                let reply = Some((
-                    HistoryPosition {
-                        place: position.place + 1,
-                        ..position
-                    },
-                    line.data,
-                ));
+                let reply = Some((position.just_after(), line.data));
                 calls.push(OpenCall {
                     process: START_PROCESS.into(),
                     op: "write".into(),
@@ -195,12 +186,9 @@ fn expiry_operation(
     Ok(Operation {
         process: line.string_field("process")?.into(),
         key: Some(resource.into()),
-        call: Call::Expire(line.data.get("token").and_then(RawValue::as_u64)),
+        call: Call::Expire(line.data.u64_at("token")),
         invoked: position,
-        returned: Some(HistoryPosition {
-            place: position.place + 1,
-            ..position
-        }),
+        returned: Some(position.just_after()),
         write: None,
     })
 }
@@ -216,14 +204,11 @@ fn build_history(
         .filter(|h| h.op == "work")
         .flat_map(OpenCall::hidden_locks)
         .collect();
-    let mut batches: Vec<IncrementBatch> = Vec::new();
+    let mut batches = Vec::new();
     let mut unclaimed = queue::UnclaimedIds::from_calls(calls);
     for open_call in calls {
         if model == Model::Lock && open_call.op == "increment" && open_call.repeat_count() != 1 {
-            batches.push(IncrementBatch {
-                invoked: open_call.invoked,
-                returned: open_call.reply.map(|(position, _)| position),
-            });
+            batches.push(open_call);
             continue;
         }
         if model != Model::Lock && open_call.op == "access" {
@@ -241,14 +226,13 @@ fn build_history(
                 operations.push(*operation)
             }
             Conversion::Converted(_) | Conversion::Unsupported => {
-                drop(unsupported.insert(&open_call.op))
+                unsupported.insert(&open_call.op);
             }
             Conversion::Skipped => {}
         }
     }
-    let has_no_batches = batches.is_empty();
-    remove_overlapping_counter_ops(&mut operations, batches);
-    if !has_no_batches && operations.iter().all(|o| o.call == Call::Lost) {
+    remove_overlapping_counter_ops(&mut operations, &batches);
+    if !batches.is_empty() && operations.iter().all(|o| o.call == Call::Lost) {
         let message = "a repeated increment cannot be checked as one operation; request each \
                        increment separately";
         return Err(LineError::new(
@@ -273,7 +257,7 @@ fn build_history(
         )
     };
     let mut notes: Vec<String> = unsupported.iter().map(skip_warning).collect();
-    if !has_no_batches {
+    if !batches.is_empty() {
         notes.push("counter operations that overlap a repeated increment were not checked".into());
     }
     Ok(History {
@@ -284,25 +268,13 @@ fn build_history(
     })
 }
 
-/// One request for several increments, whose individual times are unknown.
-struct IncrementBatch {
-    invoked: HistoryPosition,
-    returned: Option<HistoryPosition>,
-}
-
-/// Removes the counter operations that overlap a batch. Earlier and later operations are still
-/// checked.
-fn remove_overlapping_counter_ops(
-    operations: &mut Vec<Operation>,
-    mut batches: Vec<IncrementBatch>,
-) {
+/// Removes the counter operations that overlap a batch: one request for several increments, whose
+/// individual times are unknown. Earlier and later operations are still checked.
+fn remove_overlapping_counter_ops(operations: &mut Vec<Operation>, batches: &[&OpenCall<'_>]) {
     let name: Rc<str> = COUNTER_KEY.into();
-    batches.sort_by_key(|batch| batch.invoked.place);
-    for IncrementBatch {
-        invoked: mut from,
-        returned: mut to,
-    } in batches
-    {
+    for batch in batches {
+        let mut from = batch.invoked;
+        let mut to = batch.reply.map(|(position, _)| position);
         let overlaps = |o: &Operation, from: HistoryPosition, to: Option<HistoryPosition>| {
             let ends_after_start = o
                 .returned
@@ -329,10 +301,7 @@ fn remove_overlapping_counter_ops(
             key: Some(Rc::clone(&name)),
             call: Call::Lost,
             invoked: to,
-            returned: Some(HistoryPosition {
-                place: to.place + 1,
-                ..to
-            }),
+            returned: Some(to.just_after()),
             write: None,
         }));
     }
@@ -349,9 +318,7 @@ enum Conversion {
 
 impl OpenCall<'_> {
     fn reply_or_argument(&self, key: &str) -> Option<&RawValue> {
-        self.reply
-            .and_then(|(_, data)| data.get(key))
-            .or_else(|| self.args.get(key))
+        self.reply_field(key).or_else(|| self.args.get(key))
     }
 
     fn reply_field(&self, key: &str) -> Option<&RawValue> {
@@ -375,10 +342,7 @@ impl OpenCall<'_> {
     }
 
     fn repeat_count(&self) -> u64 {
-        self.args
-            .get("times")
-            .and_then(RawValue::as_u64)
-            .unwrap_or(1)
+        self.args.u64_at("times").unwrap_or(1)
     }
 
     /// Builds the operation. Unless its outcome is `outcome_known`, it counts as never having
@@ -462,12 +426,11 @@ impl OpenCall<'_> {
                     .iter()
                     .find_map(|key| self.reply_or_argument(key))
                     .and_then(RawValue::as_str);
-                let mode = if mode == Some("shared") {
-                    LockMode::Shared
-                } else {
-                    LockMode::Exclusive
-                };
-                self.build_operation(resource, Call::Acquire(mode, token), result == "granted")
+                self.build_operation(
+                    resource,
+                    Call::Acquire(lock_mode(mode), token),
+                    result == "granted",
+                )
             }
             // A client may answer this locally, while the service still holds its lock.
             "release" | "unlock" if result == "not-held" && self.reply_field("ok").is_some() => {
@@ -542,18 +505,20 @@ fn parse_lock_table(locks: &[RawValue]) -> Vec<HeldLock> {
             let Some(process) = holder.get("client_id").and_then(RawValue::to_name) else {
                 continue;
             };
-            let shared = holder.get("lock_type").and_then(RawValue::as_str) == Some("shared");
             held.push(HeldLock {
                 resource: Rc::clone(&resource),
                 process: process.into(),
-                mode: if shared {
-                    LockMode::Shared
-                } else {
-                    LockMode::Exclusive
-                },
-                token: holder.get("token").and_then(RawValue::as_u64),
+                mode: lock_mode(holder.str_at("lock_type")),
+                token: holder.u64_at("token"),
             });
         }
     }
     held
+}
+
+fn lock_mode(name: Option<&str>) -> LockMode {
+    match name {
+        Some("shared") => LockMode::Shared,
+        _ => LockMode::Exclusive,
+    }
 }

@@ -20,6 +20,14 @@ pub(super) enum RawValue {
 }
 
 impl RawValue {
+    pub(super) fn str_at(&self, key: &str) -> Option<&str> {
+        self.get(key)?.as_str()
+    }
+
+    pub(super) fn u64_at(&self, key: &str) -> Option<u64> {
+        self.get(key)?.as_u64()
+    }
+
     pub(super) fn from_json(doc: &JsonValue<'_>) -> Result<RawValue, InputError> {
         // Checks the depth, too.
         let payload = doc.payload()?;

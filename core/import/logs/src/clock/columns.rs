@@ -9,6 +9,13 @@ pub(crate) struct ListClockEvent<'a> {
     pub(crate) counters: &'a [u64],
 }
 
+impl<'a> ListClockEvent<'a> {
+    pub(crate) fn own_counter(self, columns: &BTreeMap<&str, usize>) -> Option<(&'a str, u64)> {
+        let column = *columns.get(self.host)?;
+        Some((self.host, *self.counters.get(column)?))
+    }
+}
+
 /// Measures how well the hosts' own counters tick: 2 points for each step of one, and 1 point for
 /// each larger step.
 pub(crate) fn tick_score<'a>(own_counters: impl Iterator<Item = (&'a str, u64)>) -> usize {
@@ -62,9 +69,9 @@ pub(crate) fn assign_columns<'a>(
             .range(..width)
             .map(|(column, host)| (*host, *column))
             .collect();
-        let own = events.iter().filter_map(|event| {
-            Some((event.host, *event.counters.get(*columns.get(event.host)?)?))
-        });
+        let own = events
+            .iter()
+            .filter_map(|event| event.own_counter(&columns));
         let score = tick_score(own);
         (columns, score)
     });

@@ -63,19 +63,17 @@ pub(crate) fn read_message_end(text: &str, host: u32, names: &HostNames) -> Opti
         return None;
     }
     let (mut kind, id) = (sentence.kind(verb), sentence.id());
+    let has_word = |fits: fn(&str) -> bool| sentence.tokens.iter().any(|token| fits(token.text));
     // "Requests a vote" sends no vote.
     if verb.is_none()
         && kind.to_lowercase().starts_with("vote")
-        && sentence
-            .tokens
-            .iter()
-            .any(|token| ASKING_VERBS.contains(token.text))
+        && has_word(|word| ASKING_VERBS.contains(word))
     {
         kind = "vote request".into();
     }
     let is_explicit = verb.is_some() && peer.is_some();
-    let is_broadcast = sentence.tokens.iter().any(|token| {
-        BROADCAST_TARGETS.contains(token.text) || Words("broadcast multicast").starts(token.text)
+    let is_broadcast = has_word(|word| {
+        BROADCAST_TARGETS.contains(word) || Words("broadcast multicast").starts(word)
     });
     (peer.is_some() || id.is_some() || !kind.is_empty()).then_some(MessageEnd {
         is_send,
@@ -89,6 +87,10 @@ pub(crate) fn read_message_end(text: &str, host: u32, names: &HostNames) -> Opti
 
 /// Whether it is a send, the other host, and the position of the verb.
 type Direction = (bool, Option<u32>, Option<usize>);
+
+fn is_preposition(token: &Token<'_>) -> bool {
+    token.is("to") || token.is("from")
+}
 
 impl Sentence<'_> {
     /// As in `S1 -> S2 heartbeat`, of which the text has everything after "S1".
@@ -107,10 +109,8 @@ impl Sentence<'_> {
             .at_start(&self.tokens[at..])
             .map(|(host, _)| host);
         let left = (1..=at.min(2)).rev().find_map(|length| {
-            self.names
-                .at_start(&self.tokens[at - length..at])
-                .filter(|found| found.1 == length)
-                .map(|(host, _)| host)
+            let (host, name_length) = self.names.at_start(&self.tokens[at - length..at])?;
+            (name_length == length).then_some(host)
         });
         // A change such as "index 0->1" has a word before it that is no host.
         let is_value =
@@ -133,11 +133,7 @@ impl Sentence<'_> {
 
     /// Whether the message was only planned, or failed.
     fn is_negated(&self) -> bool {
-        let preposition = || {
-            self.tokens
-                .iter()
-                .position(|token| token.is("to") || token.is("from"))
-        };
+        let preposition = || self.tokens.iter().position(is_preposition);
         let end = self
             .verb()
             .map(|(at, _)| at)
@@ -158,28 +154,27 @@ impl Sentence<'_> {
         (0..end).any(is_negation) || has_no_object || has_failed && !is_receive
     }
 
+    /// The host that is named before the verb, unless it follows a preposition.
+    fn subject(&self, verb: usize) -> Option<u32> {
+        for start in 0..verb {
+            if let Some((host, _)) = self.names.at_start(&self.tokens[start..verb])
+                && (start == 0 || is_process_noun(self.tokens[start].text))
+            {
+                let is_object = self.tokens[..start].last().is_some_and(is_preposition);
+                return (!is_object).then_some(host);
+            }
+        }
+        None
+    }
+
     fn by_words(&self) -> Option<Direction> {
         let Some((at, is_send)) = self.verb() else {
             return self.without_verb();
         };
         let is_other = |host: u32| host != self.host;
         // As in "S2 sent a heartbeat", written by S1.
-        let subject = (0..at).find_map(|start| {
-            self.names
-                .at_start(&self.tokens[start..at])
-                .filter(|_| start == 0 || is_process_noun(self.tokens[start].text))
-                .map(|(host, _)| (start, host))
-        });
-        let subject = subject.filter(|(start, _)| {
-            !self.tokens[..*start]
-                .last()
-                .is_some_and(|word| word.is("to") || word.is("from"))
-        });
-        if subject
-            .map(|(_, host)| host)
-            .or_else(|| self.peer_after("by", false))
-            .is_some_and(is_other)
-        {
+        let actor = self.subject(at).or_else(|| self.peer_after("by", false));
+        if actor.is_some_and(is_other) {
             return None;
         }
         let (to, from) = (self.peer_after("to", true), self.peer_after("from", true));
@@ -213,9 +208,9 @@ impl Sentence<'_> {
         let first = words.first()?.text;
         let names_message =
             |pair: &[Token<'_>]| MESSAGE_STEMS.starts(pair[0].text) && pair[1].is("from");
-        let (is_send, peer) = if ASKING_VERBS.contains(first)
-            || first == "request" && words.get(1).is_some_and(|next| !next.is("from"))
-        {
+        let is_asking = ASKING_VERBS.contains(first)
+            || first == "request" && words.get(1).is_some_and(|next| !next.is("from"));
+        let (is_send, peer) = if is_asking {
             (true, self.peer_after("from", false))
         } else if words.windows(2).take(3).any(names_message) {
             (false, self.peer_after("from", false))
@@ -267,8 +262,8 @@ impl Sentence<'_> {
                     Words("term index clock time").contains(word.text)
                 }
             });
-            (may_be_bare && self.names.accepts_bare_numbers && !is_value || !is_bare)
-                .then_some((is_bare, host))
+            let allows_bare = may_be_bare && self.names.accepts_bare_numbers && !is_value;
+            (allows_bare || !is_bare).then_some((is_bare, host))
         });
         found
             .min_by_key(|(is_bare, _)| *is_bare)
@@ -307,15 +302,16 @@ impl Sentence<'_> {
             let stem = SEND_STEMS
                 .stem_length(verb)
                 .or_else(|| RECEIVE_STEMS.stem_length(verb));
-            words.extend(
-                Some(verb[stem.unwrap_or(verb.len())..].trim_start_matches('_'))
-                    .filter(|rest| rest.len() > 3),
-            );
+            // As in "sendHeartbeat".
+            let suffix = verb[stem.unwrap_or(verb.len())..].trim_start_matches('_');
+            if suffix.len() > 3 {
+                words.push(suffix);
+            }
             // As in "heartbeat received from S1".
             let has_object = self
                 .tokens
                 .get(at + 1)
-                .is_some_and(|next| !next.is("to") && !next.is("from"));
+                .is_some_and(|next| !is_preposition(next));
             if words.is_empty() && !has_object && at > 0 && self.may_be_kind(at - 1) {
                 return self.tokens[at - 1].text.into();
             }
@@ -358,19 +354,17 @@ impl Sentence<'_> {
     }
 
     fn id(&self) -> Option<String> {
-        let is_peer = |at: usize| {
-            at > 0
-                && (Words("to from sender receiver").contains(self.tokens[at - 1].text)
-                    || is_process_noun(self.tokens[at - 1].text))
+        let introduces_peer = |token: &Token<'_>| {
+            Words("to from sender receiver").contains(token.text) || is_process_noun(token.text)
         };
-        let mut pairs = self
-            .tokens
-            .windows(2)
-            .enumerate()
-            .filter(|(at, _)| !is_peer(*at));
-        let (_, pair) = pairs.find(|(_, pair)| {
-            MESSAGE_ID_KEYS.contains(pair[0].text) && pair[1].is_number && pair[1].is_attached()
-        })?;
-        Some(pair[1].text.into())
+        for (at, pair) in self.tokens.windows(2).enumerate() {
+            let (key, value) = (pair[0], pair[1]);
+            let is_id =
+                MESSAGE_ID_KEYS.contains(key.text) && value.is_number && value.is_attached();
+            if is_id && !self.tokens[..at].last().is_some_and(introduces_peer) {
+                return Some(value.text.into());
+            }
+        }
+        None
     }
 }

@@ -507,15 +507,13 @@ pub(crate) fn list_examples(names: &[String]) -> String {
     names[..names.len().min(3)].join(", ") + if names.len() > 3 { ", …" } else { "" }
 }
 
-/// The rules that fit a log, best first.
-pub(crate) fn guess_processes(text: &str) -> Vec<ProcessChoice> {
-    rank_processes(text)
-        .into_iter()
-        .map(|guess| guess.choice)
-        .collect()
+/// The best way to tell the processes of a log apart, if it is good enough to use.
+pub(crate) fn likely_processes(text: &str) -> Option<ProcessChoice> {
+    let best = rank_processes(text).into_iter().next()?.choice;
+    best.is_likely.then_some(best)
 }
 
-/// Like [`guess_processes`], with the evidence for each rule.
+/// The rules that fit a log, best first, with the evidence for each.
 pub(crate) fn rank_processes(text: &str) -> Vec<Guess> {
     let sample = sample_lines(text);
     let finder = ProcessFinder::from_sample(&sample, ProcessRule::File);

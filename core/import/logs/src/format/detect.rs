@@ -104,8 +104,7 @@ impl<'a> NotationSample<'a> {
 
     /// Whether these look like clocks, and a third of the lines of the sampled text have one.
     pub(super) fn dominates(&self, text: &str) -> bool {
-        3 * self.total_lines >= text.lines().filter(|line| !line.trim().is_empty()).count()
-            && self.looks_like_clocks()
+        3 * self.total_lines >= super::count_filled_lines(text) && self.looks_like_clocks()
     }
 
     pub(super) fn example(&self) -> Option<String> {

@@ -52,11 +52,8 @@ impl ClockNotation {
     }
 
     pub(super) fn matches(self, source: &str, parsed_clock: &ParsedClock<'_>) -> bool {
-        ClockNotation::from_clock(source, parsed_clock)
-            == ClockNotation {
-                width: None,
-                ..self
-            }
+        source.starts_with(self.bracket)
+            && self.is_list == parsed_clock.is_list()
             && self
                 .width
                 .is_none_or(|width| width == parsed_clock.counters.len())

@@ -2,10 +2,10 @@
 //! printed structs and kinds of messages stand in the same places.
 
 use super::LogFormat;
-use super::position::EventRanges;
+use super::position::{EventRanges, count_filled_lines};
 use crate::clock::ParsedClock;
 use crate::clock::columns::{ListClockEvent, assign_columns};
-use crate::clockless::{guess_processes, is_logger_word};
+use crate::clockless::{is_logger_word, likely_processes};
 use lightcone_execution::text::{is_process_noun, is_role};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -23,29 +23,23 @@ impl LogFormat {
         let clocks: Vec<(&str, ParsedClock<'_>)> = rows
             .iter()
             .filter_map(|row| {
-                Some((
-                    &text[row.host.clone()],
-                    ParsedClock::parse(&text[row.clock.clone()?])?,
-                ))
+                let clock = ParsedClock::parse(&text[row.clock.clone()?])?;
+                Some((&text[row.host.clone()], clock))
             })
             .collect();
         let covered: usize = rows
             .iter()
             .map(|row| text[row.full.clone()].lines().count())
             .sum();
-        let is_on_most_lines =
-            2 * covered >= text.lines().filter(|line| !line.trim().is_empty()).count();
+        let is_on_most_lines = 2 * covered >= count_filled_lines(text);
         let hosts: BTreeSet<&str> = clocks.iter().map(|(host, _)| *host).collect();
         // One counter among other values, as in `{Term:1 Vote:2}` or a leader's `matchIndex`, is no
         // vector clock.
         let is_single_host_record =
             hosts.len() == 1 && clocks.iter().any(|(_, clock)| clock.counters.len() > 1);
         let rising = count_rising(own_counters(&clocks));
-        let has_other_processes = || {
-            guess_processes(text)
-                .first()
-                .is_some_and(|choice| choice.is_likely && choice.has_several())
-        };
+        let has_other_processes =
+            || likely_processes(text).is_some_and(|choice| choice.has_several());
         if hosts.len() == 1 && matches!(self, LogFormat::Embedded(_)) && has_other_processes() {
             return false;
         }
@@ -82,11 +76,14 @@ fn own_counters<'a>(clocks: &[(&'a str, ParsedClock<'_>)]) -> Vec<(&'a str, u64)
 /// How many counters are above all earlier ones of their host.
 pub(super) fn count_rising<'a>(counters: impl IntoIterator<Item = (&'a str, u64)>) -> usize {
     let mut highest = BTreeMap::new();
-    let rises = |(host, counter): &(&'a str, u64)| {
-        let rises = highest.get(host).is_none_or(|highest| counter > highest);
-        rises.then(|| highest.insert(*host, *counter)).is_some()
-    };
-    counters.into_iter().filter(rises).count()
+    let mut count = 0;
+    for (host, counter) in counters {
+        if Some(&counter) > highest.get(host) {
+            highest.insert(host, counter);
+            count += 1;
+        }
+    }
+    count
 }
 
 fn are_lamport_clocks_or_ids(text: &str, rows: &[EventRanges], has_prefixes: bool) -> bool {
@@ -98,12 +95,9 @@ fn are_lamport_clocks_or_ids(text: &str, rows: &[EventRanges], has_prefixes: boo
     };
     let clocks: Vec<(&str, u64)> = rows.iter().filter_map(clock).collect();
     let ids = |is_send: bool| -> Vec<&str> {
-        let ids = rows.iter().filter_map(|row| {
-            row.message_id
-                .clone()
-                .filter(|(sends, _)| *sends == is_send)
-        });
-        ids.map(|(_, id)| &text[id]).collect()
+        rows.iter()
+            .filter_map(|row| Some(&text[row.id(is_send)?]))
+            .collect()
     };
     let (sent, received) = (ids(true), ids(false));
     let distinct: BTreeSet<&str> = sent.iter().copied().collect();
@@ -113,17 +107,15 @@ fn are_lamport_clocks_or_ids(text: &str, rows: &[EventRanges], has_prefixes: boo
     let are_numbered = distinct
         .iter()
         .any(|id| id.contains(|c: char| c.is_ascii_digit()));
+    let hosts: BTreeSet<&str> = clocks.iter().map(|(host, _)| *host).collect();
+    let is_noun = |host: &&str| host.len() > 1 && is_process_noun(host);
     if 2 * clocks.len() <= rows.len() {
-        let has_process_numbers = clocks
-            .iter()
-            .any(|(host, _)| is_process_noun(host) && host.len() > 1);
+        let has_process_numbers = hosts.iter().any(is_noun);
         return has_ids
             && !has_process_numbers
             && are_hosts(text, rows, are_numbered, has_prefixes);
     }
-    let hosts: BTreeSet<&str> = clocks.iter().map(|(host, _)| *host).collect();
     let rising = count_rising(clocks.iter().copied());
-    let is_noun = |host: &&str| host.len() > 1 && is_process_noun(host);
     if hosts.iter().all(is_noun) {
         // "Server 1" and "Server 2" are two processes, but "client 1" and "server 2" may be two
         // clocks.
@@ -135,15 +127,14 @@ fn are_lamport_clocks_or_ids(text: &str, rows: &[EventRanges], has_prefixes: boo
     if hosts.len() == 1 && hosts.iter().all(is_word) {
         return rising == clocks.len();
     }
-    let are_times = hosts.iter().all(|host| {
-        host.len() > 3
-            && host
-                .trim_start_matches('[')
-                .starts_with(|c: char| c.is_ascii_digit())
-    }) && 2 * hosts.len() > clocks.len() + 2;
-    !are_times
-        && clocks.iter().all(|(_, value)| *value < LAMPORT_CLOCK_MAX)
-        && (has_ids && are_numbered || 3 * rising > 2 * clocks.len() - 2)
+    let is_time = |host: &&str| {
+        let bare = host.trim_start_matches('[');
+        host.len() > 3 && bare.starts_with(|c: char| c.is_ascii_digit())
+    };
+    let are_times = hosts.iter().all(is_time) && 2 * hosts.len() > clocks.len() + 2;
+    let are_small = clocks.iter().all(|(_, value)| *value < LAMPORT_CLOCK_MAX);
+    let mostly_rise = 3 * rising + 2 > 2 * clocks.len();
+    !are_times && are_small && (has_ids && are_numbered || mostly_rise)
 }
 
 /// Whether the words before "send" and "receive" are hosts. They may also be levels or roles.
@@ -151,11 +142,7 @@ fn are_hosts(text: &str, rows: &[EventRanges], has_numbered_ids: bool, has_prefi
     let name =
         |row: &EventRanges| text[row.host.clone()].trim_matches(|c: char| !c.is_alphanumeric());
     let hosts: BTreeSet<&str> = rows.iter().map(name).collect();
-    let Some(guess) = guess_processes(text)
-        .into_iter()
-        .next()
-        .filter(|guess| guess.is_likely)
-    else {
+    let Some(guess) = likely_processes(text) else {
         return !hosts.iter().all(|host| is_role(host));
     };
     // A word such as "PREPARE" is weak evidence of an id, so the lines must not name other

@@ -13,6 +13,13 @@ pub(super) struct EventRanges {
     pub(super) message_id: Option<(bool, Range<usize>)>,
 }
 
+impl EventRanges {
+    pub(super) fn id(&self, is_send: bool) -> Option<Range<usize>> {
+        let (sends, id) = self.message_id.clone()?;
+        (sends == is_send).then_some(id)
+    }
+}
+
 /// Each line with its offset.
 pub(super) fn lines_with_offsets(text: &str) -> impl Iterator<Item = (usize, &str)> {
     text.split('\n').scan(0, |next, line| {
@@ -24,4 +31,8 @@ pub(super) fn lines_with_offsets(text: &str) -> impl Iterator<Item = (usize, &st
 pub(crate) fn range_in(text: &str, part: &str) -> Range<usize> {
     let start = part.as_ptr().addr() - text.as_ptr().addr();
     start..start + part.len()
+}
+
+pub(crate) fn count_filled_lines(text: &str) -> usize {
+    text.lines().filter(|line| !line.trim().is_empty()).count()
 }

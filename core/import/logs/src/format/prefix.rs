@@ -1,13 +1,13 @@
 //! Recognises what loggers put before a message: timestamps, levels, logger and container names,
 //! line numbers.
 
+use lightcone_execution::text::MONTHS;
+
 const LEVELS: [&str; 11] = [
     "TRACE", "DEBUG", "INFO", "NOTICE", "WARN", "WARNING", "ERROR", "FATAL", "CRITICAL", "SEVERE",
     "FINE",
 ];
-const MONTHS: [&str; 12] = [
-    "Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec",
-];
+
 const DATE_WORDS: [&str; 11] = [
     "Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun", "AM", "PM", "UTC", "GMT",
 ];
@@ -37,7 +37,7 @@ pub(super) fn starts_with_logger_prefix(line: &str) -> bool {
     LEVELS.contains(&start) || is_numbered || is_time || skip_syslog_date(line).is_some()
 }
 
-fn split_first_word(text: &str) -> (&str, &str) {
+pub(super) fn split_first_word(text: &str) -> (&str, &str) {
     let text = text.trim_start();
     text.split_at(text.find(char::is_whitespace).unwrap_or(text.len()))
 }

@@ -334,7 +334,8 @@ fn logs_without_vector_clocks_are_detected_by_ids_and_lamport_clocks() {
         LogFormat::detect("P1: sent 4.\nP2: received 4.\n"),
         Some(LogFormat::Plain)
     );
-    let row = parse_plain_line("P1: 12 sent m4, to P2", 10).expect("an event");
+    let text = "P2: local\nP1: 12 sent m4, to P2";
+    let row = parse_plain_line(text, &text[10..]).expect("an event");
     assert_eq!(
         (row.host, row.clock, row.description),
         (10..12, Some(14..16), 17..31)

@@ -2,72 +2,56 @@
 
 use super::plausibility::count_rising;
 use super::position::{EventRanges, lines_with_offsets, range_in};
-use super::prefix;
+use super::prefix::{self, split_first_word};
 use crate::clock::columns::{ListClockEvent, assign_columns};
+use lightcone_execution::text::Words;
 use std::collections::BTreeSet;
-use std::ops::Range;
 
 /// Words before the id of a message.
-const SEND_VERBS: [&str; 3] = ["send", "sends", "sent"];
-const RECEIVE_VERBS: [&str; 5] = ["receive", "receives", "received", "recv", "rcv"];
+const SEND_VERBS: Words = Words("send sends sent");
+const RECEIVE_VERBS: Words = Words("receive receives received recv rcv");
 /// Words after `send` or `receive` that are prose, not message ids.
 const NON_ID_WORDS: [&str; 14] = [
     "a", "an", "the", "its", "his", "her", "another", "some", "any", "all", "from", "to", "of",
     "that",
 ];
 
+const PUNCTUATION: [char; 4] = [',', ':', ';', '.'];
+
 /// Whether a word says what kind of event a line is.
 pub(super) fn is_event_verb(word: &str) -> bool {
-    SEND_VERBS
+    [SEND_VERBS, RECEIVE_VERBS, Words("local internal")]
         .iter()
-        .chain(&RECEIVE_VERBS)
-        .chain(&["local", "internal"])
-        .any(|verb| verb.eq_ignore_ascii_case(word))
+        .any(|verbs| verbs.contains(word))
 }
 
 /// Parses a line such as `P1 7 send m3 …`. Only the host and some text after it are required.
-pub(super) fn parse_plain_line(line: &str, offset: usize) -> Option<EventRanges> {
+/// `line` must be a slice of `text`.
+pub(super) fn parse_plain_line(text: &str, line: &str) -> Option<EventRanges> {
     let line = line.trim_end();
-    let start = line.len() - line.trim_start().len();
-    let host_end = start + line[start..].find(char::is_whitespace)?;
-    let mut description_start =
-        host_end + (line[host_end..].len() - line[host_end..].trim_start().len());
-    let word = |from: usize| {
-        let rest = &line[from..];
-        let from = from + rest.len() - rest.trim_start().len();
-        from..from
-            + line[from..]
-                .find(char::is_whitespace)
-                .unwrap_or(line.len() - from)
-    };
-    let first = word(description_start);
-    let has_clock =
-        line[first.clone()].bytes().all(|b| b.is_ascii_digit()) && first.end < line.len();
-    let clock = has_clock.then(|| offset + first.start..offset + first.end);
-    if has_clock {
-        description_start = word(first.end).start;
+    let (host, after_host) = split_first_word(line);
+    let host = host.trim_end_matches(':');
+    if host.is_empty() || after_host.is_empty() {
+        return None;
     }
-    let verb = word(description_start);
-    let verb_text = line[verb.clone()].to_ascii_lowercase();
-    let sends = SEND_VERBS.contains(&verb_text.as_str());
-    let is_message_id = |range: &Range<usize>| {
-        &line[range.clone()] == "A"
-            || !NON_ID_WORDS.contains(&line[range.clone()].to_ascii_lowercase().as_str())
-    };
-    let id = (sends || RECEIVE_VERBS.contains(&verb_text.as_str()))
-        .then(|| word(verb.end))
-        .filter(is_message_id)
-        .map(|range| {
-            let id = line[range.clone()].trim_end_matches([',', ':', ';', '.']);
-            (sends, offset + range.start..offset + range.start + id.len())
-        });
-    let host = line[start..host_end].trim_end_matches(':');
-    (!host.is_empty()).then(|| EventRanges {
-        full: offset..offset + line.len(),
-        host: offset + start..offset + start + host.len(),
-        clock,
-        description: offset + description_start..offset + line.len(),
-        message_id: id.filter(|(_, range)| !range.is_empty()),
+    let (clock, after_clock) = split_first_word(after_host);
+    let has_clock = clock.bytes().all(|b| b.is_ascii_digit()) && !after_clock.is_empty();
+    let description = if has_clock { after_clock } else { after_host };
+    let (verb, after_verb) = split_first_word(description);
+    let (object, _) = split_first_word(after_verb);
+    let sends = SEND_VERBS.contains(verb);
+    let is_prose = object != "A"
+        && NON_ID_WORDS
+            .iter()
+            .any(|word| word.eq_ignore_ascii_case(object));
+    let id = object.trim_end_matches(PUNCTUATION);
+    let has_id = (sends || RECEIVE_VERBS.contains(verb)) && !is_prose && !id.is_empty();
+    Some(EventRanges {
+        full: range_in(text, line),
+        host: range_in(text, host),
+        clock: has_clock.then(|| range_in(text, clock)),
+        description: range_in(text, description.trim_start()),
+        message_id: has_id.then(|| (sends, range_in(text, id))),
     })
 }
 
@@ -75,18 +59,19 @@ pub(super) fn parse_plain_line(line: &str, offset: usize) -> Option<EventRanges>
 pub(super) fn skip_peers(text: &str, rows: Vec<EventRanges>) -> impl Iterator<Item = EventRanges> {
     let mut hosts = BTreeSet::from_iter(rows.iter().map(|row| &text[row.host.clone()]));
     // With `1 send 1`, hosts and messages are numbered independently.
-    if rows.iter().any(|row| {
+    let is_named_like_host = |row: &EventRanges| {
         row.message_id
             .clone()
             .is_some_and(|(_, id)| text[id] == text[row.host.clone()])
-    }) {
+    };
+    if rows.iter().any(is_named_like_host) {
         hosts.retain(|host| host.parse::<u64>().is_err());
     }
     rows.into_iter().map(move |mut row| {
         row.message_id = row.message_id.and_then(|(sends, id)| {
             let words = text[id.start..row.description.end].split_whitespace();
             let id = words
-                .map(|word| word.trim_end_matches([',', ':', ';', '.']))
+                .map(|word| word.trim_end_matches(PUNCTUATION))
                 .find(|word| !hosts.contains(word))?;
             (!id.is_empty() && !NON_ID_WORDS.contains(&id)).then(|| (sends, range_in(text, id)))
         });
@@ -96,10 +81,8 @@ pub(super) fn skip_peers(text: &str, rows: Vec<EventRanges>) -> impl Iterator<It
 
 /// The events of a log whose lines start with a logger's prefix.
 pub(super) fn parse_prefixed_lines(text: &str) -> Vec<EventRanges> {
-    let candidates = |line| {
-        prefix::suffixes_after_fields(line)
-            .filter_map(|rest| parse_plain_line(rest, range_in(text, rest).start))
-    };
+    let candidates =
+        |line| prefix::suffixes_after_fields(line).filter_map(|rest| parse_plain_line(text, rest));
     let host = |row: &EventRanges| &text[row.host.clone()];
     let ordered = |line| {
         let is_ordered = |row: &EventRanges| row.clock.is_some() || row.message_id.is_some();
@@ -151,9 +134,7 @@ pub(super) fn has_bare_vectors(text: &str) -> bool {
         .map(|(host, counters)| ListClockEvent { host, counters })
         .collect();
     let (columns, _) = assign_columns(&lists);
-    let own = lists
-        .iter()
-        .filter_map(|event| Some((event.host, *event.counters.get(*columns.get(event.host)?)?)));
+    let own = lists.iter().filter_map(|event| event.own_counter(&columns));
     hosts.len() > 1 && 2 * count_rising(own) > line_count
 }
 

@@ -75,13 +75,11 @@ pub(super) fn first_lines(
         let has_started = first_events
             .get(&file)
             .is_none_or(|first| number + CONTEXT_LINES >= *first);
-        counts
-            .get_mut(file)
-            .filter(|_| has_started)
-            .is_some_and(|count| {
-                *count += 1;
-                *count <= LINES_MAX / files.len().clamp(1, FILES_MAX)
-            })
+        if !has_started || file >= FILES_MAX {
+            return false;
+        }
+        counts[file] += 1;
+        counts[file] <= LINES_MAX / files.len().clamp(1, FILES_MAX)
     };
     let splitter = Splitter {
         finder: ProcessFinder::new(text, ProcessRule::Numbered),

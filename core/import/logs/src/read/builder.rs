@@ -402,23 +402,14 @@ fn check_lamport_clocks(execution: &mut Execution) {
 /// The component-wise maximum of two clocks.
 fn merge_clocks(one: &[(u32, u64)], other: &VectorClock) -> Vec<(u32, u64)> {
     let mut merged: Vec<(u32, u64)> = Vec::with_capacity(one.len().max(other.len()) + 1);
-    let (mut one, mut other) = (one.iter().copied().peekable(), other.iter().peekable());
-    loop {
-        match (one.peek().copied(), other.peek().copied()) {
-            (Some((a, x)), Some((b, y))) if a == b => {
-                merged.push((a, x.max(y)));
-                one.next();
-                other.next();
-            }
-            (Some(entry), next) if next.is_none_or(|(b, _)| entry.0 < b) => {
-                merged.push(entry);
-                one.next();
-            }
-            (_, Some(entry)) => {
-                merged.push(entry);
-                other.next();
-            }
-            _ => return merged,
+    let mut one = one.iter().copied().peekable();
+    for (host, entry) in other.iter() {
+        while let Some(earlier) = one.next_if(|(own_host, _)| *own_host < host) {
+            merged.push(earlier);
         }
+        let own = one.next_if(|(own_host, _)| *own_host == host);
+        merged.push((host, own.map_or(entry, |(_, own)| own.max(entry))));
     }
+    merged.extend(one);
+    merged
 }

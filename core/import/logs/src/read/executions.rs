@@ -39,31 +39,24 @@ pub(super) fn split_executions(text: &str, finder: &mut ProcessFinder) -> Vec<Ex
     for line in text.lines() {
         let start = range_in(text, line).start;
         // Students also frame important events with equals signs.
-        let separator = || {
-            parse_separator(line).filter(|label| !label.is_empty() && finder.find(label).is_none())
-        };
-        let (ends_part, label) = match (test_boundary(line), separator) {
-            (Some(TestBoundary::End), _) => (!part.label.is_empty(), ""),
-            (Some(TestBoundary::Start(title)), _) => {
+        let is_title = |label: &&str| !label.is_empty() && finder.find(label).is_none();
+        let (ends_part, label) = match test_boundary(line) {
+            Some(TestBoundary::End) => (!part.label.is_empty(), ""),
+            Some(TestBoundary::Start(title)) => {
                 let is_run = line.starts_with('=');
                 let ends_part = !part.label.is_empty() && (is_run || !may_be_renamed);
                 may_be_renamed = is_run;
                 (ends_part, title)
             }
-            (None, mut separator) => match separator() {
+            None => match parse_separator(line).filter(is_title) {
                 Some(label) => (true, label),
                 None => continue,
             },
         };
         if ends_part {
             part.range.end = start;
-            parts.push(std::mem::replace(
-                &mut part,
-                ExecutionMatches {
-                    range: start..start,
-                    ..ExecutionMatches::default()
-                },
-            ));
+            parts.push(part);
+            part = ExecutionMatches::new("", start..start);
         }
         part.label = label.into();
     }

@@ -219,10 +219,7 @@ impl<'a> LogText<'a> {
     }
 
     pub(crate) fn whole(&self) -> Vec<ExecutionMatches> {
-        vec![ExecutionMatches {
-            range: 0..self.text.len(),
-            ..ExecutionMatches::default()
-        }]
+        vec![ExecutionMatches::new("", 0..self.text.len())]
     }
 
     pub(crate) fn lines(&self, rule: ProcessRule) -> Lines<'a> {

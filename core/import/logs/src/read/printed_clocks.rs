@@ -70,11 +70,10 @@ pub(crate) fn read_lines(
         }
         builder.counts_only_writes = Some(counts_only_writes);
         for sample in &samples {
-            sample
-                .heading
-                .into_iter()
-                .chain([sample.line])
-                .for_each(|line| lines[line].is_used = true);
+            lines[sample.line].is_used = true;
+            if let Some(heading) = sample.heading {
+                lines[heading].is_used = true;
+            }
         }
         for (sample, counters) in select_events(&samples, counts_only_writes) {
             let (line, host) = (&mut lines[sample.line], &hosts[sample.host]);
@@ -98,6 +97,25 @@ fn is_label_word(word: &str) -> bool {
         .any(|words| words.contains(word))
 }
 
+/// Removes the label of a clock from the end of a part of `line`.
+fn strip_label<'a>(line: &str, mut part: &'a str) -> &'a str {
+    loop {
+        part = part.trim_end_matches(SEPARATORS);
+        let last = letter_runs(part).next_back();
+        let Some(word) = last.filter(|word| part.ends_with(word)) else {
+            return part;
+        };
+        // "Local" is a label in "sends, local clock", but the event in "local, clock".
+        let after = line[range_in(line, word).end..].trim_start_matches([' ', '_']);
+        let is_adjective =
+            OWN_WORDS.contains(word) && word != "LOCAL" && after.starts_with(char::is_alphabetic);
+        if !is_label_word(word) && !is_adjective {
+            return part;
+        }
+        part = part[..part.len() - word.len()].trim_end_matches('_');
+    }
+}
+
 /// What a line says apart from its clocks and their labels. Empty if that is nothing.
 fn describe(line: &Line<'_>, clock: &PrintedClock) -> String {
     let (mut parts, mut start) = (Vec::new(), line.message.start);
@@ -106,33 +124,15 @@ fn describe(line: &Line<'_>, clock: &PrintedClock) -> String {
         .iter()
         .filter(|range| line.message.contains(&range.start))
     {
-        let mut part = line.text[start..range.start].trim_end_matches(SEPARATORS);
-        // "Local" is a label in "sends, local clock", but the event in "local, clock".
-        while let Some(word) = letter_runs(part)
-            .next_back()
-            .filter(|word| part.ends_with(*word))
-            && (is_label_word(word)
-                || OWN_WORDS.contains(word)
-                    && line.text[range_in(line.text, word).end..]
-                        .trim_start_matches([' ', '_'])
-                        .starts_with(char::is_alphabetic)
-                    && word != "LOCAL")
-        {
-            part = part[..part.len() - word.len()]
-                .trim_end_matches('_')
-                .trim_end_matches(SEPARATORS);
-        }
-        parts.push(part);
+        parts.push(strip_label(line.text, &line.text[start..range.start]));
         start = range.end;
     }
     parts.extend(line.text.get(start..line.message.end));
     parts.retain(|part| part.contains(char::is_alphabetic));
-    let text = Vec::from_iter(
-        parts
-            .iter()
-            .map(|part| part.trim_start_matches([' ', ',', ';', ':', '|', ')', ']'])),
-    )
-    .join(" ");
+    for part in &mut parts {
+        *part = part.trim_start_matches([' ', ',', ';', ':', '|', ')', ']']);
+    }
+    let text = parts.join(" ");
     let is_content =
         |word: &str| !is_label_word(word) && !FILLERS.contains(word) && !is_process_noun(word);
     // As in "clock after send".
@@ -169,11 +169,8 @@ fn collect_samples(
         let Some(mut clock) = notation.read(line.text, rule, owner.map(|_| place)) else {
             let heading = &mut headings[line.host.unwrap_or(host_count)];
             let is_detail = line.message().contains(':') && Action::of(line.message()).is_none();
-            if !is_detail
-                || heading
-                    .as_ref()
-                    .is_none_or(|(_, text)| Action::of(text).is_none())
-            {
+            let names_action = |(_, text): &(usize, String)| Action::of(text).is_some();
+            if !(is_detail && heading.as_ref().is_some_and(names_action)) {
                 *heading = Some((index, line.message().trim_end_matches(SEPARATORS).into()));
             }
             continue;
@@ -196,14 +193,14 @@ fn collect_samples(
             .max_by_key(|(index, text)| (Action::of(text).is_some(), lines[*index].host.is_some()));
         let (heading, text) = heading.map_or((None, own_text), |(index, text)| (Some(index), text));
         let action = Action::of(&text);
-        if !text.is_empty()
-            && (clock.label <= Label::Message || clock.label == Label::Unknown && action.is_some())
-        {
+        let precedes_update = clock.label <= Label::Message;
+        let may_continue = precedes_update || clock.label == Label::Unknown && action.is_some();
+        if may_continue && !text.is_empty() {
             headings[host] = Some((heading.unwrap_or(index), text.clone()));
         }
         // A table of all clocks also lists those that the event leaves alone.
         clock.has_before = owner.is_none() && (clock.has_before || follows_before[host]);
-        follows_before[host] = clock.has_before && clock.label <= Label::Message;
+        follows_before[host] = clock.has_before && precedes_update;
         samples.push(Sample {
             line: index,
             heading,
@@ -215,17 +212,21 @@ fn collect_samples(
             change: Change::Unrelated,
         });
     }
+    mark_shared_clocks(&mut samples);
+    samples
+}
+
+fn mark_shared_clocks(samples: &mut [Sample]) {
     let mut printers: BTreeMap<Vec<u64>, BTreeSet<usize>> = BTreeMap::new();
-    for sample in &samples {
+    for Sample { clock, host, .. } in &*samples {
         printers
-            .entry(sample.clock.counters.clone())
+            .entry(clock.counters.clone())
             .or_default()
-            .insert(sample.host);
+            .insert(*host);
     }
-    samples
-        .iter_mut()
-        .for_each(|sample| sample.is_shared = printers[&sample.clock.counters].len() > 1);
-    samples
+    for sample in samples {
+        sample.is_shared = printers[&sample.clock.counters].len() > 1;
+    }
 }
 
 /// The position of each host's own entry.
@@ -275,18 +276,14 @@ fn find_columns(
     let mut spare = (0..zeros.len())
         .filter(|column| !columns.values().any(|taken| taken == column))
         .filter(is_idle);
-    printing
-        .into_iter()
-        .filter_map(|host| {
-            Some((
-                host,
-                columns
-                    .get(hosts[host].as_str())
-                    .copied()
-                    .or_else(|| spare.next())?,
-            ))
-        })
-        .collect()
+    let mut found = BTreeMap::new();
+    for host in printing {
+        let assigned = columns.get(hosts[host].as_str()).copied();
+        if let Some(column) = assigned.or_else(|| spare.next()) {
+            found.insert(host, column);
+        }
+    }
+    found
 }
 
 /// Sets the change of each sample. Returns whether the clocks count only writes.
@@ -308,12 +305,10 @@ fn follow_clocks(samples: &mut [Sample], columns: &BTreeMap<usize, usize>) -> bo
     let mut states: BTreeMap<usize, Vec<u64>> = BTreeMap::new();
     let mut counts = ReceiveCounts::default();
     for sample in samples {
-        let (
-            PrintedClock {
-                counters, label, ..
-            },
-            own,
-        ) = (&sample.clock, columns[&sample.host]);
+        let PrintedClock {
+            counters, label, ..
+        } = &sample.clock;
+        let own = columns[&sample.host];
         let state = states
             .entry(sample.host)
             .or_insert_with(|| vec![0; counters.len()]);
@@ -339,7 +334,8 @@ fn follow_clocks(samples: &mut [Sample], columns: &BTreeMap<usize, usize>) -> bo
         } else {
             Change::Changed
         };
-        if (0..counters.len()).any(|column| column != own && counters[column] > state[column]) {
+        let learns = |column: usize| column != own && counters[column] > state[column];
+        if (0..counters.len()).any(learns) {
             counts.add(ticks, &sample.text);
         }
         state.clone_from(counters);
@@ -360,11 +356,8 @@ fn select_events(samples: &[Sample], counts_only_writes: bool) -> Vec<(&Sample, 
     };
     let mut balances: BTreeMap<_, i64> = BTreeMap::new();
     for sample in samples {
-        *balances.entry(statement(sample)).or_default() += if sample.change == Change::Changed {
-            1
-        } else {
-            -1
-        };
+        let is_changed = sample.change == Change::Changed;
+        *balances.entry(statement(sample)).or_default() += if is_changed { 1 } else { -1 };
     }
     let mut last: BTreeMap<usize, &Sample> = BTreeMap::new();
     let (mut events, mut last_texts) = (Vec::new(), BTreeMap::new());
@@ -380,8 +373,8 @@ fn select_events(samples: &[Sample], counts_only_writes: bool) -> Vec<(&Sample, 
             }
             Change::Same if counts_only_writes => is_new,
             Change::Same => {
-                sample.clock.has_before && sample.clock.label == Label::After
-                    || is_new && !is_multicast && balances[&statement(sample)] > 0
+                let claims_update = sample.clock.has_before && sample.clock.label == Label::After;
+                claims_update || is_new && !is_multicast && balances[&statement(sample)] > 0
             }
         };
         if sample.change == Change::Changed {
@@ -389,11 +382,8 @@ fn select_events(samples: &[Sample], counts_only_writes: bool) -> Vec<(&Sample, 
         }
         if is_event {
             last_texts.insert(sample.host, &sample.text);
-            events.push((
-                sample,
-                last.get(&sample.host)
-                    .map_or(&[][..], |last| &last.clock.counters),
-            ));
+            let counters = last.get(&sample.host).map(|last| &*last.clock.counters);
+            events.push((sample, counters.unwrap_or_default()));
         }
     }
     events

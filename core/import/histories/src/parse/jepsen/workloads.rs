@@ -4,7 +4,7 @@ use super::{EventType, JepsenEvent};
 use crate::model::Model;
 use crate::operation::{Call, History, Value};
 use crate::parse::LineError;
-use crate::parse::value::{RawValue, excerpt};
+use crate::parse::value::RawValue;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
@@ -21,16 +21,7 @@ impl JepsenEvent {
     /// Parses the operation for the model of a workload. `None` if the model lacks it.
     pub(super) fn workload_call(&self, model: Model) -> Result<Option<Call>, LineError> {
         let (is_ok, is_final) = (self.phase == EventType::Ok, self.is_final);
-        let unexpected = |expected: &str| {
-            let found = excerpt(&self.value.canonical_text());
-            LineError::new(
-                self.line,
-                format!(
-                    ":value of :{}: expected {expected}, found {found}",
-                    self.function
-                ),
-            )
-        };
+        let unexpected = |expected| self.unexpected_value(&self.function, expected);
         let integer = || {
             self.value
                 .canonical_text()

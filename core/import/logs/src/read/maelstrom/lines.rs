@@ -12,6 +12,7 @@
 use super::literal::{Literal, LiteralReader};
 use super::{is_client, is_node};
 use crate::clock::find_clocks;
+use crate::format::range_in;
 use lightcone_base::format::shorten;
 use std::collections::BTreeSet;
 
@@ -82,10 +83,8 @@ impl LoggedMessage {
 /// Whether a text has a line about a message to or from a Maelstrom node. A clock before it means
 /// another format.
 pub(crate) fn is_node_log(text: &str) -> bool {
-    let mut offset = 0;
     text.split_inclusive('\n').any(|line| {
-        let rest = &text[offset..];
-        offset += line.len();
+        let rest = &text[range_in(text, line).start..];
         parse_line(line, rest).is_some_and(|(message, _)| is_node(&message.node))
             && find_direction(line).is_some_and(|(start, _)| find_clocks(&line[..start]).is_empty())
     })
@@ -94,10 +93,9 @@ pub(crate) fn is_node_log(text: &str) -> bool {
 /// The messages of a text, and the numbers of its other lines that are not blank.
 pub(super) fn read_messages(text: &str, first_line: usize) -> (Vec<LoggedMessage>, Vec<usize>) {
     let (mut messages, mut other_lines) = (Vec::<LoggedMessage>::new(), Vec::new());
-    let (mut offset, mut parsed_to) = (0, 0);
+    let mut parsed_to = 0;
     for (line, number) in text.split_inclusive('\n').zip(first_line..) {
-        let start = offset;
-        offset += line.len();
+        let start = range_in(text, line).start;
         if start < parsed_to || line.trim().is_empty() || is_start_notice(line) {
             continue;
         }
@@ -172,7 +170,7 @@ fn is_one_of(word: &str, known: &[&str]) -> bool {
 fn find_direction(line: &str) -> Option<(usize, &str)> {
     let word =
         words(line).find(|word| is_one_of(word, &SEND_WORDS) || is_one_of(word, &RECEIVE_WORDS))?;
-    Some((word.as_ptr().addr() - line.as_ptr().addr(), word))
+    Some((range_in(line, word).start, word))
 }
 
 /// Reads the message that starts on `line`, the first line of `text`. Also returns where it ends.

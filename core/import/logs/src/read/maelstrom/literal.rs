@@ -3,7 +3,7 @@
 //! A node may log what it sends in one notation and what it receives in another, so all become JSON
 //! with sorted keys.
 
-use lightcone_base::json::quote;
+use lightcone_base::json::{JsonObject, list, quote};
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
@@ -30,30 +30,16 @@ impl Literal<'_> {
     }
 
     pub(super) fn to_json(&self) -> String {
-        let mut out = String::new();
-        self.write_json(&mut out);
-        out
-    }
-
-    fn write_json(&self, out: &mut String) {
         match self {
-            Literal::Word(word) => out.push_str(word),
-            Literal::Text(text) => out.push_str(&quote(text)),
-            Literal::List(items) => {
-                out.push('[');
-                for (n, item) in items.iter().enumerate() {
-                    out.push_str(if n == 0 { "" } else { "," });
-                    item.write_json(out);
-                }
-                out.push(']');
-            }
+            Literal::Word(word) => word.to_string(),
+            Literal::Text(text) => quote(text),
+            Literal::List(items) => list(items.iter().map(Literal::to_json)),
             Literal::Map(pairs) => {
-                out.push('{');
-                for (n, (key, value)) in pairs.iter().enumerate() {
-                    out.extend([if n == 0 { "" } else { "," }, &quote(key), ":"]);
-                    value.write_json(out);
+                let mut object = JsonObject::new();
+                for (key, value) in pairs {
+                    object.raw(key, &value.to_json());
                 }
-                out.push('}');
+                object.end()
             }
         }
     }

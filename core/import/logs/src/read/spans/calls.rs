@@ -80,12 +80,9 @@ pub(super) fn find(tree: &SpanTree) -> Vec<Call> {
     for &to in &tree.top_down {
         let (span, node) = (&tree.spans[to], &tree.nodes[to]);
         let is_remote = |from: &usize| tree.nodes[*from].lane != node.lane;
+        let mut add_call = |from, kind| calls.push(Call { from, to, kind });
         if let Some(from) = node.parent.filter(is_remote) {
-            calls.push(Call {
-                from,
-                to,
-                kind: kind_of_call(&tree.spans[from], span),
-            });
+            add_call(from, kind_of_call(&tree.spans[from], span));
         }
         for from in node.links.iter().copied().filter(is_remote) {
             // A link may also point to an effect, as from a client to the server that answered it.
@@ -94,11 +91,7 @@ pub(super) fn find(tree: &SpanTree) -> Vec<Call> {
                 || node.parent.is_none() && !span.kind.sends()
                 || tree.nodes[from].start < node.start;
             if is_cause {
-                calls.push(Call {
-                    from,
-                    to,
-                    kind: CallKind::Linked,
-                });
+                add_call(from, CallKind::Linked);
             }
         }
     }
@@ -150,12 +143,9 @@ fn is_error_reply(client: &Span) -> bool {
                 .iter()
                 .any(|known| known.eq_ignore_ascii_case(status));
     }
-    let reason = format!(
-        "{} {}",
-        client.tag(&["error.type"]).unwrap_or_default(),
-        client.error.as_deref().unwrap_or_default()
-    );
-    let reason = reason.trim().to_lowercase();
+    let kind = client.tag(&["error.type"]).unwrap_or_default();
+    let message = client.error.as_deref().unwrap_or_default();
+    let reason = format!("{kind} {message}").trim().to_lowercase();
     // A driver may make up a status code, so its words count for more.
     let is_explained = !reason.is_empty() || client.tag(&["db.response.status_code"]).is_some();
     client.tag(&DATABASE_KEYS).is_some()
@@ -169,17 +159,17 @@ pub(super) fn add_untraced_peers(tree: &mut SpanTree) {
     // Whether the other side is known, also through a nested span: an SDK's client span often wraps
     // an HTTP client's.
     let mut has_receiver = vec![false; tree.spans.len()];
-    tree.nodes
-        .iter()
-        .flat_map(|node| &node.links)
-        .for_each(|link| has_receiver[*link] = true);
+    for &link in tree.nodes.iter().flat_map(|node| &node.links) {
+        has_receiver[link] = true;
+    }
     let mut peers = Vec::new();
     for &n in tree.top_down.iter().rev() {
         let (span, node) = (&tree.spans[n], &tree.nodes[n]);
-        let peer = (span.kind.sends() && !has_receiver[n])
-            .then(|| peer_name(span))
-            .flatten();
-        if let Some(peer) = peer.filter(|peer| !peer.eq_ignore_ascii_case(&span.service)) {
+        if span.kind.sends()
+            && !has_receiver[n]
+            && let Some(peer) = peer_name(span)
+            && !peer.eq_ignore_ascii_case(&span.service)
+        {
             peers.push((n, peer));
             has_receiver[n] = true;
         }
@@ -229,11 +219,8 @@ fn peer_name(span: &Span) -> Option<String> {
         .or_else(url);
     let is_name = |host: &&str| *host != "localhost" && host.parse::<IpAddr>().is_err();
     let name = address.map(|(host, _)| host).filter(is_name);
-    match (
-        name.or_else(|| span.tag(&DATABASE_KEYS))
-            .or_else(|| span.tag(&["messaging.system"])),
-        address,
-    ) {
+    let system = span.tag(&DATABASE_KEYS).or(span.tag(&["messaging.system"]));
+    match (name.or(system), address) {
         (Some(name), _) | (None, Some((name, None))) => Some(name.into()),
         (None, Some((host, Some(port)))) => Some(format!("{host}:{port}")),
         (None, None) => None,
@@ -241,16 +228,12 @@ fn peer_name(span: &Span) -> Option<String> {
 }
 
 fn host_and_port(url: &str) -> Option<(&str, Option<&str>)> {
-    let authority = url
-        .split_once("://")?
-        .1
-        .split(['/', '?', '#'])
-        .next()?
-        .rsplit('@')
-        .next()?;
-    let split = authority
-        .rsplit_once(':')
-        .filter(|(_, port)| port.parse::<u16>().is_ok());
-    Some(split.map_or((authority, None), |(host, port)| (host, Some(port))))
-        .filter(|(host, _)| !host.is_empty())
+    let (_scheme, rest) = url.split_once("://")?;
+    let authority = rest.split(['/', '?', '#']).next()?;
+    let address = authority.rsplit('@').next()?;
+    let (host, port) = match address.rsplit_once(':') {
+        Some((host, port)) if port.parse::<u16>().is_ok() => (host, Some(port)),
+        _ => (address, None),
+    };
+    (!host.is_empty()).then_some((host, port))
 }

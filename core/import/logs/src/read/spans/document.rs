@@ -125,7 +125,7 @@ impl<'a> SpanFile<'a> {
         } else if let Some(inner) = object.get(&ENVELOPE_KEYS) {
             self.visit(inner, depth + 1);
         } else if object.get(&["traceId", "id", "localEndpoint"]).is_some() {
-            zipkin::read_span(&object, self);
+            self.add(&object, zipkin::read_sides(&object));
         } else if object.get(&["resourceLogs", "resourceMetrics"]).is_none()
             && !object.fields.is_empty()
         {

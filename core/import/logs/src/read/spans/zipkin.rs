@@ -1,7 +1,7 @@
 //! Zipkin's JSON. In version 2, a span belongs to one service. In version 1, it has the annotations
 //! of both sides of a call, and each annotation names its service.
 
-use super::document::{Object, SpanFile};
+use super::document::Object;
 use super::span::{Kind, MICROSECOND, Nanos, Span};
 use crate::read::json::value_text;
 
@@ -53,11 +53,7 @@ struct Annotation {
     endpoint: Option<Endpoint>,
 }
 
-pub(super) fn read_span(object: &Object<'_>, file: &mut SpanFile<'_>) {
-    file.add(object, read_sides(object));
-}
-
-fn read_sides(object: &Object<'_>) -> Result<Vec<Span>, String> {
+pub(super) fn read_sides(object: &Object<'_>) -> Result<Vec<Span>, String> {
     let common = Span {
         trace_id: object.required_id(&["traceId"])?,
         id: object.required_id(&["id"])?,
