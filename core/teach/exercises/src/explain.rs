@@ -90,10 +90,8 @@ impl Exercise {
                 join_with_and(&names)
             );
         }
-        let reason = |i: usize| match (
-            &self.lanes[i].process,
-            correct[i].parse::<u32>().unwrap_or(0),
-        ) {
+        let count = |i: usize| correct[i].parse::<u32>().unwrap_or(0);
+        let reason = |i: usize| match (&self.lanes[i].process, count(i)) {
             (process, count) if process == split_event_id(&question.about[0]).0 => {
                 format!(
                     "{process} has had {}, counting this one.",
@@ -110,26 +108,17 @@ impl Exercise {
                 )
             }
         };
-        (0..correct.len())
-            .filter(|&i| answer.get(i) != Some(&correct[i]))
-            .map(reason)
-            .collect::<Vec<_>>()
-            .join(" ")
+        let wrong = (0..correct.len()).filter(|&i| answer.get(i) != Some(&correct[i]));
+        Vec::from_iter(wrong.map(reason)).join(" ")
     }
 
-    fn explain_order(
-        &self,
-        Question {
-            about: subjects, ..
-        }: &Question,
-        answer: &[String],
-    ) -> String {
+    fn explain_order(&self, question: &Question, answer: &[String]) -> String {
+        let subjects = &question.about;
         let position =
             |event: &String| answer.iter().position(|word| *word == event.to_lowercase());
-        if !answer.is_empty()
-            && (answer.len() != subjects.len()
-                || subjects.iter().any(|event| position(event).is_none()))
-        {
+        let is_permutation = answer.len() == subjects.len()
+            && subjects.iter().all(|event| position(event).is_some());
+        if !answer.is_empty() && !is_permutation {
             return format!("List each of {} exactly once.", join_with_and(subjects));
         }
         let pairs = subjects
@@ -146,43 +135,26 @@ impl Exercise {
         })
     }
 
-    fn explain_cut(
-        &self,
-        Question {
-            about: subjects,
-            accept,
-            ..
-        }: &Question,
-        answer: &[String],
-    ) -> String {
-        if answer
+    fn explain_cut(&self, question: &Question, answer: &[String]) -> String {
+        let (cut, accept) = (&question.about, &question.accept);
+        let gives_verdict = answer
             .iter()
-            .any(|word| word == "inconsistent" || word == "no")
-            && accept[0] != "consistent"
-        {
+            .any(|word| word == "inconsistent" || word == "no");
+        if gives_verdict && accept[0] != "consistent" {
             return "The cut is inconsistent. Answer with just the name of a message that makes \
                     it so."
                 .into();
         }
         let named = |id: &String| self.messages.iter().find(|message| message.id == *id);
-        let Some(message) = answer
-            .iter()
-            .filter(|word| !accept.contains(word))
-            .chain(accept)
-            .find_map(named)
-        else {
+        let wrong = answer.iter().filter(|word| !accept.contains(word));
+        let Some(message) = wrong.chain(accept).find_map(named) else {
             return "Every message received inside the cut is also sent inside it, so the cut is \
                     consistent."
                 .into();
         };
         let (id, send) = (&message.id, &message.sent);
-        match (
-            is_inside_cut(send, subjects),
-            message
-                .received
-                .iter()
-                .find(|receipt| is_inside_cut(receipt, subjects)),
-        ) {
+        let receipt = message.received.iter().find(|id| is_inside_cut(id, cut));
+        match (is_inside_cut(send, cut), receipt) {
             (false, Some(receipt)) => {
                 format!(
                     "{id} is received inside the cut, at {receipt}, but sent outside it, at \
@@ -204,20 +176,10 @@ impl Exercise {
         }
     }
 
-    fn explain_hold_back_answer(
-        &self,
-        Question {
-            about: subjects,
-            accept,
-            reason,
-            ..
-        }: &Question,
-        answer: &[String],
-    ) -> String {
-        let (process, correct) = (
-            split_event_id(&subjects[0]).0,
-            normalise_answer(&accept[0], self.kind),
-        );
+    fn explain_hold_back_answer(&self, question: &Question, answer: &[String]) -> String {
+        let (subjects, reason) = (&question.about, &question.reason);
+        let (process, _) = split_event_id(&subjects[0]);
+        let correct = normalise_answer(&question.accept[0], self.kind);
         let Some(extra) = answer
             .iter()
             .find(|word| !correct.contains(word) && *word != "none")
@@ -256,10 +218,10 @@ impl Exercise {
                 .as_ref()
                 .is_some_and(|description| description.starts_with("write"))
         };
-        let rule = if self
+        let writes = self
             .events()
-            .any(|event| event.id == question.about[0] && is_write(event))
-        {
+            .any(|event| event.id == question.about[0] && is_write(event));
+        let rule = if writes {
             "writes, so its copy is modified (M) and all others are invalid (I)"
         } else if previous.is_some_and(|previous| previous.accept == question.accept) {
             "reads its own valid copy, so nothing changes"
@@ -287,11 +249,8 @@ fn triggering_input(run: &Run, node: NodeId, record: RecordId) -> Option<RecordI
 }
 
 fn sender_name(run: &Run, receipt: RecordId) -> &str {
-    &run.names()[usize::from(
-        run.trace()
-            .message(run.trace().record(receipt).message)
-            .from,
-    )]
+    let message = run.trace().record(receipt).message;
+    &run.names()[usize::from(run.trace().message(message).from)]
 }
 
 /// What the multicasts in `answer` wait for after `event`. The rest of the run shows what releases
@@ -342,21 +301,20 @@ pub(super) fn explain_role(run: &Run, event: RecordId) -> Option<String> {
         .iter_from(0)
         .take_while(|change| change.record < end);
     let change = changes.filter(|change| change.node == node).last()?;
-    let (process, role) = (
-        &run.names()[usize::from(node)],
-        lightcone_diagram::tooltips::band_label(run, change.band?),
-    );
+    let process = &run.names()[usize::from(node)];
+    let role = lightcone_diagram::tooltips::band_label(run, change.band?);
     let Some(cause) = triggering_input(run, node, change.record) else {
         return Some(format!(
             "{process} starts as {role}, and nothing has changed that."
         ));
     };
-    let when = match trace.record(cause).kind {
-        RecordKind::Timeout => format!("its {} timer expires", run.timer_of(trace.record(cause))?),
+    let input = trace.record(cause);
+    let when = match input.kind {
+        RecordKind::Timeout => format!("its {} timer expires", run.timer_of(input)?),
         _ => {
             format!(
                 "it receives “{}” from {}",
-                run.message_label(trace.record(cause).message),
+                run.message_label(input.message),
                 sender_name(run, cause)
             )
         }

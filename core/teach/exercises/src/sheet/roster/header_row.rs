@@ -58,6 +58,18 @@ pub(super) fn header_position(row: &CsvRow<'_>, header: &str) -> Option<usize> {
         .position(|cell| cell.to_lowercase() == header.trim().to_lowercase())
 }
 
+fn likely_roles(row: &CsvRow<'_>) -> Vec<ColumnRole> {
+    row.cells
+        .iter()
+        .filter_map(|cell| likely_column_role(cell))
+        .collect()
+}
+
+fn is_wider_than_above(rows: &[CsvRow<'_>], i: usize) -> bool {
+    let width = rows[i].cells.len();
+    rows[..i].iter().all(|above| above.cells.len() < width)
+}
+
 fn has_data(row: &CsvRow<'_>) -> bool {
     row.cells.iter().any(|cell| is_number_or_email(cell))
 }
@@ -120,16 +132,16 @@ fn split_at_known_header<'a>(list: &'a str, selected: &RosterColumns) -> Option<
         let scores = (0..rows.len().min(TITLE_ROWS_MAX + 1))
             .map(|i| (header_score(&rows, i, selected), Reverse(i)));
         let (score, Reverse(i)) = scores.max().filter(|(score, _)| *score > 0)?;
-        Some(((score, Reverse(rows[i].line), rows[i].cells.len()), i, rows))
+        let rank = (score, Reverse(rows[i].line), rows[i].cells.len());
+        Some((rank, i, rows))
     };
-    let delimiters = b"|,;\t"
-        .iter()
-        .copied()
-        .filter(|byte| *byte == b'\t' || list.as_bytes().contains(byte));
-    delimiters
+    // The tab is always tried, for lists with a single column.
+    let is_possible = |byte: &u8| *byte == b'\t' || list.as_bytes().contains(byte);
+    let delimiters = b"|,;\t".iter().copied().filter(is_possible);
+    let (_, i, rows) = delimiters
         .filter_map(candidate)
-        .max_by_key(|(rank, ..)| *rank)
-        .map(|(_, i, rows)| SplitList::at(rows, i))
+        .max_by_key(|(rank, ..)| *rank)?;
+    Some(SplitList::at(rows, i))
 }
 
 /// The number of recognised headers in `rows[i]`, or 0 if the row may be a student or a title.
@@ -143,9 +155,7 @@ fn header_score(rows: &[CsvRow<'_>], i: usize, selected: &RosterColumns) -> usiz
         .iter()
         .filter(|cell| column_role(cell).is_some())
         .count();
-    let is_widest_yet = rows[..i]
-        .iter()
-        .all(|above| above.cells.len() < row.cells.len());
+    let is_widest_yet = is_wider_than_above(rows, i);
     let is_certain = row
         .cells
         .iter()
@@ -159,11 +169,7 @@ fn header_score(rows: &[CsvRow<'_>], i: usize, selected: &RosterColumns) -> usiz
     } else {
         known > 1 || is_widest_yet
     };
-    let roles: Vec<ColumnRole> = row
-        .cells
-        .iter()
-        .filter_map(|cell| likely_column_role(cell))
-        .collect();
+    let roles = likely_roles(row);
     let is_likely_header = match roles[..] {
         [role] => i == 0 && role == ColumnRole::FullName && known == 0,
         // Such short words are also names.
@@ -180,15 +186,11 @@ fn header_score(rows: &[CsvRow<'_>], i: usize, selected: &RosterColumns) -> usiz
 /// Moodle also offers the colon as a delimiter.
 fn split_at_colons(list: &str) -> Option<SplitList<'_>> {
     let rows = read_rows(list, b':');
-    let header = rows
-        .first()
-        .filter(|header| header.cells.len() >= TABLE_COLUMNS_MIN && !has_data(header))?;
-    let known = header
-        .cells
-        .iter()
-        .filter(|cell| likely_column_role(cell).is_some())
-        .count();
-    (known > 1).then(|| SplitList::at(rows, 0))
+    let header = rows.first()?;
+    let is_header = header.cells.len() >= TABLE_COLUMNS_MIN
+        && !has_data(header)
+        && likely_roles(header).len() > 1;
+    is_header.then(|| SplitList::at(rows, 0))
 }
 
 /// Whether `rows[i]` has a word above a column of numbers or addresses, and only titles above
@@ -212,9 +214,7 @@ fn is_unknown_header(rows: &[CsvRow<'_>], i: usize) -> bool {
     row.cells.len() >= TABLE_COLUMNS_MIN
         && below.len() > 1
         && !has_data(row)
-        && rows[..i]
-            .iter()
-            .all(|above| above.cells.len() < row.cells.len())
+        && is_wider_than_above(rows, i)
         && row.cells.iter().enumerate().any(heads_data)
 }
 
@@ -222,11 +222,7 @@ fn is_unknown_header(rows: &[CsvRow<'_>], i: usize) -> bool {
 /// assignments.
 fn average_above_students(rows: &[CsvRow<'_>]) -> Option<usize> {
     let has_email = |row: &CsvRow<'_>| row.cells.iter().any(|cell| is_email(cell));
-    let first = rows
-        .iter()
-        .position(has_email)
-        .filter(|&first| rows[first..].iter().all(has_email))?;
-    first
-        .checked_sub(1)
-        .filter(|&i| i > 0 && is_summary_row(cell(&rows[i], 0)))
+    let first = rows.iter().position(has_email)?;
+    let follows_average = first > 1 && is_summary_row(cell(&rows[first - 1], 0));
+    (follows_average && rows[first..].iter().all(has_email)).then(|| first - 1)
 }

@@ -43,12 +43,13 @@ impl<'a> RosterTable<'a> {
         listed: &[Listed<'_, 'a>],
         id: Option<usize>,
     ) -> Result<Seeds, String> {
-        let (login, mut seen) = (self.login_column(), BTreeSet::new());
-        let repeated: BTreeSet<&String> = listed
-            .iter()
-            .map(|(_, name)| name)
-            .filter(|name| !seen.insert(*name))
-            .collect();
+        let login = self.login_column();
+        let (mut seen, mut repeated) = (BTreeSet::new(), BTreeSet::new());
+        for (_, name) in listed {
+            if !seen.insert(name) {
+                repeated.insert(name);
+            }
+        }
         let seed = |(row, name): &Listed<'_, 'a>| {
             cell_seed(row, name, id, login.filter(|_| repeated.contains(name)))
         };
@@ -95,30 +96,31 @@ impl<'a> RosterTable<'a> {
                  one of them, {advice}"
             ));
         }
-        let describe = |seed: &Option<LineSeed>| match seed {
-            Some(LineSeed {
-                column: Some(column),
-                ..
-            }) => self.describe_columns(&[*column]),
-            Some(_) => "the text of each row".into(),
-            None => self.describe_id(id),
-        };
-        let mut seen = BTreeSet::new();
-        let sources: Vec<String> = line_seeds
-            .iter()
-            .map(describe)
-            .filter(|text| seen.insert(text.clone()))
-            .collect();
-        let source = if sources.is_empty() {
-            self.describe_id(id)
-        } else {
-            sources.join(" or ")
-        };
+        let source = self.describe_sources(&line_seeds, id);
         Ok(Seeds {
             values,
             source,
             warnings,
         })
+    }
+
+    fn describe_sources(&self, line_seeds: &[Option<LineSeed>], id: Option<usize>) -> String {
+        let mut sources = Vec::new();
+        for seed in line_seeds {
+            let source = match seed.map(|seed| seed.column) {
+                Some(Some(column)) => self.describe_columns(&[column]),
+                Some(None) => "the text of each row".into(),
+                None => self.describe_id(id),
+            };
+            if !sources.contains(&source) {
+                sources.push(source);
+            }
+        }
+        if sources.is_empty() {
+            self.describe_id(id)
+        } else {
+            sources.join(" or ")
+        }
     }
 
     fn describe_id(&self, id: Option<usize>) -> String {
@@ -131,10 +133,9 @@ impl<'a> RosterTable<'a> {
             .ok()
             .filter(|_| !row.source.contains('\n'))?;
         // A plain list knows no colons, so it would take the whole row for a name.
-        if line.cells.len() == 1
-            && row.cells.len() > 2
-            && row.source.matches(':').count() + 1 >= row.cells.len()
-        {
+        let is_split_at_colons =
+            row.cells.len() > 2 && row.source.matches(':').count() + 1 >= row.cells.len();
+        if line.cells.len() == 1 && is_split_at_colons {
             return None;
         }
         let has_seed = self
@@ -149,11 +150,8 @@ impl<'a> RosterTable<'a> {
             None => None,
         };
         let has_header = column.is_none_or(|column| column < self.roles.len());
-        Some(LineSeed {
-            value: line.seed().ok()?,
-            column,
-        })
-        .filter(|_| has_header)
+        let value = line.seed().ok()?;
+        has_header.then_some(LineSeed { value, column })
     }
 
     fn grades<'r>(&self, row: &'r CsvRow<'_>) -> impl Iterator<Item = &'r String> {
@@ -209,10 +207,8 @@ impl<'a> RosterTable<'a> {
             let advice = seed_column_advice(header);
             let counts_rows =
                 numbers.len() > 1 && numbers.iter().copied().eq(1..=numbers.len() as u64);
-            if rejected.len() == rows.len()
-                && id != Some(column)
-                && self.may_hold_variants(header, id)
-            {
+            let is_unused = rejected.len() == rows.len() && id != Some(column);
+            if is_unused && self.may_hold_variants(header, id) {
                 warnings.push(format!(
                     "“{header}” does not give the seeds, although it did in earlier versions; to \
                      use it, {advice}"
@@ -310,9 +306,10 @@ fn cell_seed(
     login: Option<usize>,
 ) -> Result<u64, String> {
     match id.map_or("", |id| cell(row, id)) {
-        "" => Ok(seed_from_text(&login.map_or(name.into(), |login| {
-            format!("{name}, {}", cell(row, login))
-        }))),
+        "" => Ok(match login {
+            Some(login) => seed_from_text(&format!("{name}, {}", cell(row, login))),
+            None => seed_from_text(name),
+        }),
         // A number such as 1,2E+11 has lost digits in a spreadsheet, while 12-345-678 is an id like
         // any text.
         text if is_number(text) && (text.contains('E') || !text[1..].contains('-')) => {
