@@ -16,6 +16,7 @@ mod variation;
 pub use condition::{CONDITION_RULE_NAME, Condition};
 pub use coverage::Coverage;
 pub use limits::{Fault, Limits};
+pub(crate) use search::has_same_processes;
 pub use search::{BATCH_SIZE, RunResult, Search};
 pub use variation::run_variation;
 
@@ -27,7 +28,9 @@ use lightcone_spec::{
     Delay, Fields, LabSpec, LinkChange, LinkSettings, Operation, RuleKind, Setup,
 };
 use lightcone_trace::frame::Highlight;
-use lightcone_trace::{Action, ActionTime, NodeId, PlannedAction, Workload};
+use lightcone_trace::{
+    Action, ActionTime, Message, MessageChange, MessageSelector, NodeId, PlannedAction, Workload,
+};
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
@@ -364,12 +367,7 @@ pub fn make_self_contained(
     rule: &str,
     needs_settling: bool,
 ) -> (Scenario, bool) {
-    let is_liveness = scenario
-        .lab
-        .spec()
-        .rule(rule)
-        .is_some_and(|r| r.sort == RuleKind::Liveness);
-    if !needs_settling || is_liveness {
+    if !needs_settling || is_liveness_rule(scenario, rule) {
         return (scenario.clone(), needs_settling);
     }
     let run = run_and_settle(scenario.clone());
@@ -418,16 +416,37 @@ fn check_settled_run(
     limits: &Limits,
 ) -> Option<FailingRun> {
     let violation = limits.first_violation(run)?;
-    let rule = scenario.lab.spec().rule(violation.rule);
     // A violation after the scenario's end can only be reproduced by settling.
     let late = run.trace().record(violation.id).at_us > scenario.until_us;
-    let liveness = late || rule.is_some_and(|r| r.sort == RuleKind::Liveness);
+    let liveness = late || is_liveness_rule(&scenario, violation.rule);
     Some(FailingRun {
         number,
         scenario,
         violation,
         liveness,
     })
+}
+
+pub(crate) fn is_liveness_rule(scenario: &Scenario, rule: &str) -> bool {
+    scenario
+        .lab
+        .spec()
+        .rule(rule)
+        .is_some_and(|r| r.sort == RuleKind::Liveness)
+}
+
+/// Selects the message by its place on its link, which traffic on other links does not change.
+pub(crate) fn change_on_link(message: &Message, surgery: MessageChange) -> Action {
+    let Message { from, to, n, .. } = *message;
+    let which = MessageSelector::OnLink { from, to, n };
+    Action::Message { which, surgery }
+}
+
+/// Draws no number if there are no items.
+fn pick<T>(items: impl IntoIterator<Item = T>, rng: &mut Rng) -> Option<T> {
+    let mut items = Vec::from_iter(items);
+    let last = items.len().checked_sub(1)?;
+    Some(items.swap_remove(rng.range(0, last as u64) as usize))
 }
 
 #[cfg(test)]

@@ -58,10 +58,9 @@ impl RecordStore {
             return Some(name);
         }
         match self.detail(self.trace.record(request))? {
-            Detail::Request(action, _) => match &**action {
-                Action::Request(request) => Some(request.operation.name),
-                _ => None,
-            },
+            Detail::Request(action, _) if let Action::Request(request) = &**action => {
+                Some(request.operation.name)
+            }
             _ => None,
         }
     }
@@ -76,22 +75,6 @@ impl RecordStore {
 
     pub(crate) fn detail(&self, record: &Record) -> Option<&Detail> {
         Detail::for_record(&self.details, record)
-    }
-
-    /// The peer of a `link` record.
-    pub(crate) fn link_peer(&self, record: &Record) -> Option<NodeId> {
-        match self.detail(record)? {
-            Detail::Link(note) => Some(note.peer),
-            _ => None,
-        }
-    }
-
-    /// The timer of a `timeout` record.
-    pub(crate) fn timer_name(&self, record: &Record) -> Option<&'static str> {
-        match self.detail(record)? {
-            Detail::Timer(timer, _) => Some(self.machine.timer_name(*timer)),
-            _ => None,
-        }
     }
 
     pub(crate) fn records(&self) -> RecordsView<'_> {
@@ -273,18 +256,17 @@ impl RecordStore {
                 record.kind.name().into()
             }
             RecordKind::Link => self.link_label(record, self.machine.names(), data),
-            RecordKind::Drop if record.code & LAYER_LINK != 0 => {
-                data.text("reason", drop_reason(record).name())
-                    .text("layer", "link");
-                drop_label(record, &|id| self.message_label(id))
-            }
             RecordKind::Drop => {
-                let message = self.trace.message(record.message);
                 data.text("reason", drop_reason(record).name());
-                data.text("from", self.node_name(message.from))
-                    .text("to", self.node_name(message.to));
-                if record.count > 1 {
-                    data.int("copy", record.count);
+                if record.code & LAYER_LINK != 0 {
+                    data.text("layer", "link");
+                } else {
+                    let message = self.trace.message(record.message);
+                    data.text("from", self.node_name(message.from))
+                        .text("to", self.node_name(message.to));
+                    if record.count > 1 {
+                        data.int("copy", record.count);
+                    }
                 }
                 drop_label(record, &|id| self.message_label(id))
             }
@@ -370,12 +352,9 @@ impl RecordStore {
 
     fn detail_label(&self, record: &Record, data: &mut JsonObject) -> String {
         match self.detail(record) {
-            Some(Detail::Request(action, _)) => {
-                if let Action::Request(request) = &**action {
-                    request.write_data(self.machine.names(), data);
-                    return request.label(self.machine.names());
-                }
-                record.kind.name().into()
+            Some(Detail::Request(action, _)) if let Action::Request(request) = &**action => {
+                request.write_data(self.machine.names(), data);
+                request.label(self.machine.names())
             }
             Some(Detail::Timer(timer, _)) => {
                 data.text("timer", self.machine.timer_name(*timer));
@@ -407,7 +386,9 @@ impl RecordStore {
                 data.list("events", events.iter().map(u32::to_string));
                 format!("{rule} violated")
             }
-            Some(Detail::Note(_) | Detail::Link(_)) | None => record.kind.name().into(),
+            Some(Detail::Note(_) | Detail::Link(_) | Detail::Request(..)) | None => {
+                record.kind.name().into()
+            }
         }
     }
 

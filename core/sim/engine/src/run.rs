@@ -164,14 +164,10 @@ impl Run {
             return;
         }
         self.snapshots.drain(..start);
-        let Run {
-            snapshots,
-            store,
-            discarded_hash,
-            ..
-        } = self;
-        discarded_hash.hash_records_until(store, snapshots[0].record_count);
-        snapshots[0].discard_before(store);
+        let first = &self.snapshots[0];
+        self.discarded_hash
+            .hash_records_until(&self.store, first.record_count);
+        first.discard_before(&mut self.store);
     }
 
     /// Takes only a few snapshots per `keep` records, which is enough for runs that never seek
@@ -334,24 +330,16 @@ impl Run {
     /// Indices into the scenario's actions of the timed actions after the cursor, in execution
     /// order.
     pub fn planned_action_indices(&self) -> Vec<usize> {
-        let timed = |(index, action): (usize, &PlannedAction)| {
+        let mut timed = Vec::new();
+        for (index, action) in self.scenario.acts.iter().enumerate() {
             if let ActionTime::At(us) = action.when {
-                Some((us, index))
-            } else {
-                None
+                timed.push((us, index));
             }
-        };
-        let mut timed: Vec<(u64, usize)> = self
-            .scenario
-            .acts
-            .iter()
-            .enumerate()
-            .filter_map(timed)
-            .collect();
+        }
         timed.sort_unstable();
         timed
             .into_iter()
-            .skip(self.cursor().timed_actions_done())
+            .skip(self.cursor().timed_actions_done)
             .map(|(_, index)| index)
             .collect()
     }
@@ -359,7 +347,7 @@ impl Run {
     /// Removes the given [planned](Run::planned_action_indices) actions, and all records after the
     /// cursor.
     pub fn remove_planned_actions(&mut self, indices: &[usize]) {
-        let performed_count = self.cursor().timed_actions_done();
+        let performed_count = self.cursor().timed_actions_done;
         let planned = self.planned_action_indices();
         self.discard_future();
         let removed: Vec<usize> = (0..planned.len())
@@ -645,13 +633,7 @@ impl Run {
     fn halve_snapshots(&mut self) {
         self.snapshot_interval *= 2;
         let interval = self.snapshot_interval;
-        let mut last = None;
-        self.snapshots.retain(|s| {
-            let block = s.record_count / interval;
-            let first_of_block = last != Some(block);
-            last = Some(block);
-            first_of_block
-        });
+        self.snapshots.dedup_by_key(|s| s.record_count / interval);
     }
 
     /// Replays an earlier state up to `position`.

@@ -14,7 +14,7 @@ mod retime;
 #[cfg(test)]
 mod tests;
 
-use crate::explore::{Condition, Limits, make_self_contained};
+use crate::explore::{Condition, Limits, is_liveness_rule, make_self_contained};
 use crate::{Run, ViolationReport, run};
 use candidate::{Candidate, CandidateAction, CandidateResult, Trigger};
 use lightcone_base::format::identifier_to_words;
@@ -224,18 +224,16 @@ impl Shrinker {
     pub fn with_limits(scenario: &Scenario, mut limits: Limits, budget: u32) -> Option<Shrinker> {
         let original_run = run(scenario.clone());
         let candidate = Candidate::from_scenario(scenario, &original_run);
-        let result = match &limits.condition {
-            Some(condition) => candidate.run_until_condition(condition),
-            None => Some(candidate.run_until_violation(false, &limits))
-                .filter(|p| p.violation.is_some())
-                .unwrap_or_else(|| candidate.run_until_violation(true, &limits)),
-        };
+        let mut result = candidate.run_until_violation(false, &limits);
+        if result.violation.is_none() && limits.condition.is_none() {
+            result = candidate.run_until_violation(true, &limits);
+        }
         let violation = result.violation.as_ref()?;
         let rule = violation.rule;
         if !limits.watched.is_empty() {
             limits.watched = vec![rule];
         }
-        let settle = result.needed_settling || candidate::is_liveness_rule(scenario, rule);
+        let settle = result.needed_settling || is_liveness_rule(scenario, rule);
         let before = RunSize {
             acts: scenario.acts.len(),
             processes: original_run.names().len(),
@@ -516,24 +514,14 @@ impl Shrinker {
         self.next_chunk = Chunk { start, len };
         let mut actions = self.best.actions.clone();
         actions.drain(start..(start + len).min(n));
-        Some(Candidate {
-            base: self.best.base.clone(),
-            actions,
-        })
-    }
-
-    fn run_candidate(&self, candidate: &Candidate) -> CandidateResult {
-        match &self.limits.condition {
-            Some(condition) => candidate.run_until_condition(condition),
-            None => candidate.run_until_violation(self.needs_settling, &self.limits),
-        }
+        Some(self.best.with_actions(actions))
     }
 
     fn try_candidate(&mut self, candidate: Candidate) {
         self.run_count += 1;
         self.tried_count += 1;
         self.explicit_attempts += u32::from(self.current_pass() == Pass::Messages);
-        let result = self.run_candidate(&candidate);
+        let result = candidate.run_until_violation(self.needs_settling, &self.limits);
         let same_rule = result
             .violation
             .as_ref()
@@ -659,7 +647,7 @@ impl Shrinker {
         else {
             return false;
         };
-        let result = self.run_candidate(&before);
+        let result = before.run_until_violation(self.needs_settling, &self.limits);
         self.run_count += 1;
         (self.best, self.best_result) = (before, result);
         self.trim_after_violation();
@@ -689,8 +677,6 @@ fn minimised_title(scenario: &Scenario, rule: &str, condition: Option<&Condition
             description.trim_end_matches('.')
         ),
     };
-    while title.len() > TITLE_BYTES_MAX {
-        title.pop();
-    }
+    title.truncate(title.floor_char_boundary(TITLE_BYTES_MAX));
     title
 }

@@ -27,8 +27,8 @@ use lightcone_protocol::erased::{
 use lightcone_spec::{HoldPeriod, LinkSettings};
 use lightcone_trace::frame::{Band, Status};
 use lightcone_trace::{
-    Action, ActionTime, Detail, DropReason, Message, MessageId, NONE, NodeId, PlannedAction,
-    Record, RecordId, RecordKind, TimerId, Workload,
+    Action, ActionTime, Detail, DropReason, LAYER_LINK, Message, MessageId, NONE, NodeId,
+    PlannedAction, Record, RecordId, RecordKind, TimerId, Workload,
 };
 use pending_jobs::{PendingJobs, StepInProgress};
 use queue::{Event, EventKind, EventQueue};
@@ -152,16 +152,12 @@ pub(crate) struct Process {
     pending: VecDeque<Job>,
     /// Its current stamp row in the trace.
     stamp: u32,
-    lamport: u32,
+    pub(crate) lamport: u32,
     /// Its band after its last record.
     pub(crate) band: Option<Band>,
 }
 
 impl Process {
-    pub(crate) fn lamport(&self) -> u32 {
-        self.lamport
-    }
-
     pub(crate) fn waiting_input_count(&self) -> u32 {
         let pending = self.pending.iter().filter_map(Job::as_input);
         (self.inbox.len() + pending.count()) as u32
@@ -214,8 +210,7 @@ impl ActionPlan {
 
     /// Adds an action after any others with the same time, and returns its index.
     pub(crate) fn push(&mut self, planned: &PlannedAction) -> u32 {
-        let index = self.actions.len() as u32;
-        self.actions.push(Arc::new(planned.act.clone()));
+        let index = self.push_unscheduled(planned.act.clone());
         match planned.when {
             ActionTime::At(us) => {
                 let place = self.timed.partition_point(|timed| timed.at_us <= us);
@@ -263,7 +258,7 @@ pub(crate) struct World {
     pub(crate) now_us: u64,
     /// Number of records written so far.
     pub(crate) record_count: u32,
-    message_count: u32,
+    pub(crate) message_count: u32,
     detail_count: u32,
     stamp_count: u32,
     /// Number of band changes so far.
@@ -283,7 +278,7 @@ pub(crate) struct World {
     has_bands: bool,
     clocks: Vec<u32>,
     pub(crate) network: Network,
-    timed_actions_done: usize,
+    pub(crate) timed_actions_done: usize,
     hold_changes_done: usize,
     /// `Some` while messages and timers are held.
     held: Option<Box<HeldEvents>>,
@@ -360,11 +355,6 @@ impl World {
         !self.pending_jobs.is_empty()
     }
 
-    /// Number of timed actions performed so far.
-    pub(crate) fn timed_actions_done(&self) -> usize {
-        self.timed_actions_done
-    }
-
     /// Whether a message, a timer, a retransmission or an action is still to come.
     pub(crate) fn has_pending_events(&self, plan: &ActionPlan) -> bool {
         if self.held.is_some() && self.hold_changes_done == plan.hold_changes.len() {
@@ -399,7 +389,7 @@ impl World {
         }
     }
 
-    fn is_down(&self, node: NodeId) -> bool {
+    pub(crate) fn is_down(&self, node: NodeId) -> bool {
         self.processes[usize::from(node)].status == Status::Crashed
     }
 
@@ -597,16 +587,15 @@ impl World {
     }
 
     fn record_loss(&mut self, shared: &mut RunShared<'_>, flight: &Flight, reason: DropReason) {
-        if flight.kind != FlightKind::Message {
-            return self.record_frame_loss(shared, flight, reason);
-        }
-        let (id, copy) = (flight.message, flight.copy);
-        let send = shared.store.trace.message(id).send;
+        let layer = match flight.kind {
+            FlightKind::Message => 0,
+            FlightKind::Data | FlightKind::Ack(_) => LAYER_LINK,
+        };
         let record = Record {
-            cause: send,
-            message: id,
-            count: copy,
-            code: reason as u8,
+            cause: flight.origin,
+            message: flight.message,
+            count: flight.copy,
+            code: reason as u8 | layer,
             ..self.blank_record(RecordKind::Drop)
         };
         self.write_record(shared, record);

@@ -7,7 +7,7 @@
 //!
 //! A program gets the same faults whatever it draws or prints, because its mark depends on them.
 
-use super::{Limits, SPAN_US, random_final_crash_count, random_scenario_with_span};
+use super::{Limits, SPAN_US, pick, random_final_crash_count, random_scenario_with_span};
 use crate::Run;
 use crate::sim::is_annotation;
 use lightcone_base::random::Rng;
@@ -205,11 +205,7 @@ fn without_faults(mut scenario: Scenario, rng: &mut Rng) -> Scenario {
         .acts
         .retain(|a| matches!(a.act, Action::Workload(_)));
     if rng.percent(60) {
-        scenario.network = LinkSettings {
-            loss_ppm: 0,
-            duplicate_ppm: 0,
-            ..LinkSettings::default()
-        };
+        scenario.network = LinkSettings::default();
     }
     // A blocked client makes no other requests, so sometimes give each process only a few
     // operations.
@@ -399,18 +395,13 @@ impl Adversary<'_> {
     /// The process that has become leader since the last call.
     fn new_leader(&mut self, run: &Run) -> Option<NodeId> {
         let bands = &run.trace().bands;
-        let mut leader = None;
-        while self.next_band_change < bands.len() {
-            let change = bands.at(self.next_band_change);
-            self.next_band_change += 1;
-            if change
+        let first = std::mem::replace(&mut self.next_band_change, bands.len());
+        let leaders = bands.iter_from(first).filter(|change| {
+            change
                 .band
                 .is_some_and(|b| Some(b.word) == self.leader_band)
-            {
-                leader = Some(change.node);
-            }
-        }
-        leader
+        });
+        leaders.last().map(|change| change.node)
     }
 
     fn inject_fault(&mut self, run: &mut Run, action: Action) {
@@ -518,17 +509,11 @@ impl Adversary<'_> {
             }
             _ => None,
         };
-        let mut situations: Vec<Vec<Action>> = run
+        let situations = run
             .situations()
             .into_iter()
-            .filter_map(|s| allowed_actions(s.how))
-            .collect();
-        if situations.is_empty() {
-            return;
-        }
-        let selected =
-            situations.swap_remove(self.rng.range(0, situations.len() as u64 - 1) as usize);
-        for action in selected {
+            .filter_map(|s| allowed_actions(s.how));
+        for action in pick(situations, &mut self.rng).unwrap_or_default() {
             let end = match action {
                 Action::Crash(node) => Some(Action::Restart(node)),
                 Action::Pause(node) => Some(Action::Resume(node)),
@@ -583,30 +568,17 @@ impl Adversary<'_> {
     /// Drops a message that was just sent, or delays and/or duplicates it.
     fn inject_message_fault(&mut self, run: &mut Run, record: Record) {
         let message = record.message + self.rng.range(0, u64::from(record.count.max(1)) - 1) as u32;
-        let selector = MessageSelector::Id(message);
+        let which = MessageSelector::Id(message);
+        let action = |surgery| Action::Message { which, surgery };
         let delay_us = self.random_duration_us();
         let (limits, fault_budget) = (self.limits, self.fault_budget as usize);
         let mut drawn = (0..DRAWS_MAX).map(|_| self.random_message_changes(delay_us));
         let fits = |changes: &Vec<MessageChange>| {
             changes.len() <= fault_budget
-                && changes.iter().all(|&change| {
-                    limits.allows(&Action::Message {
-                        which: selector,
-                        surgery: change,
-                    })
-                })
+                && changes.iter().all(|&change| limits.allows(&action(change)))
         };
-        let Some(selected_changes) = drawn.find(fits) else {
-            return;
-        };
-        for change in selected_changes {
-            self.inject_fault(
-                run,
-                Action::Message {
-                    which: selector,
-                    surgery: change,
-                },
-            );
+        for change in drawn.find(fits).unwrap_or_default() {
+            self.inject_fault(run, action(change));
         }
     }
 }

@@ -45,22 +45,6 @@ enum Expr {
     And(Box<Expr>, Box<Expr>, Option<u64>),
 }
 
-/// A record at which a condition becomes true. Sorts by time.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-struct Occurrence {
-    at_us: u64,
-    record: RecordId,
-}
-
-impl Occurrence {
-    fn at(run: &Run, record: RecordId) -> Occurrence {
-        Occurrence {
-            at_us: run.trace().record(record).at_us,
-            record,
-        }
-    }
-}
-
 impl Condition {
     /// Parses a condition. Errors say what was expected.
     pub fn parse(text: &str, spec: &'static LabSpec) -> Result<Condition, InputError> {
@@ -126,7 +110,7 @@ impl Condition {
 
     /// The first record before the cursor at which the condition holds.
     pub fn find(&self, run: &Run) -> Option<ViolationReport> {
-        let id = find_occurrences(&self.expr, run).into_iter().min()?.record;
+        let id = find_occurrences(&self.expr, run).into_iter().min()?;
         Some(ViolationReport {
             id,
             rule: CONDITION_RULE_NAME,
@@ -221,11 +205,8 @@ impl Parser<'_> {
         }
         let phases = self.spec.phases.iter();
         let mut words = phases.flat_map(|p| p.stands.iter().chain(p.follows).chain([&p.leads]));
-        match words.find(|word| self.tokens.first() == Some(*word)) {
-            Some(word) => {
-                self.tokens = &self.tokens[1..];
-                Ok(Expr::ProcessesInBand(n, word))
-            }
+        match words.find(|word| self.eat(word)) {
+            Some(word) => Ok(Expr::ProcessesInBand(n, word)),
             None => Err(format!(
                 "a number must be followed by what to count, as in {}",
                 self.format_examples()
@@ -262,13 +243,13 @@ impl Parser<'_> {
 }
 
 /// The records at which a condition becomes true. For `and`, only the earliest.
-fn find_occurrences(expr: &Expr, run: &Run) -> Vec<Occurrence> {
+fn find_occurrences(expr: &Expr, run: &Run) -> Vec<RecordId> {
     let trace = run.trace();
     let records = || (0..run.position()).map(|id| (id, trace.record(id)));
     match expr {
         Expr::RuleViolated(rule) => {
             let violations = run.violations().into_iter().filter(|v| v.rule == *rule);
-            violations.map(|v| Occurrence::at(run, v.id)).collect()
+            violations.map(|v| v.id).collect()
         }
         Expr::ProcessesInBand(n, word) => find_band_occurrences(run, *n, word),
         Expr::ProcessesDown(n) => {
@@ -284,14 +265,14 @@ fn find_occurrences(expr: &Expr, run: &Run) -> Vec<Occurrence> {
             };
             records()
                 .filter(|(_, r)| begins(r.kind))
-                .map(|(id, _)| Occurrence::at(run, id))
+                .map(|(id, _)| id)
                 .collect()
         }
         Expr::MessagesLost(n) => {
             let lost = records().filter(|(_, r)| r.kind == RecordKind::Drop);
             lost.skip(*n as usize - 1)
                 .take(1)
-                .map(|(id, _)| Occurrence::at(run, id))
+                .map(|(id, _)| id)
                 .collect()
         }
         Expr::SlowMessage(us) => {
@@ -299,28 +280,23 @@ fn find_occurrences(expr: &Expr, run: &Run) -> Vec<Occurrence> {
             let late = records().filter(|(_, r)| {
                 r.kind == RecordKind::Receive && r.at_us > sent_us(r.message) + us
             });
-            late.map(|(id, _)| Occurrence::at(run, id)).collect()
+            late.map(|(id, _)| id).collect()
         }
         Expr::SlowReply(us) => {
             let late = records().filter(|(_, r)| {
                 r.kind == RecordKind::Reply && r.at_us > trace.record(r.cause).at_us + us
             });
-            late.map(|(id, _)| Occurrence::at(run, id)).collect()
+            late.map(|(id, _)| id).collect()
         }
         Expr::Not(expr) => match run.position().checked_sub(1) {
-            Some(last) if find_occurrences(expr, run).is_empty() => vec![Occurrence::at(run, last)],
+            Some(last) if find_occurrences(expr, run).is_empty() => vec![last],
             _ => Vec::new(),
         },
-        Expr::Or(a, b) => {
-            let mut all = find_occurrences(a, run);
-            all.extend(find_occurrences(b, run));
-            all
-        }
+        Expr::Or(a, b) => [find_occurrences(a, run), find_occurrences(b, run)].concat(),
         Expr::And(a, b, within) => {
             let (a, b) = (find_occurrences(a, run), find_occurrences(b, run));
-            let near = |a: &Occurrence, b: &Occurrence| {
-                within.is_none_or(|us| a.at_us.abs_diff(b.at_us) <= us)
-            };
+            let at_us = |id: &RecordId| trace.record(*id).at_us;
+            let near = |a, b| within.is_none_or(|us| at_us(a).abs_diff(at_us(b)) <= us);
             let pairs = a
                 .iter()
                 .flat_map(|a| b.iter().filter(move |b| near(a, b)).map(move |b| *a.max(b)));
@@ -330,7 +306,7 @@ fn find_occurrences(expr: &Expr, run: &Run) -> Vec<Occurrence> {
 }
 
 /// The records at which `n` processes come to have band `word` with the same number.
-fn find_band_occurrences(run: &Run, n: u32, word: &str) -> Vec<Occurrence> {
+fn find_band_occurrences(run: &Run, n: u32, word: &str) -> Vec<RecordId> {
     let trace = run.trace();
     let mut band_numbers: BTreeMap<NodeId, Option<u32>> = BTreeMap::new();
     let mut found = Vec::new();
@@ -350,7 +326,7 @@ fn find_band_occurrences(run: &Run, n: u32, word: &str) -> Vec<Occurrence> {
             .count()
             == n as usize
         {
-            found.push(Occurrence::at(run, change.record));
+            found.push(change.record);
         }
     }
     found

@@ -5,13 +5,12 @@
 //! receivers could mistake them for new ones. Several such delays are then tried without checking
 //! rules, which is cheap, and the most suspicious one is kept.
 
-use super::{Fault, Limits};
+use super::{Fault, Limits, change_on_link, pick};
 use crate::Run;
 use lightcone_base::random::Rng;
 use lightcone_scenario::Scenario;
 use lightcone_trace::{
-    Action, ActionTime, Message, MessageChange, MessageId, MessageSelector, NodeId, PlannedAction,
-    RecordKind,
+    ActionTime, Message, MessageChange, MessageId, NodeId, PlannedAction, RecordKind,
 };
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -91,12 +90,6 @@ fn play(scenario: Scenario, end_us: u64) -> Option<Run> {
     let mut run = Run::without_checks(scenario);
     while !run.seek_time(end_us, BATCH_RECORDS) && run.trace().message_count() <= MESSAGES_MAX {}
     (run.trace().message_count() <= MESSAGES_MAX).then_some(run)
-}
-
-fn pick<T>(items: impl IntoIterator<Item = T>, rng: &mut Rng) -> Option<T> {
-    let mut items = Vec::from_iter(items);
-    let last = items.len().checked_sub(1)?;
-    Some(items.swap_remove(rng.range(0, last as u64) as usize))
 }
 
 /// From the least to the most likely that the protocol moves on without the message.
@@ -280,7 +273,6 @@ impl Outline {
             let Message {
                 from,
                 to,
-                n,
                 sent_us,
                 due_us,
                 ..
@@ -295,10 +287,7 @@ impl Outline {
             arrivals.insert(to, (from, arrival_us));
             let plan = |surgery| PlannedAction {
                 when: ActionTime::At(sent_us),
-                act: Action::Message {
-                    which: MessageSelector::OnLink { from, to, n },
-                    surgery,
-                },
+                act: change_on_link(&sent.message, surgery),
             };
             if is_copy && sent.fate != Fate::NotReceived {
                 actions.push(plan(MessageChange::Duplicate));

@@ -212,9 +212,7 @@ impl Search {
             }
         }
         if self.is_unguided || rng.percent(7) {
-            let mut scenario = random_scenario(base.lab, &base.setup, seed);
-            self.limits.remove_disallowed_faults(&mut scenario);
-            return run(scenario);
+            return run(self.random_within_limits(&base, seed));
         }
         // Hints find violations sooner than coverage does, so prefer them.
         let corpus_percent = if self.hints.is_empty() { 85 } else { 25 };
@@ -224,6 +222,12 @@ impl Search {
             );
         }
         adversary::run_with_adversary(&base, seed, &start, &self.limits)
+    }
+
+    fn random_within_limits(&self, base: &Scenario, seed: u64) -> Scenario {
+        let mut scenario = random_scenario(base.lab, &base.setup, seed);
+        self.limits.remove_disallowed_faults(&mut scenario);
+        scenario
     }
 
     /// For every tenth run, replays the requests of a liveness hint and loses one message, a
@@ -259,11 +263,7 @@ impl Search {
             .builtin_scenarios
             .get(rng.range(0, self.builtin_scenarios.len() as u64) as usize);
         let scenario = builtin.map_or_else(
-            || {
-                let mut scenario = random_scenario(self.base.lab, &self.base.setup, seed);
-                self.limits.remove_disallowed_faults(&mut scenario);
-                scenario
-            },
+            || self.random_within_limits(&self.base, seed),
             |builtin| Scenario {
                 seed,
                 ..builtin.clone()
@@ -389,7 +389,7 @@ fn merged_setup(base: &Scenario, scenario: &Scenario) -> Setup {
 }
 
 /// Whether two scenarios have the same processes.
-fn has_same_processes(scenario: &Scenario, other: &Scenario) -> bool {
+pub(crate) fn has_same_processes(scenario: &Scenario, other: &Scenario) -> bool {
     scenario
         .lab
         .machine(&scenario.setup)

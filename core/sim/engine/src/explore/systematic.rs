@@ -152,7 +152,7 @@ impl SystematicSearch {
         }
         let machine = base.machine();
         let n = machine.names().len() as NodeId;
-        let mut plan = ActionPlan::new(&[]);
+        let mut plan = ActionPlan::default();
         for planned in &base.acts {
             plan.push_unscheduled(planned.act.clone());
         }
@@ -291,8 +291,7 @@ impl SystematicSearch {
         let world = if is_last { world.take() } else { world.clone() };
         let mut world = world.expect("only the last event consumes the state");
         world.truncate_store(&mut self.store);
-        self.message_hashes
-            .truncate(world.sent_message_count() as usize);
+        self.message_hashes.truncate(world.message_count as usize);
         let SystematicSearch {
             plan,
             store,
@@ -388,7 +387,7 @@ impl SystematicSearch {
     }
 
     fn hash_new_messages(&mut self, world: &World, history_hashes: &[u64]) {
-        for id in self.message_hashes.len() as u32..world.sent_message_count() {
+        for id in self.message_hashes.len() as u32..world.message_count {
             let m = self.store.trace.message(id);
             self.message_hashes.push(mix_in(
                 history_hashes[usize::from(m.from)],
@@ -415,7 +414,7 @@ impl SystematicSearch {
                 let nodes = 0..self.store.machine.names().len() as NodeId;
                 transitions.extend(
                     nodes
-                        .filter(|node| world.is_up(*node))
+                        .filter(|node| !world.is_down(*node))
                         .map(Transition::Crash),
                 );
             }

@@ -111,14 +111,17 @@ impl ScenarioBuilder {
 
     fn advance_to(&mut self, at_us: u64) -> Result<&mut Run, String> {
         let run = self.run.get_or_insert_with(|| {
-            let mut run = Run::new(self.scenario.clone());
-            run.head.has_checks &= self.has_checks;
-            run.snapshots[0].has_checks &= self.has_checks;
+            let scenario = self.scenario.clone();
+            let mut run = if self.has_checks {
+                Run::new(scenario)
+            } else {
+                Run::without_checks(scenario)
+            };
             run.snapshot_interval = NO_SNAPSHOTS;
             run.scenario.acts.clear();
             run
         });
-        let limit = if run.scenario.lab.spec().program.is_some() {
+        let limit = if run.is_program() {
             PROGRAM_RECORDS_MAX
         } else {
             RECORDS_MAX

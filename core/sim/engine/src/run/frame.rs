@@ -16,20 +16,10 @@ const ROWS_MAX: usize = 40;
 
 /// The end of a table as a panel.
 fn last_rows_panel(table: TextTable) -> Panel {
-    let TextTable {
-        title,
-        says: description,
-        columns,
-        rows,
-    } = table;
-    let omitted = rows.len().saturating_sub(ROWS_MAX);
-    let description = match omitted {
-        0 => description,
-        n => format!(
-            "{description} Showing the last {ROWS_MAX} of {} rows.",
-            n + ROWS_MAX
-        ),
-    };
+    let (mut says, count) = (table.says, table.rows.len());
+    if count > ROWS_MAX {
+        says += &format!(" Showing the last {ROWS_MAX} of {count} rows.");
+    }
     let row = |cells: Vec<String>| {
         let mut cells = cells.into_iter();
         (
@@ -37,11 +27,12 @@ fn last_rows_panel(table: TextTable) -> Panel {
             cells.map(Cell::plain).collect(),
         )
     };
+    let shown = table.rows.into_iter().skip(count.saturating_sub(ROWS_MAX));
     Panel::Table {
-        title,
-        says: description,
-        columns: columns.into_iter().skip(1).collect(),
-        rows: rows.into_iter().skip(omitted).map(row).collect(),
+        title: table.title,
+        says,
+        columns: table.columns.into_iter().skip(1).collect(),
+        rows: shown.map(row).collect(),
     }
 }
 
@@ -184,7 +175,7 @@ impl Run {
             name: machine.names()[index].clone(),
             role: machine.roles()[index].into(),
             status: process.status,
-            lamport: process.lamport(),
+            lamport: process.lamport,
             vector: world.clock(index).to_vec(),
             fields,
             band: process.band,

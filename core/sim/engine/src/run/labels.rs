@@ -17,7 +17,10 @@ impl Run {
 
     /// The name of the timer in a `timeout` record.
     pub fn timer_of(&self, record: &Record) -> Option<&'static str> {
-        self.store.timer_name(record)
+        match self.store.detail(record)? {
+            Detail::Timer(timer, _) => Some(self.store.machine.timer_name(*timer)),
+            _ => None,
+        }
     }
 
     /// Whether a record is the expiry of a timer that is no timeout, such as the end of a disk
@@ -213,7 +216,10 @@ impl Run {
 
     /// The peer of a `link` record.
     pub fn link_peer(&self, id: RecordId) -> Option<NodeId> {
-        self.store.link_peer(self.store.trace.record(id))
+        match self.store.detail(self.trace().record(id))? {
+            Detail::Link(note) => Some(note.peer),
+            _ => None,
+        }
     }
 
     /// XXH64 of the whole trace, including discarded records.

@@ -187,7 +187,7 @@ impl PlayOut {
 
 impl Lookahead {
     fn budget(&self) -> u32 {
-        if self.run.scenario().lab.spec().program.is_some() {
+        if self.run.is_program() {
             PROGRAM_RECORDS_MAX
         } else {
             RECORDS_MAX

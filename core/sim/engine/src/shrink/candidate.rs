@@ -5,10 +5,10 @@
 //! removed it uses "the first since 20 ms", because the remaining records keep their times but not
 //! their counts. Playing a candidate resolves these descriptions and yields an ordinary scenario.
 
-use crate::explore::{Condition, Limits};
+use crate::explore::{Limits, change_on_link};
 use crate::{Run, ViolationReport};
 use lightcone_scenario::Scenario;
-use lightcone_spec::{Delay, LinkSettings, RuleKind};
+use lightcone_spec::{Delay, LinkSettings};
 use lightcone_trace::{
     Action, ActionTime, MessageChange, MessageSelector, NO_NODE, NodeId, PlannedAction, Record,
     RecordId, RecordKind,
@@ -19,6 +19,12 @@ use std::collections::{BTreeMap, BTreeSet};
 const BATCH_RECORDS: u32 = 64;
 /// The default delay once the network is explicit.
 pub(super) const EXPLICIT_NETWORK_DELAY_US: u64 = 10_000;
+pub(super) const EXPLICIT_NETWORK: LinkSettings = LinkSettings {
+    delay: Delay::Constant(EXPLICIT_NETWORK_DELAY_US),
+    loss_ppm: 0,
+    duplicate_ppm: 0,
+    fifo: false,
+};
 
 /// When an action of a candidate takes place.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -95,6 +101,18 @@ impl Candidate {
         }
     }
 
+    pub(super) fn with_actions(&self, actions: Vec<CandidateAction>) -> Candidate {
+        let base = self.base.clone();
+        Candidate { base, actions }
+    }
+
+    /// A copy with a changed base.
+    pub(super) fn varied(&self, change: impl FnOnce(&mut Scenario)) -> Candidate {
+        let mut copy = self.clone();
+        change(&mut copy.base);
+        copy
+    }
+
     /// Whether the candidate contains a workload.
     pub(super) fn has_workloads(&self) -> bool {
         self.actions
@@ -113,29 +131,6 @@ impl Candidate {
         !matches!(delay, Delay::Constant(_)) || loss_ppm > 0 || duplicate_ppm > 0
     }
 
-    /// Plays the whole candidate, then cuts the scenario off where the condition first holds.
-    pub(super) fn run_until_condition(&self, condition: &Condition) -> CandidateResult {
-        let mut run = self.start_run();
-        self.run_with_anchored_actions(&mut run, self.base.until_us, None);
-        let mut scenario = run.scenario().clone();
-        let violation = condition.find(&run);
-        let at_us = violation
-            .as_ref()
-            .map_or(run.now_us(), |v| run.trace().record(v.id).at_us);
-        if violation.is_some() {
-            truncate_scenario(&mut scenario, at_us);
-        }
-        let records = violation.as_ref().map_or(run.trace().len(), |v| v.id + 1);
-        CandidateResult {
-            scenario,
-            violation,
-            at_us,
-            needed_settling: false,
-            record_count: records,
-            run,
-        }
-    }
-
     /// A new run with only the timed actions.
     fn start_run(&self) -> Run {
         let mut scenario = self.base.clone();
@@ -152,15 +147,20 @@ impl Candidate {
 
     /// Plays the candidate until a watched rule is violated or it ends. Then settles, if `settle`
     /// is set and none was.
+    /// A condition takes the place of the rules, and needs the whole run without settling.
     pub(super) fn run_until_violation(&self, settle: bool, limits: &Limits) -> CandidateResult {
         let mut run = self.start_run();
-        self.run_with_anchored_actions(&mut run, self.base.until_us, Some(limits));
+        self.run_with_anchored_actions(&mut run, limits);
         let mut scenario = run.scenario().clone();
-        let settled = settle && limits.first_violation(&run).is_none();
+        let settled =
+            settle && limits.condition.is_none() && limits.first_violation(&run).is_none();
         if settled {
             run.settle();
         }
-        let violation = limits.first_violation(&run);
+        let violation = match &limits.condition {
+            Some(condition) => condition.find(&run),
+            None => limits.first_violation(&run),
+        };
         let at_us = violation
             .as_ref()
             .map_or(run.now_us(), |v| run.trace().record(v.id).at_us);
@@ -178,12 +178,7 @@ impl Candidate {
         }
     }
 
-    fn run_with_anchored_actions(
-        &self,
-        run: &mut Run,
-        until_us: u64,
-        stop_limits: Option<&Limits>,
-    ) {
+    fn run_with_anchored_actions(&self, run: &mut Run, limits: &Limits) {
         let is_anchored = |s: &&CandidateAction| matches!(s.trigger, Trigger::AfterRecord { .. });
         let mut waiting: Vec<(&CandidateAction, u32)> = self
             .actions
@@ -192,9 +187,11 @@ impl Candidate {
             .map(|entry| (entry, 0))
             .collect();
         let mut next_record = 0;
-        while stop_limits.is_none_or(|limits| limits.first_violation(run).is_none()) {
-            let complete =
-                run.seek_time(until_us, if waiting.is_empty() { BATCH_RECORDS } else { 1 });
+        while limits.condition.is_some() || limits.first_violation(run).is_none() {
+            let complete = run.seek_time(
+                self.base.until_us,
+                if waiting.is_empty() { BATCH_RECORDS } else { 1 },
+            );
             while next_record < run.trace().len() && !waiting.is_empty() {
                 let record = *run.trace().record(next_record);
                 next_record += 1;
@@ -242,17 +239,7 @@ fn with_stable_message_selector(action: &Action, run: &Run) -> Action {
         Action::Message {
             which: MessageSelector::Id(id),
             surgery: change,
-        } if *id < run.trace().message_count() => {
-            let m = run.trace().message(*id);
-            Action::Message {
-                which: MessageSelector::OnLink {
-                    from: m.from,
-                    to: m.to,
-                    n: m.n,
-                },
-                surgery: *change,
-            }
-        }
+        } if *id < run.trace().message_count() => change_on_link(run.trace().message(*id), *change),
         other => other.clone(),
     }
 }
@@ -290,13 +277,7 @@ pub(super) fn trigger_for_record(run: &Run, id: RecordId, by_time: bool) -> Trig
 pub(super) fn expand_workloads(candidate: &Candidate, run: &Run, until_us: u64) -> Candidate {
     let mut actions: Vec<CandidateAction> = Vec::new();
     let is_workload = |s: &&CandidateAction| matches!(s.action, Action::Workload(_));
-    let explicit_requests: Vec<&Action> = candidate
-        .actions
-        .iter()
-        .map(|s| &s.action)
-        .filter(|a| matches!(a, Action::Request(_)))
-        .collect();
-    let mut unmatched_requests: Vec<&Action> = explicit_requests;
+    let mut unmatched_requests = Vec::from_iter(candidate.actions.iter().map(|s| &s.action));
     // A request to a paused process has two records: when it is made and when it is handled.
     let mut visited_requests: BTreeSet<*const Action> = BTreeSet::new();
     for id in 0..run.trace().count_until(until_us) {
@@ -327,24 +308,16 @@ pub(super) fn expand_workloads(candidate: &Candidate, run: &Run, until_us: u64) 
             .cloned(),
     );
     sort_by_time(&mut actions);
-    Candidate {
-        base: candidate.base.clone(),
-        actions,
-    }
+    candidate.with_actions(actions)
 }
 
 /// Switches to a constant-delay network, with an action for each random delay, loss and duplicate.
 pub(super) fn with_explicit_network(candidate: &Candidate, run: &Run, until_us: u64) -> Candidate {
     let mut base = candidate.base.clone();
-    base.network = LinkSettings {
-        delay: Delay::Constant(EXPLICIT_NETWORK_DELAY_US),
-        loss_ppm: 0,
-        duplicate_ppm: 0,
-        fifo: false,
-    };
+    base.network = EXPLICIT_NETWORK;
     let trace = run.trace();
     let mut arrival_times: BTreeMap<u32, Vec<u64>> = BTreeMap::new();
-    let mut lost: BTreeMap<u32, bool> = BTreeMap::new();
+    let mut lost = BTreeSet::new();
     for id in 0..trace.count_until(until_us) {
         let record = trace.record(id);
         match record.kind {
@@ -352,7 +325,7 @@ pub(super) fn with_explicit_network(candidate: &Candidate, run: &Run, until_us: 
                 .entry(record.message)
                 .or_default()
                 .push(record.at_us),
-            RecordKind::Drop if record.code == 0 => drop(lost.insert(record.message, true)),
+            RecordKind::Drop if record.code == 0 => _ = lost.insert(record.message),
             _ => {}
         }
     }
@@ -362,22 +335,14 @@ pub(super) fn with_explicit_network(candidate: &Candidate, run: &Run, until_us: 
         if m.from == m.to || m.sent_us > until_us {
             continue;
         }
-        let selector = MessageSelector::OnLink {
-            from: m.from,
-            to: m.to,
-            n: m.n,
-        };
         let mut plan = |change| {
             actions.push(CandidateAction {
                 trigger: Trigger::At(m.sent_us),
-                action: Action::Message {
-                    which: selector,
-                    surgery: change,
-                },
+                action: change_on_link(m, change),
             })
         };
         match arrival_times.get(&id).map(Vec::as_slice) {
-            None if lost.contains_key(&id) => plan(MessageChange::Drop),
+            None if lost.contains(&id) => plan(MessageChange::Drop),
             None => plan(MessageChange::DeliverIn((m.due_us - m.sent_us).max(1))),
             Some([at_us, more @ ..]) => {
                 if !more.is_empty() {
@@ -401,13 +366,4 @@ pub(super) fn sort_by_time(actions: &mut [CandidateAction]) {
         Trigger::At(us) => us,
         Trigger::AfterRecord { .. } => u64::MAX,
     });
-}
-
-/// Whether `rule` is a liveness rule.
-pub(super) fn is_liveness_rule(scenario: &Scenario, rule: &str) -> bool {
-    scenario
-        .lab
-        .spec()
-        .rule(rule)
-        .is_some_and(|r| r.sort == RuleKind::Liveness)
 }

@@ -1,11 +1,10 @@
 //! The shrinking passes. Each lists slightly simpler variants of a candidate.
 
-use super::candidate::{
-    Candidate, CandidateAction, EXPLICIT_NETWORK_DELAY_US, Trigger, sort_by_time,
-};
+use super::candidate::{Candidate, CandidateAction, EXPLICIT_NETWORK, Trigger, sort_by_time};
 use crate::Run;
-use crate::explore::Limits;
+use crate::explore::{Limits, has_same_processes};
 use lightcone_protocol::ProcessInfo;
+use lightcone_scenario::Scenario;
 use lightcone_spec::{Delay, LinkChange, LinkSettings, ParamType, Value};
 use lightcone_trace::causality::step_input;
 use lightcone_trace::{Action, MessageChange, NodeId, Record, RecordId, RecordKind};
@@ -58,10 +57,7 @@ pub(super) fn without_pairs(candidate: &Candidate) -> Vec<Candidate> {
                 .enumerate()
                 .filter_map(kept)
                 .collect();
-            candidates.push(Candidate {
-                base: candidate.base.clone(),
-                actions,
-            });
+            candidates.push(candidate.with_actions(actions));
         }
     }
     candidates
@@ -106,10 +102,7 @@ pub(super) fn with_single_crash(candidate: &Candidate, run: &Run) -> Vec<Candida
             .enumerate()
             .filter(|(i, _)| Some(*i) != omitted)
             .map(|(_, entry)| (*entry).clone());
-        let faultless = Candidate {
-            base: candidate.base.clone(),
-            actions: kept.collect(),
-        };
+        let faultless = candidate.with_actions(kept.collect());
         let run = faultless.run_until_violation(false, &Limits::default()).run;
         for id in (0..run.trace().len())
             .filter(|&id| signature(&run, id) == wanted)
@@ -167,10 +160,7 @@ pub(super) fn slow_link_in_place_of_pairs(candidate: &Candidate) -> Vec<Candidat
                         action: Action::Link { from, to, change },
                     },
                 );
-                candidates.push(Candidate {
-                    base: candidate.base.clone(),
-                    actions,
-                });
+                candidates.push(candidate.with_actions(actions));
             }
         }
     }
@@ -217,13 +207,7 @@ pub(super) fn fewer_processes(candidate: &Candidate) -> Vec<Candidate> {
                 } else {
                     SEEDS_AFTER_PROCESS_REMOVAL
                 };
-                variants.extend((0..seeds).map(|seed| Candidate {
-                    base: lightcone_scenario::Scenario {
-                        seed,
-                        ..first.base.clone()
-                    },
-                    actions: first.actions.clone(),
-                }));
+                variants.extend((0..seeds).map(|seed| first.varied(|base| base.seed = seed)));
                 candidates.extend(variants);
             }
         }
@@ -268,20 +252,10 @@ fn renumbered_action_lists<'a>(
             };
             let renumber_action = |s: &CandidateAction| {
                 let action = s.action.renumbered(&renumber)?;
-                let trigger = match s.trigger {
-                    Trigger::AfterRecord {
-                        node,
-                        kind,
-                        nth,
-                        since_us,
-                    } => Trigger::AfterRecord {
-                        node: renumber(node)?,
-                        kind,
-                        nth,
-                        since_us,
-                    },
-                    at => at,
-                };
+                let mut trigger = s.trigger;
+                if let Trigger::AfterRecord { node, .. } = &mut trigger {
+                    *node = renumber(*node)?;
+                }
                 Some(CandidateAction { trigger, action })
             };
             candidate
@@ -294,86 +268,35 @@ fn renumbered_action_lists<'a>(
 
 /// Resets settings to their defaults, and simplifies the network and the seed.
 pub(super) fn simpler_settings(candidate: &Candidate) -> Vec<Candidate> {
-    let mut bases = Vec::new();
-    let base = &candidate.base;
-    for name in base.setup.fields.names() {
-        let mut simpler = base.clone();
-        simpler.setup.fields.unset(name);
-        bases.push(simpler);
+    let Scenario {
+        setup,
+        network,
+        seed,
+        ..
+    } = &candidate.base;
+    let mut candidates = Vec::new();
+    let mut add = |change: &dyn Fn(&mut Scenario)| candidates.push(candidate.varied(change));
+    for name in setup.fields.names() {
+        add(&|base| _ = base.setup.fields.unset(name));
     }
-    for i in 0..base.setup.broken.len() {
-        if base.setup.broken.len() > 1 {
-            let mut simpler = base.clone();
-            simpler.setup.broken.remove(i);
-            bases.push(simpler);
+    if setup.broken.len() > 1 {
+        for i in 0..setup.broken.len() {
+            add(&|base| _ = base.setup.broken.remove(i));
         }
     }
-    let LinkSettings {
-        delay,
-        loss_ppm,
-        duplicate_ppm,
-        fifo,
-    } = base.network;
-    let plain = Delay::Constant(EXPLICIT_NETWORK_DELAY_US);
-    let default = LinkSettings::default().delay;
-    for network in [
-        LinkSettings {
-            delay: plain,
-            loss_ppm: 0,
-            duplicate_ppm: 0,
-            fifo: false,
-        },
-        LinkSettings {
-            delay,
-            loss_ppm: 0,
-            duplicate_ppm,
-            fifo,
-        },
-        LinkSettings {
-            delay,
-            loss_ppm,
-            duplicate_ppm: 0,
-            fifo,
-        },
-        LinkSettings {
-            delay,
-            loss_ppm,
-            duplicate_ppm,
-            fifo: false,
-        },
-        LinkSettings {
-            delay: plain,
-            ..base.network
-        },
-        LinkSettings {
-            delay: if delay == plain { plain } else { default },
-            ..base.network
-        },
-    ] {
-        bases.push(lightcone_scenario::Scenario {
-            network,
-            ..base.clone()
-        });
+    add(&|base| base.network = EXPLICIT_NETWORK);
+    add(&|base| base.network.loss_ppm = 0);
+    add(&|base| base.network.duplicate_ppm = 0);
+    add(&|base| base.network.fifo = false);
+    if network.delay != EXPLICIT_NETWORK.delay {
+        add(&|base| base.network.delay = EXPLICIT_NETWORK.delay);
+        add(&|base| base.network.delay = LinkSettings::default().delay);
     }
-    for seed in SEEDS.into_iter().filter(|s| *s < base.seed) {
-        bases.push(lightcone_scenario::Scenario {
-            seed,
-            ..base.clone()
-        });
+    for lower in SEEDS.into_iter().filter(|other| other < seed) {
+        add(&|base| base.seed = lower);
     }
-    let has_same_processes = |b: &lightcone_scenario::Scenario| {
-        b.lab
-            .machine(&b.setup)
-            .is_ok_and(|m| m.names() == base.names())
-    };
-    bases.retain(has_same_processes);
-    bases
-        .into_iter()
-        .map(|base| Candidate {
-            base,
-            actions: candidate.actions.clone(),
-        })
-        .collect()
+    candidates.retain(|simpler| has_same_processes(&simpler.base, &candidate.base));
+    candidates
 }
 
 /// Turns anchored actions into timed ones, rounds times and moves them earlier.
@@ -383,10 +306,7 @@ pub(super) fn rounder_times(candidate: &Candidate, times_us: &[u64]) -> Vec<Cand
         let mut actions = candidate.actions.clone();
         change(&mut actions);
         sort_by_time(&mut actions);
-        candidates.push(Candidate {
-            base: candidate.base.clone(),
-            actions,
-        });
+        candidates.push(candidate.with_actions(actions));
     };
     let mut before_us = 0;
     for (i, entry) in candidate.actions.iter().enumerate() {
@@ -399,10 +319,7 @@ pub(super) fn rounder_times(candidate: &Candidate, times_us: &[u64]) -> Vec<Cand
                 continue;
             }
         };
-        for grid_us in GRIDS_US
-            .into_iter()
-            .take_while(|grid_us| !at_us.is_multiple_of(*grid_us))
-        {
+        for grid_us in coarser_grids(at_us) {
             for us in [at_us / grid_us * grid_us, at_us.div_ceil(grid_us) * grid_us] {
                 add_variant(&|actions| actions[i].trigger = Trigger::At(us));
             }
@@ -453,10 +370,7 @@ pub(super) fn simpler_values(candidate: &Candidate) -> Vec<Candidate> {
                 which,
                 surgery: MessageChange::DeliverIn(us),
             } => {
-                for grid_us in GRIDS_US
-                    .into_iter()
-                    .take_while(|grid_us| !us.is_multiple_of(*grid_us))
-                {
+                for grid_us in coarser_grids(*us) {
                     for us in [
                         (us / grid_us).max(1) * grid_us,
                         us.div_ceil(grid_us) * grid_us,
@@ -473,10 +387,7 @@ pub(super) fn simpler_values(candidate: &Candidate) -> Vec<Candidate> {
             }
             Action::Link { from, to, change } => {
                 if let Some(Delay::Constant(us)) = change.delay {
-                    for grid_us in GRIDS_US
-                        .into_iter()
-                        .take_while(|grid_us| !us.is_multiple_of(*grid_us))
-                    {
+                    for grid_us in coarser_grids(us) {
                         let delay = Some(Delay::Constant(us.div_ceil(grid_us) * grid_us));
                         let change = LinkChange { delay, ..*change };
                         add_variant(
@@ -548,24 +459,20 @@ pub(super) fn earlier_end(candidate: &Candidate) -> Vec<Candidate> {
             .map(|grid_us| until_us / grid_us * grid_us),
     );
     ends.retain(|us| *us < until_us && *us >= last_us);
-    let end = |until_us| Candidate {
-        base: lightcone_scenario::Scenario {
-            until_us,
-            ..candidate.base.clone()
-        },
-        actions: candidate.actions.clone(),
-    };
+    let end = |us| candidate.varied(|base| base.until_us = us);
     ends.into_iter().map(end).collect()
 }
 
 /// The candidate without each of its periods of holding.
 pub(super) fn without_holding(candidate: &Candidate) -> Vec<Candidate> {
-    let without = |index| {
-        let mut simpler = candidate.clone();
-        simpler.base.setup.hold_periods_mut().remove(index);
-        simpler
-    };
+    let without = |index| candidate.varied(|base| _ = base.setup.hold_periods_mut().remove(index));
     (0..candidate.base.setup.hold_periods().len())
         .map(without)
         .collect()
+}
+
+fn coarser_grids(us: u64) -> impl Iterator<Item = u64> {
+    GRIDS_US
+        .into_iter()
+        .take_while(move |grid_us| !us.is_multiple_of(*grid_us))
 }

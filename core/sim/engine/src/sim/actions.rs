@@ -1,7 +1,7 @@
 //! Applies actions to the world.
 
 use super::queue::EventKind;
-use super::{ActiveWorkload, Flight, FlightKind, Job, ProcessInput, RunShared, TimerSlot, World};
+use super::{ActiveWorkload, Flight, Job, ProcessInput, RunShared, TimerSlot, World};
 use lightcone_base::random::{Purpose, in_range, random_u64};
 use lightcone_protocol::CrashNotice;
 use lightcone_protocol::erased::DynProtocol;
@@ -119,22 +119,8 @@ impl World {
         group_of
     }
 
-    fn record_status_change(
-        &mut self,
-        shared: &mut RunShared<'_>,
-        kind: RecordKind,
-        node: NodeId,
-    ) -> RecordId {
-        let record = Record {
-            node,
-            ..self.blank_record(kind)
-        };
-        self.write_record(shared, record)
-    }
-
     fn crash(&mut self, shared: &mut RunShared<'_>, node: NodeId) -> Result<(), String> {
-        let process = &mut self.processes[usize::from(node)];
-        if process.status == Status::Crashed {
+        if self.is_down(node) {
             return Err(format!("{} is already down", shared.store.node_name(node)));
         }
         self.apply_crash(
@@ -166,14 +152,7 @@ impl World {
         self.reset_links_after_crash(node);
         let cause = self.write_record(shared, crash);
         for note in lost_state {
-            let detail = self.store_note(shared, note);
-            let record = Record {
-                node,
-                cause,
-                detail,
-                ..self.blank_record(RecordKind::State)
-            };
-            self.write_record(shared, record);
+            self.record_effect(shared, node, cause, RecordKind::State, note);
         }
         let waiting = own_jobs
             .into_iter()
@@ -209,24 +188,14 @@ impl World {
     fn drop_queued_input(&mut self, shared: &mut RunShared<'_>, node: NodeId, input: ProcessInput) {
         match input {
             ProcessInput::Message { message, copy } => {
-                let m = *shared.store.trace.message(message);
-                let frame = FlightKind::Message;
-                let (lost, end_us, arrive_us) = (false, self.now_us, self.now_us);
-                let (from, to, origin, sent_us) = (m.from, m.to, m.send, m.sent_us);
-                let flight = Flight {
-                    event_seq: 0,
+                let record = Record {
+                    cause: shared.store.trace.message(message).send,
                     message,
-                    copy,
-                    lost,
-                    sent_us,
-                    end_us,
-                    arrive_us,
-                    kind: frame,
-                    from,
-                    to,
-                    origin,
+                    count: copy,
+                    code: DropReason::Crashed as u8,
+                    ..self.blank_record(RecordKind::Drop)
                 };
-                self.record_loss(shared, &flight, DropReason::Crashed);
+                self.write_record(shared, record);
             }
             // These need no record. The link layer retransmits unacknowledged frames.
             ProcessInput::Timeout { .. }
@@ -250,7 +219,7 @@ impl World {
         shared: &mut RunShared<'_>,
         node: NodeId,
     ) -> Result<(), String> {
-        if self.processes[usize::from(node)].status != Status::Crashed {
+        if !self.is_down(node) {
             return Err(format!("{} is not down", shared.store.node_name(node)));
         }
         if node >= self.booted_count {
@@ -298,7 +267,7 @@ impl World {
         }
         process.status = Status::Paused;
         self.processes[usize::from(node)].pending = self.pending_jobs.take_all_of(node);
-        self.record_status_change(shared, RecordKind::Pause, node);
+        self.record_effect(shared, node, NONE, RecordKind::Pause, NONE);
         Ok(())
     }
 
@@ -314,7 +283,7 @@ impl World {
         process.status = Status::Up;
         let pending = std::mem::take(&mut process.pending);
         let inbox = std::mem::take(&mut process.inbox);
-        self.record_status_change(shared, RecordKind::Resume, node);
+        self.record_effect(shared, node, NONE, RecordKind::Resume, NONE);
         let jobs = pending
             .into_iter()
             .chain(inbox.into_iter().map(|input| Job::Input(node, input)));
@@ -410,16 +379,8 @@ impl World {
                 process.status.name()
             ));
         }
-        let armed = process
-            .timers
-            .iter_mut()
-            .find(|t| t.is_armed && shared.store.machine.timer_name(t.timer) == name);
-        let Some(armed) = armed else {
-            return Err(format!(
-                "{} has no {name} timer running",
-                shared.store.node_name(node)
-            ));
-        };
+        let slot = self.running_timer_slot(shared, node, name)?;
+        let armed = &mut self.processes[usize::from(node)].timers[slot];
         armed.is_armed = false;
         let (timer, event_seq) = (armed.timer, armed.event_seq);
         self.enqueue_input(
@@ -443,20 +404,32 @@ impl World {
         name: &str,
         due_in_us: u64,
     ) -> Result<(), String> {
-        let timers = &self.processes[usize::from(node)].timers;
-        let fits = |t: &TimerSlot| t.is_armed && shared.store.machine.timer_name(t.timer) == name;
-        let Some(slot) = timers.iter().position(fits) else {
-            return Err(format!(
-                "{} has no {name} timer running",
-                shared.store.node_name(node)
-            ));
-        };
+        let slot = self.running_timer_slot(shared, node, name)?;
         self.record_action(shared, RecordKind::Act, action);
         let due_us = self.now_us + due_in_us;
         let event_seq = self.queue.push(due_us, EventKind::Timer(node, slot as u16));
         let armed = &mut self.processes[usize::from(node)].timers[slot];
         (armed.event_seq, armed.due_us) = (event_seq, due_us);
         Ok(())
+    }
+
+    fn running_timer_slot(
+        &self,
+        shared: &RunShared<'_>,
+        node: NodeId,
+        name: &str,
+    ) -> Result<usize, String> {
+        let fits = |t: &TimerSlot| t.is_armed && shared.store.machine.timer_name(t.timer) == name;
+        let slot = self.processes[usize::from(node)]
+            .timers
+            .iter()
+            .position(fits);
+        slot.ok_or_else(|| {
+            format!(
+                "{} has no {name} timer running",
+                shared.store.node_name(node)
+            )
+        })
     }
 
     fn submit_request(
@@ -466,7 +439,7 @@ impl World {
         request: &RequestAction,
     ) -> Result<(), String> {
         let node = request.node;
-        if self.processes[usize::from(node)].status == Status::Crashed {
+        if self.is_down(node) {
             return Err(format!("{} is down", shared.store.node_name(node)));
         }
         let missing =

@@ -3,11 +3,14 @@
 use super::pending_jobs::StepInProgress;
 use super::queue::EventKind;
 use super::{Flight, FlightKind, RunShared, TimerSlot, World};
+use crate::network::SendResult;
 use lightcone_base::random::{Purpose, in_range, random_u64};
 use lightcone_protocol::EffectKind;
 use lightcone_protocol::erased::{DynProtocol, PendingEffect, StepOutcome};
 use lightcone_spec::{DELAY_US_MIN, TIME_US_MAX};
-use lightcone_trace::{Message, NONE, NodeId, NoteId, Record, RecordId, RecordKind, TimerId};
+use lightcone_trace::{
+    Message, MessageId, NONE, NodeId, NoteId, Record, RecordId, RecordKind, TimerId,
+};
 
 impl World {
     /// Applies a step's next effect.
@@ -48,7 +51,7 @@ impl World {
         }
     }
 
-    fn record_effect(
+    pub(super) fn record_effect(
         &mut self,
         shared: &mut RunShared<'_>,
         node: NodeId,
@@ -124,22 +127,39 @@ impl World {
             });
         }
         let reliable = !self.channels.is_empty();
+        let kind = if reliable {
+            FlightKind::Data
+        } else {
+            FlightKind::Message
+        };
+        self.launch(send_result, [from, to], id, kind, self.record_count);
+        if reliable {
+            self.track_unacknowledged(from, to, id);
+        }
+    }
+
+    /// Puts a message or frame in flight, and its duplicate if the network made one.
+    #[inline(always)]
+    pub(super) fn launch(
+        &mut self,
+        send_result: SendResult,
+        [from, to]: [NodeId; 2],
+        message: MessageId,
+        kind: FlightKind,
+        origin: RecordId,
+    ) {
         let flight = Flight {
             event_seq: 0,
-            message: id,
+            message,
             copy: 1,
             lost: send_result.lost_us.is_some(),
             sent_us: self.now_us,
             end_us: send_result.lost_us.unwrap_or(send_result.arrive_us),
             arrive_us: send_result.arrive_us,
-            kind: if reliable {
-                FlightKind::Data
-            } else {
-                FlightKind::Message
-            },
+            kind,
             from,
             to,
-            origin: self.record_count,
+            origin,
         };
         self.put_in_flight(flight);
         if let Some(copy_us) = send_result.copy_us {
@@ -150,9 +170,6 @@ impl World {
                 arrive_us: copy_us,
                 ..flight
             });
-        }
-        if reliable {
-            self.track_unacknowledged(from, to, id);
         }
     }
 

@@ -16,18 +16,13 @@ pub(crate) struct HoldChange {
 
 impl HoldChange {
     pub(super) fn all_of(periods: &[HoldPeriod]) -> Vec<HoldChange> {
-        let changes = |period: &HoldPeriod| {
-            let end = period.until_us.map(|at_us| HoldChange {
-                at_us,
-                starts: false,
-            });
-            std::iter::once(HoldChange {
-                at_us: period.from_us,
-                starts: true,
-            })
-            .chain(end)
-        };
-        periods.iter().flat_map(changes).collect()
+        let change = |at_us, starts| HoldChange { at_us, starts };
+        let mut changes = Vec::new();
+        for period in periods {
+            changes.push(change(period.from_us, true));
+            changes.extend(period.until_us.map(|us| change(us, false)));
+        }
+        changes
     }
 }
 

@@ -5,7 +5,7 @@
 
 use super::{Flight, FlightKind, Job, RunShared, World};
 use lightcone_protocol::erased::DynProtocol;
-use lightcone_trace::{DropReason, NodeId};
+use lightcone_trace::DropReason;
 
 impl World {
     /// Starts all processes.
@@ -70,15 +70,6 @@ impl World {
     pub(crate) fn run_settle_action(&mut self, shared: &mut RunShared<'_>, index: u32) {
         self.perform_action(shared, index);
         while self.settling.is_in_progress() && self.advance(shared, u64::MAX) {}
-    }
-
-    /// Number of messages sent so far.
-    pub(crate) fn sent_message_count(&self) -> u32 {
-        self.message_count
-    }
-
-    pub(crate) fn is_up(&self, node: NodeId) -> bool {
-        !self.is_down(node)
     }
 
     /// Finishes the current instant: checks, pending effects and link-layer acknowledgements.

@@ -11,10 +11,9 @@
 //! not affect happened-before.
 
 use super::queue::EventKind;
-use super::{Flight, FlightKind, Job, ProcessInput, RunShared, World};
+use super::{FlightKind, Job, ProcessInput, RunShared, World};
 use lightcone_trace::{
-    Detail, DropReason, LAYER_LINK, LinkEvent, LinkNote, Message, MessageId, NONE, NodeId, Record,
-    RecordId, RecordKind,
+    Detail, LinkEvent, LinkNote, Message, MessageId, NONE, NodeId, Record, RecordId, RecordKind,
 };
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -129,15 +128,14 @@ impl World {
 
     /// Tracks a newly sent message until it is acknowledged.
     pub(super) fn track_unacknowledged(&mut self, from: NodeId, to: NodeId, message: MessageId) {
-        let now_us = self.now_us;
         let channel = self.channel_mut(from, to);
         channel.outstanding.push_back(message);
         if channel.resend_event_seq == 0 {
-            self.arm_resend_timer(from, to, now_us);
+            self.arm_resend_timer(from, to);
         }
     }
 
-    fn arm_resend_timer(&mut self, from: NodeId, to: NodeId, now_us: u64) {
+    fn arm_resend_timer(&mut self, from: NodeId, to: NodeId) {
         let channel = self.channel_mut(from, to);
         let timeout_us = if channel.smoothed_rtt_us == 0 {
             INITIAL_TIMEOUT_US
@@ -149,7 +147,7 @@ impl World {
         let index = (usize::from(from) * n + usize::from(to)) as u32;
         let event_seq = self
             .queue
-            .push(now_us + timeout_us, EventKind::Resend(index));
+            .push(self.now_us + timeout_us, EventKind::Resend(index));
         self.channel_mut(from, to).resend_event_seq = event_seq;
     }
 
@@ -189,18 +187,17 @@ impl World {
         channel.burst_end = channel.last_acked + frames.len() as u32;
         channel.backlog_end = channel.last_acked + channel.outstanding.len() as u32;
         for message in frames {
-            let n = shared.store.trace.message(message).n;
+            let Message { n, send, .. } = *shared.store.trace.message(message);
             let note = LinkNote {
                 event: LinkEvent::Resent,
                 peer: to,
                 n,
                 message,
             };
-            let send = shared.store.trace.message(message).send;
             let origin = self.write_link_record(shared, from, send, note);
             self.transmit_frame(from, to, message, FlightKind::Data, origin);
         }
-        self.arm_resend_timer(from, to, self.now_us);
+        self.arm_resend_timer(from, to);
     }
 
     fn transmit_frame(
@@ -214,47 +211,7 @@ impl World {
         let send_result =
             self.network
                 .send_frame(self.seed, usize::from(from), usize::from(to), self.now_us);
-        let end_us = send_result.lost_us.unwrap_or(send_result.arrive_us);
-        let flight = Flight {
-            event_seq: 0,
-            message,
-            copy: 1,
-            lost: send_result.lost_us.is_some(),
-            sent_us: self.now_us,
-            end_us,
-            arrive_us: send_result.arrive_us,
-            kind: frame,
-            from,
-            to,
-            origin,
-        };
-        self.put_in_flight(flight);
-        if let Some(copy_us) = send_result.copy_us {
-            self.put_in_flight(Flight {
-                copy: 2,
-                lost: false,
-                end_us: copy_us,
-                arrive_us: copy_us,
-                ..flight
-            });
-        }
-    }
-
-    /// Records the loss of a frame.
-    pub(super) fn record_frame_loss(
-        &mut self,
-        shared: &mut RunShared<'_>,
-        flight: &Flight,
-        reason: DropReason,
-    ) {
-        let record = Record {
-            cause: flight.origin,
-            message: flight.message,
-            count: flight.copy,
-            code: reason as u8 | LAYER_LINK,
-            ..self.blank_record(RecordKind::Drop)
-        };
-        self.write_record(shared, record);
+        self.launch(send_result, [from, to], message, frame, origin);
     }
 
     /// Handles a frame that arrives at a running process.
@@ -264,10 +221,7 @@ impl World {
         message: MessageId,
         origin: RecordId,
     ) {
-        let (from, to, n) = {
-            let m = shared.store.trace.message(message);
-            (m.from, m.to, m.n)
-        };
+        let Message { from, to, n, .. } = *shared.store.trace.message(message);
         let channel = self.channel_mut(from, to);
         let is_new = !channel.is_delivered(n);
         if n == channel.last_delivered + 1
@@ -368,7 +322,7 @@ impl World {
             // minutes to clear the backlog of a long crash.
             self.resend(shared, node, peer);
         } else if !channel.outstanding.is_empty() {
-            self.arm_resend_timer(node, peer, now_us);
+            self.arm_resend_timer(node, peer);
         }
     }
 
@@ -391,7 +345,7 @@ impl World {
         for other in 0..self.processes.len() as NodeId {
             if !self.channel_mut(node, other).outstanding.is_empty() {
                 self.channel_mut(node, other).retries = 0;
-                self.arm_resend_timer(node, other, self.now_us);
+                self.arm_resend_timer(node, other);
             }
         }
     }

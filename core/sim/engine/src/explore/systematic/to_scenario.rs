@@ -2,21 +2,14 @@
 
 use super::{FailingRun, SystematicSearch, Transition};
 use crate::Run;
+use crate::explore::{change_on_link, is_liveness_rule};
 use lightcone_scenario::Scenario;
-use lightcone_spec::{Delay, LinkSettings, RuleKind};
-use lightcone_trace::{Action, MessageChange, MessageSelector, NodeId};
+use lightcone_spec::{Delay, LinkSettings};
+use lightcone_trace::{Action, MessageChange};
 use std::collections::BTreeMap;
 
 /// Intervals between events to try. Longer ones are easier to read, but may let timers expire.
 const INTERVALS_US: [u64; 4] = [10_000, 1_000, 100, 1];
-
-/// Identifies a message across runs, in which its id may differ: the `n`-th on its link.
-#[derive(PartialEq, Eq, PartialOrd, Ord)]
-struct MessageKey {
-    from: NodeId,
-    to: NodeId,
-    n: u32,
-}
 
 impl SystematicSearch {
     /// Replays the current order. Returns `None` if `rule` is violated only while time is frozen.
@@ -32,13 +25,7 @@ impl SystematicSearch {
                 .limits
                 .first_violation(&run)
                 .filter(|v| v.rule == rule)?;
-            let liveness = settled
-                || self
-                    .base
-                    .lab
-                    .spec()
-                    .rule(rule)
-                    .is_some_and(|r| r.sort == RuleKind::Liveness);
+            let liveness = settled || is_liveness_rule(&self.base, rule);
             Some(FailingRun {
                 number: self.stats.states,
                 scenario,
@@ -50,18 +37,15 @@ impl SystematicSearch {
 
     fn replay_with_interval(&self, interval_us: u64) -> Run {
         // Per message: its position in the order (from 1), and whether it is lost.
-        let mut outcomes: BTreeMap<MessageKey, (usize, bool)> = BTreeMap::new();
+        // Ids differ between runs, so the key is its place on its link.
+        let mut outcomes = BTreeMap::new();
         for (i, transition) in self.path.iter().enumerate() {
             if let Transition::Arrive { message, .. } | Transition::Lose { message, .. } =
                 transition
             {
                 let m = self.store.trace.message(*message);
                 outcomes.insert(
-                    MessageKey {
-                        from: m.from,
-                        to: m.to,
-                        n: m.n,
-                    },
+                    (m.from, m.to, m.n),
                     (i + 1, matches!(transition, Transition::Lose { .. })),
                 );
             }
@@ -84,14 +68,7 @@ impl SystematicSearch {
                 let m = *run.trace().message(sent);
                 sent += 1;
                 let never = (self.path.len() + 2, false);
-                let (end, lost) = outcomes
-                    .get(&MessageKey {
-                        from: m.from,
-                        to: m.to,
-                        n: m.n,
-                    })
-                    .copied()
-                    .unwrap_or(never);
+                let (end, lost) = outcomes.get(&(m.from, m.to, m.n)).copied().unwrap_or(never);
                 let events = end.saturating_sub(position).max(1) as u64;
                 let change = if lost {
                     MessageChange::Drop
@@ -99,18 +76,7 @@ impl SystematicSearch {
                     MessageChange::DeliverIn(events * interval_us)
                 };
                 if lost || events > 1 {
-                    let selector = MessageSelector::OnLink {
-                        from: m.from,
-                        to: m.to,
-                        n: m.n,
-                    };
-                    run.apply_action(
-                        Action::Message {
-                            which: selector,
-                            surgery: change,
-                        },
-                        run.now_us(),
-                    );
+                    run.apply_action(change_on_link(&m, change), run.now_us());
                 }
             }
             if let Some(transition) = self.path.get(position) {

@@ -324,7 +324,7 @@ fn summarise_outcomes(run: &Run, facts: &[Fact], request: Option<RecordId>) -> V
     for &fact in facts {
         match fact {
             Fact::State(position) => {
-                drop(last_states.insert(run.trace().bands.at(position).node, position))
+                last_states.insert(run.trace().bands.at(position).node, position);
             }
             Fact::Delivered(id) => delivered.push(id),
             Fact::Replied(_) => replies.push(fact),
