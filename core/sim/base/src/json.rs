@@ -16,7 +16,7 @@ pub use split::split_records;
 pub use write::{JsonObject, list, millis_text, pretty, probability_text, quote};
 
 use borsh::BorshSerialize;
-use serde::de::{self, Deserialize, Deserializer, MapAccess, SeqAccess, Visitor};
+use serde::de::{self, Deserialize, Deserializer, MapAccess, Visitor};
 use serde_json::value::RawValue;
 use std::fmt;
 use std::sync::Arc;
@@ -112,28 +112,6 @@ impl<'de: 'a, 'a> Deserialize<'de> for RawFields<'a> {
     }
 }
 
-struct RawItems<'a>(Vec<&'a RawValue>);
-
-impl<'de: 'a, 'a> Deserialize<'de> for RawItems<'a> {
-    fn deserialize<D: Deserializer<'de>>(d: D) -> Result<Self, D::Error> {
-        struct V;
-        impl<'de> Visitor<'de> for V {
-            type Value = RawItems<'de>;
-            fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-                f.write_str("a list")
-            }
-            fn visit_seq<A: SeqAccess<'de>>(self, mut seq: A) -> Result<RawItems<'de>, A::Error> {
-                let mut items = Vec::new();
-                while let Some(item) = seq.next_element::<&'de RawValue>()? {
-                    items.push(item);
-                }
-                Ok(RawItems(items))
-            }
-        }
-        d.deserialize_seq(V)
-    }
-}
-
 impl<'a> JsonValue<'a> {
     /// Parses a whole text as one JSON value. Errors include the line and column.
     pub fn parse(text: &'a str) -> Result<JsonValue<'a>, InputError> {
@@ -213,13 +191,13 @@ impl<'a> JsonValue<'a> {
         if !self.raw.starts_with('[') {
             return self.type_error("a list");
         }
-        match serde_json::from_str::<RawItems<'a>>(self.raw) {
+        match serde_json::from_str::<Vec<&RawValue>>(self.raw) {
             Ok(items) => {
                 let doc = |(i, raw): (usize, &'a RawValue)| JsonValue {
                     path: format!("{}[{i}]", self.path),
                     raw: raw.get(),
                 };
-                Ok(items.0.into_iter().enumerate().map(doc).collect())
+                Ok(items.into_iter().enumerate().map(doc).collect())
             }
             Err(e) => self.error(message_without_position(&e)),
         }
@@ -279,16 +257,12 @@ impl<'a> JsonValue<'a> {
     /// Reads a probability from 0 to 1, rounded to parts per million.
     pub fn probability(&self) -> Result<u32, InputError> {
         // Decimals after the twelfth cannot affect the rounding.
-        match self.scaled(12).or_else(|| self.scaled_truncated(12)) {
-            Some(ScaledNumber::Integer(n)) if (0..=1_000_000_000_000).contains(&n) => {
+        const ONE: i128 = 1_000_000_000_000;
+        match (self.scaled(12), self.scaled_truncated(12)) {
+            (Some(ScaledNumber::Integer(n @ 0..=ONE)), _)
+            | (_, Some(ScaledNumber::Integer(n @ 0..ONE))) => {
                 Ok(((n + 500_000) / 1_000_000) as u32)
             }
-            Some(ScaledNumber::Fractional) => match self.scaled_truncated(12) {
-                Some(ScaledNumber::Integer(n)) if (0..1_000_000_000_000).contains(&n) => {
-                    Ok(((n + 500_000) / 1_000_000) as u32)
-                }
-                _ => self.type_error("a probability from 0 to 1"),
-            },
             _ => self.type_error("a probability from 0 to 1"),
         }
     }
@@ -367,10 +341,7 @@ fn split_decimal(raw: &str) -> Option<(String, i64)> {
         ),
         None => (raw, 0),
     };
-    let (negative, mantissa) = match mantissa.strip_prefix('-') {
-        Some(m) => (true, m),
-        None => (false, mantissa),
-    };
+    let (sign, mantissa) = mantissa.split_at(usize::from(first == b'-'));
     let (integer_part, fraction_part) = mantissa.split_once('.').unwrap_or((mantissa, ""));
     let mut exponent = exponent.saturating_sub(fraction_part.len() as i64);
     let all_digits = format!("{integer_part}{fraction_part}");
@@ -380,14 +351,7 @@ fn split_decimal(raw: &str) -> Option<(String, i64)> {
     if trimmed.is_empty() {
         return Some(("0".into(), 0));
     }
-    Some((
-        if negative {
-            format!("-{trimmed}")
-        } else {
-            trimmed.into()
-        },
-        exponent,
-    ))
+    Some((format!("{sign}{trimmed}"), exponent))
 }
 
 fn apply_exponent(digits: String, exponent: i64, truncate: bool) -> ScaledNumber {

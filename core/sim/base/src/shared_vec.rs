@@ -16,7 +16,7 @@ const LARGE_BLOCK_LEN: usize = 2048;
 pub type LargeSharedVec<T> = SharedVec<T, LARGE_BLOCK_LEN>;
 
 /// An append-only list in shared blocks.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct SharedVec<T, const BLOCK: usize = SMALL_BLOCK_LEN> {
     full_blocks: Vec<Rc<Vec<T>>>,
     tail: Vec<T>,
@@ -34,17 +34,6 @@ impl<T, const BLOCK: usize> Default for SharedVec<T, BLOCK> {
             tail: Vec::new(),
             discarded_blocks: 0,
             retained: Vec::new(),
-        }
-    }
-}
-
-impl<T: Clone, const BLOCK: usize> Clone for SharedVec<T, BLOCK> {
-    fn clone(&self) -> Self {
-        SharedVec {
-            full_blocks: self.full_blocks.clone(),
-            tail: self.tail.clone(),
-            discarded_blocks: self.discarded_blocks,
-            retained: self.retained.clone(),
         }
     }
 }

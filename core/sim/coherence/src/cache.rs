@@ -29,15 +29,9 @@ impl<K: Clone + Default + PartialEq, V: Clone + Default> Cache<K, V> {
             sets > 0 && ways > 0,
             "a cache has a place for one line at least"
         );
-        let empty = CacheSlot {
-            key: K::default(),
-            state: LineState::I,
-            value: V::default(),
-            last_used: 0,
-        };
         Cache {
             ways,
-            slots: vec![empty; sets * ways],
+            slots: vec![CacheSlot::default(); sets * ways],
             use_counter: 0,
         }
     }

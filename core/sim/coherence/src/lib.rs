@@ -40,7 +40,20 @@ use borsh::BorshSerialize;
 use strum::VariantArray;
 
 /// State of a line in a cache.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, BorshSerialize)]
+#[derive(
+    Clone,
+    Copy,
+    Debug,
+    Default,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Hash,
+    BorshSerialize,
+    strum::IntoStaticStr,
+)]
+#[strum(const_into_str)]
 pub enum LineState {
     /// Invalid: not in the cache.
     #[default]
@@ -74,15 +87,7 @@ impl LineState {
     ];
 
     pub const fn letter(self) -> &'static str {
-        match self {
-            LineState::M => "M",
-            LineState::O => "O",
-            LineState::F => "F",
-            LineState::V => "V",
-            LineState::E => "E",
-            LineState::S => "S",
-            LineState::I => "I",
-        }
+        self.into_str()
     }
 
     pub const fn name(self) -> &'static str {

@@ -114,10 +114,6 @@ impl<P: Presentation> TypedState<P> {
             .downcast_mut()
             .expect(STATE_MATCHES_PROTOCOL)
     }
-
-    fn process_views(&self) -> Vec<ProcessView<'_, P>> {
-        self.processes.iter().map(ProcessSlot::view).collect()
-    }
 }
 
 impl<P: Presentation> DynState for TypedState<P> {
@@ -207,18 +203,37 @@ impl<P: Presentation> ProtocolAdapter<P> {
     }
 
     fn check_context<'a>(&'a self, records: RecordsView<'a>) -> CheckContext<'a, P> {
-        let RecordsView { trace, details } = records;
-        let history = TypedTrace {
-            trace,
-            details,
+        CheckContext {
+            ctx: &self.ctx,
+            history: self.history(records),
+        }
+    }
+
+    fn history<'a>(&'a self, records: RecordsView<'a>) -> TypedTrace<'a, P> {
+        TypedTrace {
+            trace: records.trace,
+            details: records.details,
             messages: &self.messages,
             notes: &self.notes,
             is_unabridged: false,
-        };
-        CheckContext {
-            ctx: &self.ctx,
-            history,
         }
+    }
+
+    fn prefix<'a>(&'a self, records: RecordsView<'a>, end: RecordId) -> TracePrefix<'a, P> {
+        TracePrefix {
+            ctx: self.display_ctx(),
+            history: self.history(records),
+            end,
+        }
+    }
+
+    fn process(state: &dyn DynState, node: NodeId) -> &ProcessSlot<P> {
+        &TypedState::downcast(state).processes[usize::from(node)]
+    }
+
+    fn process_views(state: &dyn DynState) -> Vec<ProcessView<'_, P>> {
+        let processes = &TypedState::downcast(state).processes;
+        processes.iter().map(ProcessSlot::view).collect()
     }
 
     fn display_ctx(&self) -> &Context<P> {
@@ -258,21 +273,13 @@ impl<P: Presentation> ProtocolAdapter<P> {
         records: RecordsView<'a>,
         record: HintedRecord,
     ) -> HintContext<'a, P> {
-        let (
-            HintedRecord {
-                id,
-                band,
-                changes_band,
-            },
-            history,
-        ) = (record, self.check_context(records).history);
         HintContext {
             ctx: self.display_ctx(),
-            history,
-            id,
-            record: records.trace.record(id),
-            band,
-            changes_band,
+            history: self.history(records),
+            id: record.id,
+            record: records.trace.record(record.id),
+            band: record.band,
+            changes_band: record.changes_band,
         }
     }
 
@@ -604,11 +611,7 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
     }
 
     fn processes_in_role(&self, protocol_state: &dyn DynState, role: DynamicRole) -> Vec<NodeId> {
-        P::processes_in_role(
-            &self.ctx,
-            &TypedState::<P>::downcast(protocol_state).process_views(),
-            role,
-        )
+        P::processes_in_role(&self.ctx, &Self::process_views(protocol_state), role)
     }
 
     fn ballot(&self, message: MessageId) -> Option<Ballot> {
@@ -648,7 +651,7 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
         P::clock_from_past(&PastSearch {
             ctx: &self.ctx,
             id,
-            typed_trace: &self.check_context(records).history,
+            typed_trace: &self.history(records),
         })
     }
 
@@ -656,7 +659,7 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
         P::explain_event(&PastSearch {
             ctx: self.display_ctx(),
             id,
-            typed_trace: &self.check_context(records).history,
+            typed_trace: &self.history(records),
         })
     }
 
@@ -671,9 +674,9 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
             &PastSearch {
                 ctx: self.display_ctx(),
                 id,
-                typed_trace: &self.check_context(records).history,
+                typed_trace: &self.history(records),
             },
-            &TypedState::downcast(protocol_state).process_views(),
+            &Self::process_views(protocol_state),
             question,
         )
     }
@@ -745,7 +748,7 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
     }
 
     fn pending_records(&self, protocol_state: &dyn DynState, node: NodeId) -> Vec<RecordKind> {
-        let process = &TypedState::<P>::downcast(protocol_state).processes[usize::from(node)];
+        let process = Self::process(protocol_state, node);
         let record_kind = |effect: &Effect<P>| match effect.what {
             EffectKind::Send { .. } => Some(RecordKind::Send),
             EffectKind::Reply(_) => Some(RecordKind::Reply),
@@ -756,7 +759,7 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
     }
 
     fn can_lose_effects(&self, protocol_state: &dyn DynState, node: NodeId) -> bool {
-        let process = &TypedState::<P>::downcast(protocol_state).processes[usize::from(node)];
+        let process = Self::process(protocol_state, node);
         P::can_lose_effects(
             &self.ctx,
             &process.view(),
@@ -772,12 +775,12 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
         P::fields(
             self.display_ctx(),
             node,
-            &TypedState::<P>::downcast(protocol_state).processes[usize::from(node)].view(),
+            &Self::process(protocol_state, node).view(),
         )
     }
 
     fn variables(&self, protocol_state: &dyn DynState, node: NodeId) -> Vec<Variable> {
-        let process = &TypedState::<P>::downcast(protocol_state).processes[usize::from(node)];
+        let process = Self::process(protocol_state, node);
         P::EXTENSIONS.debugger.map_or_else(Vec::new, |debugger| {
             (debugger.variables)(&self.ctx, &process.view())
         })
@@ -788,22 +791,16 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
         protocol_state: &dyn DynState,
         node: NodeId,
     ) -> Option<(Vec<Variable>, HandlerTrace)> {
-        let process = &TypedState::<P>::downcast(protocol_state).processes[usize::from(node)];
+        let process = Self::process(protocol_state, node);
         (P::EXTENSIONS.debugger?.trace_last_handler)(&self.ctx, &process.view())
     }
 
     fn handler_findings(&self, protocol_state: &dyn DynState, node: NodeId) -> Vec<String> {
-        P::handler_findings(
-            &self.ctx,
-            &TypedState::<P>::downcast(protocol_state).processes[usize::from(node)].view(),
-        )
+        P::handler_findings(&self.ctx, &Self::process(protocol_state, node).view())
     }
 
     fn band(&self, protocol_state: &dyn DynState, node: NodeId) -> Option<Band> {
-        let (process, band) = (
-            &TypedState::<P>::downcast(protocol_state).processes[usize::from(node)],
-            P::BAND?,
-        );
+        let (process, band) = (Self::process(protocol_state, node), P::BAND?);
         process
             .state
             .as_ref()
@@ -879,17 +876,11 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
     }
 
     fn badges(&self, protocol_state: &dyn DynState) -> Vec<(NodeId, Vec<Badge>)> {
-        P::badges(
-            self.display_ctx(),
-            &TypedState::downcast(protocol_state).process_views(),
-        )
+        P::badges(self.display_ctx(), &Self::process_views(protocol_state))
     }
 
     fn panels(&self, protocol_state: &dyn DynState) -> Vec<Panel> {
-        P::panels(
-            &self.ctx,
-            &TypedState::downcast(protocol_state).process_views(),
-        )
+        P::panels(&self.ctx, &Self::process_views(protocol_state))
     }
 
     fn views(
@@ -898,15 +889,8 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
         records: RecordsView<'_>,
         end: RecordId,
     ) -> Vec<Panel> {
-        let prefix = TracePrefix {
-            ctx: self.display_ctx(),
-            history: self.check_context(records).history,
-            end,
-        };
-        P::views(
-            &prefix,
-            &TypedState::downcast(protocol_state).process_views(),
-        )
+        let prefix = self.prefix(records, end);
+        P::views(&prefix, &Self::process_views(protocol_state))
     }
 
     fn ring_details(
@@ -916,16 +900,8 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
         end: RecordId,
         title: &str,
     ) -> RingDetails {
-        let prefix = TracePrefix {
-            ctx: self.display_ctx(),
-            history: self.check_context(records).history,
-            end,
-        };
-        P::ring_details(
-            &prefix,
-            &TypedState::downcast(protocol_state).process_views(),
-            title,
-        )
+        let prefix = self.prefix(records, end);
+        P::ring_details(&prefix, &Self::process_views(protocol_state), title)
     }
 
     fn unabridged_views(
@@ -934,35 +910,19 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
         records: RecordsView<'_>,
         end: RecordId,
     ) -> Vec<Panel> {
-        let history = TypedTrace {
-            is_unabridged: true,
-            ..self.check_context(records).history
-        };
-        P::views(
-            &TracePrefix {
-                ctx: self.display_ctx(),
-                history,
-                end,
-            },
-            &TypedState::downcast(protocol_state).process_views(),
-        )
+        let mut prefix = self.prefix(records, end);
+        prefix.history.is_unabridged = true;
+        P::views(&prefix, &Self::process_views(protocol_state))
     }
 
     fn sheet(&self, records: RecordsView<'_>, until: RecordId) -> Option<TextTable> {
-        P::EXTENSIONS.table.map(|table| {
-            table(
-                self.display_ctx(),
-                &self.check_context(records).history,
-                until,
-            )
-        })
+        P::EXTENSIONS
+            .table
+            .map(|table| table(self.display_ctx(), &self.history(records), until))
     }
 
     fn situations(&self, protocol_state: &dyn DynState) -> Vec<Situation> {
-        P::situations(
-            &self.ctx,
-            &TypedState::downcast(protocol_state).process_views(),
-        )
+        P::situations(&self.ctx, &Self::process_views(protocol_state))
     }
 
     fn setup_warnings(&self) -> Vec<String> {
@@ -988,7 +948,11 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
             .meter
             .as_ref()
             .map_or_else(Vec::new, |meter| meter.metrics(idle_until_us));
-        metrics.extend(P::metrics(&self.ctx, &typed_state.process_views(), now_us));
+        metrics.extend(P::metrics(
+            &self.ctx,
+            &Self::process_views(protocol_state),
+            now_us,
+        ));
         metrics.extend(
             typed_state
                 .checks

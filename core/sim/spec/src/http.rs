@@ -1,6 +1,6 @@
 //! HTTP-style request syntax, mirroring the services that the labs model.
 
-use lightcone_base::json::{JsonObject, list, quote};
+use lightcone_base::json::{JsonObject, quote};
 
 /// A key in a query or body, named after the argument that it sets.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -155,9 +155,4 @@ impl HttpRoute {
         }
         segments.next().is_none().then_some(captured)
     }
-}
-
-/// A lab's forms as a JSON list.
-pub(super) fn routes_json(routes: &[HttpRoute]) -> String {
-    list(routes.iter().map(HttpRoute::json))
 }

@@ -166,37 +166,27 @@ impl LinkChange {
         object: &mut ObjectReader<'_>,
         is_single_link: bool,
     ) -> Result<LinkChange, InputError> {
-        let delay = object
-            .take("delay_ms")
-            .map(|d| Delay::read(&d))
-            .transpose()?;
-        let loss_ppm = object.take("loss").map(|d| d.probability()).transpose()?;
-        let duplicate_ppm = object
-            .take("duplicate")
-            .map(|d| d.probability())
-            .transpose()?;
-        let fifo = object.take("fifo").map(|d| d.bool()).transpose()?;
-        let blocked = if is_single_link {
-            object.take("blocked").map(|d| d.bool()).transpose()?
-        } else {
-            None
+        let mut change = LinkChange {
+            delay: object
+                .take("delay_ms")
+                .map(|d| Delay::read(&d))
+                .transpose()?,
+            loss_ppm: object.take("loss").map(|d| d.probability()).transpose()?,
+            duplicate_ppm: object
+                .take("duplicate")
+                .map(|d| d.probability())
+                .transpose()?,
+            fifo: object.take("fifo").map(|d| d.bool()).transpose()?,
+            ..LinkChange::default()
         };
-        let reset = match if is_single_link {
-            object.take("reset")
-        } else {
-            None
-        } {
-            Some(doc) if !doc.bool()? => return doc.error("the only valid value is true"),
-            reset => reset.is_some(),
-        };
-        Ok(LinkChange {
-            delay,
-            loss_ppm,
-            duplicate_ppm,
-            fifo,
-            blocked,
-            reset,
-        })
+        if is_single_link {
+            change.blocked = object.take("blocked").map(|d| d.bool()).transpose()?;
+            change.reset = match object.take("reset") {
+                Some(doc) if !doc.bool()? => return doc.error("the only valid value is true"),
+                reset => reset.is_some(),
+            };
+        }
+        Ok(change)
     }
 
     /// Writes the changed settings to `object`.

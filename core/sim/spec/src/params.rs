@@ -212,33 +212,25 @@ impl Fields {
     /// Writes a param's value into an object, if one was given.
     pub fn write_one(&self, param: &Param, object: &mut JsonObject) {
         if let Some(value) = self.explicit_value(param.name) {
-            object.raw(
-                param.name,
-                &value.json(&[], matches!(param.takes, ParamType::Millis { .. })),
-            );
+            object.raw(param.name, &value.json(&[], Some(param)));
         }
     }
 
     /// Writes the given values into an object.
     pub fn write(&self, params: &'static [Param], names: &[String], object: &mut JsonObject) {
         for (name, value) in &self.0 {
-            let millis = params
-                .iter()
-                .any(|p| p.name == *name && matches!(p.takes, ParamType::Millis { .. }));
-            object.raw(name, &value.json(names, millis));
+            let param = params.iter().find(|p| p.name == *name);
+            object.raw(name, &value.json(names, param));
         }
     }
-}
 
-impl Fields {
     /// Like [`Fields::write`], but with keys that people can read.
     pub fn write_plain(&self, params: &'static [Param], names: &[String], object: &mut JsonObject) {
         for (name, value) in &self.0 {
             let param = params.iter().find(|p| p.name == *name);
-            let millis = param.is_some_and(|p| matches!(p.takes, ParamType::Millis { .. }));
             object.raw(
                 param.map_or(*name, crate::plain_names::argument_key),
-                &value.json(names, millis),
+                &value.json(names, param),
             );
         }
     }
@@ -253,10 +245,8 @@ impl Fields {
         object: &mut JsonObject,
     ) {
         for (name, value) in &self.0 {
-            let millis = params
-                .iter()
-                .any(|p| p.name == *name && matches!(p.takes, ParamType::Millis { .. }));
-            object.raw(name, &shorten(&value.json(names, millis), chars_max));
+            let param = params.iter().find(|p| p.name == *name);
+            object.raw(name, &shorten(&value.json(names, param), chars_max));
         }
     }
 }
@@ -367,7 +357,8 @@ impl<'a> Values<'a> {
 }
 
 impl Value {
-    fn json(&self, names: &[String], millis: bool) -> String {
+    pub(crate) fn json(&self, names: &[String], param: Option<&Param>) -> String {
+        let millis = param.is_some_and(|p| matches!(p.takes, ParamType::Millis { .. }));
         match self {
             Value::Int(n) if millis => millis_text(*n),
             Value::Int(n) => n.to_string(),

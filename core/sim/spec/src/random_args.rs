@@ -2,7 +2,7 @@
 
 use crate::{Param, ParamType, Value};
 use lightcone_base::ids::NodeId;
-use lightcone_base::json::{Payload, millis_text};
+use lightcone_base::json::Payload;
 use lightcone_base::random::in_range;
 
 /// Roles of all processes, and the one that gets the request.
@@ -59,10 +59,7 @@ pub fn random_argument(
 /// A value as a person would type it into a form.
 pub fn to_form_text(param: &Param, value: &Value, names: &[String]) -> String {
     match value {
-        Value::Int(us) if matches!(param.takes, ParamType::Millis { .. }) => millis_text(*us),
-        Value::Int(n) => n.to_string(),
-        Value::Range(min, max) => format!("[{},{}]", millis_text(*min), millis_text(*max)),
-        Value::Bool(b) => b.to_string(),
+        Value::Int(_) | Value::Range(..) | Value::Bool(_) => value.json(names, Some(param)),
         Value::Text(text) => text.clone(),
         Value::Node(node) => names[usize::from(*node)].clone(),
         Value::Json(payload) => payload.display_text(),

@@ -4,7 +4,7 @@ use super::builtin_scenario::BuiltinScenario;
 use super::diagram::ClockLabels;
 use super::diagram::Phases;
 use super::exercises::ExerciseSettings;
-use super::http::{self, HttpRoute};
+use super::http::HttpRoute;
 use super::params::Param;
 use super::workload_preset::WorkloadSettings;
 use crate::{DiagramStyle, Program, ScreenHints};
@@ -410,7 +410,7 @@ impl LabSpec {
                 .end()
             }),
         );
-        o.raw("http", &http::routes_json(self.http));
+        o.list("http", self.http.iter().map(HttpRoute::json));
         o.list("timers", self.timers.iter().map(|t| quote(t.name)));
         o.list(
             "scenarios",

@@ -72,7 +72,8 @@ pub struct Workload {
 }
 
 /// An intervention in a run: a fault, a repair or a request.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, strum::IntoStaticStr)]
+#[strum(const_into_str, serialize_all = "kebab-case")]
 pub enum Action {
     /// A process loses its memory and stops.
     Crash(NodeId),
@@ -122,26 +123,22 @@ impl Action {
     pub fn json(&self, names: &[String]) -> String {
         let name = |node: &NodeId| quote(&names[usize::from(*node)]);
         let mut o = JsonObject::new();
-        let kind = match self {
+        match self {
             Action::Crash(node)
             | Action::Restart(node)
             | Action::Pause(node)
             | Action::Resume(node) => {
                 o.raw("node", &name(node));
-                self.kind()
             }
             Action::Partition(groups) => {
                 o.list("groups", groups.iter().map(|g| list(g.iter().map(name))));
-                self.kind()
             }
-            Action::Heal | Action::Settle => self.kind(),
+            Action::Heal | Action::Settle => {}
             Action::Link { from, to, change } => {
                 change.write(o.raw("from", &name(from)).raw("to", &name(to)));
-                self.kind()
             }
             Action::Network(change) => {
                 change.write(&mut o);
-                self.kind()
             }
             Action::Message { which, surgery } => {
                 match which {
@@ -158,11 +155,9 @@ impl Action {
                     MessageChange::DeliverIn(us) => o.raw("deliver_in_ms", &millis_text(*us)),
                     MessageChange::Duplicate => o.bool("duplicate", true),
                 };
-                self.kind()
             }
             Action::Timeout { node, timer } => {
                 o.raw("node", &name(node)).text("timer", timer);
-                self.kind()
             }
             Action::Timer {
                 node,
@@ -172,12 +167,10 @@ impl Action {
                 o.raw("node", &name(node))
                     .text("timer", timer)
                     .raw("due_in_ms", &millis_text(*due_in_us));
-                self.kind()
             }
             Action::Request(request) => {
                 o.raw("node", &name(&request.node));
                 request.write_data(names, &mut o);
-                self.kind()
             }
             Action::Workload(workload) => {
                 o.text("op", workload.operation.name)
@@ -185,109 +178,51 @@ impl Action {
                 o.int("count", workload.count)
                     .raw("every_ms", &millis_text(workload.every_us));
                 write_args(&workload.args, workload.operation, names, &mut o);
-                self.kind()
             }
-        };
-        format!("{{{}:{}}}", quote(kind), o.end())
+        }
+        JsonObject::new().raw(self.kind(), &o.end()).end()
     }
 
     /// Maps process ids through `map_node`; `None` if the action needs a removed process. Partition
     /// groups and workloads just omit removed processes.
     pub fn renumbered(&self, map_node: &dyn Fn(NodeId) -> Option<NodeId>) -> Option<Action> {
-        let map_nodes = |nodes: &[NodeId]| {
-            nodes
-                .iter()
-                .filter_map(|node| map_node(*node))
-                .collect::<Vec<NodeId>>()
-        };
-        Some(match self {
-            Action::Crash(node) => Action::Crash(map_node(*node)?),
-            Action::Restart(node) => Action::Restart(map_node(*node)?),
-            Action::Pause(node) => Action::Pause(map_node(*node)?),
-            Action::Resume(node) => Action::Resume(map_node(*node)?),
-            Action::Partition(groups) => Action::Partition(
-                groups
-                    .iter()
-                    .map(|g| map_nodes(g))
-                    .filter(|g| !g.is_empty())
-                    .collect(),
-            ),
-            Action::Heal | Action::Settle | Action::Network(_) => self.clone(),
-            Action::Link { from, to, change } => Action::Link {
-                from: map_node(*from)?,
-                to: map_node(*to)?,
-                change: *change,
-            },
-            Action::Message { which, surgery } => {
-                let which = match *which {
-                    MessageSelector::OnLink { from, to, n } => MessageSelector::OnLink {
-                        from: map_node(from)?,
-                        to: map_node(to)?,
-                        n,
-                    },
-                    by_id => by_id,
-                };
-                Action::Message {
-                    which,
-                    surgery: *surgery,
-                }
+        let map_nodes = |nodes: &[NodeId]| nodes.iter().copied().filter_map(map_node).collect();
+        let mut action = self.clone();
+        match &mut action {
+            Action::Crash(node)
+            | Action::Restart(node)
+            | Action::Pause(node)
+            | Action::Resume(node)
+            | Action::Timeout { node, .. }
+            | Action::Timer { node, .. } => *node = map_node(*node)?,
+            Action::Partition(groups) => {
+                *groups = groups.iter().map(|group| map_nodes(group)).collect();
+                groups.retain(|group| !group.is_empty());
             }
-            Action::Timeout { node, timer } => Action::Timeout {
-                node: map_node(*node)?,
-                timer,
-            },
-            Action::Timer {
-                node,
-                timer,
-                due_in_us,
-            } => Action::Timer {
-                node: map_node(*node)?,
-                timer,
-                due_in_us: *due_in_us,
-            },
-            Action::Request(r) => {
-                let (node, args) = (map_node(r.node)?, r.args.renumbered(map_node)?);
-                Action::Request(RequestAction {
-                    node,
-                    operation: r.operation,
-                    args,
-                })
+            Action::Link { from, to, .. }
+            | Action::Message {
+                which: MessageSelector::OnLink { from, to, .. },
+                ..
+            } => (*from, *to) = (map_node(*from)?, map_node(*to)?),
+            Action::Request(RequestAction { node, args, .. }) => {
+                *node = map_node(*node)?;
+                *args = args.renumbered(map_node)?;
             }
-            Action::Workload(workload) => {
-                let (nodes, args) = (
-                    map_nodes(&workload.nodes),
-                    workload.args.renumbered(map_node)?,
-                );
+            Action::Workload(Workload { nodes, args, .. }) => {
+                *nodes = map_nodes(nodes);
+                *args = args.renumbered(map_node)?;
                 if nodes.is_empty() {
                     return None;
                 }
-                Action::Workload(Workload {
-                    nodes,
-                    args,
-                    ..workload.clone()
-                })
             }
-        })
+            Action::Heal | Action::Settle | Action::Network(_) | Action::Message { .. } => {}
+        }
+        Some(action)
     }
 
     /// The key of the JSON form.
     pub const fn kind(&self) -> &'static str {
-        match self {
-            Action::Crash(_) => "crash",
-            Action::Restart(_) => "restart",
-            Action::Pause(_) => "pause",
-            Action::Resume(_) => "resume",
-            Action::Partition(_) => "partition",
-            Action::Heal => "heal",
-            Action::Link { .. } => "link",
-            Action::Network(_) => "network",
-            Action::Message { .. } => "message",
-            Action::Timeout { .. } => "timeout",
-            Action::Timer { .. } => "timer",
-            Action::Request(_) => "request",
-            Action::Workload(_) => "workload",
-            Action::Settle => "settle",
-        }
+        self.into_str()
     }
 
     /// The action in words, for labels and lists.
@@ -325,10 +260,10 @@ impl Action {
     ) -> String {
         let name = |node: &NodeId| names[usize::from(*node)].as_str();
         match self {
-            Action::Crash(node) => format!("crash {}", name(node)),
-            Action::Restart(node) => format!("restart {}", name(node)),
-            Action::Pause(node) => format!("pause {}", name(node)),
-            Action::Resume(node) => format!("resume {}", name(node)),
+            Action::Crash(node)
+            | Action::Restart(node)
+            | Action::Pause(node)
+            | Action::Resume(node) => format!("{} {}", self.kind(), name(node)),
             Action::Partition(groups) => {
                 let sides: Vec<String> = groups
                     .iter()

@@ -159,6 +159,9 @@ pub fn caches_as_table(
     bus: &BusPanelData,
 ) -> PlainTable {
     let mut rows = Vec::new();
+    let mut add_row = |header: &str, cells: [&str; 4]| {
+        rows.push((header.into(), cells.map(String::from).into()));
+    };
     for cache in caches {
         let ways = cache
             .sets
@@ -176,46 +179,22 @@ pub fn caches_as_table(
                 .flatten()
                 .map(|s| &**s)
                 .collect();
-            rows.push((
-                row_header,
-                vec![
-                    way.line.clone(),
-                    way.state.clone(),
-                    way.value.clone(),
-                    remarks.join("; "),
-                ],
-            ));
+            add_row(
+                &row_header,
+                [&way.line, &way.state, &way.value, &remarks.join("; ")],
+            );
         }
         if let Some(waits) = &cache.waits {
-            rows.push((
-                cache.name.clone(),
-                vec![String::new(), String::new(), String::new(), waits.clone()],
-            ));
+            add_row(&cache.name, ["", "", "", waits]);
         }
     }
     if let Some(active) = &bus.now {
         let description = format!("{} by {}, {}", active.what, active.by, active.phase);
-        rows.push((
-            "bus".into(),
-            vec![
-                active.line.clone(),
-                String::new(),
-                String::new(),
-                description,
-            ],
-        ));
+        add_row("bus", [&active.line, "", "", &description]);
     }
     for request in &bus.queue {
         let description = format!("{} by {}, waiting", request.what, request.by);
-        rows.push((
-            "bus".into(),
-            vec![
-                request.line.clone(),
-                String::new(),
-                String::new(),
-                description,
-            ],
-        ));
+        add_row("bus", [&request.line, "", "", &description]);
     }
     for finished in &bus.log {
         let description = format!(
@@ -226,25 +205,14 @@ pub fn caches_as_table(
             millis_text(finished.at_us),
             finished.data
         );
-        rows.push((
-            "bus log".into(),
-            vec![
-                finished.line.clone(),
-                String::new(),
-                String::new(),
-                description,
-            ],
-        ));
+        add_row("bus log", [&finished.line, "", "", &description]);
     }
     for line in memory {
         let newer = line
             .newer
             .as_ref()
             .map_or(String::new(), |cache| format!("{cache} has a newer value"));
-        rows.push((
-            "memory".into(),
-            vec![line.line.clone(), String::new(), line.value.clone(), newer],
-        ));
+        add_row("memory", [&line.line, "", &line.value, &newer]);
     }
     (vec!["line", "state", "value", "waits"], rows)
 }
