@@ -18,17 +18,10 @@ pub fn write(run: &Run, ids: &[RecordId]) -> String {
         .display_names()
         .iter()
         .map(|name| format!("vector {name}"));
-    let headers: Vec<String> = FIRST_COLUMNS
-        .map(String::from)
-        .into_iter()
-        .chain(vector)
-        .collect();
-    let headers = [
-        headers,
-        Vec::from_iter(run.has_event_names().then(|| "name".into())),
-        vec![LAST_COLUMN.into()],
-    ]
-    .concat();
+    let mut headers = FIRST_COLUMNS.map(String::from).to_vec();
+    headers.extend(vector);
+    headers.extend(run.has_event_names().then(|| "name".into()));
+    headers.push(LAST_COLUMN.into());
     csv(std::iter::once(headers).chain(ids.iter().map(|&id| record_row(run, id))))
 }
 
@@ -50,7 +43,6 @@ fn record_row(run: &Run, id: RecordId) -> Vec<String> {
             message.to
         })
     };
-    let join_with_spaces = |cells: Vec<String>| cells.join(" ");
     let vector = trace.vector(record);
     let or_empty = |number: u32, is_present: bool| {
         if is_present {
@@ -69,8 +61,8 @@ fn record_row(run: &Run, id: RecordId) -> Vec<String> {
         },
         record.kind.name().into(),
         run.display_label(id),
-        join_with_spaces(messages.clone().map(|m| m.to_string()).collect()),
-        join_with_spaces(messages.map(peer).collect()),
+        Vec::from_iter(messages.clone().map(|m| m.to_string())).join(" "),
+        Vec::from_iter(messages.map(peer)).join(" "),
         or_empty(record.cause, record.cause != NONE),
         or_empty(record.lamport, vector.is_some()),
     ];

@@ -113,37 +113,20 @@ impl ClientHistory {
         kind: RecordKind,
         open: &mut Vec<OpenFault>,
     ) {
+        use RecordKind::{Crash, Heal, Partition, Pause, Restart, Resume};
         let node = run.trace().record(id).node;
         let position = (2 * self.records.len()).saturating_sub(1);
-        let ended = match kind {
-            RecordKind::Restart => RecordKind::Crash,
-            RecordKind::Resume => RecordKind::Pause,
+        let is_ended = |fault: &mut OpenFault| match (fault.kind, kind) {
             // A new partition replaces the previous one.
-            RecordKind::Heal | RecordKind::Partition => RecordKind::Partition,
-            _ => kind,
-        };
-        let is_ended = |fault: &OpenFault| {
+            (Partition, Heal | Partition) => true,
             // A crash also ends a pause.
-            (fault.kind == ended || kind == RecordKind::Crash && fault.kind == RecordKind::Pause)
-                && (fault.node == node || ended == RecordKind::Partition)
+            (Crash, Restart | Crash) | (Pause, Resume | Crash) => fault.node == node,
+            _ => false,
         };
-        if matches!(
-            kind,
-            RecordKind::Restart
-                | RecordKind::Resume
-                | RecordKind::Heal
-                | RecordKind::Partition
-                | RecordKind::Crash
-        ) {
-            open.iter()
-                .filter(|fault| is_ended(fault))
-                .for_each(|fault| self.faults[fault.index].to = Some(position));
-            open.retain(|fault| !is_ended(fault));
+        for fault in open.extract_if(.., is_ended) {
+            self.faults[fault.index].to = Some(position);
         }
-        if matches!(
-            kind,
-            RecordKind::Crash | RecordKind::Pause | RecordKind::Partition
-        ) {
+        if matches!(kind, Crash | Pause | Partition) {
             open.push(OpenFault {
                 kind,
                 node,
@@ -154,8 +137,8 @@ impl ClientHistory {
                 .get(usize::from(node))
                 .map_or("", String::as_str);
             let label = match kind {
-                RecordKind::Crash => format!("{name} down"),
-                RecordKind::Pause => format!("{name} paused"),
+                Crash => format!("{name} down"),
+                Pause => format!("{name} paused"),
                 _ => "partition".into(),
             };
             self.faults.push(Fault {
@@ -267,25 +250,20 @@ impl LockTracker {
             return Vec::new();
         };
         if run.trace().record(id).kind == RecordKind::State {
-            if string_field(&data, "lock").as_deref() == Some("released") {
+            if data["lock"] == "released" {
                 self.released_znodes.extend(string_field(&data, "node"));
             }
             return Vec::new();
         }
-        let number = ["index", "zxid"]
-            .iter()
-            .find_map(|key| data.get(key))
-            .and_then(Value::as_u64);
-        let number = data.get("zxid").and_then(Value::as_u64).or(number);
+        let number = data["zxid"].as_u64().or(data["index"].as_u64());
         let Some(number) = number.filter(|number| *number > self.last_applied) else {
             return Vec::new();
         };
         self.last_applied = number;
         match data.get("txn") {
             Some(txn) => self.apply_transaction(number, txn),
-            None => data
-                .get("effects")
-                .and_then(Value::as_array)
+            None => data["effects"]
+                .as_array()
                 .into_iter()
                 .flatten()
                 .filter_map(|e| self.expiries_of_effect(e))
@@ -297,16 +275,16 @@ impl LockTracker {
     /// The locks that a ZooKeeper transaction ends.
     fn apply_transaction(&mut self, zxid: u64, txn: &Value) -> Vec<LockExpiry> {
         let path = string_field(txn, "path");
-        let session = |key: &str| txn.get(key).and_then(Value::as_u64);
-        match (string_field(txn, "type").as_deref(), path) {
+        match (txn["type"].as_str(), path) {
             (Some("createSession"), _) => {
                 self.sessions
-                    .extend(session("session").zip(string_field(txn, "client")));
+                    .extend(txn["session"].as_u64().zip(string_field(txn, "client")));
                 Vec::new()
             }
             (Some("create"), Some(path)) if self.lock_znodes.contains(&path) => {
-                let owner =
-                    session("ephemeral_owner").and_then(|session| self.sessions.get(&session));
+                let owner = txn["ephemeral_owner"]
+                    .as_u64()
+                    .and_then(|session| self.sessions.get(&session));
                 let client_name = || string_field(txn.get("by")?, "client");
                 if let Some(owner) = owner.cloned().or_else(client_name) {
                     self.owners.insert(path, (owner, zxid));
@@ -317,11 +295,7 @@ impl LockTracker {
                 self.remove_znode(&path).into_iter().collect()
             }
             (Some("closeSession"), _) => {
-                let deleted = txn
-                    .get("deleted")
-                    .and_then(Value::as_array)
-                    .into_iter()
-                    .flatten();
+                let deleted = txn["deleted"].as_array().into_iter().flatten();
                 deleted
                     .filter_map(Value::as_str)
                     .filter_map(|path| self.remove_znode(path))

@@ -61,7 +61,7 @@ pub(super) fn write_sequence(run: &Run, sequence: &SequenceDiagram) -> String {
                         escape(&f.label),
                         f.format_times()
                     );
-                } else if sequence.sender_acts_in_flight(*flight) {
+                } else if sequence.sender_acts_in_flight(f) {
                     let note = format!(
                         "    Note over {}: sends {}\n",
                         participant_id(f.from),
@@ -79,7 +79,7 @@ pub(super) fn write_sequence(run: &Run, sequence: &SequenceDiagram) -> String {
                     FlightOutcome::Lost(reason) => ("-x", format!(", lost: {reason}")),
                     _ => ("->>", String::new()),
                 };
-                let earlier = if sequence.includes_send(*flight) {
+                let earlier = if f.send_row.is_some() {
                     ""
                 } else {
                     ", sent earlier"

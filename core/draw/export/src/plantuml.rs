@@ -83,10 +83,10 @@ pub(super) fn write_sequence(run: &Run, sequence: &SequenceDiagram) -> String {
             }
             SequenceRow::Ended(flight) => {
                 let f = &sequence.flights[*flight];
-                if !sequence.includes_send(*flight) {
+                if f.send_row.is_none() {
                     out += &format_arrow(sequence, *flight);
                 } else if f.outcome == FlightOutcome::Received
-                    && sequence.receiver_acts_in_flight(*flight)
+                    && sequence.receiver_acts_in_flight(f)
                 {
                     out += &format!(
                         "note over {} : {} arrives\n",
@@ -102,9 +102,9 @@ pub(super) fn write_sequence(run: &Run, sequence: &SequenceDiagram) -> String {
 
 fn format_arrow(sequence: &SequenceDiagram, flight: usize) -> String {
     let f = &sequence.flights[flight];
-    let slant = (SLANT_PX + SLANT_ROW_PX * sequence.rows_between(flight)).min(SLANT_PX_MAX);
+    let slant = (SLANT_PX + SLANT_ROW_PX * sequence.rows_between(f).len()).min(SLANT_PX_MAX);
     let (line, suffix) = match f.outcome {
-        FlightOutcome::Received if sequence.includes_send(flight) => {
+        FlightOutcome::Received if f.send_row.is_some() => {
             (format!("->$falls({slant})"), String::new())
         }
         FlightOutcome::Received => ("->".into(), " (sent earlier)".into()),

@@ -40,7 +40,7 @@ pub(super) struct MessageFlight {
     pub(super) sent_us: u64,
     pub(super) ended_us: Option<u64>,
     /// The row of the send, if it is among the selected records.
-    send_row: Option<usize>,
+    pub(super) send_row: Option<usize>,
     end_row: Option<usize>,
 }
 
@@ -146,12 +146,11 @@ impl SequenceDiagram {
         } else {
             label
         };
-        let end = FlightOutcome::InTransit;
         self.flights.push(MessageFlight {
             from,
             to,
             label,
-            outcome: end,
+            outcome: FlightOutcome::InTransit,
             sent_us: run.trace().message(id).sent_us,
             ended_us: None,
             send_row: None,
@@ -209,38 +208,20 @@ impl SequenceDiagram {
 
     /// Whether the sender acted during the flight, so that an arrow at its end would misplace the
     /// send.
-    pub(super) fn sender_acts_in_flight(&self, flight: usize) -> bool {
-        let MessageFlight {
-            from,
-            send_row: sent,
-            end_row: ended,
-            ..
-        } = self.flights[flight];
-        let (Some(sent), Some(ended)) = (sent, ended) else {
-            return false;
-        };
+    pub(super) fn sender_acts_in_flight(&self, flight: &MessageFlight) -> bool {
         // Consecutive sends count as one action.
-        let mut between = self.rows[sent + 1..ended]
+        self.rows_between(flight)
             .iter()
-            .skip_while(|row| self.is_sent_by(row, from));
-        between.any(|row| self.concerns(row, from))
+            .skip_while(|row| self.is_sent_by(row, flight.from))
+            .any(|row| self.concerns(row, flight.from))
     }
 
     /// Whether the receiver acted during the flight, so that an arrow at its start would misplace
     /// the receipt.
-    pub(super) fn receiver_acts_in_flight(&self, flight: usize) -> bool {
-        let MessageFlight {
-            to,
-            send_row: sent,
-            end_row: ended,
-            ..
-        } = self.flights[flight];
-        let (Some(sent), Some(ended)) = (sent, ended) else {
-            return false;
-        };
-        self.rows[sent + 1..ended]
+    pub(super) fn receiver_acts_in_flight(&self, flight: &MessageFlight) -> bool {
+        self.rows_between(flight)
             .iter()
-            .any(|row| self.concerns(row, to))
+            .any(|row| self.concerns(row, flight.to))
     }
 
     /// Wraps a step's sentence, so that it stays inside its note.
@@ -258,19 +239,12 @@ impl SequenceDiagram {
         }
     }
 
-    /// Number of rows between the two ends of a flight.
-    pub(super) fn rows_between(&self, flight: usize) -> usize {
-        let MessageFlight {
-            send_row: sent,
-            end_row: ended,
-            ..
-        } = self.flights[flight];
-        sent.zip(ended).map_or(0, |(sent, ended)| ended - sent - 1)
-    }
-
-    /// Whether a flight's send is among the selected records.
-    pub(super) fn includes_send(&self, flight: usize) -> bool {
-        self.flights[flight].send_row.is_some()
+    /// The rows between a message's send and its end. Empty unless both are shown.
+    pub(super) fn rows_between(&self, flight: &MessageFlight) -> &[SequenceRow] {
+        match (flight.send_row, flight.end_row) {
+            (Some(sent), Some(ended)) => &self.rows[sent + 1..ended],
+            _ => &[],
+        }
     }
 
     fn is_sent_by(&self, row: &SequenceRow, node: NodeId) -> bool {

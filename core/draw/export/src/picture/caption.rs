@@ -180,7 +180,7 @@ fn add_lines(scene: &mut Scene, top_left: Point, lines: Vec<String>) {
     }
 }
 
-fn unclipped_item(shape: Shape, ink: ColourRole) -> SceneItem {
+pub(super) fn unclipped_item(shape: Shape, ink: ColourRole) -> SceneItem {
     SceneItem {
         shape,
         ink,

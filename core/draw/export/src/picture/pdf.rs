@@ -92,11 +92,12 @@ pub fn write_pages(pages: &[Page], theme: Theme, title: &str, files: FontFiles) 
             let has_missing_glyph = regular
                 .as_ref()
                 .is_some_and(|face| missing_char_in_shape(shape, face).is_some());
-            if has_missing_glyph && find_raster_text(&raster_texts, shape).is_none() {
-                raster_texts.extend(
-                    text_key(shape)
-                        .zip(RasterText::write(&mut pdf, &mut next, shape, files, theme)),
-                );
+            if has_missing_glyph
+                && find_raster_text(&raster_texts, shape).is_none()
+                && let Some(key) = text_key(shape)
+                && let Some(raster) = RasterText::write(&mut pdf, &mut next, key, files, theme)
+            {
+                raster_texts.push((key, raster));
             }
         }
         let painter = PdfPainter {
@@ -116,10 +117,10 @@ pub fn write_pages(pages: &[Page], theme: Theme, title: &str, files: FontFiles) 
 }
 
 /// What determines how a text looks. Texts with the same key share a bitmap.
-#[derive(PartialEq, Eq)]
+#[derive(Clone, Copy, PartialEq)]
 struct TextKey<'a> {
     text: &'a str,
-    size_bits: u32,
+    size: f32,
     bold: bool,
     anchor: TextAnchor,
 }
@@ -137,7 +138,7 @@ fn text_key(shape: &Shape) -> Option<TextKey<'_>> {
     };
     Some(TextKey {
         text,
-        size_bits: size.to_bits(),
+        size: *size,
         bold: *bold,
         anchor: *anchor,
     })
@@ -250,12 +251,10 @@ fn used_fonts<'a>(pages: &[Page], faces: FontFiles<'a>) -> Vec<EmbeddedFont<'a>>
         let texts = pages
             .iter()
             .flat_map(|page| &page.scene.items)
-            .filter_map(|item| match &item.shape {
-                Shape::Text { text, bold: b, .. } if *b == bold => Some(text),
-                _ => None,
-            });
+            .filter_map(|item| text_key(&item.shape))
+            .filter(|key| key.bold == bold);
         let chars: BTreeSet<char> = texts
-            .flat_map(|text| text.chars())
+            .flat_map(|key| key.text.chars())
             .filter(|c| !c.is_control())
             .collect();
         if !chars.is_empty() {
@@ -369,25 +368,22 @@ fn page_content(scene: &Scene, unit_pt: f32, mut painter: PdfPainter) -> Vec<u8>
         .content
         .transform([unit_pt, 0.0, 0.0, -unit_pt, 0.0, scene.height * unit_pt]);
     painter.content.set_line_join(LineJoinStyle::RoundJoin);
-    let mut clipped = false;
     painter.set_fill(ColourRole::Paper);
     painter
         .content
         .rect(0.0, 0.0, scene.width, scene.height)
         .fill_nonzero();
-    for item in &scene.items {
-        if item.clipped != clipped {
-            clipped = item.clipped;
-            match scene.clip.filter(|_| clipped) {
-                Some(clip) => painter.begin_clip(&clip),
-                None if scene.clip.is_some() => painter.end_clip(),
-                None => {}
-            }
+    for items in scene.items.chunk_by(|a, b| a.clipped == b.clipped) {
+        let clip = scene.clip.filter(|_| items[0].clipped);
+        if let Some(clip) = clip {
+            painter.begin_clip(&clip);
         }
-        painter.draw_item(item);
-    }
-    if clipped && scene.clip.is_some() {
-        painter.end_clip();
+        for item in items {
+            painter.draw_item(item);
+        }
+        if clip.is_some() {
+            painter.end_clip();
+        }
     }
     painter.content.finish().into_vec()
 }

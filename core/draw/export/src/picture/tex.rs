@@ -145,12 +145,15 @@ impl TikzWriter {
         )
     }
 
-    fn format_path(&self, points: &[Point]) -> String {
-        points
-            .iter()
-            .map(|p| self.format_point(*p))
-            .collect::<Vec<_>>()
-            .join("--")
+    fn format_hatching(&self, r: &Rect, alpha: &str) -> String {
+        let ink = html_colour(self.theme, ColourRole::Hatch);
+        let (clip, width) = (self.format_rect(r), self.format_length(HATCH_WIDTH));
+        let mut out =
+            format!("\\begin{{scope}}\\clip {clip};\\draw[lc{ink},line width={width}bp{alpha}]");
+        for (a, b) in hatch_lines(r) {
+            out += &format!(" {}--{}", self.format_point(a), self.format_point(b));
+        }
+        out + ";\\end{scope}\n"
     }
 
     fn format_item(&self, item: &SceneItem) -> String {
@@ -159,6 +162,13 @@ impl TikzWriter {
             format!(",opacity={}", format_number(item.alpha))
         } else {
             String::new()
+        };
+        let path = |points: &[Point]| {
+            Vec::from_iter(points.iter().map(|p| self.format_point(*p))).join("--")
+        };
+        let circle = |at: Point, r: f32| {
+            let (at, r) = (self.format_point(at), self.format_length(r));
+            format!("{at} circle[radius={r}bp]")
         };
         let stroke =
             |width: f32| format!("{ink},line width={}bp{alpha}", self.format_length(width));
@@ -183,42 +193,22 @@ impl TikzWriter {
                     )
                 });
                 format!(
-                    "\\draw[{}{dash}] {}--{};\n",
+                    "\\draw[{}{dash}] {};\n",
                     stroke(*width),
-                    self.format_point(*from),
-                    self.format_point(*to)
+                    path(&[*from, *to])
                 )
             }
             Shape::Fill(r) => format!("\\fill[{ink}{alpha}] {};\n", self.format_rect(r)),
-            Shape::Hatched(r) => {
-                let hatch_ink = html_colour(self.theme, ColourRole::Hatch);
-                let lines: Vec<String> = hatch_lines(r)
-                    .iter()
-                    .map(|(a, b)| format!(" {}--{}", self.format_point(*a), self.format_point(*b)))
-                    .collect();
-                format!(
-                    "\\begin{{scope}}\\clip {};\\draw[lc{hatch_ink},line \
-                     width={}bp{alpha}]{};\\end{{scope}}\n",
-                    self.format_rect(r),
-                    self.format_length(HATCH_WIDTH),
-                    lines.concat()
-                )
-            }
-            Shape::Polygon(p) => format!("\\fill[{ink}{alpha}] {}--cycle;\n", self.format_path(p)),
+            Shape::Hatched(r) => self.format_hatching(r, &alpha),
+            Shape::Polygon(p) => format!("\\fill[{ink}{alpha}] {}--cycle;\n", path(p)),
             Shape::Outline { points, width } => {
                 format!(
                     "\\filldraw[fill=lcpaper,draw={}] {}--cycle;\n",
                     stroke(*width),
-                    self.format_path(points)
+                    path(points)
                 )
             }
-            Shape::Disc { at, r } => {
-                format!(
-                    "\\fill[{ink}{alpha}] {} circle[radius={}bp];\n",
-                    self.format_point(*at),
-                    self.format_length(*r)
-                )
-            }
+            Shape::Disc { at, r } => format!("\\fill[{ink}{alpha}] {};\n", circle(*at, *r)),
             Shape::Ring {
                 at,
                 r,
@@ -226,14 +216,11 @@ impl TikzWriter {
                 filled,
             } => {
                 let fill = if *filled { "fill=lcpaper," } else { "" };
-                let (at, r) = (self.format_point(*at), self.format_length(*r));
-                format!(
-                    "\\draw[{fill}draw={}] {at} circle[radius={r}bp];\n",
-                    stroke(*width)
-                )
+                let (stroke, circle) = (stroke(*width), circle(*at, *r));
+                format!("\\draw[{fill}draw={stroke}] {circle};\n")
             }
             Shape::Path { points, width } => {
-                format!("\\draw[{}] {};\n", stroke(*width), self.format_path(points))
+                format!("\\draw[{}] {};\n", stroke(*width), path(points))
             }
             Shape::Text {
                 at,
@@ -258,10 +245,8 @@ impl TikzWriter {
                     let _ = write!(options, ",text {}", alpha.trim_start_matches(','));
                 }
                 let max_width = self.format_length(font::text_width(text, *size, *bold).max(1.0));
-                let (command, weight) = (
-                    if *halo { "lchalo" } else { "lctext" },
-                    if *bold { 'b' } else { 'm' },
-                );
+                let command = if *halo { "lchalo" } else { "lctext" };
+                let weight = if *bold { 'b' } else { 'm' };
                 let place = format!("{},{}", self.format_length(at.0), self.format_length(at.1));
                 let escaped = tex_escape(text);
                 format!(

@@ -81,29 +81,18 @@ pub fn write(scene: &Scene, theme: Theme, title: &str) -> String {
         origin: (clip.x, clip.y),
         ..writer
     };
-    let mut clipped = false;
-    for item in &scene.items {
-        if item.clipped != clipped {
-            clipped = item.clipped;
-            if clipped {
-                let (x, y, w, h) = (
-                    writer.format_length(clip.x),
-                    writer.format_length(clip.y),
-                    writer.format_length(clip.w),
-                    writer.format_length(clip.h),
-                );
-                let _ = writeln!(
-                    out,
-                    "  place(dx: {x}, dy: {y}, block(width: {w}, height: {h}, clip: true, {{"
-                );
-            } else {
-                out += "  }))\n";
-            }
+    for items in scene.items.chunk_by(|a, b| a.clipped == b.clipped) {
+        if items[0].clipped {
+            let [x, y, w, h] = [clip.x, clip.y, clip.w, clip.h].map(|n| writer.format_length(n));
+            let _ = writeln!(
+                out,
+                "  place(dx: {x}, dy: {y}, block(width: {w}, height: {h}, clip: true, {{"
+            );
+            out.extend(items.iter().map(|item| inside.format_item(item)));
+            out += "  }))\n";
+        } else {
+            out.extend(items.iter().map(|item| writer.format_item(item)));
         }
-        out += &if clipped { &inside } else { &writer }.format_item(item);
-    }
-    if clipped {
-        out += "  }))\n";
     }
     out + "})\n"
 }
@@ -135,6 +124,20 @@ impl TypstWriter {
         format_number(value * self.unit_pt) + "pt"
     }
 
+    fn coordinates(&self, (x, y): Point) -> [String; 2] {
+        [x - self.origin.0, y - self.origin.1].map(|n| self.format_length(n))
+    }
+
+    fn format_circle(&self, (x, y): Point, r: f32, paint: &str) -> String {
+        let circle = format!("circle(radius: {}, {paint})", self.format_length(r));
+        self.format_placed((x - r, y - r), &circle)
+    }
+
+    fn format_stroke(&self, paint: &str, width: f32) -> String {
+        let width = self.format_length(width);
+        format!("(paint: {paint}, thickness: {width}, join: \"round\")")
+    }
+
     fn format_colour(&self, ink: ColourRole, alpha: f32) -> String {
         let hex = self.theme.hex(ink);
         if alpha < 0.995 {
@@ -148,19 +151,13 @@ impl TypstWriter {
     }
 
     fn format_point(&self, p: Point) -> String {
-        format!(
-            "({}, {})",
-            self.format_length(p.0 - self.origin.0),
-            self.format_length(p.1 - self.origin.1)
-        )
+        let [x, y] = self.coordinates(p);
+        format!("({x}, {y})")
     }
 
     fn format_placed(&self, p: Point, content: &str) -> String {
-        format!(
-            "  place(dx: {}, dy: {}, {content})\n",
-            self.format_length(p.0 - self.origin.0),
-            self.format_length(p.1 - self.origin.1)
-        )
+        let [x, y] = self.coordinates(p);
+        format!("  place(dx: {x}, dy: {y}, {content})\n")
     }
 
     fn format_points(&self, points: &[Point]) -> String {
@@ -199,12 +196,7 @@ impl TypstWriter {
     fn format_item(&self, item: &SceneItem) -> String {
         let ink = self.format_colour(item.ink, item.alpha);
         let paper = self.format_colour(ColourRole::Paper, item.alpha);
-        let stroke = |width: f32| {
-            format!(
-                "(paint: {ink}, thickness: {}, join: \"round\")",
-                self.format_length(width)
-            )
-        };
+        let stroke = |width| self.format_stroke(&ink, width);
         match &item.shape {
             Shape::Line {
                 from,
@@ -219,11 +211,8 @@ impl TypstWriter {
                         self.format_length(off)
                     )
                 });
-                let (from, to, width) = (
-                    self.format_point(*from),
-                    self.format_point(*to),
-                    self.format_length(*width),
-                );
+                let (from, to) = (self.format_point(*from), self.format_point(*to));
+                let width = self.format_length(*width);
                 format!(
                     "  place(line(start: {from}, end: {to}, stroke: (paint: {ink}, thickness: \
                      {width}{dash})))\n"
@@ -247,10 +236,7 @@ impl TypstWriter {
                     self.format_points(points)
                 )
             }
-            Shape::Disc { at, r } => self.format_placed(
-                (at.0 - r, at.1 - r),
-                &format!("circle(radius: {}, fill: {ink})", self.format_length(*r)),
-            ),
+            Shape::Disc { at, r } => self.format_circle(*at, *r, &format!("fill: {ink}")),
             Shape::Ring {
                 at,
                 r,
@@ -258,12 +244,8 @@ impl TypstWriter {
                 filled,
             } => {
                 let fill = if *filled { paper } else { "none".into() };
-                let ring = format!(
-                    "circle(radius: {}, fill: {fill}, stroke: {})",
-                    self.format_length(*r),
-                    stroke(*width)
-                );
-                self.format_placed((at.0 - r, at.1 - r), &ring)
+                let paint = format!("fill: {fill}, stroke: {}", stroke(*width));
+                self.format_circle(*at, *r, &paint)
             }
             Shape::Path { points, width } => {
                 let Some((first, rest)) = points.split_first() else {
@@ -297,21 +279,14 @@ impl TypstWriter {
                     options += ", weight: 600";
                 }
                 if *halo {
-                    let _ = write!(
-                        options,
-                        ", halo: (paint: {paper}, thickness: {}, join: \"round\")",
-                        self.format_length(HALO_WIDTH)
-                    );
+                    options += &format!(", halo: {}", self.format_stroke(&paper, HALO_WIDTH));
                 }
                 let angle = angle_degrees(*along);
                 if angle != 0.0 {
                     let _ = write!(options, ", turn: {}deg", format_number(angle));
                 }
                 let max_width = self.format_length(font::text_width(text, *size, *bold).max(1.0));
-                let (x, y) = (
-                    self.format_length(at.0 - self.origin.0),
-                    self.format_length(at.1 - self.origin.1),
-                );
+                let [x, y] = self.coordinates(*at);
                 format!(
                     "  words({x}, {y}, {}, {max_width}, {ink}, {}{options})\n",
                     self.format_length(*size),

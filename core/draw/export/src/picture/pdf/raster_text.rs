@@ -4,9 +4,10 @@
 //! writing direction. The PDF shows the result as a bitmap, over invisible text for searching and
 //! copying.
 
-use super::{FontFiles, anchor_fraction, deflate};
+use super::{FontFiles, TextKey, anchor_fraction, deflate};
+use crate::picture::caption::unclipped_item;
 use lightcone_diagram::font::text_width;
-use lightcone_diagram::scene::{Rect, Scene, SceneItem, Shape};
+use lightcone_diagram::scene::{Rect, Scene, Shape};
 use lightcone_diagram::theme::{ColourRole, Theme};
 use pdf_writer::{Filter, Pdf, Ref};
 
@@ -33,45 +34,35 @@ impl RasterText {
     pub(super) fn write(
         pdf: &mut Pdf,
         next: &mut Ref,
-        shape: &Shape,
+        key: TextKey,
         fonts: FontFiles,
         theme: Theme,
     ) -> Option<RasterText> {
-        let Shape::Text {
+        let TextKey {
             size,
             bold,
             anchor,
             text,
-            ..
-        } = shape
-        else {
-            return None;
-        };
+        } = key;
         // The widths of foreign characters are only estimates, so leave room.
         let (w, h) = (
-            (text_width(text, *size, *bold) * 1.3 + 2.0 * size).ceil(),
+            (text_width(text, size, bold) * 1.3 + 2.0 * size).ceil(),
             (2.0 * size).ceil(),
         );
         let at = (
-            size / 2.0 + (w - size) * anchor_fraction(*anchor),
+            size / 2.0 + (w - size) * anchor_fraction(anchor),
             1.4 * size,
         );
         let shape = Shape::Text {
             at,
-            size: *size,
-            bold: *bold,
-            anchor: *anchor,
-            text: text.clone(),
+            size,
+            bold,
+            anchor,
+            text: text.into(),
             halo: false,
             along: None,
         };
-        let items = vec![SceneItem {
-            shape,
-            ink: ColourRole::Text,
-            alpha: 1.0,
-            clipped: false,
-            part: None,
-        }];
+        let items = vec![unclipped_item(shape, ColourRole::Text)];
         let pixels = (fonts.rasterise)(
             &Scene {
                 width: w,
