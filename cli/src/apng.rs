@@ -1,6 +1,6 @@
 //! Animated PNG (APNG), for viewers that do not support animated SVG.
 
-use crate::picture::{load_fonts, render_svg, write_error};
+use crate::picture::{WRITE_ERROR, load_fonts, render_svg};
 use crate::terminal::Failure;
 use lightcone_core::diagram::scene::Scene;
 use lightcone_core::diagram::svg::{self, END_PAUSE_SECONDS};
@@ -39,20 +39,16 @@ pub(crate) fn encode(
     let mut out = Vec::new();
     let mut encoder = png::Encoder::new(&mut out, full_frame.width(), full_frame.height());
     encoder.set_color(png::ColorType::Rgb);
-    encoder
-        .set_animated(frame_count + 1, 0)
-        .map_err(|e| write_error(&e))?;
-    encoder.set_sep_def_img(true).map_err(|e| write_error(&e))?;
-    let mut writer = encoder.write_header().map_err(|e| write_error(&e))?;
+    encoder.set_animated(frame_count + 1, 0)?;
+    encoder.set_sep_def_img(true)?;
+    let mut writer = encoder.write_header()?;
     let full_region = Region {
         left: 0,
         top: 0,
         width: full_frame.width(),
         height: full_frame.height(),
     };
-    writer
-        .write_image_data(&rgb_bytes(&full_frame, full_region))
-        .map_err(|e| write_error(&e))?;
+    writer.write_image_data(&rgb_bytes(&full_frame, full_region))?;
     let mut previous: Option<Pixmap> = None;
     for i in 0..=frame_count {
         let picture = render_at(i as f32 / frame_count as f32)?;
@@ -65,18 +61,15 @@ pub(crate) fn encode(
         } else {
             0
         };
-        let mut write = || {
-            writer.set_frame_delay(1_000 / FRAMES_PER_SECOND as u16 + pause_ms, 1_000)?;
-            // Reset the position first: the encoder checks the frame's bounds after every call.
-            writer.reset_frame_position()?;
-            writer.set_frame_dimension(region.width, region.height)?;
-            writer.set_frame_position(region.left, region.top)?;
-            writer.write_image_data(&rgb_bytes(&picture, region))
-        };
-        write().map_err(|e| write_error(&e))?;
+        writer.set_frame_delay(1_000 / FRAMES_PER_SECOND as u16 + pause_ms, 1_000)?;
+        // Reset the position first: the encoder checks the frame's bounds after every call.
+        writer.reset_frame_position()?;
+        writer.set_frame_dimension(region.width, region.height)?;
+        writer.set_frame_position(region.left, region.top)?;
+        writer.write_image_data(&rgb_bytes(&picture, region))?;
         previous = Some(picture);
     }
-    writer.finish().map_err(|e| write_error(&e))?;
+    writer.finish()?;
     Ok(out)
 }
 
@@ -130,5 +123,11 @@ fn changed_region(previous: &Pixmap, current: &Pixmap) -> Region {
         top,
         width: right - left + 1,
         height: bottom - top + 1,
+    }
+}
+
+impl From<png::EncodingError> for Failure {
+    fn from(error: png::EncodingError) -> Failure {
+        Failure::Input(format!("{WRITE_ERROR}: {error}"))
     }
 }

@@ -1,6 +1,6 @@
 //! Reads input: files, standard input and built-in scenarios.
 
-use crate::terminal::{Failure, did_you_mean, input_error, shell_quote, warn};
+use crate::terminal::{Context, Failure, bail, did_you_mean, input_error, shell_quote, warn};
 use lightcone_core::base::decode::{BYTES_MAX, Decoder, check_size};
 use lightcone_core::base::json::repair;
 use lightcone_core::diagram::svg::extract_scenario;
@@ -30,11 +30,9 @@ pub(crate) fn open(path: &Path) -> Result<(String, Box<dyn Read>), Failure> {
     }
     let name = path.display().to_string();
     if path.is_dir() {
-        return Err(input_error(format!(
-            "{name}: this is a folder; name a file, or give Maelstrom's results alone to import"
-        )));
+        bail!("{name}: this is a folder; name a file, or give Maelstrom's results alone to import");
     }
-    let file = std::fs::File::open(path).map_err(|e| input_error(format!("{name}: {e}")))?;
+    let file = std::fs::File::open(path).context(&name)?;
     Ok((name, Box::new(file)))
 }
 
@@ -58,27 +56,25 @@ pub(crate) fn warn_about(name: &str, notes: impl IntoIterator<Item = impl std::f
 /// Reads a whole file that need not be text, and returns it with its name for messages.
 pub(crate) fn read_bytes(path: &Path) -> Result<(String, Vec<u8>), Failure> {
     let (name, reader) = open(path)?;
-    let to_failure = |message| input_error(format!("{name}: {message}"));
-    check_size(path.metadata().map_or(0, |file| file.len())).map_err(to_failure)?;
+    check_size(path.metadata().map_or(0, |file| file.len())).context(&name)?;
     let mut bytes = Vec::new();
     reader
         .take(BYTES_MAX as u64 + 1)
         .read_to_end(&mut bytes)
-        .map_err(|e| to_failure(e.to_string()))?;
-    check_size(bytes.len() as u64).map_err(to_failure)?;
+        .context(&name)?;
+    check_size(bytes.len() as u64).context(&name)?;
     Ok((name, bytes))
 }
 
 /// Reads and decodes a whole file, or standard input for `-`.
 pub(crate) fn read_text(path: impl AsRef<Path>) -> Result<String, Failure> {
     let (name, mut reader) = open(path.as_ref())?;
-    let to_failure = |message| input_error(format!("{name}: {message}"));
-    check_size(path.as_ref().metadata().map_or(0, |file| file.len())).map_err(to_failure)?;
+    check_size(path.as_ref().metadata().map_or(0, |file| file.len())).context(&name)?;
     let (mut decoder, mut text) = (Decoder::default(), String::new());
     loop {
-        let chunk = read_chunk(&mut reader).map_err(to_failure)?;
+        let chunk = read_chunk(&mut reader).context(&name)?;
         let last = chunk.len() < CHUNK_BYTES;
-        decoder.push(&chunk, last, &mut text).map_err(to_failure)?;
+        decoder.push(&chunk, last, &mut text).context(&name)?;
         if last {
             warn_about(&name, decoder.notes());
             return Ok(text);
@@ -163,7 +159,7 @@ impl ScenarioOptions {
                     .iter()
                     .find(|scenario| scenario.id == id.replace('_', "-")) =>
             {
-                return Err(input_error(format!("{name}: {scenario}")));
+                bail!("{name}: {scenario}");
             }
             Some(_) => {}
         }
@@ -175,15 +171,13 @@ impl ScenarioOptions {
         };
         if let Some(id) = &self.scenario_id {
             if spec.program.is_none() {
-                return Err(input_error(format!(
-                    "--scenario: {name} is not a program; name a built-in scenario as LAB/ID"
-                )));
+                bail!("--scenario: {name} is not a program; name a built-in scenario as LAB/ID");
             }
             if language_of(name).is_none() && find_builtin(name)?.is_none() {
-                return Err(input_error(format!(
+                bail!(
                     "--scenario: {name} is a scenario already; the option selects one from a \
                      Python file"
-                )));
+                );
             }
             let builtin = spec.scenario(&id.replace('_', "-"));
             let ids = spec.scenarios.iter().map(|builtin| builtin.id).collect();
@@ -200,13 +194,9 @@ impl ScenarioOptions {
                 scenario.setup.broken.push(switch);
             }
         }
-        scenario
-            .lab
-            .machine(&scenario.setup)
-            .map_err(|error| input_error(format!("--break: {error}")))?;
+        scenario.lab.machine(&scenario.setup).context("--break")?;
         if has_script {
-            return script::edit::recompile(scenario)
-                .map_err(|error| input_error(format!("{name}: with --break: {error}")));
+            return script::edit::recompile(scenario).context(format!("{name}: with --break"));
         }
         Ok(scenario)
     }
@@ -252,7 +242,7 @@ pub(crate) fn load_program(name: &str) -> Result<Option<&'static dyn Lab>, Failu
     };
     (language.load)(&read_text(name)?, None)
         .map(Some)
-        .map_err(|error| input_error(format!("{name}: {error}")))
+        .context(name)
 }
 
 /// Reads a scenario in any of the forms that [`SCENARIO_HELP`] lists.
@@ -262,7 +252,7 @@ pub(crate) fn read_scenario(name: &str) -> Result<Scenario, Failure> {
     if let Some(Err(reason)) = cases.first().map(|case| &case.scenario)
         && cases.iter().all(|case| case.scenario.is_err())
     {
-        return Err(input_error(format!("{name}: {reason}")));
+        bail!("{name}: {reason}");
     }
     let first = program.map(|lab| &lab.spec().scenarios[0]);
     let mut source = match first.or(find_builtin(name)?) {
@@ -270,8 +260,7 @@ pub(crate) fn read_scenario(name: &str) -> Result<Scenario, Failure> {
         None => read_text(name)?,
     };
     if is_script_file(name, &source) || (may_be_script(&source) && !is_other_kind(name, &source)) {
-        let compiled = script::compile(&source, None)
-            .map_err(|error| input_error(format!("{name}: {error}")))?;
+        let compiled = script::compile(&source, None).context(name)?;
         warn_about(
             name,
             compiled.notes.iter().chain(&compiled.scenario.warnings()),

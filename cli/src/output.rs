@@ -1,6 +1,6 @@
 //! Writes results to files and to standard output.
 
-use crate::terminal::{Failure, file_error, input_error, write_stderr};
+use crate::terminal::{Context, Failure, file_error, input_error, write_stderr};
 use std::fs::{self, File};
 use std::io::{self, BufWriter, ErrorKind, Write};
 use std::path::{Path, PathBuf};
@@ -27,7 +27,7 @@ impl Sink {
         }
         Ok(Sink::new(
             &path.to_string_lossy(),
-            File::create(path).map_err(|e| file_error(path, e))?,
+            File::create(path).in_file(path)?,
         ))
     }
 
@@ -56,7 +56,7 @@ impl Sink {
             .map_or(Ok(()), |writer| operation(writer))
         {
             Err(e) if e.kind() == ErrorKind::BrokenPipe => self.writer = None,
-            result => result.map_err(|e| input_error(format!("{}: {e}", self.name)))?,
+            result => result.context(&self.name)?,
         }
         Ok(())
     }

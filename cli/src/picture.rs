@@ -4,7 +4,7 @@ mod text_runs;
 
 use crate::option_parsers::{number, one_of};
 use crate::output::{is_stdout, write_file};
-use crate::terminal::{Failure, input_error, warn};
+use crate::terminal::{Context, Failure, bail, input_error, warn};
 use clap::builder::TypedValueParser;
 use lightcone_core::diagram::FigurePreset;
 use lightcone_core::diagram::scene::Scene;
@@ -13,7 +13,8 @@ use lightcone_core::diagram::theme::Theme;
 use lightcone_core::export::ExportFormat;
 use lightcone_core::export::picture::pdf::{self, FontFiles};
 use lightcone_core::export::picture::{missing_characters_warning, tex, text_warning, typst};
-use resvg::{tiny_skia, usvg};
+use resvg::tiny_skia;
+use resvg::usvg::{self, fontdb};
 use std::collections::BTreeSet;
 use std::io::IsTerminal;
 use std::path::Path;
@@ -43,34 +44,18 @@ pub(crate) const PDF_FONTS: FontFiles = FontFiles {
 
 /// The largest width or height that common viewers can open.
 const SIDE_PX_MAX: f32 = 16_384.0;
+pub(crate) const WRITE_ERROR: &str = "cannot write the figure";
 
 /// Writes an SVG as a PNG.
 pub(crate) fn encode_png(scene: &Scene, svg: &str, scale: f32) -> Result<Vec<u8>, Failure> {
     render_svg(svg, &load_fonts(scene), scale)?
         .encode_png()
-        .map_err(|e| write_error(&e))
-}
-
-pub(crate) fn write_error(error: &dyn std::fmt::Display) -> Failure {
-    input_error(format!("cannot write the figure: {error}"))
-}
-
-/// Writes a one-page PDF.
-pub(crate) fn encode_pdf(scene: &Scene, theme: Theme, title: &str) -> Vec<u8> {
-    pdf::write(scene, theme, title, PDF_FONTS)
-}
-
-/// Writes TikZ, and warns about the characters that LaTeX lacks.
-pub(crate) fn encode_tex(scene: &Scene, theme: Theme, title: &str) -> Vec<u8> {
-    text_warning(&[scene], ExportFormat::Tex, &|_| true)
-        .into_iter()
-        .for_each(warn);
-    tex::write(scene, theme, title).into_bytes()
+        .context(WRITE_ERROR)
 }
 
 /// Writes Typst, and warns about the characters that the installed fonts lack, because Typst does
 /// not.
-pub(crate) fn encode_typst(scene: &Scene, theme: Theme, title: &str) -> Vec<u8> {
+fn encode_typst(scene: &Scene, theme: Theme, title: &str) -> Vec<u8> {
     if pdf::first_missing_char(scene, REGULAR).is_some()
         && let Ok(tree) = parse_svg(&write_plain(scene, theme, ""), &load_fonts(scene))
     {
@@ -81,7 +66,7 @@ pub(crate) fn encode_typst(scene: &Scene, theme: Theme, title: &str) -> Vec<u8> 
 
 /// Paints a line of a PDF with the system's fonts.
 fn rasterise_text(scene: &Scene, scale: f32) -> Option<Vec<u8>> {
-    static FONTS: OnceLock<Arc<usvg::fontdb::Database>> = OnceLock::new();
+    static FONTS: OnceLock<Arc<fontdb::Database>> = OnceLock::new();
     let (fonts, svg) = (
         FONTS.get_or_init(|| load_fonts(scene)),
         write_plain(scene, Theme::Print, ""),
@@ -123,7 +108,7 @@ fn texts_in(group: &usvg::Group) -> Vec<&usvg::Text> {
     texts
 }
 
-fn parse_svg(svg: &str, fonts: &Arc<usvg::fontdb::Database>) -> Result<usvg::Tree, Failure> {
+fn parse_svg(svg: &str, fonts: &Arc<fontdb::Database>) -> Result<usvg::Tree, Failure> {
     let options = usvg::Options {
         fontdb: Arc::clone(fonts),
         font_family: "Lightcone Sans".into(),
@@ -142,22 +127,21 @@ fn parse_svg(svg: &str, fonts: &Arc<usvg::fontdb::Database>) -> Result<usvg::Tre
     let split = has_system_fonts
         .then(|| text_runs::split_texts(svg, &measure))
         .flatten();
-    parse(split.as_deref().unwrap_or(svg))
-        .map_err(|e| input_error(format!("cannot render the figure: {e}")))
+    parse(split.as_deref().unwrap_or(svg)).context("cannot render the figure")
 }
 
 /// The bundled font, plus the system's fonts if the scene needs characters that it lacks.
-pub(crate) fn load_fonts(scene: &Scene) -> Arc<usvg::fontdb::Database> {
-    let mut fonts = usvg::fontdb::Database::new();
+pub(crate) fn load_fonts(scene: &Scene) -> Arc<fontdb::Database> {
+    let mut fonts = fontdb::Database::new();
     fonts.load_font_data(REGULAR.to_vec());
     fonts.load_font_data(SEMIBOLD.to_vec());
     if pdf::first_missing_char(scene, REGULAR).is_some() {
-        let mut system = usvg::fontdb::Database::new();
+        let mut system = fontdb::Database::new();
         system.load_system_fonts();
         // Fallback takes the first face that has the character, whatever its style, so keep only
         // regular faces, sans-serif ones of normal width first.
-        let is_plain = |face: &usvg::fontdb::FaceInfo| {
-            face.style == usvg::fontdb::Style::Normal && face.weight == usvg::fontdb::Weight::NORMAL
+        let is_plain = |face: &fontdb::FaceInfo| {
+            face.style == fontdb::Style::Normal && face.weight == fontdb::Weight::NORMAL
         };
         let mut faces: Vec<_> = system
             .faces()
@@ -168,7 +152,7 @@ pub(crate) fn load_fonts(scene: &Scene) -> Arc<usvg::fontdb::Database> {
             (
                 !face.post_script_name.contains("Sans"),
                 face.monospaced,
-                face.stretch != usvg::fontdb::Stretch::Normal,
+                face.stretch != fontdb::Stretch::Normal,
             )
         });
         faces
@@ -181,15 +165,13 @@ pub(crate) fn load_fonts(scene: &Scene) -> Arc<usvg::fontdb::Database> {
 /// Rasterises an SVG, and warns if the fonts lack a character.
 pub(crate) fn render_svg(
     svg: &str,
-    fonts: &Arc<usvg::fontdb::Database>,
+    fonts: &Arc<fontdb::Database>,
     scale: f32,
 ) -> Result<tiny_skia::Pixmap, Failure> {
     let tree = parse_svg(svg, fonts)?;
     let (w, h) = (tree.size().width() * scale, tree.size().height() * scale);
     if w > SIDE_PX_MAX || h > SIDE_PX_MAX {
-        return Err(input_error(format!(
-            "the PNG would be {w} × {h} px, but the limit is {SIDE_PX_MAX} px per side"
-        )));
+        bail!("the PNG would be {w} × {h} px, but the limit is {SIDE_PX_MAX} px per side");
     }
     warn_about_missing_glyphs(&tree);
     let mut pixmap = tiny_skia::Pixmap::new(w.ceil() as u32, h.ceil() as u32)
@@ -291,9 +273,7 @@ pub(crate) fn output_format(
         if matches!(requested, Some(ExportFormat::Png | ExportFormat::Pdf))
             && std::io::stdout().is_terminal()
         {
-            return Err(input_error(
-                "--format: a terminal cannot show binary data; redirect it to a file or a pipe",
-            ));
+            bail!("--format: a terminal cannot show binary data; redirect it to a file or a pipe");
         }
         return Ok(requested.unwrap_or(ExportFormat::Svg));
     }
@@ -326,9 +306,14 @@ pub(crate) fn save(
     svg: impl Fn() -> String,
 ) -> Result<(), Failure> {
     let bytes = match format {
-        ExportFormat::Tex => encode_tex(scene, theme, title),
+        ExportFormat::Tex => {
+            if let Some(warning) = text_warning(&[scene], format, &|_| true) {
+                warn(warning);
+            }
+            tex::write(scene, theme, title).into_bytes()
+        }
         ExportFormat::Typst => encode_typst(scene, theme, title),
-        ExportFormat::Pdf => encode_pdf(scene, theme, title),
+        ExportFormat::Pdf => pdf::write(scene, theme, title, PDF_FONTS),
         ExportFormat::Png => encode_png(scene, &svg(), SCALE)?,
         _ => svg().into_bytes(),
     };

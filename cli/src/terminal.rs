@@ -55,6 +55,29 @@ pub(crate) fn file_error(path: &Path, message: impl Display) -> Failure {
     input_error(format!("{}: {message}", path.display()))
 }
 
+/// Returns an input error with a formatted message.
+macro_rules! bail {
+    ($($message:tt)+) => {
+        return Err($crate::terminal::Failure::Input(format!($($message)+)))
+    };
+}
+pub(crate) use bail;
+
+/// Turns an error into an input error that starts with the file or option at fault.
+pub(crate) trait Context<T>: Sized {
+    fn context(self, subject: impl Display) -> Result<T, Failure>;
+
+    fn in_file(self, path: &Path) -> Result<T, Failure> {
+        self.context(path.display())
+    }
+}
+
+impl<T, E: Display> Context<T> for Result<T, E> {
+    fn context(self, subject: impl Display) -> Result<T, Failure> {
+        self.map_err(|error| input_error(format!("{subject}: {error}")))
+    }
+}
+
 /// "; did you mean …?" if one of `known` is close to `word`, otherwise empty.
 pub(crate) fn did_you_mean<'a>(word: &str, known: impl IntoIterator<Item = &'a str>) -> String {
     let scored = known.into_iter().map(|candidate| {
@@ -69,6 +92,14 @@ pub(crate) fn did_you_mean<'a>(word: &str, known: impl IntoIterator<Item = &'a s
     best.map_or(String::new(), |(_, candidate)| {
         format!("; did you mean {candidate}?")
     })
+}
+
+pub(crate) fn unknown_name(noun: &str, name: &str, known: &[&str]) -> String {
+    let hint = did_you_mean(name, known.iter().copied());
+    format!(
+        "there is no {noun} {name:?}; expected one of {}{hint}",
+        known.join(", ")
+    )
 }
 
 /// Spells out control characters and bidirectional overrides, so that text from a file cannot

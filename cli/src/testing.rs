@@ -4,7 +4,7 @@
 pub(crate) mod worker;
 
 use crate::input::read_text;
-use crate::terminal::{Failure, file_error};
+use crate::terminal::{Context, Failure};
 use lightcone_core::base::decode::decode;
 use lightcone_core::grading::{FailingRun, TestReport, TestResult, TestStatus, list_tests};
 use lightcone_core::labs::PROGRAMMABLE;
@@ -26,7 +26,7 @@ pub(crate) struct TestsFile {
 impl TestsFile {
     pub(crate) fn read(path: &Path) -> Result<TestsFile, Failure> {
         let source = read_text(path)?;
-        let listing = list_tests(&source).map_err(|error| file_error(path, error))?;
+        let listing = list_tests(&source).in_file(path)?;
         Ok(TestsFile { source, listing })
     }
 }

@@ -2,7 +2,7 @@
 //! the argument parser, and `licences`.
 
 use crate::output::{STDOUT, is_stdout, write_file};
-use crate::terminal::{Failure, did_you_mean, file_error, input_error};
+use crate::terminal::{Context, Failure, did_you_mean, input_error};
 use clap::{Args, Command, ValueHint};
 use clap_complete::Shell;
 use clap_mangen::Man;
@@ -67,7 +67,7 @@ pub(crate) fn man(options: &ManOptions, parser: Command) -> Result<(), Failure> 
     {
         let written = std::fs::create_dir_all(folder)
             .and_then(|()| clap_mangen::generate_to(command, folder));
-        return written.map_err(|e| file_error(folder, e));
+        return written.in_file(folder);
     }
     let mut page = Vec::new();
     Man::new(command)

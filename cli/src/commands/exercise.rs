@@ -4,7 +4,7 @@ use crate::input::{load_program, read_scenario};
 use crate::option_parsers::{number, one_of, theme};
 use crate::output::{check_outputs, write_file};
 use crate::picture;
-use crate::terminal::{Failure, did_you_mean, input_error};
+use crate::terminal::{Context, Failure, bail, input_error, unknown_name};
 use lightcone_core::diagram::svg;
 use lightcone_core::diagram::theme::Theme;
 use lightcone_core::engine::run;
@@ -64,17 +64,12 @@ pub(crate) struct Options {
 pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     let outputs = [options.output.as_ref(), options.answers.as_ref()];
     if !options.json && outputs.iter().all(Option::is_none) {
-        return Err(input_error(
-            "exercise needs -o FILE for a sheet, --answers FILE, or --json",
-        ));
+        bail!("exercise needs -o FILE for a sheet, --answers FILE, or --json");
     }
     let stream = check_outputs(&options.scenario, &outputs)?;
     for out in outputs.iter().flatten() {
         if options.format.for_path(out)? != ExportFormat::Pdf && options.sheet_count > 1 {
-            return Err(input_error(format!(
-                "{}: only a PDF can hold several sheets",
-                out.display()
-            )));
+            bail!("{}: only a PDF can hold several sheets", out.display());
         }
     }
     let seeds = options.seed..=options.seed.saturating_add(options.sheet_count - 1);
@@ -121,11 +116,7 @@ fn build_exercise(options: &Options, seed: u64) -> Result<Exercise, Failure> {
     let lab = options.lab.as_deref().map(|name| {
         load_program(name)?.or_else(|| find(name)).ok_or_else(|| {
             let ids: Vec<&str> = labs::all().map(|lab| lab.spec().id).collect();
-            input_error(format!(
-                "there is no lab {name:?}; expected one of {}{}",
-                ids.join(", "),
-                did_you_mean(name, ids.iter().copied())
-            ))
+            input_error(unknown_name("lab", name, &ids))
         })
     });
     let lab = lab.transpose()?;
@@ -142,9 +133,7 @@ fn build_exercise(options: &Options, seed: u64) -> Result<Exercise, Failure> {
     let scenario = read_scenario(file)?;
     if let Some(lab) = lab.filter(|lab| lab.spec().id != scenario.lab.spec().id) {
         let (found, requested) = (scenario.lab.spec().id, lab.spec().id);
-        return Err(input_error(format!(
-            "--run: {file} is a scenario for {found}, not {requested}"
-        )));
+        bail!("--run: {file} is a scenario for {found}, not {requested}");
     }
-    Exercise::of(&run(scenario), params).map_err(|error| input_error(format!("{file}: {error}")))
+    Exercise::of(&run(scenario), params).context(file)
 }

@@ -10,7 +10,7 @@ mod systematic;
 use crate::input::{SCENARIO_HELP, ScenarioOptions};
 use crate::option_parsers::{expecting, number};
 use crate::output::{check_outputs, is_replaceable, is_stdout, print};
-use crate::terminal::{Failure, input_error, print_message};
+use crate::terminal::{Failure, bail, input_error, print_message};
 use clap::builder::TypedValueParser;
 use lightcone_core::engine::explore::describe_search_scope;
 use lightcone_core::engine::explore::systematic::DEFAULT_DEPTH;
@@ -115,16 +115,14 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
         .ok_or_else(|| input_error("explore needs a scenario"))?;
     let stream = check_outputs([name], &[options.output.as_ref(), options.report.as_ref()])?;
     if options.resume.as_deref().is_some_and(is_stdout) {
-        return Err(input_error(
-            "--resume needs a file that it can both read and write, not -",
-        ));
+        bail!("--resume needs a file that it can both read and write, not -");
     }
     let depth = options
         .depth
         .map(|depth| depth as usize)
         .or(options.systematic.then_some(DEFAULT_DEPTH));
     if options.runs.is_none() && options.time_limit.is_none() && depth.is_none() {
-        return Err(input_error("explore needs --runs N or --for TIME"));
+        bail!("explore needs --runs N or --for TIME");
     }
     let mut base = match options.resume.as_deref().and_then(report::saved_program) {
         Some(source) => options.scenario_options.read_in_edition(name, &source)?,

@@ -13,7 +13,7 @@ use crate::child::Limits;
 use crate::option_parsers::count;
 use crate::output::{check_outputs, write_file};
 use crate::terminal::{
-    Failure, escape_controls, file_error, input_error, show_progress, show_progress_bar, warn,
+    Context, Failure, escape_controls, file_error, show_progress, show_progress_bar, warn,
 };
 use answers::{AnswerEntry, find_entries};
 use files::HandedIn;
@@ -259,11 +259,7 @@ impl Grader {
             .worker
             .take()
             .map_or_else(|| Worker::start(&self.assignment, self.limits), Ok);
-        let mut worker = worker.map_err(|e| {
-            input_error(format!(
-                "cannot start the process that replays answers: {e}"
-            ))
-        })?;
+        let mut worker = worker.context("cannot start the process that replays answers")?;
         let problem = match worker.replay(task, run) {
             Ok(verdict) => {
                 // A student's program must not leave anything behind in the interpreter for the

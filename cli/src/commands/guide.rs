@@ -2,7 +2,7 @@
 
 use crate::input::read_text;
 use crate::output::{check_outputs, write_file};
-use crate::terminal::{Failure, escape_controls, file_error, input_error, warn};
+use crate::terminal::{Context, Failure, bail, escape_controls, input_error, warn};
 use lightcone_core::base::format::pluralize;
 use lightcone_core::labs::BUILT_IN;
 use lightcone_guides::language::{Answer, StepCommand};
@@ -31,12 +31,7 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     let stream = check_outputs([&options.file], &[options.output.as_ref()])?;
     let (guide, answers) = read_and_check(&options.file)?;
     if let Some(leak) = &guide.leak {
-        return Err(input_error(format!(
-            "{}:{}: {}",
-            options.file.display(),
-            leak.line,
-            leak.message
-        )));
+        bail!("{}:{}: {}", options.file.display(), leak.line, leak.message);
     }
     if let Some(path) = &options.output {
         write_file(path, guide.handout.as_bytes())?;
@@ -44,8 +39,7 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     let Some(site) = &options.page_url else {
         return stream.print(&format_outline(&guide, &answers));
     };
-    let link = link_packing::link_with_content(site, &guide.handout)
-        .map_err(|error| file_error(&options.file, error))?;
+    let link = link_packing::link_with_content(site, &guide.handout).in_file(&options.file)?;
     if link.len() > link_packing::WRITTEN_CHARS_MAX {
         warn("the link is so long that mail programs and learning platforms may cut it off");
     }

@@ -6,7 +6,7 @@ use crate::input::{
 use crate::option_parsers::{number, one_of, theme};
 use crate::output::check_outputs;
 use crate::picture;
-use crate::terminal::{Failure, escape_controls, input_error, warn};
+use crate::terminal::{Context, Failure, bail, escape_controls, input_error, warn};
 use lightcone_core::consistency::{
     CheckResult, Consistency, History, IncrementalCheck, KNOSSOS_DIFFERENCES, LineError, Model,
     SearchLimits, Verdict, format_report, format_summary, format_verdict, parse_history,
@@ -67,25 +67,20 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     };
     let (model, history) = read_history(name, options.model)?;
     if options.consistency == Consistency::Causal && model == Model::Lock {
-        return Err(input_error(
-            "--consistency: causal consistency applies to reads and writes, not to locks",
-        ));
+        bail!("--consistency: causal consistency applies to reads and writes, not to locks");
     }
     if options.consistency != Consistency::Linearizable && model == Model::TotalQueue {
-        return Err(input_error(
-            "--consistency: the total-queue model does not check ordering; use --model queue",
-        ));
+        bail!("--consistency: the total-queue model does not check ordering; use --model queue");
     }
     if options.consistency != Consistency::Linearizable && model.is_workload() {
-        return Err(input_error(format!(
+        bail!(
             "--consistency: the {} model does not check ordering",
             model.name()
-        )));
+        );
     }
     warn_about(name, &history.notes);
-    let to_failure = |e: LineError| input_error(format!("{name}: --consistency: {e}"));
-    let mut check =
-        IncrementalCheck::new(&history, model, options.consistency, limits).map_err(to_failure)?;
+    let mut check = IncrementalCheck::new(&history, model, options.consistency, limits)
+        .context(format!("{name}: --consistency"))?;
     while check.step(&history) {}
     let judgements = check.into_results(&history);
     let worst = &judgements[0];
@@ -125,10 +120,10 @@ fn read_history(name: &str, model: Option<Model>) -> Result<(Model, History), Fa
         let run = run(read_scenario(name)?);
         let lab = run.scenario().lab;
         if !lab.capabilities().history {
-            return Err(input_error(format!(
+            bail!(
                 "{name}: the {} lab has no operation history to check",
                 lab.spec().id
-            )));
+            );
         }
         let operations = ClientHistory::of(&run, run.trace().len());
         (operations.text, operations.faults)

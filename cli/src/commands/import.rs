@@ -9,7 +9,7 @@ use self::files::JoinedFiles;
 use crate::input::{misplaced_script, warn_about};
 use crate::option_parsers::number;
 use crate::output::check_outputs;
-use crate::terminal::{Failure, input_error, shell_quote, warn};
+use crate::terminal::{Context, Failure, bail, input_error, shell_quote, warn};
 use lightcone_core::base::decode::strip_ansi_escapes;
 use lightcone_core::base::json::JsonObject;
 use lightcone_core::file_kind::{FileKind, is_script_file};
@@ -113,16 +113,7 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
             .into_iter()
             .chain(notes::about_order(&log)),
     );
-    if let Some((line, count)) = log.left_over {
-        warn(format!(
-            "{}: {} not part of any event",
-            files.locate(line, ""),
-            format_line_count(count)
-        ));
-    }
-    for (n, execution) in log.executions.iter().enumerate() {
-        print_warnings(&files, n + 1, log.executions.len(), execution);
-    }
+    print_log_warnings(&files, &log);
     warn_about(name, notes::about_reading(&log, reading.as_ref()));
     if let Some(out) = &options.output {
         let count = log.executions.len();
@@ -142,8 +133,11 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
             })?;
         options.figure.write(selected, name, &files.starts, out)?;
     }
-    let lines: Vec<String> = log.executions.iter().map(summary_json).collect();
-    stream.print(&(lines.join("\n") + "\n"))
+    let lines = log
+        .executions
+        .iter()
+        .map(|execution| summary_json(execution).end() + "\n");
+    stream.print(&String::from_iter(lines))
 }
 
 fn set_bands(log: &mut ParsedLog, word: &str) -> Result<(), Failure> {
@@ -175,11 +169,20 @@ fn set_bands(log: &mut ParsedLog, word: &str) -> Result<(), Failure> {
     )))
 }
 
-fn format_line_count(count: usize) -> String {
-    match count {
-        1 => "this line is".into(),
-        2 => "this line and 1 other are".into(),
-        _ => format!("this line and {} others are", count - 1),
+fn print_log_warnings(files: &JoinedFiles, log: &ParsedLog) {
+    if let Some((line, count)) = log.left_over {
+        let subject = match count {
+            1 => "this line is".into(),
+            2 => "this line and 1 other are".into(),
+            _ => format!("this line and {} others are", count - 1),
+        };
+        warn(format!(
+            "{}: {subject} not part of any event",
+            files.locate(line, "")
+        ));
+    }
+    for (n, execution) in log.executions.iter().enumerate() {
+        print_warnings(files, n + 1, log.executions.len(), execution);
     }
 }
 
@@ -211,7 +214,7 @@ fn load_log(
     if let Some(kind) =
         FileKind::detect(text).filter(|kind| *kind != FileKind::Spans && !is_described)
     {
-        return Err(input_error(format!("{name}: {}", kind.explain())));
+        bail!("{name}: {}", kind.explain());
     }
     let Some(plain) = strip_ansi_escapes(text) else {
         return parse_log(files, text, options);
@@ -239,16 +242,14 @@ fn parse_log(
     {
         corrections.set(part, rule.as_deref());
     }
-    let regex = |origin: &str, source: &str| {
-        Regex::new(source).map_err(|e| input_error(format!("{origin}: {e}")))
-    };
+    let regex = |origin: &str, source: &str| Regex::new(source).context(origin);
     let mut delimiter = options
         .delimiter
         .as_deref()
         .map(|source| regex("--delimiter", source))
         .transpose()?;
     if let Some(source) = &options.parser {
-        let parser = LogParser::new(source).map_err(|e| input_error(format!("--parser: {e}")))?;
+        let parser = LogParser::new(source).context("--parser")?;
         return Ok((
             with_timeout(|| read_log(text, 1, &parser, delimiter.as_ref())),
             None,
@@ -257,8 +258,7 @@ fn parse_log(
     if let Some(shiviz_file) =
         ShivizFile::parse(text).filter(|_| corrections == Corrections::default())
     {
-        let parser = LogParser::new(shiviz_file.parser)
-            .map_err(|e| input_error(format!("{name}: line 1: {e}")))?;
+        let parser = LogParser::new(shiviz_file.parser).context(format!("{name}: line 1"))?;
         if let Some(source) = shiviz_file.delimiter.filter(|_| delimiter.is_none()) {
             delimiter = Some(regex(&format!("{name}: line 2"), &source)?);
         }
@@ -281,12 +281,12 @@ fn parse_log(
     }
     let parser = match LogFormat::detect_in_files(text, files.starts.len()) {
         Some(format) => LogParser::Known(format),
-        None => LogParser::detect(text).map_err(|e| input_error(format!("{name}: {e}")))?,
+        None => LogParser::detect(text).context(name)?,
     };
     Ok((read_log(text, 1, &parser, delimiter.as_ref()), None))
 }
 
-fn summary_json(execution: &Execution) -> String {
+fn summary_json(execution: &Execution) -> JsonObject {
     let pairs = execution.pairs();
     let mut o = JsonObject::new();
     o.int("hosts", execution.hosts.len() as u64)
@@ -297,7 +297,7 @@ fn summary_json(execution: &Execution) -> String {
         o.int("undecided_pairs", pairs.open)
             .int("inferred_messages", execution.inferred.len() as u64);
     }
-    o.end()
+    o
 }
 
 /// Warns about missing events and impossible clocks.

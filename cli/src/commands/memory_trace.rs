@@ -3,7 +3,7 @@
 use crate::input::{self, CHUNK_BYTES, warn_about};
 use crate::option_parsers::{count, one_of};
 use crate::output::{Sink, check_outputs};
-use crate::terminal::{Failure, input_error};
+use crate::terminal::{Context, Failure, bail, input_error};
 use lightcone_core::base::decode::Decoder;
 use lightcone_core::base::json::list;
 use lightcone_core::base::table::csv_line;
@@ -72,7 +72,7 @@ pub(crate) struct Options {
 pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     let (files, cpus) = (&options.files, options.cpus as usize);
     let geometry = CacheGeometry::new(options.cache_bytes, options.ways, options.line_bytes)
-        .map_err(|problem| input_error(format!("--size, --ways, --line: {problem}")))?;
+        .context("--size, --ways, --line")?;
     let config = config_from_names(
         if options.msi { "msi" } else { options.protocol },
         options.write,
@@ -92,7 +92,7 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
         return Err(input_error(message));
     }
     if files.iter().filter(|file| file.as_os_str() == "-").count() > 1 {
-        return Err(input_error("only one file can be - (standard input)"));
+        bail!("only one file can be - (standard input)");
     }
     let stream = check_outputs(files, &[options.table.as_ref()])?;
     let mut caches = CacheSimulation {
@@ -121,7 +121,7 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
         let problem = "this trace is empty: it has no accesses";
         // Empty input is normal in a pipeline with a filter.
         if files[0].as_os_str() != "-" {
-            return Err(input_error(format!("{}: {problem}", files[0].display())));
+            bail!("{}: {problem}", files[0].display());
         }
         warn_about("standard input", [problem]);
     }
@@ -220,11 +220,10 @@ impl TraceSource {
         if *ended {
             return Ok(false);
         }
-        let to_failure = |message| input_error(format!("{name}: {message}"));
-        let chunk = input::read_chunk(file).map_err(to_failure)?;
+        let chunk = input::read_chunk(file).context(&name)?;
         *ended = chunk.len() < CHUNK_BYTES;
         trace.push(&chunk, *ended, on_access).map_err(|e| match e {
-            TraceError::File(message) => to_failure(message),
+            TraceError::File(message) => input_error(format!("{name}: {message}")),
             TraceError::Line(error) => {
                 // Only the first piece of a file shows its kind.
                 let mut head = String::new();

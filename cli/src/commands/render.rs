@@ -5,7 +5,7 @@ mod views;
 use crate::input::{SCENARIO_HELP, ScenarioOptions};
 use crate::option_parsers::{clock_labels, millis, number, one_of, theme};
 use crate::output::{check_outputs, write_file};
-use crate::terminal::{Failure, input_error, warn};
+use crate::terminal::{Context, Failure, bail, input_error, warn};
 use crate::{apng, picture};
 use clap::builder::TypedValueParser;
 use lightcone_core::base::format::pluralize;
@@ -137,9 +137,7 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
         } else {
             "--orientation down"
         };
-        return Err(input_error(format!(
-            "{option}: cannot be used with --preset, which sets the size and orientation"
-        )));
+        bail!("{option}: cannot be used with --preset, which sets the size and orientation");
     }
     if options.slides || options.view.is_some() {
         return views::command(options);
@@ -148,17 +146,16 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     if options.animation_seconds.is_some()
         && !matches!(format, ExportFormat::Svg | ExportFormat::Png)
     {
-        return Err(input_error(format!(
+        bail!(
             "--play: only .svg and .png can be animated, not .{}",
             format.extension()
-        )));
+        );
     }
     let run = run(options.scenario_options.read_to_play(name)?);
     let index = match &options.story_of {
         Some(selector) => DiagramIndex::filtered(
             &run,
-            parse_record_filter(&run, selector)
-                .map_err(|problem| input_error(format!("--story-of: {problem}")))?,
+            parse_record_filter(&run, selector).context("--story-of")?,
         ),
         None => DiagramIndex::of(&run),
     };
@@ -173,7 +170,7 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
         .iter()
         .any(|step| !step.notes.is_empty());
     if has_notes && format == ExportFormat::Svg && options.animation_seconds.is_none() {
-        crate::terminal::warn(
+        warn(
             "the SVG file contains the scenario with its speaker notes; a PDF or PNG file does not",
         );
     }
@@ -189,17 +186,11 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
         ),
     };
     let bytes = match format {
-        ExportFormat::Png if options.animation_seconds.is_some() => apng::encode(
-            &scene,
-            theme,
-            options.animation_seconds.unwrap_or(1),
-            options.scale.unwrap_or(1.0),
-        )?,
-        ExportFormat::Tex => picture::encode_tex(&scene, theme, title),
-        ExportFormat::Typst => picture::encode_typst(&scene, theme, title),
-        ExportFormat::Pdf => picture::encode_pdf(&scene, theme, title),
-        ExportFormat::Png => picture::encode_png(&scene, &svg(), options.png_scale())?,
-        _ => svg().into_bytes(),
+        ExportFormat::Png => match options.animation_seconds {
+            Some(seconds) => apng::encode(&scene, theme, seconds, options.scale.unwrap_or(1.0))?,
+            None => picture::encode_png(&scene, &svg(), options.png_scale())?,
+        },
+        _ => return picture::save(out, format, &scene, theme, title, svg),
     };
     write_file(out, &bytes)
 }
@@ -324,9 +315,7 @@ fn detail_request(run: &Run, options: &Options) -> Result<DetailRequest, Failure
     let level = match (options.detail, options.open_steps.is_empty()) {
         (Some(Detail::Overview), _) | (None, false) => DetailLevel::Overview,
         (Some(_), false) => {
-            return Err(input_error(
-                "--open: only an overview has closed steps; use --detail overview",
-            ));
+            bail!("--open: only an overview has closed steps; use --detail overview");
         }
         (None, true) if !has_range => DetailLevel::Automatic,
         _ => DetailLevel::Summary,
@@ -394,10 +383,7 @@ fn requested_range(
         options.to_us.unwrap_or(until_us.max(1)),
     );
     if options.from_us.is_some() && options.to_us.is_none() && from_us >= until_us {
-        return Err(input_error(format!(
-            "--from-ms: the run ends at {} ms",
-            millis_text(until_us)
-        )));
+        bail!("--from-ms: the run ends at {} ms", millis_text(until_us));
     }
     if from_us >= to_us {
         return Err(input_error(INVALID_RANGE_MESSAGE));

@@ -141,7 +141,7 @@ fn play_to_end(run: &mut Run, options: &Options) -> Result<RecordStats, Failure>
     let mut trace = options.trace.as_deref().map(Sink::create).transpose()?;
     let (mut stats, mut next_id) = (RecordStats::default(), 0);
     let mut warns_of_refusal = run.scenario().lab.spec().program.is_some();
-    let mut collect = |run: &Run| {
+    let mut collect = |run: &Run| -> Result<(), Failure> {
         for id in std::mem::replace(&mut next_id, run.position())..run.position() {
             stats.add(run, id);
             // In a program's scenario, a refused action is nearly always a mistake.

@@ -3,7 +3,7 @@
 use crate::input::{read_bytes, read_text, warn_about};
 use crate::output::{check_outputs, write_file};
 use crate::picture::PDF_FONTS;
-use crate::terminal::{Failure, file_error, input_error};
+use crate::terminal::{Context, Failure, bail, file_error, input_error};
 use lightcone_core::base::json::repair;
 use lightcone_core::diagram::theme::Theme;
 use lightcone_core::exercises::sheet::{
@@ -69,9 +69,7 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     } = options;
     let paths: Vec<Option<&PathBuf>> = output.iter().chain(answers).map(Some).collect();
     if paths.is_empty() {
-        return Err(input_error(
-            "sheet needs -o FILE for the sheets, or --answers FILE for the key",
-        ));
+        bail!("sheet needs -o FILE for the sheets, or --answers FILE for the key");
     }
     check_outputs(names.iter().chain([file]), &paths)?;
     let exporters = output
@@ -83,8 +81,8 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
                 .map(|path| exporter_for(path, ANSWER_KEY_FORMATS)),
         );
     let exporters = exporters.collect::<Result<Vec<_>, _>>()?;
-    let repaired = repair(&read_text(file)?).map_err(|error| file_error(file, error))?;
-    let mut spec = SheetSpec::parse(&repaired.text).map_err(|error| file_error(file, error))?;
+    let repaired = repair(&read_text(file)?).in_file(file)?;
+    let mut spec = SheetSpec::parse(&repaired.text).in_file(file)?;
     warn_about(&file.to_string_lossy(), repaired.notes);
     if let Some(path) = names {
         (spec.names, spec.columns) = (read_class_list(path)?, RosterColumns::default());
@@ -108,18 +106,12 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
         input_error(format!("{list_name}: {error}{hint}"))
     })?;
     if names.is_some() && roster.students.is_empty() {
-        return Err(input_error(format!(
-            "{list_name}: this file contains no names"
-        )));
+        bail!("{list_name}: this file contains no names");
     }
     warn_about(&list_name, roster.summary.iter().chain(&roster.warnings));
     let is_guessable = spec.seed == SheetSpec::default().seed;
-    let mut sheets = ClassSheets::new(spec, &labs::all().collect::<Vec<_>>())
-        .map_err(|error| file_error(file, error))?;
-    while sheets
-        .generate_next()
-        .map_err(|error| file_error(file, error))?
-    {}
+    let mut sheets = ClassSheets::new(spec, &labs::all().collect::<Vec<_>>()).in_file(file)?;
+    while sheets.generate_next().in_file(file)? {}
     paths
         .iter()
         .flatten()
@@ -132,8 +124,7 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
 
 fn read_class_list(path: &Path) -> Result<String, Failure> {
     let (name, bytes) = read_bytes(path)?;
-    let list =
-        decode_class_list(&bytes).map_err(|error| input_error(format!("{name}: {error}")))?;
+    let list = decode_class_list(&bytes).context(&name)?;
     warn_about(&name, list.notes);
     Ok(list.text)
 }

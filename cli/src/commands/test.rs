@@ -6,8 +6,8 @@ use crate::child::Limits;
 use crate::input::{file_name, open, read_text};
 use crate::output::{check_outputs, write_file};
 use crate::terminal::{
-    BOLD, ERROR_STYLE, FAINT, Failure, SUCCESS_STYLE, escape_controls, file_error, input_error,
-    shell_quote, show_progress, show_progress_bar, width,
+    BOLD, Context, ERROR_STYLE, FAINT, Failure, SUCCESS_STYLE, escape_controls, file_error,
+    input_error, shell_quote, show_progress, show_progress_bar, width,
 };
 use crate::testing::worker::{self, Extras, Outcome, Tester};
 use crate::testing::{
@@ -160,7 +160,7 @@ fn save_failing_runs(report: &TestReport, folder: &Path) -> Result<(), Failure> 
         .iter()
         .filter_map(|test| Some((test, failing_run(test)?)))
     {
-        std::fs::create_dir_all(folder).map_err(|e| file_error(folder, e))?;
+        std::fs::create_dir_all(folder).in_file(folder)?;
         write_file(
             &failing_run_path(folder, test),
             pretty(&run.public_scenario).as_bytes(),

@@ -3,7 +3,7 @@
 
 use super::{TestsFile, failing_run};
 use crate::child::{Child, Limits, Parent, Stop};
-use crate::terminal::{Failure, input_error};
+use crate::terminal::{Context, Failure};
 use lightcone_core::base::format::capitalised;
 use lightcone_core::diagram::theme::Theme;
 use lightcone_core::diagram::{
@@ -48,6 +48,7 @@ enum Reply {
 }
 
 /// What testing a program gave.
+#[derive(Default)]
 pub(crate) struct Outcome {
     /// No test is pending.
     pub report: TestReport,
@@ -64,9 +65,7 @@ impl Outcome {
         let report = tests.map_or(TestReport::default(), |tests| tests.listing.clone());
         Outcome {
             report,
-            figures: BTreeMap::new(),
-            problem: None,
-            tests_error: None,
+            ..Outcome::default()
         }
     }
 
@@ -148,9 +147,8 @@ impl Tester<'_> {
         outcome: &mut Outcome,
         on_progress: &impl Fn(&TestResult),
     ) -> Result<Option<Stop>, Failure> {
-        let mut child = Child::start("test", self.limits).map_err(|e| {
-            input_error(format!("cannot start the process that runs the tests: {e}"))
-        })?;
+        let mut child = Child::start("test", self.limits)
+            .context("cannot start the process that runs the tests")?;
         child.send(&Request {
             program: program.into(),
             tests: self.tests.map(|tests| tests.source.clone()),

@@ -102,6 +102,7 @@ fn a_file_and_standard_input_give_the_same_counters() {
 }
 
 #[test]
+#[expect(clippy::too_many_lines, reason = "a table of cases")]
 fn errors_name_their_line_and_exit_with_two() {
     let with = |i: usize, value: &'static str| {
         let mut args = SMALL_CACHE_ARGS.to_vec();

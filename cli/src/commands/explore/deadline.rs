@@ -5,7 +5,7 @@
 )]
 
 use super::Options;
-use crate::terminal::{Failure, input_error};
+use crate::terminal::{Context, Failure};
 use signal_hook::consts::{SIGINT, SIGTERM};
 use signal_hook::flag;
 use std::sync::Arc;
@@ -36,7 +36,7 @@ impl Deadline {
         for number in [SIGINT, SIGTERM] {
             flag::register_conditional_shutdown(number, 128 + number, Arc::clone(&fatal))
                 .and_then(|_| flag::register_usize(number, Arc::clone(&signal), number as usize))
-                .map_err(|e| input_error(format!("cannot handle Ctrl-C: {e}")))?;
+                .context("cannot handle Ctrl-C")?;
         }
         let polled_signal = Arc::clone(&signal);
         std::thread::spawn(move || {

@@ -1,7 +1,7 @@
 //! The options for what a search looks for and which faults it may inject.
 
 use crate::option_parsers::number;
-use crate::terminal::{Failure, did_you_mean, input_error};
+use crate::terminal::{Context, Failure, input_error, unknown_name};
 use lightcone_core::engine::explore::{Condition, Fault, Limits};
 use lightcone_core::spec::LabSpec;
 
@@ -34,23 +34,11 @@ impl LimitOptions {
             ..Limits::from_spec(spec)
         };
         if let Some(rules) = &self.watch {
-            let read = |name: &str| spec.rule(name).map(|rule| rule.name);
-            limits.watched = parse_name_list(
-                "--watch",
-                "rule",
-                rules,
-                read,
-                spec.rules.iter().map(|rule| rule.name),
-            )?;
+            let known = Vec::from_iter(spec.rules.iter().map(|rule| rule.name));
+            limits.watched = parse_name_list("--watch", "rule", rules, &known, |name| name)?;
         }
         if let Some(faults) = &self.faults {
-            limits.faults = parse_name_list(
-                "--faults",
-                "fault",
-                faults,
-                Fault::from_name,
-                Fault::ALL.map(Fault::name),
-            )?;
+            limits.faults = parse_name_list("--faults", "fault", faults, &Fault::ALL, Fault::name)?;
         }
         if let Some(text) = &self.condition {
             limits.condition =
@@ -61,26 +49,20 @@ impl LimitOptions {
 }
 
 /// Parses a comma-separated list of names, or `none`.
-fn parse_name_list<T>(
+fn parse_name_list<T: Copy>(
     option: &str,
     noun: &str,
     text: &str,
-    read: impl Fn(&str) -> Option<T>,
-    all: impl IntoIterator<Item = &'static str>,
+    known: &[T],
+    name_of: fn(T) -> &'static str,
 ) -> Result<Vec<T>, Failure> {
     if text == "none" {
         return Ok(Vec::new());
     }
-    let read = |name: &str| read(name).ok_or(name.to_string());
-    text.split(',')
-        .map(|name| read(name.trim()))
-        .collect::<Result<_, _>>()
-        .map_err(|name| {
-            let all: Vec<&str> = all.into_iter().collect();
-            input_error(format!(
-                "{option}: there is no {noun} {name:?}; expected one of {}{}",
-                all.join(", "),
-                did_you_mean(&name, all.iter().copied())
-            ))
-        })
+    let names = Vec::from_iter(known.iter().copied().map(name_of));
+    let read = |name: &str| match names.iter().position(|known| *known == name) {
+        Some(index) => Ok(known[index]),
+        None => Err(unknown_name(noun, name, &names)).context(option),
+    };
+    text.split(',').map(str::trim).map(read).collect()
 }

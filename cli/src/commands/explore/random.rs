@@ -5,8 +5,9 @@ use super::deadline::Deadline;
 use super::outcome::SearchOutcome;
 use super::report::{self, SearchInputs};
 use super::{Options, Shard};
+use crate::input::read_text;
 use crate::output::{ResultStream, replace_file};
-use crate::terminal::{Failure, input_error, show_progress};
+use crate::terminal::{Context, Failure, show_progress};
 use lightcone_core::base::json::JsonObject;
 use lightcone_core::engine::explore::{BATCH_SIZE, FailingRun, RunResult, Search};
 use rayon_core::{ThreadPool, ThreadPoolBuilder};
@@ -39,7 +40,7 @@ pub(super) fn explore(
         .num_threads(jobs.min(BATCH_SIZE) as usize)
         .stack_size(crate::STACK_BYTES)
         .build();
-    let threads = threads.map_err(|error| input_error(format!("--jobs: {error}")))?;
+    let threads = threads.context("--jobs")?;
     let initial_run_count = explorer.run_count;
     let mut failing_run = None;
     while failing_run.is_none()
@@ -83,7 +84,9 @@ impl<'a> Explorer<'a> {
             count: 1,
         });
         let (search, run_count) = match &options.resume {
-            Some(path) if path.exists() => report::load_state(path, inputs, shard)?,
+            Some(path) if path.exists() => {
+                report::read_state(&read_text(path)?, inputs, shard).in_file(path)?
+            }
             _ => {
                 let mut search = Search::new(inputs.base.clone());
                 search.skip((shard.number - 1) * BATCH_SIZE);

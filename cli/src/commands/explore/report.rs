@@ -2,8 +2,8 @@
 
 use super::Shard;
 use crate::input;
-use crate::terminal::{Failure, file_error};
-use lightcone_core::base::json::{InputError, JsonObject, JsonValue, quote};
+use crate::terminal::{Context, Failure, file_error};
+use lightcone_core::base::json::{InputError, JsonObject, JsonValue, ObjectReader, quote};
 use lightcone_core::diagram::violation_summary::summary_steps;
 use lightcone_core::engine::explore::{Coverage, FailingRun, Limits, Search};
 use lightcone_core::engine::shrink::{MinimisedRun, RunSize};
@@ -88,7 +88,7 @@ pub(super) fn violation_json(failing_run: &FailingRun) -> String {
     }
     let mut v = JsonObject::new();
     v.int("run", failing_run.number)
-        .raw("seed", &failing_run.scenario.seed.to_string());
+        .int("seed", failing_run.scenario.seed);
     v.text("rule", failing_run.violation.rule)
         .text("explain", &violation.explain)
         .bool("settle", failing_run.liveness);
@@ -164,12 +164,9 @@ pub(super) fn random_report_json(
         .raw("limits", &inputs.limits_json());
     result.raw(
         "bad",
-        &failing.map_or("null".to_string(), Scenario::to_json_line),
+        &failing.map_or("null".into(), Scenario::to_json_line),
     );
-    format!(
-        "{}\n",
-        result.list("features", features_json(coverage)).end()
-    )
+    result.list("features", features_json(coverage)).end() + "\n"
 }
 
 /// The report file of a systematic search.
@@ -205,8 +202,8 @@ pub(super) fn state_json(
         .raw("scenario", &json(inputs.base))
         .raw("limits", &inputs.limits_json());
     o.list("shard", [shard.number.to_string(), shard.count.to_string()]);
-    o.raw("next", &search.next_run_number().to_string())
-        .raw("tried", &run_count.to_string());
+    o.int("next", search.next_run_number())
+        .int("tried", run_count);
     o.list("features", features_json(search.coverage()))
         .list("kept", search.corpus().iter().map(json));
     format!("{}\n", o.end())
@@ -224,26 +221,12 @@ pub(super) fn saved_program(path: &Path) -> Option<String> {
 }
 
 /// Reads a state file, which must belong to the same search. Also returns the number of runs tried.
-pub(super) fn load_state(
-    path: &Path,
-    inputs: SearchInputs<'_>,
-    shard: Shard,
-) -> Result<(Search, u64), Failure> {
-    let text = input::read_text(path)?;
-    read_state(&text, inputs, shard).map_err(|e| file_error(path, e))
-}
-
-fn read_state(
+pub(super) fn read_state(
     text: &str,
     inputs: SearchInputs<'_>,
     shard: Shard,
 ) -> Result<(Search, u64), InputError> {
-    let doc = JsonValue::parse(text)?;
-    let mut object = doc.object()?;
-    let format = object.need("format")?;
-    if format.string()? != STATE_FORMAT {
-        return format.error(format!("expected the format {}", quote(STATE_FORMAT)));
-    }
+    let mut object = read_object(text, STATE_FORMAT)?;
     let scenario = object.need("scenario")?;
     if without_texts(&labs::parse(scenario.payload()?.json())?) != without_texts(inputs.base) {
         return scenario.error("this state file is from a search of another scenario");
@@ -301,7 +284,7 @@ pub(super) fn merge(paths: &[PathBuf]) -> Result<(String, bool), Failure> {
                 "this report was given more than once, so its runs would count twice",
             ));
         }
-        let report = read_report(&text).map_err(|e| file_error(path, e))?;
+        let report = read_report(&text).in_file(path)?;
         runs = runs.saturating_add(report.runs);
         coverage.add(&report.coverage);
         if inputs
@@ -323,8 +306,7 @@ pub(super) fn merge(paths: &[PathBuf]) -> Result<(String, bool), Failure> {
         }
     }
     let mut o = JsonObject::new();
-    o.raw("runs", &runs.to_string())
-        .int("coverage", coverage.len() as u64);
+    o.int("runs", runs).int("coverage", coverage.len() as u64);
     let has_failure = first.is_some();
     o.raw(
         "violation",
@@ -369,12 +351,7 @@ struct ReportedFailure {
 }
 
 fn read_report(text: &str) -> Result<ShardReport, InputError> {
-    let doc = JsonValue::parse(text)?;
-    let mut object = doc.object()?;
-    let format = object.need("format")?;
-    if format.string()? != REPORT_FORMAT {
-        return format.error(format!("expected the format {}", quote(REPORT_FORMAT)));
-    }
+    let mut object = read_object(text, REPORT_FORMAT)?;
     let runs = object.need("runs")?.int(0, u64::MAX / 2)?;
     let coverage = read_features(&object.need("features")?)?;
     let scenario = labs::parse(object.need("scenario")?.payload()?.json())?;
@@ -401,4 +378,13 @@ fn read_report(text: &str) -> Result<ShardReport, InputError> {
         inputs: (scenario, limits),
         failing_run: failing,
     })
+}
+
+fn read_object<'a>(text: &'a str, expected: &str) -> Result<ObjectReader<'a>, InputError> {
+    let mut object = JsonValue::parse(text)?.object()?;
+    let format = object.need("format")?;
+    if format.string()? != expected {
+        return format.error(format!("expected the format {}", quote(expected)));
+    }
+    Ok(object)
 }

@@ -5,7 +5,7 @@ use super::deadline::Deadline;
 use super::outcome::SearchOutcome;
 use super::report::{self, SearchInputs};
 use crate::output::{ResultStream, replace_file};
-use crate::terminal::{Failure, input_error, print_message, show_progress};
+use crate::terminal::{Failure, bail, input_error, print_message, show_progress};
 use lightcone_core::base::json::JsonObject;
 use lightcone_core::engine::explore::FailingRun;
 use lightcone_core::engine::explore::systematic::{SearchStats, StepResult, SystematicSearch};
@@ -37,14 +37,10 @@ pub(super) fn explore(
 ) -> Result<(), Failure> {
     let SearchInputs { base, limits } = inputs;
     if limits.condition.is_some() {
-        return Err(input_error(
-            "--systematic only checks rules and cannot be used with --condition",
-        ));
+        bail!("--systematic only checks rules and cannot be used with --condition");
     }
     if options.shard.is_some() || options.resume.is_some() {
-        return Err(input_error(
-            "--systematic cannot be used with --shard or --resume",
-        ));
+        bail!("--systematic cannot be used with --shard or --resume");
     }
     let mut deadline = Deadline::start(options)?;
     let save_report =
@@ -143,23 +139,16 @@ fn merge_stats(a: SearchStats, b: SearchStats) -> SearchStats {
 
 fn result_json(totals: &SearchTotals, rate: f64, outcome: &SearchOutcome) -> JsonObject {
     let mut o = JsonObject::new();
-    let SearchStats {
-        states,
-        again: revisited,
-        ends,
-        cut,
-        longest,
-        unreal: unreproducible,
-    } = totals.stats;
+    let stats = totals.stats;
     o.int("runs", totals.runs)
         .int("whole", totals.exhaustive_runs)
-        .int("states", states);
+        .int("states", stats.states);
     o.raw("states_per_s", &format!("{rate:.0}"))
-        .int("known_again", revisited);
-    o.int("ends", ends)
-        .int("cut", cut)
-        .int("longest", longest as u64)
-        .int("unreal", unreproducible);
+        .int("known_again", stats.again);
+    o.int("ends", stats.ends)
+        .int("cut", stats.cut)
+        .int("longest", stats.longest as u64)
+        .int("unreal", stats.unreal);
     outcome.add_to_json(&mut o);
     o
 }

@@ -4,7 +4,7 @@
 
 use super::files::has_extension;
 use crate::output::write_file;
-use crate::terminal::{Failure, file_error};
+use crate::terminal::{Context, Failure};
 use crate::testing::worker::Outcome;
 use crate::testing::{
     Verdict, failing_run, format_score, format_total, paragraphs, replay_link, safe_file_stem,
@@ -48,7 +48,7 @@ impl FeedbackFolder {
         names: impl Iterator<Item = &'a str>,
         site: &str,
     ) -> Result<FeedbackFolder, Failure> {
-        fs::create_dir_all(folder).map_err(|e| file_error(folder, e))?;
+        fs::create_dir_all(folder).in_file(folder)?;
         let mut taken = BTreeSet::new();
         let choose = |name: &str| {
             let stem = safe_file_stem(name.rsplit_once('.').map_or(name, |(stem, _)| stem));

@@ -6,7 +6,7 @@
 
 use super::layout::{moodle_student, remove_clutter, split_path};
 use super::names::NameEncoding;
-use crate::terminal::{Failure, file_error, warn};
+use crate::terminal::{Context, Failure, warn};
 use flate2::read::DeflateDecoder;
 use lightcone_core::base::format::with_thousands;
 use rawzip::extra_fields::ExtraFieldId;
@@ -68,7 +68,7 @@ pub(super) fn list(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
     if folder.is_file() {
         paths.push(folder.into());
     } else {
-        collect_files(folder, &mut paths).map_err(|e| file_error(folder, e))?;
+        collect_files(folder, &mut paths).in_file(folder)?;
     }
     paths.sort();
     Ok(paths)
@@ -132,9 +132,9 @@ impl Unpacker {
                         content: Content::OnDisk(path.clone()),
                     })
                 }
-                Some(path) if path == folder => files.extend(
-                    unpack(path, DOWNLOAD_QUOTA).map_err(|problem| file_error(path, problem))?,
-                ),
+                Some(path) if path == folder => {
+                    files.extend(unpack(path, DOWNLOAD_QUOTA).in_file(path)?)
+                }
                 Some(path) => files.extend(below(name, unpack(path, STUDENT_QUOTA))),
             }
         }

@@ -89,13 +89,13 @@ pub(super) fn remove_clutter<T>(
     for (path, file) in entries {
         let is_clutter = |prefix: &str| {
             let (folder, name) = split_path(prefix);
-            is_among(CLUTTER, name)
-                || is_among(ENVIRONMENT_PARTS, name) && environments.contains(folder)
-                || prefix == path && file.is_some() && is_companion(name)
+            let is_environment_part =
+                is_among(ENVIRONMENT_PARTS, name) && environments.contains(folder);
+            let is_file = prefix == path && file.is_some();
+            is_among(CLUTTER, name) || is_environment_part || is_file && is_companion(name)
         };
-        let Some(removed) =
-            prefixes(&path).find(|prefix| is_clutter(prefix) || is_hidden(split_path(prefix).1))
-        else {
+        let is_removed = |prefix: &&str| is_clutter(prefix) || is_hidden(split_path(prefix).1);
+        let Some(removed) = prefixes(&path).find(is_removed) else {
             kept.push((path, file));
             continue;
         };
@@ -107,16 +107,14 @@ pub(super) fn remove_clutter<T>(
         // A student's own folder can be an environment too.
         let is_only_environment =
             environments.contains(folder) && name.contains("env") && moodle_student(name).is_none();
-        kept.push((
-            if is_only_environment { parent } else { folder }.into(),
-            None,
-        ));
+        let owner = if is_only_environment { parent } else { folder };
+        kept.push((owner.into(), None));
     }
     for path in hidden {
         warn(format!("{path}: skipped, because it is hidden"));
     }
-    kept.sort_by(|a, b| a.0.split('/').cmp(b.0.split('/')));
-    kept.dedup_by(|a, b| a.0 == b.0 && a.1.is_none() && b.1.is_none());
+    kept.sort_by(|(a, _), (b, _)| a.split('/').cmp(b.split('/')));
+    kept.dedup_by(|(a, a_file), (b, b_file)| a == b && a_file.is_none() && b_file.is_none());
     let parents: BTreeSet<String> = kept
         .iter()
         .flat_map(|(path, _)| prefixes(split_path(path).0))
@@ -134,35 +132,14 @@ pub(super) fn without_program<'a>(programs: &[&'a str], others: &[&'a str]) -> B
         .iter()
         .filter_map(|path| moodle_student(path))
         .collect();
-    // A folder around everything holds the class, not a student.
-    let nested: Vec<&str> = programs
-        .iter()
-        .chain(others)
-        .copied()
-        .filter(|path| path.contains('/'))
-        .collect();
-    let wraps = |folder: &&str| {
-        nested
-            .iter()
-            .all(|path| prefixes(path).any(|prefix| prefix == *folder))
-    };
-    let wrappers: Vec<&str> = nested
-        .iter()
-        .take(1)
-        .flat_map(|path| prefixes(path))
-        .take_while(wraps)
-        .collect();
+    let wrappers = wrapping_folders([programs, others].concat());
     let mut program_counts = BTreeMap::<&str, usize>::new();
     for path in programs {
         let (folder, _) = split_path(path);
         let (parent, name) = split_path(folder);
-        *program_counts
-            .entry(if is_among(SOURCE_FOLDERS, name) {
-                parent
-            } else {
-                folder
-            })
-            .or_default() += 1;
+        let is_source = is_among(SOURCE_FOLDERS, name);
+        let owner = if is_source { parent } else { folder };
+        *program_counts.entry(owner).or_default() += 1;
     }
     // A folder with several programs may hold a tutor's group.
     let is_student =
@@ -180,6 +157,16 @@ pub(super) fn without_program<'a>(programs: &[&'a str], others: &[&'a str]) -> B
         .copied()
         .filter(|path| !has_program(path))
         .filter_map(outermost)
+        .collect()
+}
+
+/// The folders around everything, which hold the class and not a student.
+fn wrapping_folders(mut paths: Vec<&str>) -> Vec<&str> {
+    paths.retain(|path| path.contains('/'));
+    let is_in = |path: &str, folder: &str| prefixes(path).any(|prefix| prefix == folder);
+    let candidates = paths.iter().take(1).flat_map(|path| prefixes(path));
+    candidates
+        .take_while(|folder| paths.iter().all(|path| is_in(path, folder)))
         .collect()
 }
 

@@ -3,7 +3,7 @@
 use crate::input::file_name;
 use crate::option_parsers::{clock_labels, millis, number, one_of, theme};
 use crate::picture::{FormatOption, SizeOptions};
-use crate::terminal::{Failure, input_error, warn};
+use crate::terminal::{Failure, bail, input_error, warn};
 use lightcone_core::base::format::pluralize;
 use lightcone_core::base::json::millis_text;
 use lightcone_core::diagram::theme::Theme;
@@ -125,12 +125,10 @@ impl FigureOptions {
         );
         let last = steps.iter().copied().max().unwrap_or(0);
         if from > to {
-            return Err(input_error("--from-step must not be after --to-step"));
+            bail!("--from-step must not be after --to-step");
         }
         if from > u64::from(last) {
-            return Err(input_error(format!(
-                "--from-step: the log ends at step {last}"
-            )));
+            bail!("--from-step: the log ends at step {last}");
         }
         if self.from_us.or(self.to_us).is_some() {
             steps = self
@@ -148,7 +146,7 @@ impl FigureOptions {
     fn events_in_time_range(&self, execution: &Execution) -> Result<Vec<usize>, Failure> {
         let (from_us, to_us) = (self.from_us.unwrap_or(0), self.to_us.unwrap_or(u64::MAX));
         if from_us >= to_us {
-            return Err(input_error("--from-ms must be before --to-ms"));
+            bail!("--from-ms must be before --to-ms");
         }
         let times: Vec<Option<u64>> = execution.events.iter().map(LogEvent::time_us).collect();
         let Some((first, last)) = times
@@ -157,16 +155,16 @@ impl FigureOptions {
             .min()
             .zip(times.iter().flatten().max())
         else {
-            return Err(input_error(
+            bail!(
                 "--from-ms, --to-ms: this log has no times with a known unit; use --from-step and \
-                 --to-step",
-            ));
+                 --to-step"
+            );
         };
         if from_us > last - first {
-            return Err(input_error(format!(
+            bail!(
                 "--from-ms: the log ends at {} ms",
                 millis_text(last - first)
-            )));
+            );
         }
         Ok((0..times.len())
             .filter(|n| times[*n].is_some_and(|us| (from_us..=to_us).contains(&(us - first))))

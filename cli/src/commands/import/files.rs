@@ -1,7 +1,7 @@
 //! The files of one run, joined into one log.
 
 use crate::input::read_text;
-use crate::terminal::{Failure, input_error};
+use crate::terminal::{Context, Failure};
 use lightcone_core::base::decode::{check_size, normalize_lines};
 use std::path::Path;
 
@@ -32,8 +32,7 @@ impl JoinedFiles {
                 files.text.push('\n');
             }
             files.text += &text;
-            check_size(files.text.len() as u64)
-                .map_err(|message| input_error(format!("{name}: {message}")))?;
+            check_size(files.text.len() as u64).context(name)?;
         }
         Ok(files)
     }

@@ -1,12 +1,11 @@
 //! `lightcone import` for a folder of Maelstrom's results.
 
 use super::files::JoinedFiles;
-use super::{Options, WARNINGS_MAX, summary_json};
+use super::{Options, print_log_warnings, summary_json};
 use crate::input::{file_name, read_text, warn_about};
 use crate::output::check_outputs;
-use crate::terminal::{Failure, file_error, input_error, warn};
+use crate::terminal::{Context, Failure, bail, input_error, warn};
 use lightcone_core::base::decode::strip_ansi_escapes;
-use lightcone_core::base::json::JsonObject;
 use lightcone_core::consistency::{
     Model, SearchLimits, TestVerdict, Verdict, check_history, parse_maelstrom_history,
 };
@@ -26,7 +25,7 @@ struct Judgement {
 pub(super) fn test_files(arguments: &[&String]) -> Result<Option<Vec<(String, PathBuf)>>, Failure> {
     let first = Path::new(arguments[0]);
     if let ([_], true) = (arguments, first.is_dir()) {
-        let root = first.canonicalize().map_err(|e| file_error(first, e))?;
+        let root = first.canonicalize().in_file(first)?;
         // The history is beside this folder.
         let (folder, root) = if root.ends_with("node-logs") {
             (first.join(".."), root.parent())
@@ -68,9 +67,7 @@ pub(super) fn command(options: &Options, files: Vec<(String, PathBuf)>) -> Resul
         &options.band,
     ];
     if file_options.into_iter().any(Option::is_some) || options.execution != 1 {
-        return Err(input_error(format!(
-            "{name}: a Maelstrom test takes only the options for pictures"
-        )));
+        bail!("{name}: a Maelstrom test takes only the options for pictures");
     }
     let (names, paths): (Vec<String>, Vec<PathBuf>) = files.into_iter().unzip();
     let test = MaelstromTest::find(&names).ok_or_else(|| {
@@ -100,16 +97,13 @@ pub(super) fn command(options: &Options, files: Vec<(String, PathBuf)>) -> Resul
     match (&execution, &options.output) {
         (Some(execution), Some(out)) => options.figure.write(execution, &test.folder, &[], out)?,
         (None, out) if out.is_some() || judgement.verdict.is_none() => {
-            return Err(input_error(format!(
-                "{name}: {}",
-                MaelstromTest::NO_MESSAGES
-            )));
+            bail!("{name}: {}", MaelstromTest::NO_MESSAGES);
         }
         (None, _) => warn_about(name, [MaelstromTest::NO_MESSAGES]),
         (Some(_), None) => {}
     }
     let execution = execution.unwrap_or_default();
-    let mut o = JsonObject::new();
+    let mut o = summary_json(&execution);
     o.int("lost_messages", execution.lost.len() as u64)
         .text("test", &test.folder);
     if let Some(model) = judgement.model {
@@ -117,11 +111,7 @@ pub(super) fn command(options: &Options, files: Vec<(String, PathBuf)>) -> Resul
     }
     o.text("verdict", &judgement.words)
         .text("evidence", &judgement.evidence);
-    stream.print(&format!(
-        "{},{}\n",
-        summary_json(&execution).trim_end_matches('}'),
-        &o.end()[1..]
-    ))?;
+    stream.print(&(o.end() + "\n"))?;
     if judgement.verdict == Some(Verdict::No) {
         Err(Failure::Violated)
     } else {
@@ -135,8 +125,8 @@ fn list_files(
     name: &str,
     files: &mut Vec<(String, PathBuf)>,
 ) -> Result<(), Failure> {
-    for entry in folder.read_dir().map_err(|e| file_error(folder, e))? {
-        let entry = entry.map_err(|e| file_error(folder, e))?;
+    for entry in folder.read_dir().in_file(folder)? {
+        let entry = entry.in_file(folder)?;
         let (name, path) = (
             format!("{name}/{}", entry.file_name().to_string_lossy()),
             entry.path(),
@@ -154,40 +144,17 @@ fn list_files(
 /// messages.
 fn read_node_logs(name: &str, paths: &[&PathBuf]) -> Result<Option<Execution>, Failure> {
     let files = JoinedFiles::read(name, paths)?;
-    let warn_at =
-        |line: usize, message: &str| warn(format!("{}: {message}", files.locate(line, "")));
     let plain = strip_ansi_escapes(&files.text);
     let mut log = read_with_format(
         plain.as_ref().unwrap_or(&files.text),
         1,
         LogFormat::Maelstrom,
     );
-    let Some(execution) = log
-        .executions
-        .pop()
-        .filter(|execution| !execution.events.is_empty())
-    else {
+    if !log.has_events() {
         return Ok(None);
-    };
-    if let Some((line, count)) = log.left_over {
-        warn_at(
-            line,
-            &format!("{} not part of any event", super::format_line_count(count)),
-        );
     }
-    for warnings in [&execution.gaps, &execution.impossible] {
-        warnings
-            .iter()
-            .take(WARNINGS_MAX)
-            .for_each(|warning| warn_at(warning.line, &warning.what));
-        if warnings.len() > WARNINGS_MAX {
-            warn(format!(
-                "{name}: and {} more like these",
-                warnings.len() - WARNINGS_MAX
-            ));
-        }
-    }
-    Ok(Some(execution))
+    print_log_warnings(&files, &log);
+    Ok(log.executions.pop())
 }
 
 fn judge(path: Option<&Path>) -> Result<Judgement, Failure> {

@@ -3,7 +3,7 @@
 use super::{Detail, Options};
 use crate::output::{check_outputs, is_stdout, write_file};
 use crate::picture::{self, PDF_FONTS};
-use crate::terminal::{Failure, input_error};
+use crate::terminal::{Context, Failure, bail, input_error};
 use lightcone_core::diagram::scene::Scene;
 use lightcone_core::diagram::svg::write_plain;
 use lightcone_core::diagram::{DetailLevel, DiagramIndex, FigurePreset, Orientation};
@@ -61,12 +61,10 @@ fn reject_diagram_options(options: &Options) -> Result<(), Failure> {
         ),
     ];
     let mode = if options.slides { "--slides" } else { "--view" };
-    given
-        .iter()
-        .find(|(_, is_given)| *is_given)
-        .map_or(Ok(()), |(option, _)| {
-            Err(input_error(format!("{option}: cannot be used with {mode}")))
-        })
+    if let Some((option, _)) = given.iter().find(|(_, is_given)| *is_given) {
+        bail!("{option}: cannot be used with {mode}");
+    }
+    Ok(())
 }
 
 fn find_view(source: ViewSource<'_>, id: &str) -> Result<String, Failure> {
@@ -86,10 +84,10 @@ fn write_view(source: ViewSource<'_>, title: String, options: &Options) -> Resul
         .format
         .filter(|format| format.source() != ExportSource::Scene)
     {
-        return Err(input_error(format!(
+        bail!(
             "--format: a view is a picture, so it cannot be written as {}",
             format.extension()
-        )));
+        );
     }
     let format =
         picture::output_format(&options.output, options.format, &picture::PICTURE_FORMATS)?;
@@ -99,9 +97,7 @@ fn write_view(source: ViewSource<'_>, title: String, options: &Options) -> Resul
     figure.preset = options.preset;
     figure.width = options.width;
     figure.has_title = options.caption || figure.moment == Moment::EveryStep;
-    let scene = figure
-        .lay_out(source)
-        .map_err(|problem| input_error(format!("--step: {problem}")))?;
+    let scene = figure.lay_out(source).context("--step")?;
     let svg = || write_plain(&scene, options.theme, &figure.view);
     match format {
         ExportFormat::Png => write_file(
@@ -154,8 +150,7 @@ fn write_slides(
         Some(Detail::Summary) => Some(DetailLevel::Summary),
         Some(Detail::All) => None,
     };
-    let slides = lay_out_slides(source, view_title, detail)
-        .map_err(|problem| input_error(format!("--slides: {problem}")))?;
+    let slides = lay_out_slides(source, view_title, detail).context("--slides")?;
     // Without its printed size, a slide has whole numbers of pixels.
     let svg = |scene: &Scene| {
         write_plain(
