@@ -130,7 +130,7 @@ impl Exercise {
         mistake.unwrap_or_else(|| {
             format!(
                 "The order must have {}.",
-                join_with_and(&self.order_constraints(subjects))
+                join_with_and(self.order_constraints(subjects))
             )
         })
     }
