@@ -14,6 +14,7 @@ pub use compare::{
 };
 pub use saved::{SavedSession, parse_saved_object};
 
+use lightcone_engine::Run;
 use lightcone_scenario::Scenario;
 use lightcone_spec::Value;
 use lightcone_trace::PlannedAction;
@@ -156,10 +157,11 @@ impl BranchTree {
     }
 
     /// Updates the current branch. An unchanged scenario stays shared.
-    pub(crate) fn update_current(&mut self, scenario: &Scenario, simulated_records: u32) {
+    pub(crate) fn update_current(&mut self, run: &Run) {
+        let scenario = run.scenario();
         let current = self.current;
         if let Some(branch) = self.branches.iter_mut().find(|b| b.id == current) {
-            branch.simulated_records = simulated_records;
+            branch.simulated_records = run.trace().len();
             if *branch.scenario != *scenario {
                 branch.scenario = Rc::new(scenario.clone());
             }

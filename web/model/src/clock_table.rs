@@ -35,7 +35,7 @@ pub fn short_description(s: &Session, id: RecordId) -> String {
 /// clocks.
 pub fn lamport_cell(s: &Session, id: RecordId) -> Option<String> {
     let text = || {
-        if s.are_clocks_hidden(id) {
+        if s.question.are_clocks_hidden(id) {
             "?".into()
         } else {
             s.run().trace().record(id).lamport.to_string()
@@ -45,7 +45,7 @@ pub fn lamport_cell(s: &Session, id: RecordId) -> Option<String> {
 }
 
 pub fn has_lamport_column(s: &Session) -> bool {
-    s.clock_labels() == ClockLabels::Both
+    s.detail.clock_labels() == ClockLabels::Both
 }
 
 pub fn clock_row(s: &Session, id: RecordId) -> ClockRow {
@@ -53,7 +53,8 @@ pub fn clock_row(s: &Session, id: RecordId) -> ClockRow {
         id,
         name: s.view_source().short_name(id).unwrap_or_default(),
         description: event_description(s, id),
-        clocks: (!s.are_clocks_hidden(id)).then(|| s.view_source().clocks_before_and_after(id)),
+        clocks: (!s.question.are_clocks_hidden(id))
+            .then(|| s.view_source().clocks_before_and_after(id)),
     }
 }
 
@@ -85,6 +86,7 @@ pub fn clock_table(s: &Session) -> TextTable {
 /// The two selected events. Otherwise the explained event and an earlier one at another process,
 /// concurrent if possible.
 pub fn related_events(s: &Session) -> Option<(RecordId, RecordId, Relation)> {
-    s.selected_relation()
+    s.selection
+        .relation(s.run())
         .or_else(|| s.view_source().with_partner(s.explained_event()?))
 }

@@ -5,13 +5,13 @@ use crate::memory_trace::{self, FileId};
 use crate::panel_layout::{MainArea, PanelSlot, SplitterEdge};
 use crate::screen::ScreenCommand;
 use crate::script::{NameTarget, ScriptCommand};
-use crate::session::view_state::ViewCommand;
 use crate::{
     branches, challenge, documents, explore, guide, history_check, imported, load_test, log_viewer,
-    program, session, view_state,
+    program, session,
 };
-use lightcone_diagram::Axis;
+use lightcone_diagram::{Axis, Orientation};
 use lightcone_spec::{ClockLabels, LabSpec, LinkChange};
+use lightcone_trace::explanation::{Explanation, Question};
 use lightcone_trace::frame::Status;
 use lightcone_trace::{Action, MessageChange, MessageId, NodeId, RecordId};
 
@@ -26,7 +26,7 @@ pub enum RunDialog {
 pub enum Command {
     Session(SessionCommand),
     Layout(LayoutCommand),
-    View(view_state::ViewCommand),
+    View(ViewCommand),
     /// Places a cut at the pointer, or removes the cut.
     ToggleCut,
     Action(Action),
@@ -261,4 +261,44 @@ pub fn move_lane_command(
         ),
         reason,
     )
+}
+
+/// A change to the lanes, the search, the cut or the explanation.
+#[derive(Clone, Debug, PartialEq)]
+pub enum ViewCommand {
+    SetOrientation(Orientation),
+    /// Collapses or expands a lane.
+    ToggleLane(NodeId),
+    /// Gives each member of a process's group its own lane, or joins them again.
+    ToggleGroup(NodeId),
+    /// Moves a lane to an index.
+    MoveLane(NodeId, usize),
+    /// The hovered event in the compared branch.
+    HoverCompared(Option<RecordId>),
+    Search(String),
+    StopSearch,
+    NextHit {
+        forward: bool,
+    },
+    /// Places a cut. Per lane: its axis position and the first record outside the cut.
+    PlaceCut(Vec<(f64, RecordId)>),
+    /// Moves the cut on one lane.
+    MoveCutHandle(NodeId, f64, RecordId),
+    /// Moves the selected handle by one event.
+    StepCutHandle {
+        forward: bool,
+    },
+    /// Selects a lane's handle.
+    SelectCutHandle(NodeId),
+    RemoveCut,
+    /// Toggles the gap in the axis that starts at this time in µs; with `None`, the gap nearest the
+    /// cursor. In an overview, it opens or closes a step instead.
+    ToggleGap(Option<u64>),
+    /// Switches between the summary and every event.
+    ToggleRoutine,
+    ToggleOverview,
+    /// Answers a question from a lab's view, and selects the event that the answer is about.
+    Explain(Question),
+    /// Highlights a step of a violation, without selecting an event.
+    Highlight(Explanation),
 }

@@ -1,8 +1,8 @@
 //! Turns pointer positions into commands that place the cut.
 
 use crate::canvas_state::SceneRef;
+use crate::command::ViewCommand;
 use crate::session::Session;
-use crate::view_state::{ViewCommand, record_bound_at};
 use lightcone_diagram::scene::{Point, Scene};
 use lightcone_trace::{NodeId, RecordId};
 
@@ -11,7 +11,7 @@ const LANE_HIT_DISTANCE_PX: f32 = 8.0;
 
 /// Toggles the cut. A new one goes to the pointer, else the visible cursor, else the middle.
 pub(crate) fn toggle_cut_command(s: &Session, scene: &SceneRef) -> ViewCommand {
-    if s.view_state().cut.is_some() {
+    if s.cut.is_some() {
         return ViewCommand::RemoveCut;
     }
     let pointer = scene.pointer_position();
@@ -37,12 +37,13 @@ pub(crate) fn toggle_cut_command(s: &Session, scene: &SceneRef) -> ViewCommand {
 /// The axis position of a point.
 fn axis_units_at(s: &Session, scene: &Scene, p: Point) -> f64 {
     let (start, length) = scene.plot_span();
-    s.units_at_fraction(f64::from((scene.along(p).0 - start) / length))
+    s.viewport
+        .units_at_fraction(f64::from((scene.along(p).0 - start) / length))
 }
 
 /// A lane's first record after a point. Simultaneous events are split as they are drawn.
 fn first_record_after(s: &Session, scene: &Scene, node: NodeId, p: Point) -> RecordId {
-    let by_axis = record_bound_at(s, axis_units_at(s, scene, p));
+    let by_axis = s.record_bound_at(axis_units_at(s, scene, p));
     let later = scene
         .events
         .iter()

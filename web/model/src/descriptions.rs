@@ -17,7 +17,8 @@ pub fn event_description(s: &Session, id: RecordId) -> String {
 
 /// The protocol's own clock as "before → after", unless it has none or a guide hides it.
 pub fn describe_protocol_clock(s: &Session, run: &Run, id: RecordId) -> Option<String> {
-    lightcone_diagram::tooltips::format_own_clock(run, id).filter(|_| !s.are_clocks_hidden(id))
+    lightcone_diagram::tooltips::format_own_clock(run, id)
+        .filter(|_| !s.question.are_clocks_hidden(id))
 }
 
 /// The metrics to list. `X_percent` is left out if there is a metric `X`, because it only adds two
@@ -63,7 +64,9 @@ const COPIED_EVENTS_MAX: u32 = 20_000;
 pub fn event_cells(s: &Session, id: RecordId) -> [String; 7] {
     let (trace, names) = (s.run().trace(), s.run().display_names());
     let record = trace.record(id);
-    let vector = trace.vector(record).filter(|_| !s.are_clocks_hidden(id));
+    let vector = trace
+        .vector(record)
+        .filter(|_| !s.question.are_clocks_hidden(id));
     let sender = (record.kind == RecordKind::Receive && record.message != NONE)
         .then(|| trace.message(record.message).from);
     let from = sender

@@ -24,7 +24,7 @@ pub struct EventFacts {
 
 /// `None` if the record has no clock, or a guide hides it.
 pub fn event_facts(s: &Session, id: RecordId) -> Option<EventFacts> {
-    if s.are_clocks_hidden(id) || s.hides_explanations() {
+    if s.question.are_clocks_hidden(id) || s.question.hides_explanations() {
         return None;
     }
     let (run, index) = s.whole_run().unwrap_or((s.run(), s.index()));

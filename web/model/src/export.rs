@@ -8,7 +8,7 @@ mod tests;
 pub use figures::{ViewChoice, ViewMoment, exportable_views, lay_out_deck, lay_out_view};
 pub use records::RecordSelection;
 
-use crate::session::Session;
+use crate::session::{Session, completed_run, run_at_latest_record};
 use crate::share_link;
 use lightcone_diagram::scene::Scene;
 use lightcone_diagram::theme::Theme;
@@ -239,12 +239,12 @@ impl ExportedRun {
             ExportRange::Visible => None,
             // These must not depend on how far the user has played.
             ExportRange::Highlights | ExportRange::TrimmedHighlights | ExportRange::TimeRange => {
-                let mut run = s.completed_run();
+                let mut run = completed_run(s.run());
                 run.extend(s.run().now_us());
                 Some(run)
             }
             ExportRange::WholeRun | ExportRange::CausalPast => {
-                s.is_in_the_past().then(|| s.run_at_latest_record())
+                s.is_in_the_past().then(|| run_at_latest_record(s.run()))
             }
         };
         let exported_run = run.as_ref().unwrap_or(s.run());
@@ -387,7 +387,7 @@ pub fn speaker_notes_status(s: &Session, options: &ExportOptions) -> Option<&'st
 const WINDOW_FRACTION_MIN: f64 = 0.3;
 
 fn selected_events(s: &Session) -> Vec<RecordId> {
-    s.selected().into_iter().flatten().collect()
+    s.selection.selected().into_iter().flatten().collect()
 }
 
 /// The range to show, in axis units; `None` if the included records determine it.
@@ -399,10 +399,10 @@ fn exported_axis_range(
 ) -> Option<(f64, f64)> {
     let (from_us, to_us) = options.range_us;
     match options.range {
-        ExportRange::Visible => Some(s.window()),
+        ExportRange::Visible => Some(s.viewport.window()),
         ExportRange::WholeRun => Some((0.0, s.end_units())),
         ExportRange::TimeRange | ExportRange::TrimmedHighlights => {
-            Some(axis_range(run, index, s.axis(), from_us, to_us))
+            Some(axis_range(run, index, s.viewport.axis(), from_us, to_us))
         }
         ExportRange::CausalPast | ExportRange::Highlights => None,
     }
@@ -439,7 +439,7 @@ fn fitted_view(
         ..story
     };
     let level = match s.effective_detail() {
-        _ if s.is_overview() && !options.is_highlights() && index.filter().is_none() => {
+        _ if s.viewport.is_overview() && !options.is_highlights() && index.filter().is_none() => {
             DetailLevel::Overview
         }
         level if options.is_highlights() => level,
@@ -471,7 +471,7 @@ fn fitted_view(
 pub(crate) fn visible_view(s: &Session, (width, height): (f32, f32)) -> DiagramView {
     let mut view = s.diagram_view(width, height);
     (view.now_us, view.footer) = (None, true);
-    view.focus = s.selected()[0].filter(|_| s.selected()[1].is_none());
+    view.focus = s.selection.selected()[0].filter(|_| s.selection.selected()[1].is_none());
     let now = s.cursor_units();
     // A fitted axis has no room to spare.
     if !s.is_in_the_past() && view.scale.is_none() && (view.from..view.to).contains(&now) {
@@ -492,11 +492,15 @@ pub fn select_records(s: &Session, options: &ExportOptions) -> RecordSelection {
     let (from_us, to_us) = options.range_us;
     match options.range {
         ExportRange::Visible => {
-            let bound = |units: f64| s.index().first_record_after(s.axis(), trace, units);
-            let (from, to) = s.window();
+            let bound = |units: f64| {
+                s.index()
+                    .first_record_after(s.viewport.axis(), trace, units)
+            };
+            let (from, to) = s.viewport.window();
             // Include records exactly on the edge.
             let first = bound(from - 1.0);
             let hidden = s
+                .detail
                 .hidden_kinds()
                 .iter()
                 .map(|kind| (*kind).to_string())
@@ -509,7 +513,7 @@ pub fn select_records(s: &Session, options: &ExportOptions) -> RecordSelection {
             }
         }
         ExportRange::Highlights => {
-            let view = figure_view(run, index, s.axis(), FigurePreset::Page, None);
+            let view = figure_view(run, index, s.viewport.axis(), FigurePreset::Page, None);
             let (first, end) = visible_records(trace, index, &view);
             RecordSelection {
                 first,
@@ -544,7 +548,7 @@ pub fn select_records(s: &Session, options: &ExportOptions) -> RecordSelection {
 
 /// Whether a text export has only what the diagram shows, and not all of [`select_records`].
 pub fn is_summarised(s: &Session, options: &ExportOptions) -> bool {
-    options.format.is_sequence_diagram() && s.is_summary()
+    options.format.is_sequence_diagram() && s.detail.is_summary()
 }
 
 /// The text of a format that lists records.

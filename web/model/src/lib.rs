@@ -44,5 +44,4 @@ pub mod storage;
 mod store;
 pub mod thumbnail;
 
-pub use session::view_state;
 pub use store::{Model, Store};

@@ -88,8 +88,8 @@ impl LoadTest {
 
     /// False if the load test was undone or belongs to another branch.
     pub fn belongs_to_run(&self, run: &Run) -> bool {
-        let started = |id: RecordId| matches!(run.action_of(id), Some(Action::Workload(w)) if *w == self.workloads[0]);
-        self.first_record < run.position() && started(self.first_record)
+        self.first_record < run.position()
+            && starts_workload(run, self.first_record, &self.workloads[0])
     }
 
     /// Updates the counts up to the cursor.
@@ -208,4 +208,8 @@ impl RequestCounts {
             ..RequestCounts::default()
         }
     }
+}
+
+pub(crate) fn starts_workload(run: &Run, id: RecordId, workload: &Workload) -> bool {
+    matches!(run.action_of(id), Some(Action::Workload(started)) if started == workload)
 }

@@ -155,7 +155,7 @@ impl Page {
     /// The diagram's size along the time axis in pixels, before presentation zoom.
     pub(crate) fn diagram_length(&self) -> f64 {
         self.canvases
-            .diagram_length(self.store.read().view_state().orientation)
+            .diagram_length(self.store.read().lane_settings.orientation())
             / self.zoom()
     }
 

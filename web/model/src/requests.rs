@@ -2,7 +2,7 @@
 //! drawn arrows.
 
 use crate::command::DrawnArrow;
-use crate::session::Session;
+use crate::session::{Session, action_label};
 use lightcone_base::format::identifier_to_words;
 use lightcone_base::json::{JsonObject, Payload, quote};
 use lightcone_engine::Run;
@@ -353,7 +353,7 @@ pub(crate) fn first_recipient(s: &Session, from: NodeId, action: &Action) -> Opt
 
 /// A copy of the run in which an action has had its immediate effects.
 fn dry_run(s: &Session, action: &Action) -> Run {
-    let (mut simulated, now_us) = (s.run().fork(), s.view_us() as u64);
+    let (mut simulated, now_us) = (s.run().fork(), s.playback.view_us() as u64);
     simulated.apply_action(action.clone(), now_us);
     simulated.seek_time(now_us, DRY_RUN_RECORDS_MAX);
     simulated
@@ -373,7 +373,7 @@ pub(crate) fn send_along_arrow(s: &mut Session, request: Action, arrow: DrawnArr
             surgery: change,
         })
     });
-    let label = s.action_label(&request);
+    let label = action_label(s.run(), &request);
     s.apply_actions([request].into_iter().chain(retime).collect(), &label);
 }
 

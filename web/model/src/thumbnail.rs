@@ -46,8 +46,8 @@ pub fn lay_out_first_scenario(
     session.set_diagram_length(SPACING_WIDTH_MIN_PX.max(width.into()));
     session.seek_time(session.end_us());
     let full_view = session.diagram_view(width as f32, height as f32 + RULER_PX);
-    let (from, to) =
-        part_with_most_steps(&session, &full_view, f64::from(width)).unwrap_or(session.window());
+    let (from, to) = part_with_most_steps(&session, &full_view, f64::from(width))
+        .unwrap_or(session.viewport.window());
     let mut view = DiagramView {
         now_us: None,
         from,
@@ -78,6 +78,7 @@ fn part_with_most_steps(session: &Session, view: &DiagramView, width: f64) -> Op
     let scale = view.scale.as_ref()?;
     let span = (width - SPACING_WIDTH_MIN_PX.max(width) + session.axis_px()?).min(scale.length());
     let steps: Vec<f64> = session
+        .story
         .steps()
         .iter()
         .map(|step| scale.px_at_time(step.at_us as f64))

@@ -11,8 +11,7 @@ use lightcone_core::spec::TIME_US_MAX;
 use lightcone_core::trace::frame::{Frame, Panel};
 use lightcone_core::{labs, script};
 use lightcone_model::Store;
-use lightcone_model::session::Session;
-use lightcone_model::session::time_sliced::RECORDS_MAX;
+use lightcone_model::session::{RECORDS_MAX, Session};
 use lightcone_split::split_point;
 use serde::Serialize;
 use std::cell::Cell;
@@ -188,7 +187,7 @@ pub(crate) fn install_api(
         let next = Session::new(BUILT_IN, scenario);
         let label = format!("open {}", next.title());
         session.replace(next, label);
-        session.pause();
+        session.playback.pause();
         Ok(())
     });
     api.add_mutator("act", |session, action| {

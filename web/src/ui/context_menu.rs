@@ -10,12 +10,12 @@ use lightcone_core::spec::DELAY_US_MIN;
 use lightcone_core::trace::frame::Status;
 use lightcone_core::trace::{Action, MessageChange, MessageSelector};
 use lightcone_model::command::{
-    Command, DrawnArrow, MenuRequest, MenuTarget, SessionCommand, disabled_reason,
+    Command, DrawnArrow, MenuRequest, MenuTarget, SessionCommand, ViewCommand, disabled_reason,
     move_lane_command,
 };
 use lightcone_model::script::NameTarget;
-use lightcone_model::session::Session;
-use lightcone_model::{Model, requests, view_state};
+use lightcone_model::session::{Session, message_route};
+use lightcone_model::{Model, requests};
 use std::cell::RefCell;
 use std::rc::Rc;
 use yew::prelude::*;
@@ -71,7 +71,7 @@ pub(crate) fn ContextMenu(props: &Props) -> Html {
     // Show the time, since a user who clicks a lane's past might expect to act there.
     let is_link = matches!(props.menu.target, MenuTarget::Link(..));
     let is_node = matches!(props.menu.target, MenuTarget::Node(_));
-    let now = is_node.then(|| format!("now, at {} ms", millis_text(s.view_us() as u64)));
+    let now = is_node.then(|| format!("now, at {} ms", millis_text(s.playback.view_us() as u64)));
     let height_px = if is_link {
         LINK_FORM_HEIGHT_PX
     } else {
@@ -261,7 +261,8 @@ fn node_entries(s: &Session, node: u16, menu: MenuRequest) -> (String, Vec<MenuE
         let Some(armed) = process.timers.iter().find(|t| t.name == timer) else {
             continue;
         };
-        let remaining_ms = millis_text((armed.due_us as f64 - s.view_us()).max(0.0) as u64);
+        let remaining_ms =
+            millis_text((armed.due_us as f64 - s.playback.view_us()).max(0.0) as u64);
         entries.push(MenuEntry::from_action(
             format!("fire {timer} (in {remaining_ms} ms)"),
             Action::Timeout { node, timer },
@@ -276,17 +277,17 @@ fn node_entries(s: &Session, node: u16, menu: MenuRequest) -> (String, Vec<MenuE
             disabled_reason: Some("No timer is running."),
         });
     }
-    let text = if s.view_state().collapsed.contains(&node) {
+    let text = if s.lane_settings.collapsed().contains(&node) {
         "expand this lane"
     } else {
         "collapse this lane"
     };
     entries.push(MenuEntry {
         text: text.into(),
-        command: Command::View(view_state::ViewCommand::ToggleLane(node)),
+        command: Command::View(ViewCommand::ToggleLane(node)),
         disabled_reason: None,
     });
-    let is_vertical = s.view_state().orientation == Orientation::Down;
+    let is_vertical = s.lane_settings.orientation() == Orientation::Down;
     let lanes = s.lanes();
     for (forward, text) in [
         (false, ["move lane up", "move lane left"]),
@@ -346,7 +347,9 @@ fn message_entries(s: &Session, id: u32, copy: u16) -> (String, Vec<MenuEntry>) 
         MessageChange::DeliverIn(DELAY_US_MIN),
     )];
     for ms in DELAYS_MS.into_iter().filter(|_| !s.is_holding()) {
-        let remaining_us = flight.map_or(0, |f| (f.arrive_us as f64 - s.view_us()).max(0.0) as u64);
+        let remaining_us = flight.map_or(0, |f| {
+            (f.arrive_us as f64 - s.playback.view_us()).max(0.0) as u64
+        });
         entries.push(entry(
             format!("delay by {ms} ms"),
             MessageChange::DeliverIn(remaining_us + ms * 1000),
@@ -363,7 +366,7 @@ fn message_entries(s: &Session, id: u32, copy: u16) -> (String, Vec<MenuEntry>) 
         format!(
             "Message {} {}{copy_suffix}",
             s.run().quoted_message_label(id),
-            s.message_route(id)
+            message_route(s.run(), id)
         ),
         entries,
     )
@@ -400,7 +403,7 @@ fn past_message_entries(s: &Session, id: u32) -> (String, Vec<MenuEntry>) {
         format!(
             "Message {} {}",
             s.run().quoted_message_label(id),
-            s.message_route(id)
+            message_route(s.run(), id)
         ),
         entries,
     )

@@ -8,8 +8,7 @@ pub(crate) use exercise::ExerciseDialog;
 pub(crate) use report::ReportDialog;
 pub(crate) use sheet::SheetDialog;
 
-use crate::ui::controls::manual_link;
-use crate::ui::controls::{event_value, input_value, select_option, use_modal};
+use crate::ui::controls::{event_value, input_value, manual_link, select_option, use_modal};
 use lightcone_core::diagram::svg::write_plain;
 use lightcone_core::diagram::theme::Theme;
 use lightcone_core::export::picture;

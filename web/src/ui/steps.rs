@@ -13,7 +13,7 @@ use yew::prelude::*;
 #[component]
 pub(crate) fn StepsSection(props: &SectionProps) -> Html {
     let (s, on_command) = (props.model.get(), &props.frame.on_command);
-    let (current, list) = (s.current_step(), use_node_ref());
+    let (current, list) = (s.story.current_step(s.run()), use_node_ref());
     use_scroll_to_current_row(list.clone(), current);
     let item = |(index, step): (usize, &StoryStep)| {
         if props.frame.is_expanded {
@@ -46,16 +46,16 @@ pub(crate) fn StepsSection(props: &SectionProps) -> Html {
                 <p class="note add-step">
                     { "Click an event in the diagram to add a step there." }
                 </p>
-            } else if s.steps().is_empty() {
+            } else if s.story.steps().is_empty() {
                 <p class="note">{ "Nothing has happened yet. Send a request to start." }</p>
             }
             <ol
                 ref={list}
             >
-                { for s.steps().iter().enumerate().map(item) }
+                { for s.story.steps().iter().enumerate().map(item) }
             </ol>
             if props.frame.is_expanded {
-                for problem in s.step_problems() {
+                for problem in s.story.problems() {
                     <p class="note">{ problem }</p>
                 }
             }
@@ -119,10 +119,10 @@ fn render_editor(
             </button>
         }
     };
-    let later = (number < s.steps().len()).then_some(StepEdit::SwapWithNext(index));
+    let later = (number < s.story.steps().len()).then_some(StepEdit::SwapWithNext(index));
     html! {
         <li
-            class={classes!("step-editor", (s.current_step() == Some(index)).then_some("current"))}
+            class={classes!("step-editor", (s.story.current_step(s.run()) == Some(index)).then_some("current"))}
             key={step.event.id}
         >
             <button
@@ -233,10 +233,10 @@ pub(crate) fn CurrentStep(
         .reform(|_| Command::Screen(ScreenCommand::ShowSheet(Sheet::Section(Section::Why))));
     html! {
         <section class="current-step" aria-label="Current step" tabindex="0">
-            if let Some(index) = s.current_step() {
+            if let Some(index) = s.story.current_step(s.run()) {
                 <i class="number">{ index + 1 }</i>
                 <p>
-                    { &s.steps()[index].event.step.says }
+                    { &s.story.steps()[index].event.step.says }
                     { " " }
                     if *has_why_link {
                         <button class="link inline" onclick={why}>{ "Why?" }</button>

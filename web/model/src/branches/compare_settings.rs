@@ -1,13 +1,9 @@
 //! Names settings and their values, to tell two runs apart.
 
-use lightcone_base::format::capitalised;
-use lightcone_base::format::identifier_to_words;
-use lightcone_base::json::InputError;
-use lightcone_base::json::{humanize, millis_text};
-use lightcone_scenario::Labs;
-use lightcone_scenario::Scenario;
-use lightcone_spec::LabSpec;
-use lightcone_spec::{Param, ParamType, Value};
+use lightcone_base::format::{capitalised, identifier_to_words};
+use lightcone_base::json::{InputError, humanize, millis_text};
+use lightcone_scenario::{Labs, Scenario};
+use lightcone_spec::{LabSpec, Param, ParamType, Value};
 
 pub fn setting_value(scenario: &Scenario, param: &Param) -> Value {
     scenario

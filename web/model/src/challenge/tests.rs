@@ -3,8 +3,7 @@
 use super::*;
 use crate::jobs::JobRunner;
 use lightcone_labs as labs;
-use lightcone_labs::BUILT_IN;
-use lightcone_labs::LABS;
+use lightcone_labs::{BUILT_IN, LABS};
 use lightcone_trace::ActionTime;
 
 fn session_from_effect(effect: ChallengeEffect) -> Session {

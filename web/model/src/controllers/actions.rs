@@ -21,7 +21,7 @@ pub fn perform(page: &mut Page, action: impl FnOnce(&mut Session)) {
     page.dialogs.context_menu = None;
     let problem = page
         .store
-        .change(Session::take_script_problem)
+        .change(|s| s.script.take_problem())
         .map(|problem| to_sentence(&problem));
     let refusal = problem.or_else(|| page.store.read().refusal());
     match refusal {
@@ -69,7 +69,7 @@ pub(crate) fn request_from_arrow(
 ) -> Option<MenuRequest> {
     let DrawnArrow { from, to, .. } = arrow;
     let before_us = at_us.map(|at_us| {
-        let before_us = page.store.read().view_us();
+        let before_us = page.store.read().playback.view_us();
         page.store.change(|s| s.pause_at(at_us));
         before_us
     });

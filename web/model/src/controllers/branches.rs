@@ -151,7 +151,7 @@ pub(crate) fn paint_compared_run(
     };
     // These are ids in the current run.
     (lower_view.evidence, lower_view.ringed, lower_view.hits) = Default::default();
-    let now_us = compare.now_us(session.view_us());
+    let now_us = compare.now_us(session.playback.view_us());
     if view.axis == Axis::Story || compare.unlinked_time_us.is_some() {
         // The runs' axes or times differ, so align their cursors.
         let now =

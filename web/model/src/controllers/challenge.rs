@@ -8,7 +8,6 @@ use crate::jobs::{Job, WorkerMessage};
 use crate::page::{NO_WORKERS_MESSAGE, Page, WorkerRole};
 use crate::platform::Worker;
 use crate::screen::Tool;
-use crate::session::Session;
 use crate::storage::{Storage, StorageArea};
 use crate::{Model, Store};
 use lightcone_scenario::Labs;
@@ -110,7 +109,7 @@ pub(crate) fn check_solved(page: &mut Page) -> bool {
         SOLVED_STORAGE_KEY,
         &page.challenge.state.read().to_text(),
     );
-    page.store.change(Session::pause);
+    page.store.change(|s| s.playback.pause());
     if let Some(message) = message {
         page.notices.info(message);
     }

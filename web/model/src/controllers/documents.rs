@@ -1,10 +1,9 @@
 //! Opens, saves, prints and shares exercises, and opens the sheet and report dialogs.
 
 use crate::command::Command;
-use crate::controllers::export::{self};
+use crate::controllers::export;
 use crate::documents::{ExerciseCommand, ExerciseId, build, default_id};
 use crate::page::Page;
-use crate::session::Session;
 use crate::share_link::{self, Link};
 use lightcone_diagram::svg;
 use lightcone_diagram::theme::Theme;
@@ -47,7 +46,7 @@ pub(crate) fn handle(page: &mut Page, command: ExerciseCommand) {
         ExerciseCommand::Select(exercise_id) => page.documents.exercise_id = Some(exercise_id),
         ExerciseCommand::Close => page.documents.exercise_id = None,
         ExerciseCommand::ClassSheets { open } => {
-            page.store.change(Session::pause);
+            page.store.change(|s| s.playback.pause());
             (page.documents.sheets_open, page.documents.exercise_id) = (open, None);
         }
         ExerciseCommand::Save {
@@ -87,7 +86,7 @@ pub(crate) fn handle(page: &mut Page, command: ExerciseCommand) {
 }
 
 pub(crate) fn show_report_dialog(page: &mut Page, open: bool) {
-    page.store.change(Session::pause);
+    page.store.change(|s| s.playback.pause());
     page.export.dialog_options = None;
     page.documents.report_open = open;
 }

@@ -96,7 +96,7 @@ fn seek_to_query_time(page: &mut Page) {
     match parse_millis_as_us(&text) {
         Ok(at_us) => {
             page.store.change(|s| {
-                s.pause();
+                s.playback.pause();
                 s.start_long_seek(at_us as f64);
             });
         }

@@ -75,7 +75,7 @@ pub(crate) fn handle(page: &mut Page, command: ExploreCommand) {
 }
 
 fn start_search(page: &mut Page, job: &Job) {
-    page.store.change(Session::pause);
+    page.store.change(|s| s.playback.pause());
     page.notices.dismiss();
     page.explore.worker = WorkerRole::Search.spawn(page, job);
     if page.explore.worker.is_none() {

@@ -114,14 +114,18 @@ pub(crate) fn handle(page: &mut Page, command: ExportCommand) {
 }
 
 fn open_dialog(page: &mut Page, file: Option<ImportedFile>) {
-    page.store.change(Session::pause);
+    page.store.change(|s| s.playback.pause());
     let s = page.store.read();
     let mut options = page
         .export
         .last_options
         .unwrap_or_else(ExportOptions::figure);
     options.range_us = [0.0, 1.0]
-        .map(|edge| s.time_at_fraction(edge).clamp(0.0, s.end_us()) as u64)
+        .map(|edge| {
+            s.viewport
+                .time_at_fraction(s.run(), s.index(), edge)
+                .clamp(0.0, s.end_us()) as u64
+        })
         .into();
     if options.range == ExportRange::TrimmedHighlights {
         options.range = ExportRange::Highlights;

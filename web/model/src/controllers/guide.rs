@@ -94,10 +94,10 @@ pub(crate) fn check_progress(page: &mut Page) {
     } = page;
     if guide
         .animation_goal
-        .is_some_and(|goal| store.read().view_us() >= goal.at_us as f64)
+        .is_some_and(|goal| store.read().playback.view_us() >= goal.at_us as f64)
     {
         guide.skip_animation(store);
-    } else if !store.read().is_playing() {
+    } else if !store.read().playback.is_playing() {
         guide.animation_goal = None;
     }
     if let Some(player) = &guide.player {
@@ -316,7 +316,8 @@ pub(crate) fn show_solution(page: &mut Page) -> Result<(), String> {
 fn select_mentioned_event(page: &mut Page, event_ref: &str) -> Result<(), String> {
     let id = EventRef::parse(event_ref)?.require(&simulate_to_end(page.store.read().run()))?;
     if id < page.store.read().run().trace().len() {
-        page.store.change(|s| s.set_selection([Some(id), None]));
+        page.store
+            .change(|s| s.selection.set_selected([Some(id), None]));
     }
     Ok(())
 }

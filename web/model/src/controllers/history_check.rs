@@ -188,7 +188,7 @@ fn select_operation(page: &mut Page, operation: Option<usize>) {
     if let Some((call, reply)) = records {
         page.store.change(|s| {
             s.seek_event(reply.unwrap_or(call));
-            s.set_selection([Some(call), None]);
+            s.selection.set_selected([Some(call), None]);
         });
     }
 }

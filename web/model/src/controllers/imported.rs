@@ -10,7 +10,6 @@ use crate::page::Page;
 use crate::panel_layout::PanelSlot;
 use crate::platform::CanvasId;
 use crate::screen::{ScreenCommand, Sheet};
-use crate::session::Session;
 use crate::storage::StorageArea;
 use lightcone_split::split_point;
 
@@ -90,7 +89,7 @@ pub(crate) fn handle(page: &mut Page, command: ImportedCommand) {
 
 /// Gives the screen to the file that was just opened.
 pub(super) fn show(page: &mut Page) {
-    page.store.change(Session::pause);
+    page.store.change(|s| s.playback.pause());
     page.on_start_screen = false;
     page.reset_screen();
 }

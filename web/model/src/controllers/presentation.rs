@@ -9,7 +9,7 @@ use crate::command::SessionCommand;
 use crate::controllers::guide::{self, user_allows_animation};
 use crate::guide::{GuideCommand, PlaybackTarget, SlideTarget, StepProgress};
 use crate::page::{KeyPress, Page, PageMode};
-use crate::session::{PresentationPlan, Session};
+use crate::session::PresentationPlan;
 use lightcone_diagram::DiagramView;
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -30,7 +30,7 @@ pub(crate) fn start(page: &mut Page) {
     page.mode = PageMode::Presentation;
     page.presentation = PresentationState::default();
     page.guide.skip_animation(&page.store);
-    page.store.change(Session::pause);
+    page.store.change(|s| s.playback.pause());
     if page.guide.player.is_none() {
         go_to_run_slide(page, SlideTarget::First);
     }
@@ -167,12 +167,12 @@ fn go_to_run_slide(page: &mut Page, slide: SlideTarget) {
     let plan = current_plan(page);
     let animates = user_allows_animation(page);
     page.store.change(|s| {
-        s.pause();
-        s.set_selection([None, None]);
+        s.playback.pause();
+        s.selection.set_selected([None, None]);
         match slide {
             SlideTarget::Next => {
                 let Some(id) = plan.next_stop(s) else { return };
-                s.ignore_stops();
+                s.playback.ignore_stops();
                 page.guide.animation_goal =
                     PlaybackTarget::after_event(&plan.run, id).play_or_jump(s, animates);
             }

@@ -235,7 +235,7 @@ pub(crate) fn restore(page: &mut Page) {
     }
     // Someone who has only held messages in a program expects its code.
     let is_about_code =
-        page.store.read().program().is_some() && page.store.read().builtin_id().is_some();
+        page.store.read().program().is_some() && page.store.read().tree().builtin_id.is_some();
     if (page.store.read().has_script() && !is_about_code) || page.script.draft.is_some() {
         show(page, true);
     }
@@ -251,10 +251,10 @@ pub(crate) fn after_change(page: &mut Page) {
             .storage()
             .remove(StorageArea::Session, DRAFT_STORAGE_KEY);
     }
-    if !page.store.read().has_dropped_actions() {
+    if !page.store.read().script.has_dropped_actions() {
         return;
     }
-    let dropped = page.store.change(Session::take_dropped_actions);
+    let dropped = page.store.change(|s| s.script.take_dropped_actions());
     let named = dropped
         .iter()
         .take(DROPPED_NAMED_MAX)

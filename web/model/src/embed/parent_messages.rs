@@ -33,7 +33,11 @@ impl ParentNotifier {
             }
             self.scenario_key = run;
         }
-        let (at_us, playing, position) = (s.view_us() as u64, s.is_playing(), s.run().position());
+        let (at_us, playing, position) = (
+            s.playback.view_us() as u64,
+            s.playback.is_playing(),
+            s.run().position(),
+        );
         if (at_us, playing) != (self.at_us, self.playing) || messages.len() == 1 {
             messages.push(time_message(s, at_us));
         }
@@ -88,7 +92,7 @@ fn time_message(s: &Session, at_us: u64) -> String {
     let mut o = new_message("time");
     o.raw("at_ms", &millis_text(at_us))
         .raw("end_ms", &millis_text(s.end_us() as u64))
-        .bool("playing", s.is_playing());
+        .bool("playing", s.playback.is_playing());
     o.end()
 }
 
@@ -132,7 +136,7 @@ mod tests {
     #[test]
     fn the_run_is_announced_once_and_then_only_changes_are_sent() {
         let mut s = default_session();
-        s.pause();
+        s.playback.pause();
         let mut notifier = ParentNotifier::default();
         assert_eq!(
             message_kinds(&notifier.take_messages(&s))[..2],
@@ -160,7 +164,7 @@ mod tests {
             .filter_map(|number| try_variant(&scenario, number))
             .find(|found| !found.liveness);
         let mut s = Session::new(BUILT_IN, found.expect("a broken lab is caught").scenario);
-        s.pause();
+        s.playback.pause();
         let mut notifier = ParentNotifier::default();
         let count = |messages: Vec<String>| {
             message_kinds(&messages)

@@ -12,7 +12,7 @@ const HEIGHT_PX: u32 = 480;
 pub fn embed_html(s: &Session, base_url: &str, kind: EmbedKind) -> String {
     let (link, at_ms, title) = (
         short_link(s),
-        millis_text(s.view_us() as u64),
+        millis_text(s.playback.view_us() as u64),
         escape(&s.title()),
     );
     match kind {
@@ -27,7 +27,7 @@ pub fn embed_html(s: &Session, base_url: &str, kind: EmbedKind) -> String {
         }
         EmbedKind::CustomElement => {
             let folder = escape(base_url.rsplit_once('/').map_or("", |(folder, _)| folder));
-            let (lab, builtin) = (s.lab().spec().id, s.builtin_id());
+            let (lab, builtin) = (s.lab().spec().id, s.tree().builtin_id);
             let source_attributes =
                 match builtin.filter(|id| link == format!("lab={lab}&scenario={id}")) {
                     Some(id) => format!("lab=\"{lab}\" scenario=\"{id}\""),
@@ -52,11 +52,11 @@ mod tests {
     #[test]
     fn an_unchanged_scenario_is_embedded_by_name_and_a_changed_one_in_full() {
         let mut s = default_session();
-        s.pause();
+        s.playback.pause();
         s.seek_time(60_000.0);
         let (lab, id) = (
             s.lab().spec().id,
-            s.builtin_id().expect("a built-in scenario"),
+            s.tree().builtin_id.expect("a built-in scenario"),
         );
         let element = embed_html(&s, BASE, EmbedKind::CustomElement);
         assert!(element.starts_with(

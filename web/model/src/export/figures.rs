@@ -25,7 +25,12 @@ pub struct ViewChoice {
 fn at_end<T>(s: &Session, use_source: impl FnOnce(ViewSource<'_>) -> T) -> T {
     let exported = ExportedRun::new(s, ExportRange::Highlights);
     let (run, index) = exported.run_and_index(s);
-    use_source(ViewSource::new(run, index, s.clock_labels(), s.selected()))
+    use_source(ViewSource::new(
+        run,
+        index,
+        s.detail.clock_labels(),
+        s.selection.selected(),
+    ))
 }
 
 fn as_sentence(clause: String) -> String {
@@ -63,6 +68,6 @@ pub fn lay_out_view(
 
 /// The slides at the level of detail on screen.
 pub fn lay_out_deck(s: &Session, view: &ViewName) -> Result<Vec<Slide>, String> {
-    let detail = s.is_summary().then(|| s.effective_detail());
+    let detail = s.detail.is_summary().then(|| s.effective_detail());
     at_end(s, |source| lay_out_slides(source, &view.title, detail)).map_err(as_sentence)
 }

@@ -7,7 +7,7 @@ const SCREEN_SIZE: (f32, f32) = (900.0, 300.0);
 
 fn finished_session() -> Session {
     let mut s = default_session();
-    s.pause();
+    s.playback.pause();
     let end_us = s.end_us();
     s.seek_time(end_us);
     s
@@ -140,7 +140,7 @@ fn the_causal_past_of_the_selection_is_the_same_in_a_picture_and_in_text() {
         .rev()
         .find(|&id| s.run().trace().record(id).kind == RecordKind::Receive)
         .expect("the run has a receive event");
-    s.set_selection([Some(receive), None]);
+    s.selection.set_selected([Some(receive), None]);
     let past = ExportOptions {
         range: ExportRange::CausalPast,
         ..default_options()
@@ -162,7 +162,7 @@ fn a_caption_has_the_link_and_keeps_the_height_of_a_slide() {
     assert!(link.ends_with(&format!(
         "#lab={}&scenario={}",
         s.lab().spec().id,
-        s.builtin_id().expect("built in")
+        s.tree().builtin_id.expect("built in")
     )));
     let slide = ExportOptions {
         size: Some(FigurePreset::Slide),

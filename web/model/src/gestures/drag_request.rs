@@ -73,7 +73,8 @@ pub fn classify_drag(
 pub fn begin_arrow(s: &Session, scene: &Scene, from: NodeId, start: Point, at: Point) -> ArrowDrag {
     let along = scene.along(start).0;
     let is_past = along < fraction_to_px(scene.plot_span(), s.cursor_fraction()) - CURSOR_SNAP_PX;
-    let past = is_past.then(|| px_to_us(s, scene.plot_span(), along).clamp(0.0, s.view_us()));
+    let past =
+        is_past.then(|| px_to_us(s, scene.plot_span(), along).clamp(0.0, s.playback.view_us()));
     let along = if past.is_some() {
         along
     } else {
@@ -104,23 +105,25 @@ pub fn target_lane(scene: &Scene, drag: &ArrowDrag) -> Option<NodeId> {
 /// the network.
 pub fn arrival_us(s: &Session, scene: &Scene, drag: &ArrowDrag) -> Option<u64> {
     let (extent, end) = (scene.plot_span(), scene.along(drag.pointer).0);
-    if s.axis() == Axis::Logical || end < drag.pressed_px + CURSOR_SNAP_PX {
+    if s.viewport.axis() == Axis::Logical || end < drag.pressed_px + CURSOR_SNAP_PX {
         return None;
     }
     // After the last event, an unfitted story axis would turn a few pixels into seconds: continue
     // it evenly instead.
-    let known_us = s.view_us().max(s.run().trace().last_us() as f64);
+    let known_us = s.playback.view_us().max(s.run().trace().last_us() as f64);
     let known_px = fraction_to_px(
         extent,
-        s.fraction_of_time(known_us).max(s.cursor_fraction()),
+        s.viewport
+            .fraction_of_time(s.run(), s.index(), known_us)
+            .max(s.cursor_fraction()),
     );
-    let us_per_px = (s.window().1 - s.window().0) / f64::from(extent.1);
-    let us = if end <= known_px || s.has_fitted_axis() {
+    let us_per_px = (s.viewport.window().1 - s.viewport.window().0) / f64::from(extent.1);
+    let us = if end <= known_px || s.viewport.has_fitted_axis() {
         px_to_us(s, extent, end)
     } else {
         known_us + f64::from(end - known_px) * us_per_px
     };
-    (us >= drag.start_us.unwrap_or(s.view_us()) + 1.0).then_some(us as u64)
+    (us >= drag.start_us.unwrap_or(s.playback.view_us()) + 1.0).then_some(us as u64)
 }
 
 /// The command for a released arrow.
@@ -145,13 +148,14 @@ pub fn drop_command(
 /// Centre and size of each lane's ring at the cursor. There are none while playing, drawing or with
 /// a cut.
 pub fn cursor_rings(s: &Session, scene: &Scene) -> Vec<(Point, f32)> {
-    if s.is_playing() || s.is_drawing() || s.view_state().cut.is_some() || scene.lanes.len() < 2 {
+    if s.playback.is_playing() || s.is_drawing() || s.cut.is_some() || scene.lanes.len() < 2 {
         return Vec::new();
     }
     let Some(now) = cursor_px(s, scene) else {
         return Vec::new();
     };
-    let open = |(node, _): &(usize, &f32)| !s.view_state().collapsed.contains(&(*node as NodeId));
+    let open =
+        |(node, _): &(usize, &f32)| !s.lane_settings.collapsed().contains(&(*node as NodeId));
     let diameter = |lane: f32| {
         scene
             .lanes
@@ -187,7 +191,7 @@ mod tests {
     #[test]
     fn a_line_begins_at_the_cursor_or_in_the_past_and_never_in_the_future() {
         let mut s = default_session();
-        s.pause();
+        s.playback.pause();
         s.seek_time(60_000.0);
         let scene = lay_out(s.run(), s.index(), &s.diagram_view(800.0, 400.0), s.frame());
         let rings: Vec<Point> = cursor_rings(&s, &scene)

@@ -1,7 +1,7 @@
 //! Reorders lanes by dragging or with the keyboard.
 
+use crate::command::ViewCommand;
 use crate::session::Session;
-use crate::view_state::ViewCommand;
 use lightcone_diagram::scene::{Point, Scene};
 use lightcone_trace::NodeId;
 
@@ -34,7 +34,6 @@ mod tests {
     use super::*;
     use crate::command::move_lane_command;
     use crate::session::default_session;
-    use crate::view_state;
     use lightcone_diagram::lay_out;
 
     #[test]
@@ -45,7 +44,7 @@ mod tests {
         let before = scene(&s);
         // P1 between P2 and P3.
         let command = drop_command(&s, &before, 0, (20.0, before.lanes[1] + 3.0));
-        view_state::handle(&mut s, command);
+        s.handle_view_command(command);
         assert_eq!(s.lanes(), [1, 0, 2]);
         let after = scene(&s);
         assert_eq!(
@@ -54,13 +53,13 @@ mod tests {
         );
         // Dropping a lane in place changes nothing.
         let command = drop_command(&s, &after, 0, (20.0, after.lanes[0]));
-        view_state::handle(&mut s, command);
+        s.handle_view_command(command);
         assert_eq!(s.lanes(), [1, 0, 2]);
         let (command, disabled_reason) = move_lane_command(&s.lanes(), 0, false);
         assert_eq!(disabled_reason, None);
-        view_state::handle(&mut s, command);
+        s.handle_view_command(command);
         assert!(
-            s.view_state().lane_order.is_empty(),
+            s.lane_settings.order().is_empty(),
             "the order in which they are numbered is none"
         );
         let lanes = s.lanes();

@@ -35,17 +35,22 @@ pub fn fraction_to_px(extent: AxisExtent, fraction: f64) -> f32 {
 
 /// Converts a time to pixels; `None` on the logical axis, where messages cannot be dragged.
 pub fn time_to_px(s: &Session, extent: AxisExtent, us: f64) -> Option<f32> {
-    (s.axis() != Axis::Logical).then(|| fraction_to_px(extent, s.fraction_of_time(us)))
+    (s.viewport.axis() != Axis::Logical)
+        .then(|| fraction_to_px(extent, s.viewport.fraction_of_time(s.run(), s.index(), us)))
 }
 
 /// Converts pixels to microseconds.
 pub fn px_to_us(s: &Session, extent: AxisExtent, along: f32) -> f64 {
-    s.time_at_fraction(f64::from((along - extent.0) / extent.1.max(1.0)))
+    s.viewport.time_at_fraction(
+        s.run(),
+        s.index(),
+        f64::from((along - extent.0) / extent.1.max(1.0)),
+    )
 }
 
 /// The arrival time for a position, always after the cursor.
 pub fn arrival_time_at(s: &Session, extent: AxisExtent, along: f32) -> f64 {
-    px_to_us(s, extent, along).max(s.view_us() + MIN_ARRIVAL_DELAY_US)
+    px_to_us(s, extent, along).max(s.playback.view_us() + MIN_ARRIVAL_DELAY_US)
 }
 
 /// The draggable messages.
@@ -168,7 +173,9 @@ pub fn arrowhead_at(
 
 /// The action that sets a message's arrival time.
 pub fn retime_command(s: &Session, arrow: &InFlightArrow, arrive_us: f64) -> Command {
-    let delay_us = (arrive_us - s.view_us()).max(MIN_ARRIVAL_DELAY_US).round() as u64;
+    let delay_us = (arrive_us - s.playback.view_us())
+        .max(MIN_ARRIVAL_DELAY_US)
+        .round() as u64;
     let several = s
         .frame()
         .in_flight

@@ -1,9 +1,9 @@
 //! Plays a guide and tracks the user's progress.
 
 use super::{GuideResults, GuideSource, StepOutcome};
+use crate::command::ViewCommand;
 use crate::screen::RELATION_VIEW;
 use crate::session::{OpenQuestion, Session};
-use crate::view_state::{self, ViewCommand};
 use lightcone_engine::Run;
 use lightcone_guides::language::{Answer, Query, SeekTarget, StepCommand, simulate_to_end};
 use lightcone_guides::submission::Solution;
@@ -52,7 +52,7 @@ impl PlaybackTarget {
 
     /// Jumps to the goal.
     pub(crate) fn jump(self, session: &mut Session) {
-        session.pause();
+        session.playback.pause();
         session.seek_time(self.at_us as f64);
         if let Some(position) = self
             .position
@@ -62,7 +62,7 @@ impl PlaybackTarget {
             session.approach_during_question(self.at_us);
         }
         if self.select[0].is_some() {
-            session.set_selection(self.select);
+            session.selection.set_selected(self.select);
         }
     }
 
@@ -72,7 +72,7 @@ impl PlaybackTarget {
         session: &mut Session,
         animate: bool,
     ) -> Option<PlaybackTarget> {
-        if !animate || session.view_us() >= self.at_us as f64 {
+        if !animate || session.playback.view_us() >= self.at_us as f64 {
             self.jump(session);
             return None;
         }
@@ -236,7 +236,7 @@ impl GuidePlayer {
             last_load_step
         };
         session.leave_guide_step();
-        session.set_selection([None, None]);
+        session.selection.set_selected([None, None]);
         if self.expected_scenario.is_some() && step == self.current_step + 1 {
             self.mark_read();
         }
@@ -258,11 +258,17 @@ impl GuidePlayer {
             }
         }
         if step == 0 || first < step || !continues_playback {
-            session.follow_cursor();
+            session.viewport.follow_cursor();
         }
-        simulate_to_event(session, session.highlighted_events().iter().copied().max());
+        simulate_to_event(
+            session,
+            session.selection.highlighted().iter().copied().max(),
+        );
         self.prepare_question(session)?;
-        if let Some(start) = self.step_start.filter(|_| session.question().is_some()) {
+        if let Some(start) = self
+            .step_start
+            .filter(|_| session.question.open().is_some())
+        {
             start.jump(session);
         }
         self.expected_scenario = Some(session.run().scenario().clone());
@@ -294,14 +300,21 @@ impl GuidePlayer {
         self.go_to_step(&mut scratch, step, false)?;
         self.resume_program(session);
         if !self.has_deviated(session) {
-            session.set_guide_highlights(scratch.highlighted_events().to_vec());
-            simulate_to_event(session, session.highlighted_events().iter().copied().max());
-            session.set_question(scratch.question().cloned());
+            session
+                .selection
+                .set_highlighted(scratch.selection.highlighted().to_vec());
+            simulate_to_event(
+                session,
+                session.selection.highlighted().iter().copied().max(),
+            );
+            session.set_question(scratch.question.open().cloned());
             // A link may have only the time, which the answer shares with the question.
-            if scratch.question().is_some() && session.view_us() == scratch.view_us() {
+            if scratch.question.open().is_some()
+                && session.playback.view_us() == scratch.playback.view_us()
+            {
                 let position = Some(scratch.run().position());
                 PlaybackTarget {
-                    at_us: scratch.view_us() as u64,
+                    at_us: scratch.playback.view_us() as u64,
                     position,
                     select: [None; 2],
                 }
@@ -351,7 +364,7 @@ impl GuidePlayer {
                     .read_line(line)
                     .map_err(|e| e.to_string())?;
                 s.apply_action(action);
-                s.pause();
+                s.playback.pause();
                 return Ok(None);
             }
             StepCommand::Seek(seek_target) => {
@@ -371,7 +384,7 @@ impl GuidePlayer {
                 return PlaybackTarget::from_seek_target(seek_target, &simulate_to_end(s.run()))
                     .map(Some);
             }
-            StepCommand::Labels(labels) => s.set_clock_labels(*labels),
+            StepCommand::Labels(labels) => s.detail.set_clock_labels(*labels),
             StepCommand::Axis(axis) => s.set_axis(*axis),
             StepCommand::Hide(kind, hide) => {
                 let matching_kind = s
@@ -380,9 +393,10 @@ impl GuidePlayer {
                     .iter()
                     .copied()
                     .find(|k| *k == kind.as_str());
-                if let Some(kind) = matching_kind.filter(|k| s.hidden_kinds().contains(k) != *hide)
+                if let Some(kind) =
+                    matching_kind.filter(|k| s.detail.hidden_kinds().contains(k) != *hide)
                 {
-                    s.toggle_hidden(kind);
+                    s.detail.toggle_hidden(kind);
                 }
             }
             StepCommand::Fit => s.fit(),
@@ -399,7 +413,7 @@ impl GuidePlayer {
                     .iter()
                     .map(|e| e.require(&completed_run))
                     .collect::<Result<_, _>>()?;
-                s.set_guide_highlights(ringed);
+                s.selection.set_highlighted(ringed);
             }
             StepCommand::Choose(a, b) => {
                 let completed_run = simulate_to_end(s.run());
@@ -408,7 +422,7 @@ impl GuidePlayer {
                     b.as_ref().map(|b| b.require(&completed_run)).transpose()?,
                 ];
                 simulate_to_event(s, selected[0].max(selected[1]));
-                s.set_selection(selected);
+                s.selection.set_selected(selected);
             }
             StepCommand::Cut(events) => {
                 let cut = cut_after(events, &simulate_to_end(s.run()))?;
@@ -446,7 +460,8 @@ impl GuidePlayer {
         if !self.progress[self.current_step].status.is_resolved() {
             let trace = completed_run.trace();
             let circled = s
-                .highlighted_events()
+                .selection
+                .highlighted()
                 .iter()
                 .filter(|id| **id < trace.len());
             let points_at_explanation = self.highlighted_parts.contains(&"inspect")
@@ -549,7 +564,7 @@ impl GuidePlayer {
     /// Shows what the question hid, and plays to the events in question.
     fn reveal_answer(&self, s: &mut Session, animate: bool) -> Option<PlaybackTarget> {
         s.set_question(None);
-        simulate_to_event(s, s.highlighted_events().iter().copied().max());
+        simulate_to_event(s, s.selection.highlighted().iter().copied().max());
         let completed_run = simulate_to_end(s.run());
         let select = [
             self.question_events.first().copied(),
@@ -557,7 +572,7 @@ impl GuidePlayer {
         ];
         let last = self.question_events.iter().copied().max()?;
         if last < s.run().position() {
-            s.set_selection(select);
+            s.selection.set_selected(select);
             return None;
         }
         PlaybackTarget {
@@ -685,10 +700,10 @@ impl GuidePlayer {
             return false;
         };
         let mut next = paused_session(s, scenario);
-        next.set_clock_labels(s.clock_labels());
+        next.detail.set_clock_labels(s.detail.clock_labels());
         next.seek_event(events.saturating_sub(1));
         next.fit();
-        next.set_selection(
+        next.selection.set_selected(
             marks
                 .selected
                 .map(|id| id.filter(|id| *id < next.run().trace().len())),
@@ -754,8 +769,10 @@ impl GuidePlayer {
 /// A session paused at the start of a scenario.
 fn paused_session(previous: &Session, scenario: Scenario) -> Session {
     let mut session = Session::new(previous.labs(), scenario);
-    session.pause();
-    session.set_orientation(previous.view_state().orientation);
+    session.playback.pause();
+    session
+        .lane_settings
+        .set_orientation(previous.lane_settings.orientation());
     session
 }
 
@@ -774,13 +791,9 @@ fn simulate_to_event(s: &mut Session, event: Option<RecordId>) {
 }
 
 fn current_marks(s: &Session) -> DiagramSelection {
-    let handles = s
-        .view_state()
-        .cut_line()
-        .into_iter()
-        .flat_map(|line| line.handles);
+    let handles = s.cut.iter().flat_map(|cut| cut.line().handles);
     DiagramSelection {
-        selected: s.selected(),
+        selected: s.selection.selected(),
         cut: handles.map(|(_, bound)| bound).collect(),
     }
 }
@@ -790,7 +803,8 @@ fn draw_cut(s: &mut Session, cut: &[RecordId]) {
     let trace = s.run().trace();
     let handle = |bound: RecordId| {
         (
-            s.index().units(s.axis(), trace, bound.saturating_sub(1)),
+            s.index()
+                .units(s.viewport.axis(), trace, bound.saturating_sub(1)),
             bound,
         )
     };
@@ -799,7 +813,7 @@ fn draw_cut(s: &mut Session, cut: &[RecordId]) {
             .iter()
             .map(|bound| handle(trace.len().min(*bound)))
             .collect();
-        view_state::handle(s, ViewCommand::PlaceCut(handles));
+        s.handle_view_command(ViewCommand::PlaceCut(handles));
     }
 }
 

@@ -12,8 +12,7 @@ use lightcone_engine::explore::{
 use lightcone_engine::shrink::{DEFAULT_BUDGET, MinimisedRun, Pass, RunSize, Shrinker};
 use lightcone_export::ExportFormat;
 use lightcone_grading::{InputError, TestRunner};
-use lightcone_scenario::Labs;
-use lightcone_scenario::Scenario;
+use lightcone_scenario::{Labs, Scenario};
 
 const RECORDS_PER_STEP: u32 = 2_000;
 

@@ -3,8 +3,7 @@
 use super::*;
 use lightcone_engine::Run;
 use lightcone_engine::explore::{Condition, Fault};
-use lightcone_labs::BUILT_IN;
-use lightcone_labs::{self as labs, LABS};
+use lightcone_labs::{self as labs, BUILT_IN, LABS};
 
 /// Runs a job and returns its messages after a round trip through JSON.
 fn run_job(job: &str) -> Vec<WorkerMessage> {

@@ -6,9 +6,7 @@ use crate::command::Command;
 use crate::controllers::{branches, challenge, guide, history_check, imported, presentation};
 use crate::platform::CanvasId;
 use crate::screen::Section;
-use crate::session::Session;
-use crate::session::time_sliced::{RECORDS_MAX, SeekProgress};
-use crate::view_state;
+use crate::session::{RECORDS_MAX, SeekProgress, Session};
 use lightcone_base::format::with_thousands;
 use lightcone_diagram::lay_out;
 use lightcone_guides::glossary::Glossary;
@@ -32,10 +30,10 @@ impl Page {
         if self.store.read().is_load_test_running() {
             return self.on_load_test_frame(ms);
         }
-        if self.store.read().long_seek_progress().is_some() {
+        if self.store.read().playback.long_seek_target_us().is_some() {
             return self.on_long_seek_frame(ms);
         }
-        let playing = self.store.read().is_playing();
+        let playing = self.store.read().playback.is_playing();
         let seconds = self.throttle.take_elapsed_seconds(ms, playing);
         if playing {
             self.store.change(|s| s.tick(seconds));
@@ -49,7 +47,7 @@ impl Page {
         }
         let searching = self.continue_search() | self.continue_rebuild();
         let moved = self.paint_canvases();
-        let still_playing = self.store.read().is_playing();
+        let still_playing = self.store.read().playback.is_playing();
         if still_playing || searching || self.throttle.is_laying_out() {
             self.platform.request_frame();
         }
@@ -79,14 +77,12 @@ impl Page {
         let is_searching = self
             .store
             .read()
-            .view_state()
-            .search_state
+            .search
             .as_ref()
             .is_some_and(|f| f.is_searching());
         if is_searching {
-            self.store.change(|s| {
-                view_state::continue_search(s, || self.platform.now_ms() >= deadline_ms)
-            });
+            self.store
+                .change(|s| s.continue_search(|| self.platform.now_ms() >= deadline_ms));
         }
         is_searching
     }
@@ -104,7 +100,7 @@ impl Page {
                 .into_iter()
                 .find(|v| Some(v.id) == last)
         };
-        let first_effect = self.store.change(Session::take_effect_description);
+        let first_effect = self.store.change(|s| s.playback.take_effect_description());
         if let Some(v) = newest {
             let rule = self.store.read().lab().spec().plain_name(v.rule);
             // Only an embedded page may lack the section that has the details.
@@ -145,12 +141,12 @@ impl Page {
         }
         let zoom = self.zoom();
         let length = self.diagram_length();
-        if self.store.read().has_length_changed(length) {
+        if self.store.read().viewport.has_length_changed(length) {
             self.store.change(|s| s.set_diagram_length(length));
         }
         let has_guide = self.guide.player.is_some();
-        if self.store.read().has_guide() != has_guide {
-            self.store.change(|s| s.set_has_guide(has_guide));
+        if self.store.read().overview.has_guide() != has_guide {
+            self.store.change(|s| s.overview.set_has_guide(has_guide));
         }
         let is_reframed = self.store.read().needs_framing();
         if is_reframed {
@@ -162,9 +158,11 @@ impl Page {
             session.diagram_view((w / zoom) as f32, (h / zoom) as f32),
         );
         let mut scene = lay_out(session.run(), session.index(), &view, session.frame());
-        session.ring_upcoming_events(&mut scene, &view);
+        session
+            .question
+            .ring_upcoming_events(session.run(), session.index(), &mut scene, &view);
         branches::paint_compared_run(self, session, &mut scene, &view);
-        if !session.is_playing() {
+        if !session.playback.is_playing() {
             self.canvases.invalidate_diagram();
         }
         self.canvases.scene.set_scale(view.scale);

@@ -2,7 +2,7 @@
 
 use super::{Page, WorkerRole};
 use crate::branches::BranchCommand;
-use crate::command::{Command, LayoutCommand, MenuRequest, SessionCommand};
+use crate::command::{Command, LayoutCommand, MenuRequest, SessionCommand, ViewCommand};
 use crate::controllers::{
     actions, branches, challenge, documents, explore, export, guide, history_check, imported,
     load_test, log_viewer, memory_trace, open_files, program, script,
@@ -10,11 +10,10 @@ use crate::controllers::{
 use crate::cut_placement::toggle_cut_command;
 use crate::jobs::WorkerMessage;
 use crate::platform::Region;
+use crate::requests;
 use crate::screen::{ScreenCommand, Section, Sheet};
 use crate::script::ScriptCommand;
 use crate::session::{Session, StepEdit};
-use crate::view_state::ViewCommand;
-use crate::{requests, view_state};
 use lightcone_split::split_point;
 
 impl Page {
@@ -139,7 +138,7 @@ impl Page {
         if !matches!(command, ViewCommand::HoverCompared(_)) {
             self.dialogs.context_menu = None;
         }
-        self.store.change(|s| view_state::handle(s, command));
+        self.store.change(|s| s.handle_view_command(command));
         if selects {
             self.follow_selection_on_phone();
         }
@@ -147,7 +146,7 @@ impl Page {
 
     fn toggle_cut(&mut self) {
         let command = toggle_cut_command(&self.store.read(), &self.canvases.scene);
-        self.store.change(|s| view_state::handle(s, command));
+        self.store.change(|s| s.handle_view_command(command));
         self.platform.focus(Region::Diagram);
     }
 
@@ -161,7 +160,7 @@ impl Page {
 
     fn cancel_job(&mut self) {
         // During a long seek, the progress bar shows the seek and not the export.
-        if self.store.read().long_seek_progress().is_some() {
+        if self.store.read().playback.long_seek_target_us().is_some() {
             self.store.change(Session::cancel_long_seek);
         } else {
             self.export.cancel();
@@ -171,7 +170,7 @@ impl Page {
     fn set_context_menu(&mut self, menu: Option<MenuRequest>) {
         if menu.is_some() {
             self.store.change(|s| {
-                s.pause();
+                s.playback.pause();
                 s.pause_load_test();
             });
         }
@@ -183,7 +182,7 @@ impl Page {
         let why = Sheet::Section(Section::Why);
         let is_selected = match self.imported_file() {
             Some(file) => file.selected_position().is_some(),
-            None => self.store.read().selected()[0].is_some(),
+            None => self.store.read().selection.selected()[0].is_some(),
         };
         match self.screen.sheet {
             Sheet::Section(Section::Steps) | Sheet::Code | Sheet::Script => {}

@@ -6,7 +6,6 @@ use crate::guide::GuideCommand;
 use crate::parts::{self, Part};
 use crate::program::ProgramCommand;
 use crate::script::ScriptCommand;
-use crate::session::Session;
 
 const RETRY_BUTTON: (&str, Command) = ("Try again", Command::RetryDownload);
 
@@ -72,7 +71,7 @@ impl Page {
         };
         if matches!(&message, Message::Command(command) if parts::of_handler(command).is_none()) {
             // It must happen at the time that the user has chosen.
-            self.store.change(Session::pause);
+            self.store.change(|s| s.playback.pause());
         }
         self.downloads.waiting.push((missing, message));
         self.download(missing);

@@ -2,13 +2,12 @@
 
 use super::Page;
 use crate::branches::BranchCommand;
-use crate::command::{Command, LayoutCommand, SessionCommand};
+use crate::command::{Command, LayoutCommand, SessionCommand, ViewCommand};
 use crate::controllers::{branches, imported, presentation};
 use crate::imported::ImportedFile;
 use crate::panel_layout::MainArea;
 use crate::screen::ScreenCommand;
 use crate::script::ScriptCommand;
-use crate::view_state;
 
 /// A key press that no element has handled.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -66,7 +65,7 @@ impl Page {
             return Some(match self.dialogs.close_popup_command() {
                 Some(close) => close,
                 None if self.diagram_only => Command::DiagramOnly,
-                None if is_comparing && self.store.read().selected()[0].is_none() => {
+                None if is_comparing && self.store.read().selection.selected()[0].is_none() => {
                     Command::Branch(BranchCommand::Compare(None))
                 }
                 None => Command::Session(SessionCommand::Select(None)),
@@ -164,8 +163,8 @@ impl Page {
             "b" => Command::Branch(BranchCommand::ToggleCompareWithOriginal),
             "c" => Command::ToggleCut,
             "Delete" | "Backspace" => Command::Draw(self.store.read().delete_selected_command()?),
-            "r" => Command::View(view_state::ViewCommand::ToggleRoutine),
-            "o" => Command::View(view_state::ViewCommand::ToggleGap(None)),
+            "r" => Command::View(ViewCommand::ToggleRoutine),
+            "o" => Command::View(ViewCommand::ToggleGap(None)),
             "/" => Command::Screen(ScreenCommand::Search { open: true }),
             "`" | ":" => Command::Script(ScriptCommand::Show { open: true }),
             _ => return screen_shortcut(key),

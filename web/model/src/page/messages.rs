@@ -66,7 +66,7 @@ impl Page {
             }
             Message::HiddenTabTick => {
                 let session = self.store.read();
-                let is_running = session.is_playing() || session.is_load_test_running();
+                let is_running = session.playback.is_playing() || session.is_load_test_running();
                 drop(session);
                 if self.platform.is_tab_hidden() && is_running {
                     return self.on_animation_frame(self.platform.now_ms());
@@ -80,7 +80,8 @@ impl Page {
                 let width = self.diagram_length();
                 // The panes measure themselves when the store changes.
                 self.store.change(|s| {
-                    s.has_length_changed(width)
+                    s.viewport
+                        .has_length_changed(width)
                         .then(|| s.set_diagram_length(width))
                 });
             }

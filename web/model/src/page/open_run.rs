@@ -1,8 +1,7 @@
 //! Replaces the open run with a scenario, a new run or the same run with another setup.
 
-use super::recent_runs;
 use super::screen::load_saved_layout;
-use super::{Page, PageMode};
+use super::{Page, PageMode, recent_runs};
 use crate::branches::{BranchCommand, compare_settings};
 use crate::command::Command;
 use crate::controllers::{guide, program, script};
@@ -22,7 +21,9 @@ const UNDO_BUTTON: (&str, Command) = ("Undo", Command::Branch(BranchCommand::Und
 impl Page {
     /// Replaces the session. `undo_label` labels the undo step.
     pub(crate) fn replace_session(&mut self, mut session: Session, undo_label: String) {
-        session.set_orientation(self.store.read().view_state().orientation);
+        session
+            .lane_settings
+            .set_orientation(self.store.read().lane_settings.orientation());
         session.set_diagram_length(self.diagram_length());
         self.guide.clear_animation_goal();
         (self.on_start_screen, self.url.awaits_program) = (false, false);

@@ -9,8 +9,7 @@ use crate::session::Session;
 use crate::share_link::{Link, holds_run};
 use crate::storage::StorageArea;
 use lightcone_program::Edition;
-use lightcone_scenario::Labs;
-use lightcone_scenario::Scenario;
+use lightcone_scenario::{Labs, Scenario};
 use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh64::xxh64;
 

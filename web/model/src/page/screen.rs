@@ -2,7 +2,7 @@
 
 use super::{Page, PageMode};
 use crate::canvas_state::SceneRef;
-use crate::command::LayoutCommand;
+use crate::command::{LayoutCommand, ViewCommand};
 use crate::controllers::{imported, log_viewer};
 use crate::imported::ImportedScreen;
 use crate::log_viewer::LogCommand;
@@ -10,7 +10,6 @@ use crate::panel_layout::{MainArea, PanelLayout, PanelSlot};
 use crate::platform::Region;
 use crate::screen::{ScreenCommand, Section, Sheet, Tool};
 use crate::storage::{Storage, StorageArea};
-use crate::view_state::{self, ViewCommand};
 
 pub(super) const TOOL_STORAGE_KEY: &str = "lightcone.panels";
 
@@ -56,7 +55,7 @@ impl Page {
                     log_viewer::handle(self, LogCommand::Search(String::new()));
                 } else {
                     self.store
-                        .change(|s| view_state::handle(s, ViewCommand::Search(String::new())));
+                        .change(|s| s.handle_view_command(ViewCommand::Search(String::new())));
                 }
                 self.platform.focus(Region::Diagram);
             }

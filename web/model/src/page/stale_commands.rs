@@ -3,10 +3,9 @@
 //! Yew lets the browser handle input between rendering the root and its children. A click in that
 //! moment carries the previous run's ids.
 
-use crate::command::{Command, DrawnArrow, MenuTarget, SessionCommand};
+use crate::command::{Command, DrawnArrow, MenuTarget, SessionCommand, ViewCommand};
 use crate::script::{NameTarget, ScriptCommand};
 use crate::session::{DrawCommand, Session};
-use crate::view_state::ViewCommand;
 use lightcone_trace::{Action, MessageId, NodeId, RecordId};
 
 /// False if the command's handler would use an id or a name that the run lacks. Handlers that

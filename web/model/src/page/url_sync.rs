@@ -13,8 +13,7 @@ use crate::platform::{Guard, HistoryEntryId, Platform};
 use crate::session::{Session, UndoHistory, default_scenario, landing_session};
 use crate::share_link::{self, Link, LinkTarget, join_sentences};
 use crate::storage::StorageArea;
-use lightcone_scenario::Labs;
-use lightcone_scenario::Scenario;
+use lightcone_scenario::{Labs, Scenario};
 use lightcone_script as script;
 use lightcone_spec::BuiltinScenario;
 use std::cell::{Cell, RefCell};
@@ -131,7 +130,7 @@ impl Page {
                 .push(self.store.change(|s| PreviousEntry {
                     id: entry,
                     session: s.snapshot_for_storage(String::new()),
-                    undo_history: s.undo_history().clone(),
+                    undo_history: s.undo_history.clone(),
                 }));
         }
         if self.url.previous_entries.len() > ENTRIES_MAX {
@@ -191,12 +190,13 @@ impl Page {
             Some(Err(message)) => return self.notices.error(message),
             None => return,
         };
-        let orientation = session.view_state().orientation;
+        let orientation = session.lane_settings.orientation();
         self.replace_session(session, "open a link".into());
         self.find_among_recent_runs();
-        self.store.change(|s| s.set_orientation(orientation));
+        self.store
+            .change(|s| s.lane_settings.set_orientation(orientation));
         if let Some(history) = history {
-            self.store.change(|s| s.set_undo_history(history));
+            self.store.change(|s| s.undo_history = history);
         }
         // A notice may offer to undo something in the run that was left.
         self.notices.dismiss();
@@ -250,7 +250,7 @@ impl Page {
             return RunStorage::InLink;
         }
         let session = self.store.read();
-        let mut params = vec![("t", (session.view_us() as u64).to_string())];
+        let mut params = vec![("t", (session.playback.view_us() as u64).to_string())];
         let pairs = session.link_fields();
         params.extend(
             pairs

@@ -58,7 +58,7 @@ impl Page {
     pub fn puts_event_first(&self) -> bool {
         let s = self.store.read();
         s.has_script()
-            && s.selected()[0].is_some()
+            && s.selection.selected()[0].is_some()
             && s.lab().script_profile().rows.is_some()
             && !self.screen.has_expanded_section()
     }
@@ -183,13 +183,14 @@ impl Page {
 
     /// The progress of a long seek or export.
     pub fn progress(&self) -> Option<Progress> {
-        let Some((goal_us, now_us)) = self.store.read().long_seek_progress() else {
+        let Some(goal_us) = self.store.read().playback.long_seek_target_us() else {
             return self.export.progress();
         };
-        let text = format!("{} ms", with_thousands(now_us as u64 / 1000));
+        let now_us = self.store.read().run().now_us();
+        let text = format!("{} ms", with_thousands(now_us / 1000));
         Some(Progress {
             description: "Simulating",
-            done: now_us as u64,
+            done: now_us,
             total: goal_us as u64,
             text,
         })

@@ -1,12 +1,12 @@
 //! The handlers and variables of a program's run, computed when a view asks for them.
 
-use super::{RecordIdsCacheKey, Session};
+use super::RecordIdsCacheKey;
 use lightcone_engine::Run;
 use lightcone_program::NO_ERRORS;
 use lightcone_protocol::InterruptionKind;
 use lightcone_spec::RuleKind;
 use lightcone_trace::debugger::{Handler, Variable};
-use lightcone_trace::frame::Status;
+use lightcone_trace::frame::{Frame, Status};
 use lightcone_trace::{NodeId, RecordId, RecordKind};
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
@@ -32,7 +32,16 @@ pub struct ProcessVariables {
     pub is_at_fault: bool,
 }
 
-impl Session {
+/// Looks into a program's run at its cursor.
+pub struct Debugger<'a> {
+    pub(super) run: &'a Run,
+    pub(super) frame: &'a Frame,
+    pub(super) key: RecordIdsCacheKey,
+    pub(super) cache: &'a HandlerCache,
+    pub(super) is_playing: bool,
+}
+
+impl Debugger<'_> {
     /// The handler behind a record. For a violation, it is that of the offending event.
     pub fn handler(&self, id: RecordId) -> Option<Rc<Handler>> {
         // Tracing would compete with a slow handler for the interpreter.
@@ -40,7 +49,7 @@ impl Session {
             .run
             .interruption()
             .is_some_and(|stop| stop.kind != InterruptionKind::Yielded);
-        if self.program().is_none() || is_waiting {
+        if self.run.scenario().lab.spec().program.is_none() || is_waiting {
             return None;
         }
         let violation = self
@@ -49,11 +58,9 @@ impl Session {
             .into_iter()
             .find(|violation| violation.id == id);
         let id = violation.map_or(Some(id), |violation| violation.events.last().copied())?;
-        let (key, mut handlers) = (
-            Some(self.record_ids_cache_key()),
-            self.handlers.handlers.borrow_mut(),
-        );
-        if self.handlers.key.replace(key) != key || handlers.len() > CACHED_HANDLERS_MAX {
+        let key = Some(self.key);
+        let mut handlers = self.cache.handlers.borrow_mut();
+        if self.cache.key.replace(key) != key || handlers.len() > CACHED_HANDLERS_MAX {
             handlers.clear();
         }
         handlers
@@ -62,23 +69,12 @@ impl Session {
             .clone()
     }
 
-    /// The handler that the editor marks. At the end of an uneventful run, nobody has asked for
-    /// one.
-    pub fn debugged_handler(&self) -> Option<Rc<Handler>> {
-        let is_asked =
-            self.selection.inspected().is_some() || !self.is_at_end() || self.run.is_violated();
-        if !is_asked || self.is_playing() {
-            return None;
-        }
-        let is_outcome = self.selection.inspected().is_none() && self.is_at_end();
-        let faulty = self.faulty_handler().filter(|_| is_outcome);
-        faulty.or_else(|| self.handler(self.explained_event()?))
-    }
-
     /// The first handler before the cursor that raised an exception or violated a safety rule.
-    fn faulty_handler(&self) -> Option<Rc<Handler>> {
+    pub(super) fn faulty_handler(&self) -> Option<Rc<Handler>> {
         self.run.violations().iter().find_map(|violation| {
-            self.lab()
+            self.run
+                .scenario()
+                .lab
                 .spec()
                 .rule(violation.rule)
                 .filter(|rule| rule.sort == RuleKind::Safety)?;
@@ -100,10 +96,10 @@ impl Session {
         let latest = self
             .recent_records()
             .find(|id| !matches!(record(*id).kind, RecordKind::Violation | RecordKind::Drop));
-        let latest = latest.filter(|_| !self.is_playing());
+        let latest = latest.filter(|_| !self.is_playing);
         let faulty = self.faulty_handler();
         let column = |node: NodeId| {
-            let is_down = self.process_status(node.into()) == Status::Crashed;
+            let is_down = self.frame.processes[usize::from(node)].status == Status::Crashed;
             let event = match is_down {
                 true => self
                     .recent_records()
@@ -132,20 +128,5 @@ impl Session {
             }
         };
         (0..self.run.names().len() as NodeId).map(column).collect()
-    }
-
-    /// Selects the next event that runs a line, starting again from the beginning if necessary.
-    pub fn go_to_line(&mut self, line: u32) -> bool {
-        let Some(id) = self
-            .run
-            .next_event_on_line(line, self.run.position())
-            .or_else(|| self.run.next_event_on_line(line, 0))
-        else {
-            return false;
-        };
-        self.seek_event(id);
-        self.selection.selected = [Some(id), None];
-        self.selection.highlighted.clear();
-        true
     }
 }

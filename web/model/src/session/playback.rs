@@ -1,13 +1,21 @@
 //! The pace of playback, and where it rests and stops.
 
-use super::actions::FirstEffect;
-use super::{RECORDS_PER_FRAME, Session};
-use lightcone_protocol::InterruptionKind;
-use lightcone_spec::ClockLabels;
+use super::StoryStep;
+use super::effects::FirstEffect;
+use lightcone_diagram::AxisScale;
 use lightcone_trace::RecordId;
 
+/// Seconds in which a run on a linear axis should play.
+const TARGET_DURATION_S: f64 = 9.0;
+/// Seconds in which the cursor crosses a fitted axis, without its rests.
+const CROSSING_DURATION_S: f64 = 7.0;
+/// A run that scrolls through a narrow diagram would otherwise take too long.
+const CROSSING_PX_MIN: f64 = 600.0;
+/// Seconds of rest at a step.
+const REST_S: f64 = 1.0;
 /// Multiples of the normal pace. The last means "as fast as possible".
 pub const PACES: [f64; 8] = [0.1, 0.25, 0.5, 1.0, 2.0, 4.0, 10.0, f64::INFINITY];
+
 /// Simulated seconds per real second. The link key `p` is an index into these.
 pub(super) const SPEEDS: [f64; 11] = [
     0.01,
@@ -22,37 +30,37 @@ pub(super) const SPEEDS: [f64; 11] = [
     10.0,
     f64::INFINITY,
 ];
-/// Seconds in which a run on a linear axis should play.
-const TARGET_DURATION_S: f64 = 9.0;
-/// Seconds in which the cursor crosses a fitted axis, without its rests.
-const CROSSING_DURATION_S: f64 = 7.0;
-/// A run that scrolls through a narrow diagram would otherwise take too long.
-const CROSSING_PX_MIN: f64 = 600.0;
-/// Seconds of rest at a step.
-const REST_S: f64 = 1.0;
-/// Room on either side of the steps when playback ends, as a fraction of their distance.
-const STORY_MARGIN_FRACTION: f64 = 0.06;
+
+/// What lies ahead of playback.
+pub(super) struct Course<'a> {
+    pub until_us: f64,
+    /// When the last message in transit arrives.
+    pub last_arrival_us: Option<u64>,
+    pub steps: &'a [StoryStep],
+    /// The scale of a fitted axis, and its visible length in pixels.
+    pub fitted_axis: Option<(&'a AxisScale, f64)>,
+}
 
 #[derive(Default)]
-pub(super) struct Playback {
-    pub playing: bool,
+pub struct Playback {
+    playing: bool,
     /// A multiple of the normal pace.
-    pub pace: f64,
+    pace: f64,
     /// Simulated seconds per real second at the normal pace on a linear axis.
-    pub normal_speed: f64,
-    pub view_us: f64,
+    normal_speed: f64,
+    view_us: f64,
     /// Whether playback rests at steps. Guides and presentations have their own stops.
-    pub tells_story: bool,
+    tells_story: bool,
     /// The remaining rest, in seconds at the normal pace.
     rest_s: f64,
     /// A time and where on a fitted axis playback has got within it, since one instant can be wide.
-    pub axis_position: Option<(f64, f64)>,
+    axis_position: Option<(f64, f64)>,
     /// The last violation that stopped playback.
-    pub last_violation_stop: Option<RecordId>,
+    last_violation_stop: Option<RecordId>,
     /// The first effect of a script's action in the past. Playback stops there.
-    pub awaited_effect: Option<FirstEffect>,
+    awaited_effect: Option<FirstEffect>,
     /// Target in µs of a seek that takes several frames.
-    pub long_seek_target_us: Option<f64>,
+    long_seek_target_us: Option<f64>,
 }
 
 impl Playback {
@@ -97,81 +105,103 @@ impl Playback {
             .filter(|effect| self.view_us >= effect.at_us as f64)
     }
 
-    pub(super) fn take_effect_description(&mut self) -> Option<String> {
+    /// Describes the effect that playback has just stopped at. Returns it only once.
+    pub(crate) fn take_effect_description(&mut self) -> Option<String> {
         if self.playing || self.reached_effect().is_none() {
             return None;
         }
         self.awaited_effect.take().map(|effect| effect.description)
     }
-}
 
-impl Session {
-    /// Plays or pauses. At the end, plays the run again.
-    pub(crate) fn toggle_play(&mut self) {
-        self.playback.awaited_effect = None;
-        if self.playback.long_seek_target_us.is_some() {
-            return self.cancel_long_seek();
-        }
-        if self.playback.playing {
-            return self.pause();
-        }
-        if self.is_at_end() {
-            self.seek_time(0.0);
-            self.viewport.follows_cursor = true;
-            self.playback.last_violation_stop = None;
-        }
-        self.play_story();
+    pub fn is_playing(&self) -> bool {
+        self.playing
+    }
+
+    /// A multiple of the normal pace of playback.
+    pub fn pace(&self) -> f64 {
+        self.pace
+    }
+
+    pub fn view_us(&self) -> f64 {
+        self.view_us
+    }
+
+    pub fn pause(&mut self) {
+        self.playing = false;
+    }
+
+    /// Lets playback pass violations, because the presentation decides where to stop.
+    pub(crate) fn ignore_stops(&mut self) {
+        self.last_violation_stop = Some(RecordId::MAX);
+    }
+
+    pub(super) fn set_playing(&mut self, playing: bool) {
+        self.playing = playing;
+    }
+
+    pub(super) fn set_pace(&mut self, pace: f64) {
+        self.pace = pace;
+    }
+
+    pub(super) fn set_view_us(&mut self, view_us: f64) {
+        self.view_us = view_us;
+    }
+
+    pub(super) fn set_last_violation_stop(&mut self, last_violation_stop: Option<RecordId>) {
+        self.last_violation_stop = last_violation_stop;
+    }
+
+    pub(crate) fn long_seek_target_us(&self) -> Option<f64> {
+        self.long_seek_target_us
+    }
+
+    pub(super) fn set_long_seek_target_us(&mut self, long_seek_target_us: Option<f64>) {
+        self.long_seek_target_us = long_seek_target_us;
+    }
+
+    /// Sets the pace in simulated seconds per real second.
+    pub(super) fn set_speed(&mut self, speed: f64) {
+        self.pace = speed / self.normal_speed;
     }
 
     pub(super) fn play_story(&mut self) {
-        (
-            self.playback.playing,
-            self.playback.tells_story,
-            self.playback.rest_s,
-        ) = (true, true, 0.0);
-        // "Why?" follows the steps again.
-        self.selection.selected = [None; 2];
+        self.playing = true;
+        self.tells_story = true;
+        self.rest_s = 0.0;
     }
 
-    /// Advances playback by `seconds` of real time. Returns whether to repaint.
-    pub fn tick(&mut self, seconds: f64) -> bool {
-        if !self.playback.playing {
-            return false;
+    pub(super) fn play_without_rests(&mut self) {
+        self.playing = true;
+        self.tells_story = false;
+    }
+
+    /// Plays until an effect, if there is one.
+    pub(super) fn await_effect(&mut self, effect: Option<FirstEffect>) {
+        self.awaited_effect = effect;
+        if let Some(effect) = &mut self.awaited_effect {
+            effect.started_playback = !self.playing;
+            self.playing = true;
         }
-        match self.blocking_interruption() {
-            None | Some(InterruptionKind::Yielded) => {}
-            Some(InterruptionKind::Pending) => return false,
-            Some(InterruptionKind::NotStarted | InterruptionKind::Stopped) => {
-                self.playback.playing = false;
-                return true;
-            }
-        }
-        let (target_us, before) = (self.next_target_us(seconds), self.run.position());
-        let has_arrived = self.run.seek_time(target_us as u64, RECORDS_PER_FRAME)
-            && self.blocking_interruption() != Some(InterruptionKind::Yielded);
-        self.playback.view_us = if has_arrived {
-            target_us
-        } else {
-            self.run.now_us() as f64
-        };
-        if self.run.position() != before {
-            self.on_cursor_moved();
-            self.stop_at_violation();
-        }
-        self.stop_at_first_effect();
-        self.keep_cursor_in_view();
-        if self.is_at_end() {
-            self.playback.playing = false;
-            self.show_whole_story();
-        }
-        true
+    }
+
+    pub(super) fn take_awaited_effect(&mut self) -> Option<FirstEffect> {
+        self.awaited_effect.take()
+    }
+
+    /// Gives up the awaited effect and the long seek.
+    pub(super) fn forget_targets(&mut self) {
+        self.awaited_effect = None;
+        self.long_seek_target_us = None;
+    }
+
+    pub(super) fn forget_axis_position(&mut self) {
+        self.axis_position = None;
     }
 
     /// The time to play to after `seconds` of real time, without passing a step, a stop or the end.
-    fn next_target_us(&mut self, seconds: f64) -> f64 {
-        let (now_us, until_us) = (self.playback.view_us, self.run.scenario().until_us as f64);
+    pub(super) fn next_target_us(&mut self, seconds: f64, course: &Course) -> f64 {
+        let (now_us, until_us) = (self.view_us, course.until_us);
         let effect_us = self
-            .playback
             .awaited_effect
             .as_ref()
             .map_or(f64::MAX, |effect| effect.at_us as f64);
@@ -182,27 +212,25 @@ impl Session {
         }
         .min(effect_us)
         .max(now_us);
-        if self.playback.pace.is_infinite() {
-            let arrival_us =
-                super::last_significant_arrival_us(&self.run, &self.frame, &self.index)
-                    .unwrap_or(0);
+        if self.pace.is_infinite() {
+            let arrival_us = course.last_arrival_us.unwrap_or(0);
             return until_us.max(arrival_us as f64).min(limit_us).max(now_us);
         }
-        let rested_s = (seconds * self.playback.pace).min(self.playback.rest_s);
-        self.playback.rest_s -= rested_s;
-        let moving_s = seconds * self.playback.pace - rested_s;
+        let rested_s = (seconds * self.pace).min(self.rest_s);
+        self.rest_s -= rested_s;
+        let moving_s = seconds * self.pace - rested_s;
         if moving_s <= 0.0 {
             return now_us;
         }
-        let target_us = self.time_after(moving_s).min(limit_us);
-        let next_step_us = self
-            .steps()
+        let target_us = self.time_after(moving_s, course).min(limit_us);
+        let next_step_us = course
+            .steps
             .iter()
             .map(|step| step.at_us as f64)
             .find(|at_us| *at_us > now_us);
-        match next_step_us.filter(|at_us| *at_us <= target_us && self.playback.tells_story) {
+        match next_step_us.filter(|at_us| *at_us <= target_us && self.tells_story) {
             Some(at_us) => {
-                self.playback.rest_s = REST_S;
+                self.rest_s = REST_S;
                 at_us
             }
             None => target_us,
@@ -211,100 +239,23 @@ impl Session {
 
     /// On a fitted axis the cursor moves evenly through the picture, so silences pass quickly and
     /// busy parts slowly.
-    fn time_after(&mut self, seconds: f64) -> f64 {
-        let now_us = self.playback.view_us;
-        let linear_us = now_us + seconds * self.playback.normal_speed * 1e6;
-        let Some((scale, axis_px)) = self.viewport.scale().zip(self.axis_px()) else {
+    fn time_after(&mut self, seconds: f64, course: &Course) -> f64 {
+        let now_us = self.view_us;
+        let linear_us = now_us + seconds * self.normal_speed * 1e6;
+        let Some((scale, axis_px)) = course.fitted_axis else {
             return linear_us;
         };
         let resumed = self
-            .playback
             .axis_position
             .filter(|(us, _)| *us == now_us)
             .map(|(_, px)| px);
         let from_px = resumed.unwrap_or_else(|| scale.px_at_time(now_us));
         if from_px >= scale.length() {
-            return linear_us.max(self.run.scenario().until_us as f64);
+            return linear_us.max(course.until_us);
         }
         let px = from_px + seconds * axis_px.max(CROSSING_PX_MIN) / CROSSING_DURATION_S;
         let target_us = scale.time_at(px).max(now_us);
-        self.playback.axis_position = Some((target_us, px));
+        self.axis_position = Some((target_us, px));
         target_us
-    }
-
-    /// Shows the steps, or those since the user's change, if the first has scrolled away.
-    /// Clocks are never squeezed out for this.
-    pub(super) fn show_whole_story(&mut self) {
-        let has_clocks = self.detail_level.clock_labels != ClockLabels::None;
-        let earlier = self
-            .steps()
-            .partition_point(|step| Some(step.event.id) < self.overview.latest_action);
-        let steps = &self.steps()[earlier..];
-        let (Some(scale), Some(first), Some(last)) =
-            (self.viewport.scale(), steps.first(), steps.last())
-        else {
-            return;
-        };
-        let [from, to] = [first, last].map(|step| scale.px_at_time(step.at_us as f64));
-        if self.viewport.follows_cursor
-            && !has_clocks
-            && !scale.is_overview()
-            && self.viewport.fraction_of_px(from) < 0.0
-        {
-            let span = (to - from) * (1.0 + 2.0 * STORY_MARGIN_FRACTION);
-            let span =
-                span.max(self.viewport.px_at_fraction(1.0) - self.viewport.px_at_fraction(0.0));
-            let start = (from - span * STORY_MARGIN_FRACTION)
-                .min(scale.length() - span)
-                .max(0.0);
-            self.viewport.window = (
-                scale.units(start),
-                scale.units((start + span).min(scale.length())),
-            );
-        }
-    }
-
-    pub(super) fn stop_at_violation(&mut self) {
-        let Some(first) = self
-            .run
-            .violations()
-            .into_iter()
-            .find(|v| self.playback.should_stop_at(v.id))
-        else {
-            return;
-        };
-        self.playback.last_violation_stop = Some(first.id);
-        self.run.seek(first.id + 1);
-        self.playback.view_us = self.run.now_us() as f64;
-        self.playback.playing = false;
-        self.selection.selected = [first.events.last().copied(), None];
-        self.on_cursor_moved();
-    }
-
-    /// Pauses at the start or the end.
-    pub(super) fn seek_edge(&mut self, end: bool) {
-        (self.playback.playing, self.viewport.follows_cursor) = (false, true);
-        self.start_long_seek(if end { self.end_us() } else { 0.0 });
-        if end {
-            self.show_whole_story();
-        }
-    }
-
-    /// Where a time lies on the time slider, from 0 to 1. The slider is spaced like a fitted axis.
-    pub fn slider_fraction(&self, us: f64) -> f64 {
-        match self.slider_scale() {
-            _ if us >= self.end_us() => 1.0,
-            Some(scale) if us > 0.0 => scale.px_at_time(us) / scale.px_at_time(self.end_us()),
-            _ => us / self.end_us(),
-        }
-    }
-
-    pub fn time_at_slider_fraction(&self, fraction: f64) -> f64 {
-        match self.slider_scale() {
-            Some(scale) if 0.0 < fraction && fraction < 1.0 => scale
-                .time_at(fraction * scale.px_at_time(self.end_us()))
-                .min(self.end_us()),
-            _ => fraction.clamp(0.0, 1.0) * self.end_us(),
-        }
     }
 }

@@ -1,7 +1,6 @@
 //! Where a presentation stops: at the run's steps.
 
-use super::Session;
-use super::moments::LOOKAHEAD_RECORDS_MAX;
+use super::{Session, completed_run};
 use lightcone_diagram::{DiagramIndex, ResolvedSteps};
 use lightcone_engine::Run;
 use lightcone_engine::story::Story;
@@ -18,7 +17,7 @@ pub struct PresentationPlan {
 
 impl PresentationPlan {
     pub fn from_session(s: &Session) -> PresentationPlan {
-        let run = s.completed_run();
+        let run = completed_run(&s.run);
         let (index, story, trace) = (DiagramIndex::of(&run), Story::of(&run), run.trace());
         let steps = ResolvedSteps::with_story(&run, &story);
         let mut idle = index.idle_lanes(trace, 0..trace.len());
@@ -67,107 +66,5 @@ impl PresentationPlan {
             .iter()
             .copied()
             .rfind(|id| (self.run.trace().count_until(0)..end).contains(id))
-    }
-}
-
-impl Session {
-    /// A run that would play by itself waits at its start instead. One opened at a given time stays
-    /// there.
-    pub(crate) fn wait_at_start(&mut self) {
-        if self.playback.playing {
-            self.pause_at(0.0);
-        }
-    }
-
-    /// A copy of the run with the cursor after the last record simulated so far.
-    pub(crate) fn run_at_latest_record(&self) -> Run {
-        let mut run = self.run.fork();
-        run.seek(run.trace().len());
-        run
-    }
-
-    /// A copy of the run that is simulated to its end, or for another [`LOOKAHEAD_RECORDS_MAX`]
-    /// records.
-    pub(crate) fn completed_run(&self) -> Run {
-        let mut run = self.run_at_latest_record();
-        run.seek_time(
-            run.scenario().until_us.max(run.now_us()),
-            LOOKAHEAD_RECORDS_MAX,
-        );
-        run
-    }
-
-    /// Lets playback pass violations, because the presentation decides where to stop.
-    pub(crate) fn ignore_stops(&mut self) {
-        self.playback.last_violation_stop = Some(RecordId::MAX);
-    }
-
-    /// Makes the violations after the cursor stop playback again.
-    pub(crate) fn restore_stops(&mut self) {
-        self.playback.last_violation_stop = self.frame.event;
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::guide::PlaybackTarget;
-    use lightcone_labs as labs;
-    use lightcone_labs::BUILT_IN;
-
-    #[test]
-    fn a_presentation_without_steps_goes_back_from_a_violation() {
-        let builtin = labs::LABS[0]
-            .spec()
-            .scenario("broken-no-merge")
-            .expect("the lab and scenario are built in");
-        let mut scenario = labs::parse(&builtin.json()).expect("built-in scenarios parse");
-        scenario.title.clear();
-        let mut s = Session::new(BUILT_IN, scenario);
-        let plan = PresentationPlan::from_session(&s);
-        s.go_to_violation(false);
-        assert_eq!(plan.current_stop(&s), Some(plan.run.violations()[0].id));
-        PlaybackTarget::after_event(
-            &plan.run,
-            plan.previous_stop(&s).expect("a message was sent"),
-        )
-        .jump(&mut s);
-        assert!(!s.run().is_violated());
-    }
-
-    #[test]
-    fn a_presentation_plays_from_step_to_step_past_other_violations() {
-        let builtin = labs::find("raft-lock")
-            .and_then(|lab| lab.spec().scenario("broken-joint"))
-            .expect("the lab and scenario are built in");
-        let mut s = Session::new(
-            BUILT_IN,
-            labs::parse(&builtin.json()).expect("built-in scenarios parse"),
-        );
-        let (plan, mut stops) = (PresentationPlan::from_session(&s), Vec::new());
-        while let Some(id) = plan.next_stop(&s) {
-            s.ignore_stops();
-            let target = PlaybackTarget::after_event(&plan.run, id)
-                .play_or_jump(&mut s, true)
-                .expect("the step is ahead");
-            while s.view_us() < target.at_us as f64 {
-                assert!(s.tick(0.1), "playback stopped before event {id}");
-            }
-            target.jump(&mut s);
-            assert!(plan.is_up_to_date(&s) && plan.current_stop(&s) == Some(id));
-            assert_eq!(plan.previous_stop(&s), stops.last().copied());
-            stops.push(id);
-        }
-        assert_eq!(stops.len(), 3);
-        s.apply_action_json(r#"{"crash":{"node":"S2"}}"#)
-            .expect("the action is valid");
-        assert!(
-            !plan.is_up_to_date(&s)
-                && PresentationPlan::from_session(&s)
-                    .steps
-                    .events
-                    .iter()
-                    .all(|event| event.is_automatic())
-        );
     }
 }

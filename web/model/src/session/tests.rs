@@ -1,10 +1,21 @@
 //! The session without a browser.
 
-use super::*;
+mod actions;
+mod branching;
+mod drawing;
+mod moments;
+mod presentation;
+mod program;
+mod story;
+mod time_sliced;
+mod view;
+mod view_settings;
+
+use super::{Session, default_session};
 use lightcone_labs as labs;
-use lightcone_labs::BUILT_IN;
-use lightcone_labs::LABS;
+use lightcone_labs::{BUILT_IN, LABS};
 use lightcone_trace::frame::ProcessFrame;
+use lightcone_trace::{Action, RecordKind};
 
 #[test]
 fn playing_reaches_the_end_and_stops_there() {
@@ -12,9 +23,9 @@ fn playing_reaches_the_end_and_stops_there() {
     for _ in 0..100_000 {
         session.tick(0.016);
     }
-    assert!(!session.playback.playing && session.is_at_end());
+    assert!(!session.playback.is_playing() && session.is_at_end());
     assert_eq!(
-        session.playback.view_us,
+        session.playback.view_us(),
         session.run.scenario().until_us as f64
     );
 }
@@ -28,11 +39,11 @@ fn an_action_at_the_end_plays_until_it_has_an_effect() {
             labs::parse(&spec.scenarios[0].json()).expect("a scenario"),
         );
         session.seek_time(session.end_us());
-        session.playback.playing = false;
+        session.playback.pause();
         session
             .apply_action_json(action)
             .expect("the action is valid");
-        while session.playback.playing {
+        while session.playback.is_playing() {
             session.tick(0.016);
         }
         session
@@ -51,7 +62,7 @@ fn an_action_at_the_end_plays_until_it_has_an_effect() {
         count_kind(RecordKind::Reply),
         count_kind(RecordKind::Request),
         "the read is answered at {}",
-        caches.playback.view_us
+        caches.playback.view_us()
     );
     let cluster = play_after_action("raft-lock", r#"{"crash":{"node":"S2"}}"#);
     let leads = |process: &ProcessFrame| {
@@ -63,7 +74,7 @@ fn an_action_at_the_end_plays_until_it_has_an_effect() {
     assert!(
         cluster.frame.processes.iter().any(leads),
         "somebody else leads: {:?}",
-        cluster.playback.view_us
+        cluster.playback.view_us()
     );
 }
 
@@ -93,13 +104,13 @@ fn playback_stops_at_the_first_violation() {
         .scenario(spec.switches[0].scenario)
         .expect("the lab and scenario are built in");
     let mut session = Session::new(BUILT_IN, labs::parse(&broken.json()).expect("a scenario"));
-    while session.playback.playing {
+    while session.playback.is_playing() {
         session.tick(0.016);
     }
     let violation = session.run.violations().remove(0);
     assert_eq!(session.run.position(), violation.id + 1);
     assert_eq!(
-        session.selection.selected[0],
+        session.selection.selected()[0],
         violation.events.last().copied()
     );
 }

@@ -145,7 +145,7 @@ fn every_built_in_scenario_round_trips_through_a_link() {
 
 /// The link that the page would write.
 fn link_to(s: &Session) -> String {
-    let mut extra_fields = vec![("t", (s.view_us() as u64).to_string())];
+    let mut extra_fields = vec![("t", (s.playback.view_us() as u64).to_string())];
     let pairs = s.link_fields();
     extra_fields.extend(
         pairs
@@ -164,7 +164,7 @@ fn a_link_to_every_built_in_scenario_opens_the_same_run_and_the_same_picture() {
     for lab in labs::LABS {
         for builtin in lab.spec().scenarios {
             let mut s = Session::new(BUILT_IN, labs::parse(&builtin.json()).expect("a scenario"));
-            s.pause();
+            s.playback.pause();
             s.seek_time(s.scenario().until_us as f64 * 0.7);
             // The whole run at phone width.
             s.set_diagram_length(380.0);
@@ -211,7 +211,10 @@ fn a_link_leads_to_a_moment_hours_after_the_beginning() {
         &write_fragment("vector-clocks", late, &[("t", "5000000000".into())]),
     );
     let (s, warning) = Session::from_link(BUILT_IN, labs::parse(late).expect("a scenario"), &link);
-    assert_eq!((s.view_us(), s.is_playing(), warning), (5e9, false, None));
+    assert_eq!(
+        (s.playback.view_us(), s.playback.is_playing(), warning),
+        (5e9, false, None)
+    );
 }
 
 #[test]

@@ -66,11 +66,11 @@ fn escape_clears_the_selection_before_it_closes_a_comparison() {
     tab.run(Command::Branch(BranchCommand::GoToFirstDifference));
     assert_eq!(shown_ms(&tab), 60.0);
     assert_eq!(
-        tab.session().selected()[0],
+        tab.session().selection.selected()[0],
         Some(record_id(&records(&tab, "crash")[0]))
     );
     tab.press("Escape");
-    assert_eq!(tab.session().selected(), [None; 2]);
+    assert_eq!(tab.session().selection.selected(), [None; 2]);
     assert_eq!(
         tab.session().compared_names().unwrap(),
         [CRASH_BRANCH, "main"]

@@ -117,7 +117,7 @@ fn a_message_that_has_arrived_is_dropped_in_a_new_branch() {
             .name
             .starts_with("drop message \"m1\"")
     );
-    assert!(tab.session().is_playing());
+    assert!(tab.session().playback.is_playing());
     tab.go_to_end();
     assert!(!has_arrived(&tab));
 
@@ -153,7 +153,7 @@ fn a_scenario_saved_with_a_fixed_key_is_still_the_built_in_one() {
     let mut saved = Tab::at_start("mesi", "all-states").scenario();
     saved["setup"]["show"] = json!("user_1");
     assert_eq!(
-        Tab::with_scenario(&saved).session().builtin_id(),
+        Tab::with_scenario(&saved).session().tree().builtin_id,
         Some("all-states")
     );
 }

@@ -4,9 +4,8 @@ use crate::browser::{Browser, Device};
 use crate::helpers::{events, fields, locate, pause_at_ms, textbook};
 use crate::tab::Tab;
 use lightcone_core::diagram::Orientation;
-use lightcone_model::command::Command;
+use lightcone_model::command::{Command, ViewCommand};
 use lightcone_model::platform::Platform;
-use lightcone_model::view_state::ViewCommand;
 use serde_json::json;
 
 /// The fragment, once the page has written it.
@@ -20,14 +19,12 @@ fn address(tab: &mut Tab) -> String {
 fn match_count(tab: &mut Tab) -> usize {
     tab.wait_until(|tab| {
         tab.session()
-            .view_state()
-            .search_state
+            .search
             .as_ref()
             .is_some_and(|search| search.done)
     });
     tab.session()
-        .view_state()
-        .search_state
+        .search
         .as_ref()
         .expect("a search")
         .search
@@ -119,7 +116,7 @@ fn keys_zoom_around_the_cursor_without_changing_the_time() {
     pause_at_ms(&mut tab, 60);
     let cursor = tab.session().cursor_fraction();
     let run_width = |tab: &Tab| {
-        tab.session().fraction_of_time(150_000.0) - tab.session().fraction_of_time(30_000.0)
+        tab.session().viewport.fraction_of_time(tab.session().run(), tab.session().index(), 150_000.0) - tab.session().viewport.fraction_of_time(tab.session().run(), tab.session().index(), 30_000.0)
     };
     for (key, factor) in [("+", 1.25), ("+", 1.25), ("=", 1.25), ("-", 0.8)] {
         let before = run_width(&tab);
@@ -129,7 +126,7 @@ fn keys_zoom_around_the_cursor_without_changing_the_time() {
             (tab.session().cursor_fraction() - cursor).abs() < 0.001,
             "{key}"
         );
-        assert_eq!(tab.session().view_us(), 60_000.0);
+        assert_eq!(tab.session().playback.view_us(), 60_000.0);
     }
 }
 
@@ -137,7 +134,7 @@ fn keys_zoom_around_the_cursor_without_changing_the_time() {
 fn keys_pan_follow_the_cursor_and_fit_the_run() {
     let mut tab = textbook();
     pause_at_ms(&mut tab, 60);
-    let whole = tab.session().window();
+    let whole = tab.session().viewport.window();
     tab.press("+");
     for (key, shift) in [("Shift+ArrowRight", -0.1), ("Shift+ArrowLeft", 0.1)] {
         let before = tab.session().cursor_fraction();
@@ -147,14 +144,14 @@ fn keys_pan_follow_the_cursor_and_fit_the_run() {
             "{key}"
         );
     }
-    assert!(tab.session().is_zoomed());
+    assert!(tab.session().viewport.is_zoomed());
     tab.press("f");
-    assert!(!tab.session().is_zoomed());
-    assert_ne!(tab.session().window(), whole);
+    assert!(!tab.session().viewport.is_zoomed());
+    assert_ne!(tab.session().viewport.window(), whole);
     tab.press("+");
     tab.press("0");
     assert_eq!(
-        (tab.session().is_zoomed(), tab.session().window()),
+        (tab.session().viewport.is_zoomed(), tab.session().viewport.window()),
         (false, whole)
     );
 }
@@ -184,7 +181,7 @@ fn a_collapsed_lane_shows_only_the_events_of_steps() {
     tab.run(Command::View(ViewCommand::ToggleLane(0)));
     for id in events(&tab) {
         let is_collapsed = tab.session().run().trace().record(id).node == 0;
-        let is_step = tab.session().steps().iter().any(|step| step.event.id == id);
+        let is_step = tab.session().story.steps().iter().any(|step| step.event.id == id);
         assert_eq!(
             locate(&tab, id).is_some(),
             !is_collapsed || is_step,
@@ -232,7 +229,7 @@ fn a_link_restores_the_direction_the_collapsed_lanes_and_the_search() {
     assert!(address(&mut tab).contains("&d=down&c=2&q=kind:send \"m1\""));
     let mut recipient = Tab::open(&tab.browser.current_url());
     assert_eq!(recipient.scene().orientation, Orientation::Down);
-    assert_eq!(recipient.session().view_state().collapsed, [1]);
+    assert_eq!(recipient.session().lane_settings.collapsed(), [1]);
     assert_eq!(match_count(&mut recipient), 1);
 }
 
@@ -264,7 +261,7 @@ fn a_link_with_the_logical_axis_fills_the_width() {
         let mut tab = Tab::open(link);
         tab.go_to_end();
         let session = tab.session();
-        let (start, end) = (session.fraction_of_time(0.0), session.cursor_fraction());
+        let (start, end) = (session.viewport.fraction_of_time(session.run(), session.index(), 0.0), session.cursor_fraction());
         assert!(
             (0.0..0.2).contains(&start) && (0.8..=1.0).contains(&end),
             "{link}: from {start} to {end}"

@@ -71,7 +71,7 @@ fn long_lists_count_what_they_leave_out() {
 fn a_question_about_a_relation_hides_the_lists() {
     let tab = Tab::open("#guide=vector-clocks.5");
     assert!(
-        tab.session().hides_explanations()
+        tab.session().question.hides_explanations()
             && event_facts(&tab.session(), events(&tab)[0]).is_none()
     );
 }

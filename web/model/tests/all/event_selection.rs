@@ -24,11 +24,11 @@ fn selecting_moves_time_backwards_and_forwards_and_pauses() {
         select(&mut tab, id);
         let session = tab.session();
         assert_eq!(
-            (session.frame().event, session.is_playing()),
+            (session.frame().event, session.playback.is_playing()),
             (Some(id), false)
         );
         assert_eq!(
-            session.view_us(),
+            session.playback.view_us(),
             session.run().trace().record(id).at_us as f64
         );
     }
@@ -41,10 +41,10 @@ fn an_event_stays_selected_until_escape() {
     select(&mut tab, first);
     select(&mut tab, first);
     tab.go_to_end();
-    assert_eq!(tab.session().selected(), [Some(first), None]);
+    assert_eq!(tab.session().selection.selected(), [Some(first), None]);
     assert_ne!(*tab.scene(), plain);
     tab.press("Escape");
-    assert_eq!(tab.session().selected(), [None, None]);
+    assert_eq!(tab.session().selection.selected(), [None, None]);
     assert_eq!(*tab.scene(), plain);
 }
 
@@ -55,12 +55,12 @@ fn n_and_p_go_from_event_to_event_and_shift_selects_a_second() {
     select(&mut tab, all[2]);
     for (key, index) in [("n", 3), ("n", 4), ("p", 3)] {
         tab.press(key);
-        assert_eq!(tab.session().selected(), [Some(all[index]), None], "{key}");
+        assert_eq!(tab.session().selection.selected(), [Some(all[index]), None], "{key}");
     }
     for (key, index) in [("Shift+N", 4), ("Shift+P", 2)] {
         tab.press(key);
         assert_eq!(
-            tab.session().selected(),
+            tab.session().selection.selected(),
             [Some(all[3]), Some(all[index])],
             "{key}"
         );
@@ -81,7 +81,7 @@ fn the_relation_of_each_pair_matches_the_timestamps() {
                 (_, true) => Relation::After,
                 _ => Relation::Concurrent,
             };
-            assert_eq!(tab.session().selected_relation(), Some((a, b, expected)));
+            assert_eq!(tab.session().selection.relation(tab.session().run()), Some((a, b, expected)));
             assert_eq!(tab.session().frame().event, Some(a));
         }
     }

@@ -3,9 +3,8 @@
 use crate::tab::Tab;
 use lightcone_core::diagram::theme::Theme;
 use lightcone_core::export::ExportFormat;
-use lightcone_model::command::{Command, SessionCommand};
+use lightcone_model::command::{Command, SessionCommand, ViewCommand};
 use lightcone_model::export::{ExportCommand, ExportOptions, ExportRange, QuickExport};
-use lightcone_model::view_state::ViewCommand;
 use serde_json::{Value, json};
 
 /// A run that differs from every built-in scenario.

@@ -79,7 +79,7 @@ fn complete_guide(name: &str) -> Vec<String> {
                 tab.session().run().position(),
                 "{context}: shows the future"
             );
-            assert!(tab.session().hides_explanations(), "{context}");
+            assert!(tab.session().question.hides_explanations(), "{context}");
             tab.run(Command::Guide(GuideCommand::Answer(answer.correct_input())));
             assert_eq!(
                 player(&tab).progress[step].status,
@@ -192,7 +192,7 @@ fn a_guide_circles_events_until_it_is_closed() {
 #[test]
 fn the_user_can_return_to_the_guide_after_exploring() {
     let mut tab = Tab::open("#guide=vector-clocks.4");
-    let state = |tab: &Tab| (tab.hash(), tab.session().view_us());
+    let state = |tab: &Tab| (tab.hash(), tab.session().playback.view_us());
     let before = state(&tab);
     let other_lab = labs::find("total-order").expect("the lab exists").spec();
     for detour in [

@@ -34,7 +34,7 @@ pub(crate) fn choose_scenario(tab: &mut Tab, lab: &str, scenario: &'static str) 
 }
 
 pub(crate) fn shown_ms(tab: &Tab) -> f64 {
-    tab.session().view_us() / 1000.0
+    tab.session().playback.view_us() / 1000.0
 }
 
 pub(crate) fn records(tab: &Tab, kind: &str) -> Vec<Value> {
@@ -90,7 +90,7 @@ pub(crate) fn empty_run() -> Tab {
 }
 
 pub(crate) fn pause_at_ms(tab: &mut Tab, ms: impl Into<f64>) {
-    if tab.session().is_playing() {
+    if tab.session().playback.is_playing() {
         tab.run(Command::Session(SessionCommand::TogglePlay));
     }
     tab.run(Command::Session(SessionCommand::Seek(ms.into() * 1000.0)));

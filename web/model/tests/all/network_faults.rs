@@ -78,7 +78,7 @@ fn at_the_end_a_network_setting_replays_the_run_as_a_branch() {
         let original = tab.hash();
         tab.run(Command::SetNetwork(change, name.into()));
         assert_eq!(
-            (tab.session().view_us(), tab.session().is_playing()),
+            (tab.session().playback.view_us(), tab.session().playback.is_playing()),
             (0.0, true)
         );
         let effect = format!("No message was left to send, so the run plays again with {name}.");
@@ -108,7 +108,7 @@ fn in_the_middle_a_network_setting_applies_from_then_on() {
         pause_at_ms(&mut tab, 60);
         let before = tab.trace();
         tab.run(Command::SetNetwork(change, "a worse network".into()));
-        assert_eq!(tab.session().view_us(), 60_000.0);
+        assert_eq!(tab.session().playback.view_us(), 60_000.0);
         tab.go_to_end();
         assert_eq!(tab.trace()[..before.len()], before);
         assert_eq!(fields(&tab, "network", "at_us"), [60_000]);
@@ -186,7 +186,7 @@ fn isolating_the_leader_plays_beyond_the_scenarios_end_to_a_new_leader() {
     tab.run(Command::Session(SessionCommand::SetPace(f64::INFINITY)));
     choose(&mut tab, partition_options, "Isolate leader");
     tab.wait_until_paused();
-    assert!(tab.session().is_at_end() && tab.session().view_us() > 900_000.0);
+    assert!(tab.session().is_at_end() && tab.session().playback.view_us() > 900_000.0);
     assert_eq!(leaders(&tab).iter().filter(|name| *name != "S2").count(), 1);
 }
 

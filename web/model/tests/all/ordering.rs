@@ -222,7 +222,7 @@ fn clearing_all_faults_delivers_held_back_messages() {
     tab.run(Command::Session(SessionCommand::Settle));
     tab.wait_ms(500.0);
     assert_eq!(records(&tab, "deliver").len(), 3);
-    assert!(tab.session().view_us() > 150_000.0);
+    assert!(tab.session().playback.view_us() > 150_000.0);
 }
 
 #[test]

@@ -4,11 +4,10 @@ use crate::helpers::locate;
 use crate::tab::Tab;
 use lightcone_core::diagram::scene::Shape;
 use lightcone_core::labs::LABS;
-use lightcone_model::command::{Command, SessionCommand};
+use lightcone_model::command::{Command, SessionCommand, ViewCommand};
 use lightcone_model::export::{ExportOptions, lay_out_picture};
 use lightcone_model::requests::options_by_node;
 use lightcone_model::session::StepEdit;
-use lightcone_model::view_state::ViewCommand;
 
 fn after_five_actions() -> Tab {
     let mut tab = Tab::at_end("raft-lock", "intro");
@@ -28,8 +27,7 @@ fn after_five_actions() -> Tab {
 /// The title, the steps and the subtitle.
 fn story(tab: &Tab) -> Vec<String> {
     let session = tab.session();
-    let steps = session
-        .steps()
+    let steps = session.story.steps()
         .iter()
         .map(|step| step.event.step.says.clone());
     [session.title()]
@@ -108,7 +106,7 @@ fn a_step_opens_from_the_list_its_bar_its_heading_and_the_keyboard() {
     };
     let slider = |tab: &Tab| tab.session().slider_fraction(500_000.0);
     let fraction = slider(&tab);
-    assert!(tab.session().is_overview() && !is_open(&tab));
+    assert!(tab.session().viewport.is_overview() && !is_open(&tab));
 
     let bar = locate(&tab, first_request).expect("a closed event is at its bar");
     let deciding = tab.scene().event_at(bar);
@@ -134,8 +132,8 @@ fn playback_shows_messages_in_flight_and_changes_the_layout_only_between_steps()
     let mut tab = after_five_actions();
     tab.run(Command::Session(SessionCommand::TogglePlay));
     let (mut layouts, mut steps_with_flights) = (Vec::new(), Vec::new());
-    while tab.session().is_playing() {
-        let step = tab.session().current_step();
+    while tab.session().playback.is_playing() {
+        let step = tab.session().story.current_step(tab.session().run());
         layouts.push((step, tab.session().diagram_view(800.0, 400.0).scale));
         steps_with_flights
             .extend(step.filter(|_| tab.scene().arrows.iter().any(|arrow| arrow.in_flight)));
@@ -159,7 +157,7 @@ fn the_choice_of_the_summary_is_part_of_a_link() {
     let mut tab = after_five_actions();
     assert!(Tab::open(&tab.share()).session().is_overview());
     tab.run(Command::View(ViewCommand::ToggleOverview));
-    assert!(!tab.session().is_overview() && !Tab::open(&tab.share()).session().is_overview());
+    assert!(!tab.session().viewport.is_overview() && !Tab::open(&tab.share()).session().is_overview());
 }
 
 #[test]
@@ -208,7 +206,7 @@ fn why_has_an_answer_for_the_step_of_a_request_in_every_lab() {
         let session = tab.session();
         let id = session.explained_event().expect("the run has steps");
         let has_reason =
-            session.reason_for_step(id).is_some() || !session.run().reasons(id).is_empty();
+            session.story.reason_for_step(session.run(), id).is_some() || !session.run().reasons(id).is_empty();
         assert!(
             has_reason || session.explanation(id).is_some(),
             "{}",

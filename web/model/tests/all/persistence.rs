@@ -42,8 +42,8 @@ fn a_reload_restores_all_branches_the_cursor_and_the_view() {
     tab.reload();
     assert_eq!(state(&tab), before);
     assert_eq!(shown_ms(&tab), 90.0);
-    assert!(!tab.session().is_playing());
-    assert_eq!(tab.session().clock_labels(), ClockLabels::Lamport);
+    assert!(!tab.session().playback.is_playing());
+    assert_eq!(tab.session().detail.clock_labels(), ClockLabels::Lamport);
     assert_contains(&tab.browser.url_fragment(), "&l=lamport&");
     assert_eq!(branch_names(&tab), ["main", CRASH_BRANCH]);
     assert_eq!(current_branch(&tab), CRASH_BRANCH);
@@ -76,9 +76,9 @@ fn the_address_restores_the_branch_time_and_view_in_another_browser() {
     assert_eq!(shown_ms(&other), 90.0);
     assert_eq!(branch_names(&other), [CRASH_BRANCH]);
     assert_eq!(user_actions(&other), ["crash P2"]);
-    assert_eq!(other.session().clock_labels(), ClockLabels::Both);
-    assert_eq!(other.session().axis(), Axis::Logical);
-    assert!(!other.session().follows_cursor());
+    assert_eq!(other.session().detail.clock_labels(), ClockLabels::Both);
+    assert_eq!(other.session().viewport.axis(), Axis::Logical);
+    assert!(!other.session().viewport.follows_cursor());
     assert_eq!(other.session().frame(), tab.session().frame());
     tab.go_to_end();
     other.go_to_end();

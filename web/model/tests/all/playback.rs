@@ -9,8 +9,7 @@ use lightcone_model::screen::Section;
 const FASTEST: Command = Command::Session(SessionCommand::SetPace(f64::INFINITY));
 
 fn step_texts(tab: &Tab) -> Vec<String> {
-    tab.session()
-        .steps()
+    tab.session().story.steps()
         .iter()
         .map(|step| step.event.step.says.clone())
         .collect()
@@ -18,8 +17,7 @@ fn step_texts(tab: &Tab) -> Vec<String> {
 
 fn current_step_text(tab: &Tab) -> String {
     step_texts(tab).remove(
-        tab.session()
-            .current_step()
+        tab.session().story.current_step(tab.session().run())
             .expect("the cursor has reached a step"),
     )
 }
@@ -48,10 +46,10 @@ fn space_pauses_and_plays_unless_a_button_takes_it() {
 fn playback_stops_at_the_end_and_replays_from_the_start() {
     let mut tab = Tab::open("#lab=vector-clocks");
     tab.run(FASTEST);
-    assert_eq!((shown_ms(&tab), tab.session().is_playing()), (175.0, false));
+    assert_eq!((shown_ms(&tab), tab.session().playback.is_playing()), (175.0, false));
     tab.run(Command::Session(SessionCommand::SetPace(1.0)));
     tab.press(" ");
-    assert_eq!((shown_ms(&tab), tab.session().is_playing()), (0.0, true));
+    assert_eq!((shown_ms(&tab), tab.session().playback.is_playing()), (0.0, true));
 }
 
 #[test]
@@ -62,8 +60,8 @@ fn an_hour_of_sleep_counts_as_one_second_of_playback() {
         tab.run(Command::Session(SessionCommand::SetPace(0.1)));
         tab.wait_until(|tab| shown_ms(tab) > 0.0);
         tab.next_frame(sleep_ms);
-        assert!(tab.session().is_playing());
-        assert_eq!(tab.session().current_step(), None);
+        assert!(tab.session().playback.is_playing());
+        assert_eq!(tab.session().story.current_step(tab.session().run()), None);
         shown_ms(&tab)
     });
     assert_eq!(after_hour, after_second);
@@ -112,7 +110,7 @@ fn the_speed_goes_from_a_tenth_to_as_fast_as_possible() {
     let mut tab = textbook();
     let mut pace_after = |key| {
         tab.press(key);
-        tab.session().pace()
+        tab.session().playback.pace()
     };
     assert_eq!(["<"; 4].map(&mut pace_after), [0.5, 0.25, 0.1, 0.1]);
     assert_eq!(
@@ -130,9 +128,9 @@ fn a_focused_slider_takes_only_its_own_keys() {
     };
     tab.press_in(slider, "Home");
     assert_eq!(shown_ms(&tab), 175.0);
-    assert!(!tab.session().is_zoomed());
+    assert!(!tab.session().viewport.is_zoomed());
     tab.press_in(slider, "+");
-    assert!(tab.session().is_zoomed());
+    assert!(tab.session().viewport.is_zoomed());
 }
 
 #[test]
@@ -155,7 +153,7 @@ fn playback_stops_at_the_first_violation_and_can_continue() {
             .last()
             .unwrap();
         assert_eq!(
-            tab.session().selected()[0].map(u64::from),
+            tab.session().selection.selected()[0].map(u64::from),
             offender.as_u64()
         );
 
@@ -175,7 +173,7 @@ fn future_steps_are_listed_and_lead_to_their_events() {
         .unwrap();
     tab.run(Command::Session(SessionCommand::GoToStep(crash_step)));
     assert_eq!(
-        (shown_ms(&tab), tab.session().current_step()),
+        (shown_ms(&tab), tab.session().story.current_step(tab.session().run())),
         (400.0, Some(crash_step))
     );
     tab.press("PageDown");

@@ -87,7 +87,7 @@ fn a_line_number_goes_to_the_next_event_that_runs_the_line() {
     tab.go_to_end();
     for (line, at_us) in [(11, 50_000.0), (9, 20_000.0)] {
         tab.run(Command::Program(ProgramCommand::GoToLine(line)));
-        assert_eq!(tab.session().view_us(), at_us);
+        assert_eq!(tab.session().playback.view_us(), at_us);
         assert_eq!(
             tab.session()
                 .debugged_handler()
@@ -196,7 +196,7 @@ fn a_program_opens_with_its_textbook_scenario() {
         &mut tab,
         &format!("{VOTERS}def scenario_textbook():\n    until(5)\n"),
     );
-    assert_eq!(tab.session().builtin_id(), Some("textbook"));
+    assert_eq!(tab.session().tree().builtin_id, Some("textbook"));
 }
 
 #[test]
@@ -229,7 +229,7 @@ fn the_process_at_fault_keeps_its_handler_and_variables_after_it_crashes() {
     open(&mut tab, &format!("{VOTERS}    crash(30, \"P2\")\n{rule}"));
     tab.go_to_end();
     assert_eq!(records(&tab, "crash").len(), 1);
-    let columns = tab.session().process_variables();
+    let columns = tab.session().debugger().process_variables();
     assert_eq!(
         Vec::from_iter(columns.iter().map(|column| column.is_at_fault)),
         [false, true, false]

@@ -89,7 +89,7 @@ fn the_tour_stops_where_its_violations_can_be_seen() {
         let session = tab.session();
         let violation = session.run().violations()[0].id;
         assert_eq!(
-            session.view_us() as u64,
+            session.playback.view_us() as u64,
             session.run().trace().record(violation).at_us,
             "step {step}"
         );

@@ -139,7 +139,7 @@ fn assert_same_run(tab: &mut Tab, name: &str) {
         assert_eq!(tab.session().run().position(), *position, "{name}");
     }
     if let Some(builtin) = expected.get("builtin") {
-        assert_eq!(tab.session().builtin_id(), builtin.as_str(), "{name}");
+        assert_eq!(tab.session().tree().builtin_id, builtin.as_str(), "{name}");
     }
     if let Some(script) = expected.get("script") {
         assert_eq!(tab.session().script_text(), text(script), "{name}");
@@ -159,7 +159,7 @@ fn assert_same_run(tab: &mut Tab, name: &str) {
         hash_at_end(tab)
     };
     assert_eq!(hash, expected["hash"], "{name}");
-    assert_eq!(tab.session().step_problems(), [""; 0], "{name}");
+    assert_eq!(tab.session().story.problems(), [""; 0], "{name}");
     let violations = tab
         .trace()
         .into_iter()
@@ -200,7 +200,7 @@ fn player(tab: &Tab) -> Ref<'_, GuidePlayer> {
 }
 
 fn assert_has_edited_step(tab: &Tab) {
-    let step = tab.session().steps()[0].event.step.clone();
+    let step = tab.session().story.steps()[0].event.step.clone();
     assert_eq!([step.says, step.notes], ["It begins.", "Ask Zoë."]);
 }
 
@@ -224,7 +224,7 @@ fn an_own_run_keeps_its_actions_steps_and_view() {
         let tab = open_same_run(name);
         let session = tab.session();
         assert_eq!(session.title(), "Zoë’s lecture & lab");
-        let steps = session.steps().iter().map(|step| &step.event.step);
+        let steps = session.story.steps().iter().map(|step| &step.event.step);
         let steps: Vec<_> = steps
             .map(|step| (step.says.as_str(), step.notes.as_str(), step.figure))
             .collect();

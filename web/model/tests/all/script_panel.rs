@@ -9,7 +9,7 @@ use lightcone_model::command::{Command, SessionCommand};
 use lightcone_model::controllers::script::view;
 use lightcone_model::faults::timeout_options;
 use lightcone_model::script::{NameTarget, ScriptCommand, ScriptView};
-use lightcone_model::session::{DrawCommand, LanePoint, StepEdit};
+use lightcone_model::session::{DrawCommand, LanePoint, StepEdit, held_messages_to};
 
 fn started(text: &str) -> Tab {
     let mut tab = empty_run();
@@ -89,7 +89,7 @@ fn clicks_edit_the_text_and_keep_its_comments() {
 fn a_line_and_its_event_select_each_other() {
     let mut tab = started("A: a, b send m\nB: c, d recv m");
     tab.run(Command::Script(ScriptCommand::Select(24)));
-    assert_eq!(tab.session().selected()[0], Some(event_named(&tab, "d")));
+    assert_eq!(tab.session().selection.selected()[0], Some(event_named(&tab, "d")));
     tab.run(Command::Session(SessionCommand::Select(Some(event_named(
         &tab, "a",
     )))));
@@ -126,11 +126,11 @@ fn held_messages_and_timers_move_only_when_chosen() {
     let timeout = timeout_options(&tab.session()).remove(1).command;
     tab.run(timeout);
     for (node, fate) in [(0, MessageFate::Receive), (2, MessageFate::Lose)] {
-        let action = tab.session().held_messages_to(node)[0].action(fate);
+        let action = held_messages_to(tab.session().run(), node)[0].action(fate);
         tab.run(Command::Action(action));
-        assert!(!tab.session().is_playing() && tab.session().is_at_end());
+        assert!(!tab.session().playback.is_playing() && tab.session().is_at_end());
     }
-    assert_eq!(tab.session().held_messages_to(1)[0].label, "Vote");
+    assert_eq!(held_messages_to(tab.session().run(), 1)[0].label, "Vote");
     tab.run(Command::Script(ScriptCommand::Hold(false)));
     assert_contains(
         &panel(&tab).text,
@@ -192,8 +192,7 @@ fn a_delivered_message_has_a_step_that_says_why_it_waits() {
         "lab causal-kv\nclient1 put node1 x 1, node1 recv\nclient2 put node1 y 2, node1 recv\nnode3 recv y=2",
     );
     let says = tab
-        .session()
-        .steps()
+        .session().story.steps()
         .last()
         .unwrap()
         .event

@@ -19,14 +19,14 @@ fn assert_keys<T: PartialEq + Debug>(tab: &mut Tab, steps: &[(&str, T)], read: i
 fn keys_control_playback() {
     let tab = &mut textbook();
     assert_keys(tab, &[("End", 175_000.0), ("Home", 0.0)], |tab| {
-        tab.session().view_us()
+        tab.session().playback.view_us()
     });
     assert_keys(tab, &[(".", 4), (",", 3)], |tab| {
         tab.session().frame().position
     });
-    assert_keys(tab, &[(">", 2.0), ("<", 1.0)], |tab| tab.session().pace());
+    assert_keys(tab, &[(">", 2.0), ("<", 1.0)], |tab| tab.session().playback.pace());
     assert_keys(tab, &[("k", true), ("k", false)], |tab| {
-        tab.session().is_playing()
+        tab.session().playback.is_playing()
     });
 }
 
@@ -37,10 +37,10 @@ fn keys_show_and_hide_parts_of_the_page() {
         tab.page.theme
     });
     assert_keys(tab, &[("r", false), ("r", true)], |tab| {
-        tab.session().is_summary()
+        tab.session().detail.is_summary()
     });
     assert_keys(tab, &[("c", true), ("c", false)], |tab| {
-        tab.session().view_state().cut.is_some()
+        tab.session().cut.is_some()
     });
     assert_keys(tab, &[("d", true), ("Escape", false)], |tab| {
         tab.page.diagram_only
@@ -75,12 +75,12 @@ fn the_page_keys_go_through_the_steps() {
     ] {
         tab.press(key);
         let session = tab.session();
-        let step = &session.steps()[session.current_step().expect("a current step")];
+        let step = &session.story.steps()[session.story.current_step(session.run()).expect("a current step")];
         assert!(
             step.event.step.says.contains(words),
             "{}",
             step.event.step.says
         );
-        assert_eq!(session.view_us(), step.at_us as f64);
+        assert_eq!(session.playback.view_us(), step.at_us as f64);
     }
 }

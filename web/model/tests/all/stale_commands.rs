@@ -2,10 +2,9 @@
 
 use crate::tab::Tab;
 use lightcone_core::trace::{Action, MessageChange};
-use lightcone_model::command::{Command, DrawnArrow, MenuRequest, MenuTarget, SessionCommand};
+use lightcone_model::command::{Command, DrawnArrow, MenuRequest, MenuTarget, SessionCommand, ViewCommand};
 use lightcone_model::requests::options_for_node;
 use lightcone_model::session::{DrawCommand, LanePoint};
-use lightcone_model::view_state::ViewCommand;
 
 fn menu(target: MenuTarget) -> Command {
     Command::Menu(Some(MenuRequest {
@@ -55,7 +54,7 @@ fn commands_for_another_run_change_nothing() {
     ] {
         tab.run(command.clone());
         assert_eq!(
-            (tab.page.dialogs.context_menu, tab.session().selected()),
+            (tab.page.dialogs.context_menu, tab.session().selection.selected()),
             (None, [None; 2]),
             "{command:?}"
         );

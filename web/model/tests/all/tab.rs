@@ -222,7 +222,7 @@ impl Tab {
 
     #[track_caller]
     pub(crate) fn wait_until_paused(&mut self) {
-        self.wait_until(|tab| !tab.session().is_playing());
+        self.wait_until(|tab| !tab.session().playback.is_playing());
     }
 }
 

@@ -1,18 +1,14 @@
 //! Undo and redo, and the view state that must stay valid when they replace the run.
 
-use crate::helpers::{
-    action_count, branch_names, branched, choose_scenario, current_branch, textbook,
-};
+use crate::helpers::{action_count, branch_names, branched, choose_scenario, current_branch, textbook};
 use crate::tab::Tab;
 use lightcone_model::branches::BranchCommand;
-use lightcone_model::command::{Command, SessionCommand};
+use lightcone_model::command::{Command, SessionCommand, ViewCommand};
 use lightcone_model::script::ScriptCommand;
-use lightcone_model::view_state::ViewCommand;
 
 fn search_hits(tab: &Tab) -> usize {
     tab.session()
-        .view_state()
-        .search_state
+        .search
         .as_ref()
         .expect("a search is open")
         .search
@@ -51,7 +47,7 @@ fn undo_and_redo_cover_actions_edits_switches_settings_seeds_branches_and_scenar
         tab.press(keys);
         assert_eq!(&state(&tab), expected);
     }
-    assert_eq!(tab.session().undo_history().redo_label(), None);
+    assert_eq!(tab.session().undo_history.redo_label(), None);
 }
 
 #[test]
@@ -76,7 +72,7 @@ fn reset_removes_the_users_actions_and_plays() {
     let mut tab = branched();
     tab.run(Command::Reset);
     assert_eq!(action_count(&tab), 9);
-    assert!(tab.session().is_playing());
+    assert!(tab.session().playback.is_playing());
 }
 
 #[test]
@@ -84,10 +80,10 @@ fn a_cut_is_removed_with_its_run() {
     let mut tab = textbook();
     choose_scenario(&mut tab, "raft-lock", "intro");
     tab.press("c");
-    assert!(tab.session().view_state().cut.is_some());
+    assert!(tab.session().cut.is_some());
     tab.press("Control+z");
     assert_eq!(tab.scenario()["lab"], "vector-clocks");
-    assert!(tab.session().view_state().cut.is_none());
+    assert!(tab.session().cut.is_none());
 }
 
 #[test]

@@ -111,7 +111,7 @@ fn showing_a_cache_line_on_the_lanes_leaves_the_run_alone() {
         });
         assert_eq!(bands, expected);
         assert_eq!(state(&tab), before);
-        assert_eq!(session.undo_history().undo_label(), None);
+        assert_eq!(session.undo_history.undo_label(), None);
     }
 }
 

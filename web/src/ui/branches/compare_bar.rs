@@ -1,14 +1,13 @@
 //! The comparison of two runs and their first difference.
 
 use crate::ui::controls::{input_number, pointer_position};
-use crate::ui::diagram::wheel_command;
-use crate::ui::diagram::{EventTooltip, SceneRef};
+use crate::ui::diagram::{EventTooltip, SceneRef, wheel_command};
 use lightcone_core::base::format::pluralize;
 use lightcone_core::base::json::millis_text;
 use lightcone_core::diagram::scene::Point;
+use lightcone_model::Model;
 use lightcone_model::branches::{BranchCommand, ComparedClockCommand, Comparison};
-use lightcone_model::command::{Command, SessionCommand};
-use lightcone_model::{Model, view_state};
+use lightcone_model::command::{Command, SessionCommand, ViewCommand};
 use std::cell::RefCell;
 use std::rc::Rc;
 use wasm_bindgen::JsCast;
@@ -44,7 +43,7 @@ pub(crate) fn CompareBar(props: &Props) -> Html {
     let label = format!(
         "Space-time diagram of “{other}”: {} so far, at {} milliseconds.",
         pluralize(compare.frame.position, "event", "events"),
-        millis_text(compare.now_us(s.view_us()) as u64)
+        millis_text(compare.now_us(s.playback.view_us()) as u64)
     );
     let (swap, on_command) = (compare.branch, props.on_command.clone());
     let show_outcome = move |_| {
@@ -60,12 +59,12 @@ pub(crate) fn CompareBar(props: &Props) -> Html {
     let click = click_handler(props, &press_position);
     let leave = props
         .on_command
-        .reform(|_: PointerEvent| Command::View(view_state::ViewCommand::HoverCompared(None)));
+        .reform(|_: PointerEvent| Command::View(ViewCommand::HoverCompared(None)));
     html! {
         <>
             <div class="compare">
                 <p role="status">{ describe_first_difference(&shown, compare, &other) }</p>
-                { render_separate_time_controls(props, compare, s.view_us()) }
+                { render_separate_time_controls(props, compare, s.playback.view_us()) }
                 <div class="group wrap">
                     <button
                         class="quiet"
@@ -226,7 +225,7 @@ fn pointer_handlers(
                 let event = scene.painted.borrow().event_at(pointer_position(&e));
                 let before = model.get().comparison().as_ref().and_then(|c| c.hover);
                 if event != before {
-                    on_command.emit(Command::View(view_state::ViewCommand::HoverCompared(event)));
+                    on_command.emit(Command::View(ViewCommand::HoverCompared(event)));
                 }
             }
             let before = last_position.replace(pointer_position(&e));
@@ -271,7 +270,7 @@ fn click_handler(props: &Props, press_position: &Rc<RefCell<Point>>) -> Callback
             }
             None => {}
         }
-        on_command.emit(Command::View(view_state::ViewCommand::HoverCompared(event)));
+        on_command.emit(Command::View(ViewCommand::HoverCompared(event)));
     })
 }
 

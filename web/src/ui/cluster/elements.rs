@@ -102,7 +102,7 @@ pub(crate) fn cluster_help(s: &Session) -> Html {
         .index()
         .kinds()
         .iter()
-        .filter(|kind| !s.hidden_kinds().contains(kind));
+        .filter(|kind| !s.detail.hidden_kinds().contains(kind));
     let style = |kind| (kind != LINK_LAYER).then(|| message_style_index(s.run(), s.index(), kind));
     let messages = kinds.map(|&kind| (message_symbol(style(kind), Hue::Grey, false), kind));
     let is_shown = |status: &BadgeStatus| {

@@ -230,7 +230,7 @@ impl Component for Cluster {
         };
         ctx.props()
             .animation
-            .set_rendered(boxes, markers, arcs, is_static, s.view_us());
+            .set_rendered(boxes, markers, arcs, is_static, s.playback.view_us());
     }
 }
 
@@ -343,10 +343,10 @@ impl Cluster {
         let svg = self.svg.cast::<Element>();
         let s = ctx.props().model.get();
         let node = process_at(&s, &self.node_boxes(&s), at);
-        let message = ctx
-            .props()
-            .animation
-            .marker_at(at, s.view_us(), MESSAGE_HIT_RADIUS_PX);
+        let message =
+            ctx.props()
+                .animation
+                .marker_at(at, s.playback.view_us(), MESSAGE_HIT_RADIUS_PX);
         if e.shift_key() {
             self.partition_line = Some((at, at));
         } else if let Some(node) = node.filter(|_| message.is_none()) {
@@ -471,10 +471,10 @@ impl Cluster {
         is_plain_click: bool,
     ) {
         let s = ctx.props().model.get();
-        let message = ctx
-            .props()
-            .animation
-            .marker_at(at, s.view_us(), MESSAGE_HIT_RADIUS_PX);
+        let message =
+            ctx.props()
+                .animation
+                .marker_at(at, s.playback.view_us(), MESSAGE_HIT_RADIUS_PX);
         let boxes = self.node_boxes(&s);
         let node = process_at(&s, &boxes, at).map(|i| MenuTarget::Node(i as u16));
         let target = message

@@ -59,13 +59,14 @@ pub(super) fn flight_key(flight: &InFlightFrame) -> FlightKey {
 /// The flights whose kind is not hidden.
 pub(super) fn visible_flights(s: &Session) -> impl Iterator<Item = &InFlightFrame> {
     let shows = |f: &&InFlightFrame| {
-        !s.hidden_kinds()
+        !s.detail
+            .hidden_kinds()
             .contains(&kind_of_message(s.run(), f.message, f.link))
     };
     s.frame()
         .in_flight
         .iter()
-        .filter(move |f| s.hidden_kinds().is_empty() || shows(f))
+        .filter(move |f| s.detail.hidden_kinds().is_empty() || shows(f))
 }
 
 /// Tokens for the first [`MESSAGES_SHOWN_MAX`] visible flights.
@@ -145,7 +146,7 @@ impl MessageAnimation {
                 .map(|(t, _)| (flight_key(&t.flight), t.flight.arrive_us)))
         };
         if same {
-            self.update_positions(s.view_us());
+            self.update_positions(s.playback.view_us());
         } else if let Some(scope) = &*self.0.cluster_scope.borrow() {
             scope.send_message(super::input::Msg::Redraw);
         }

@@ -1,8 +1,7 @@
 //! The list of keys, and what the marks mean.
 
 use crate::platform;
-use crate::ui::controls::manual_link;
-use crate::ui::controls::scroll_into_view;
+use crate::ui::controls::{manual_link, scroll_into_view};
 use crate::ui::diagram::SymbolIcon;
 use crate::ui::glossary::GlossaryContext;
 use lightcone_core::diagram::legend::LegendSymbol;

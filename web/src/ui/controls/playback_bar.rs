@@ -30,16 +30,16 @@ pub(crate) fn PlaybackBar(
     }: &Props,
 ) -> Html {
     let s = model.get();
-    let play = match (s.is_playing(), s.is_at_end()) {
+    let play = match (s.playback.is_playing(), s.is_at_end()) {
         (true, _) => "Pause",
         (false, true) => "Replay",
         (false, false) => "Play",
     };
     // Decimals would flicker during playback.
-    let now = if s.is_playing() {
-        (s.view_us() as u64 / 1000).to_string()
+    let now = if s.playback.is_playing() {
+        (s.playback.view_us() as u64 / 1000).to_string()
     } else {
-        millis_text(s.view_us() as u64)
+        millis_text(s.playback.view_us() as u64)
     };
     html! {
         <footer class="transport" aria-label="Playback">
@@ -58,7 +58,7 @@ pub(crate) fn PlaybackBar(
                 onclick={on_command.reform(|_| Command::Session(SessionCommand::TogglePlay))}
                 title={format!("{play} (Space)")}
             >
-                { icon(if s.is_playing() { "M7 5v10M13 5v10" } else { "M6 4.5 15 10l-9 5.5z" }) }
+                { icon(if s.playback.is_playing() { "M7 5v10M13 5v10" } else { "M6 4.5 15 10l-9 5.5z" }) }
                 { play }
             </button>
             { forward_button(&s, on_command) }
@@ -112,7 +112,7 @@ fn speed_menu(s: &Session, on_command: &Callback<Command>) -> Html {
     let choice = |pace: f64| {
         menu_choice(
             &format_pace(pace),
-            pace == s.pace(),
+            pace == s.playback.pace(),
             Command::Session(SessionCommand::SetPace(pace)),
             on_command,
         )
@@ -134,8 +134,8 @@ fn speed_menu(s: &Session, on_command: &Callback<Command>) -> Html {
     html! {
         <Dropdown
             class="quiet speed"
-            label={format!("Speed: {}", format_pace(s.pace()))}
-            text={format_pace(s.pace())}
+            label={format!("Speed: {}", format_pace(s.playback.pace()))}
+            text={format_pace(s.playback.pace())}
         >
             { for PACES.map(choice) }
             <hr />

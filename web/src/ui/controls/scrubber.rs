@@ -44,20 +44,23 @@ pub(super) fn Scrubber(
             on_command.emit(Command::Session(SessionCommand::Seek(at_us)));
         }
     };
-    let steps = if *shows_steps { s.steps() } else { &[] };
+    let steps = if *shows_steps { s.story.steps() } else { &[] };
     // Where the numbers would cover each other, the list of steps has to do.
     let steps = if steps.len() as f64 * number_distance() <= CROWDING_MAX {
         steps
     } else {
         &[]
     };
-    let (fractions, current) = (step_fractions(&s, steps), s.current_step());
+    let (fractions, current) = (step_fractions(&s, steps), s.story.current_step(s.run()));
     let at_step = current.filter(|index| {
         steps
             .get(*index)
-            .is_some_and(|step| step.at_us == s.view_us() as u64)
+            .is_some_and(|step| step.at_us == s.playback.view_us() as u64)
     });
-    let fraction = at_step.map_or_else(|| s.slider_fraction(s.view_us()), |index| fractions[index]);
+    let fraction = at_step.map_or_else(
+        || s.slider_fraction(s.playback.view_us()),
+        |index| fractions[index],
+    );
     let number = |(index, step): (usize, &StoryStep)| {
         let class = classes!("number", (at_step == Some(index)).then_some("current"));
         let onclick = on_command.reform(move |_| Command::Session(SessionCommand::GoToStep(index)));
@@ -74,7 +77,7 @@ pub(super) fn Scrubber(
     };
     let text = format!(
         "{} of {} milliseconds",
-        millis_text(s.view_us() as u64),
+        millis_text(s.playback.view_us() as u64),
         millis_text(s.end_us() as u64)
     );
     html! {

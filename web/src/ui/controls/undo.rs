@@ -39,7 +39,7 @@ pub(crate) fn UndoButtons(props: &ControlProps) -> Html {
         BranchCommand::Undo,
         "Undo",
         "Ctrl+Z",
-        s.undo_history().undo_label(),
+        s.undo_history.undo_label(),
         "Nothing to undo.",
         "M8 5 4 9l4 4M4 9h8a4 4 0 0 1 0 8H9",
     );
@@ -47,7 +47,7 @@ pub(crate) fn UndoButtons(props: &ControlProps) -> Html {
         BranchCommand::Redo,
         "Redo",
         "Ctrl+Shift+Z",
-        s.undo_history().redo_label(),
+        s.undo_history.redo_label(),
         "Nothing to redo.",
         "M12 5l4 4-4 4M16 9H8a4 4 0 0 0 0 8h3",
     );

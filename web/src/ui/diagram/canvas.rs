@@ -15,14 +15,13 @@ use lightcone_core::diagram::Orientation;
 use lightcone_core::diagram::scene::{NameHitbox, Point, Scene};
 use lightcone_core::trace::{NodeId, RecordId};
 use lightcone_model::Model;
-use lightcone_model::command::{Command, MenuRequest, MenuTarget, SessionCommand};
+use lightcone_model::command::{Command, MenuRequest, MenuTarget, SessionCommand, ViewCommand};
 use lightcone_model::cut_placement::{
     move_cut_on_crossed_lanes, move_cut_on_lane, straight_cut_through,
 };
 use lightcone_model::gestures::flick::PointerVelocity;
 use lightcone_model::script::NameTarget;
 use lightcone_model::session::Session;
-use lightcone_model::view_state::ViewCommand;
 use wasm_bindgen::JsCast;
 use web_sys::{
     HtmlCanvasElement, HtmlElement, KeyboardEvent, MouseEvent, PointerEvent, WheelEvent,
@@ -171,12 +170,12 @@ impl Component for Diagram {
                 "processes"
             ),
             pluralize(session.frame().position, "event", "events"),
-            lightcone_core::base::json::millis_text(session.view_us() as u64),
+            lightcone_core::base::json::millis_text(session.playback.view_us() as u64),
         );
         let link = ctx.link();
         let vertical_class =
-            (session.view_state().orientation == Orientation::Down).then_some("down");
-        let cutting = session.view_state().cut.is_some().then_some("cutting");
+            (session.lane_settings.orientation() == Orientation::Down).then_some("down");
+        let cutting = session.cut.is_some().then_some("cutting");
         let graspable = (self.hovered_message.is_some() || self.arrowhead_drag.is_some())
             .then_some("graspable");
         let model = ctx.props().model.clone();
@@ -281,7 +280,7 @@ fn update_lane_name_tooltip(props: &Props, e: &PointerEvent, at: Point) {
 
 /// What a click on a lane's name does instead of opening its menu, with the words for its tooltip.
 fn name_command(s: &Session, name: &NameHitbox) -> Option<(ViewCommand, &'static str)> {
-    if s.view_state().collapsed.contains(&name.node) {
+    if s.lane_settings.collapsed().contains(&name.node) {
         Some((ViewCommand::ToggleLane(name.node), "to expand this lane"))
     } else {
         name.toggles_group.then_some((
@@ -300,7 +299,7 @@ fn position_on_canvas(e: &MouseEvent) -> Point {
 
 /// With a cut, arrow keys move the selected handle and Tab changes lanes.
 fn cut_command_for_key(s: &Session, e: &KeyboardEvent) -> Option<ViewCommand> {
-    let selected = s.view_state().cut.as_ref()?.selected_lane;
+    let selected = s.cut.as_ref()?.selected_lane();
     let lanes = s.lanes();
     let index = lanes.iter().position(|lane| *lane == selected)?;
     Some(match (e.key().as_str(), e.shift_key()) {
@@ -386,7 +385,7 @@ impl Diagram {
             let (s, scene) = (ctx.props().model.get(), ctx.props().scene.painted.borrow());
             let on_plot =
                 self.pointers.is_empty() && scene.plot.is_some_and(|plot| plot.contains(at));
-            (s.view_state().cut.is_some() && on_plot).then(|| scene.handle_at(at))
+            (s.cut.is_some() && on_plot).then(|| scene.handle_at(at))
         };
         let lane = ctx
             .props()
@@ -648,7 +647,7 @@ impl Diagram {
             pointer.start,
             at,
         ));
-        let is_playing = s.is_playing();
+        let is_playing = s.playback.is_playing();
         drop((s, scene));
         Self::begin_drag(ctx);
         if is_playing {

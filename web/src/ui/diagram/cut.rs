@@ -1,10 +1,8 @@
 //! Reports whether the cut is consistent.
 
 use crate::ui::controls::{ControlProps, Dropdown};
-use lightcone_model::command::Command;
-use lightcone_model::view_state::{
-    ViewCommand, describe_cut, describe_selected_handle, message_label,
-};
+use lightcone_core::diagram::tooltips::describe_message;
+use lightcone_model::command::{Command, ViewCommand};
 use yew::prelude::*;
 
 /// Maximum number of messages listed.
@@ -14,19 +12,19 @@ const LISTED_MAX: usize = 40;
 #[component]
 pub(crate) fn CutBar(props: &ControlProps) -> Html {
     let s = props.model.get();
-    let Some(cut) = &s.view_state().cut else {
+    let Some(cut) = &s.cut else {
         return html! {};
     };
-    let consistent = cut.report.is_consistent();
-    let in_flight = &cut.report.in_flight;
+    let consistent = cut.report().is_consistent();
+    let in_flight = &cut.report().in_flight;
     let close = props
         .on_command
         .reform(|_: MouseEvent| Command::View(ViewCommand::RemoveCut));
     html! {
         <div class={classes!("cut-bar", (!consistent).then_some("torn"))}>
             <p role="status">
-                <b>{ if consistent { "✓ " } else { "✕ " } }{ describe_cut(&s, cut) }</b>
-                if let Some(text) = describe_selected_handle(&s, cut) {
+                <b>{ if consistent { "✓ " } else { "✕ " } }{ cut.describe(s.run()) }</b>
+                if let Some(text) = cut.describe_selected_handle(s.run(), &s.detail) {
                     <span>{ text }</span>
                 }
             </p>
@@ -41,7 +39,7 @@ pub(crate) fn CutBar(props: &ControlProps) -> Html {
                         { for in_flight
                             .iter()
                             .take(LISTED_MAX)
-                            .map(|id| html! { <li>{ message_label(&s, *id) }</li> }) }
+                            .map(|id| html! { <li>{ describe_message(s.run(), *id) }</li> }) }
                         if in_flight.len() > LISTED_MAX {
                             <li>{ format!("and {} more", in_flight.len() - LISTED_MAX) }</li>
                         }

@@ -6,9 +6,8 @@ use lightcone_core::diagram::Orientation;
 use lightcone_core::diagram::scene::{Point, Scene};
 use lightcone_core::diagram::svg::format_number;
 use lightcone_core::trace::NodeId;
-use lightcone_model::command::{MenuTarget, move_lane_command};
+use lightcone_model::command::{MenuTarget, ViewCommand, move_lane_command};
 use lightcone_model::session::Session;
-use lightcone_model::view_state::ViewCommand;
 use web_sys::KeyboardEvent;
 use yew::prelude::*;
 

@@ -4,9 +4,8 @@
 use crate::platform;
 use lightcone_core::diagram::legend::LegendSymbol;
 use lightcone_core::diagram::theme::Theme;
-use lightcone_model::command::Command;
+use lightcone_model::command::{Command, ViewCommand};
 use lightcone_model::page::Footer;
-use lightcone_model::view_state::ViewCommand;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

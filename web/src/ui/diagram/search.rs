@@ -4,9 +4,9 @@ use crate::platform;
 use crate::ui::controls::input_value;
 use crate::ui::glossary::GlossaryContext;
 use lightcone_model::Model;
-use lightcone_model::command::Command;
+use lightcone_model::command::{Command, ViewCommand};
 use lightcone_model::screen::ScreenCommand;
-use lightcone_model::view_state::{SearchState, ViewCommand};
+use lightcone_model::session::SearchState;
 use yew::prelude::*;
 
 const SEARCH_HINT: &str = "Search by label text, kind:drop, node:P2 or message:7 (/)";
@@ -22,8 +22,8 @@ pub(crate) struct Props {
 #[component]
 pub(crate) fn SearchField(props: &Props) -> Html {
     let (s, on_command) = (props.model.get(), &props.on_command);
-    let finder = s.view_state().search_state.as_ref();
-    let text = finder.map(|f| f.text.clone()).unwrap_or_default();
+    let finder = s.search.as_ref();
+    let text = finder.map(|f| f.text().to_string()).unwrap_or_default();
     let glossary = use_context::<GlossaryContext>();
     let definition = glossary
         .as_ref()
@@ -37,7 +37,7 @@ pub(crate) fn SearchField(props: &Props) -> Html {
                 <div>
                     { render_hits(
                     describe_progress(finder),
-                    finder.search.hits().len(),
+                    finder.results().hits().len(),
                     finder.hit_number(),
                     &on_next,
                 ) }
@@ -49,12 +49,12 @@ pub(crate) fn SearchField(props: &Props) -> Html {
                         >
                             { format!(
                             "Stop at {}%",
-                            u64::from(finder.search.examined_count()) * 100 / record_count
+                            u64::from(finder.results().examined_count()) * 100 / record_count
                         ) }
                         </button>
                     }
                 </div>
-                if let Some(error) = &finder.error {
+                if let Some(error) = finder.error() {
                     <p class="trouble" role="status">{ error }</p>
                 }
                 if let Some(entry) = definition {
@@ -82,12 +82,8 @@ pub(crate) fn SearchField(props: &Props) -> Html {
 
 /// What stands for the number of hits while there is none to give.
 fn describe_progress(finder: &SearchState) -> Option<&'static str> {
-    let is_waiting = finder.is_searching() && finder.search.hits().is_empty();
-    finder
-        .error
-        .as_ref()
-        .map(|_| "?")
-        .or(is_waiting.then_some("…"))
+    let is_waiting = finder.is_searching() && finder.results().hits().is_empty();
+    finder.error().map(|_| "?").or(is_waiting.then_some("…"))
 }
 
 #[derive(Properties, PartialEq)]

@@ -28,7 +28,7 @@ pub(crate) fn EventTooltip(props: &Props) -> Html {
     let (run, index, hover) = match (s.comparison(), props.for_compared_run) {
         (None, true) => return html! {},
         (Some(compare), true) => (&compare.run, &compare.index, compare.hover),
-        (_, false) => (s.run(), s.index(), s.hover()),
+        (_, false) => (s.run(), s.index(), s.selection.hover()),
     };
     let hitbox = hover.filter(|&id| id < run.trace().len());
     let hitbox = hitbox.and_then(|id| scene.events.iter().find(|e| e.id == id));
@@ -39,8 +39,9 @@ pub(crate) fn EventTooltip(props: &Props) -> Html {
     let (x, y) = scene.position_of(hitbox.id).unwrap_or(hitbox.at);
     let shares_mark = |id| scene.position_of(id) == Some((x, y));
     let step = s
+        .story
         .step_text_at(&shares_mark)
-        .filter(|_| !props.for_compared_run && !s.hides_explanations());
+        .filter(|_| !props.for_compared_run && !s.question.hides_explanations());
     let opens_left = x + OFFSET_PX + WIDTH_MAX_PX > scene.width;
     let left = if opens_left {
         (x - OFFSET_PX).max(WIDTH_MAX_PX + 4.0)

@@ -1,7 +1,6 @@
 //! The exercise dialog, which asks questions and marks the answers.
 
-use crate::ui::controls::manual_link;
-use crate::ui::controls::{input_value, is_checked, segmented_buttons, use_modal};
+use crate::ui::controls::{input_value, is_checked, manual_link, segmented_buttons, use_modal};
 use crate::ui::export::paint_preview;
 use lightcone_core::diagram::theme::Theme;
 use lightcone_core::exercises::{Edition, Exercise, Level, Question, RELATIONS};

@@ -90,7 +90,7 @@ impl Component for ReportDialog {
             .load_saved(&key)
             .iter()
             .find_map(|text| serde_json::from_str(text).ok());
-        let [a, b] = s.selected().map(|id| event_name(&run, id?));
+        let [a, b] = s.selection.selected().map(|id| event_name(&run, id?));
         let fragment = Some(short_link(&s)).filter(|fragment| fragment.len() <= WRITTEN_CHARS_MAX);
         ctx.link().send_message(Msg::UpdatePreview);
         ReportDialog {
@@ -224,9 +224,9 @@ impl Component for ReportDialog {
 fn build_drawing(s: &Session, run: &Run, visible_only: bool) -> ReportFigures {
     let bound = |units: f64| {
         s.index()
-            .first_record_after(s.axis(), s.run().trace(), units)
+            .first_record_after(s.viewport.axis(), s.run().trace(), units)
     };
-    let level = if s.is_overview() {
+    let level = if s.viewport.is_overview() {
         DetailLevel::Overview
     } else {
         DetailLevel::Summary
@@ -234,10 +234,10 @@ fn build_drawing(s: &Session, run: &Run, visible_only: bool) -> ReportFigures {
     // Include records exactly on the left edge.
     ReportFigures::at_detail(
         run,
-        s.axis(),
-        s.clock_labels(),
-        visible_only.then(|| bound(s.window().0 - 1.0)..bound(s.window().1)),
-        s.is_summary().then_some(level),
+        s.viewport.axis(),
+        s.detail.clock_labels(),
+        visible_only.then(|| bound(s.viewport.window().0 - 1.0)..bound(s.viewport.window().1)),
+        s.detail.is_summary().then_some(level),
     )
 }
 

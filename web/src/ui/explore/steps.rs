@@ -4,8 +4,7 @@ use lightcone_core::diagram::violation_summary;
 use lightcone_core::engine::ViolationReport;
 use lightcone_core::trace::explanation::Explanation;
 use lightcone_model::Model;
-use lightcone_model::command::Command;
-use lightcone_model::session::view_state::ViewCommand;
+use lightcone_model::command::{Command, ViewCommand};
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

@@ -4,8 +4,7 @@ use super::figures::{FileExport, SlidesExport, ViewExport};
 use super::other_files::OtherFiles;
 use super::range_slider::RangeSlider;
 use crate::platform::{self, paint};
-use crate::ui::controls::manual_link;
-use crate::ui::controls::{TextInput, is_checked, segmented_buttons, use_modal};
+use crate::ui::controls::{TextInput, is_checked, manual_link, segmented_buttons, use_modal};
 use lightcone_core::base::format::{pluralize, with_thousands};
 use lightcone_core::base::json::millis_text;
 use lightcone_core::diagram::FigurePreset;
@@ -211,7 +210,7 @@ fn range_controls(
         (ExportRange::WholeRun, whole_run_label),
         (ExportRange::TimeRange, "Time range"),
     ];
-    if s.selected()[0].is_some() {
+    if s.selection.selected()[0].is_some() {
         ranges.push((ExportRange::CausalPast, "Causes of the selected event"));
     }
     let edge = |name: &'static str, us: u64, set: fn(ExportOptions, u64) -> ExportOptions| {

@@ -6,8 +6,7 @@ mod new;
 pub(crate) use compare::CompareDialog;
 pub(crate) use new::NewRunDialog;
 
-use crate::ui::controls::manual_link;
-use crate::ui::controls::use_modal;
+use crate::ui::controls::{manual_link, use_modal};
 use lightcone_core::base::json::InputError;
 use lightcone_core::protocol::Lab;
 use lightcone_model::branches::compare_settings;

@@ -4,8 +4,7 @@ use super::html_paragraph;
 use crate::ui::controls::input_value;
 use lightcone_guides::language::Answer;
 use lightcone_model::Model;
-use lightcone_model::guide::GuideCommand;
-use lightcone_model::guide::{AnswerStatus, SharedGuidePlayer, StepProgress};
+use lightcone_model::guide::{AnswerStatus, GuideCommand, SharedGuidePlayer, StepProgress};
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

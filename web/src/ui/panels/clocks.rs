@@ -35,7 +35,7 @@ pub(crate) fn ClockTable(ControlProps { model, on_command }: &ControlProps) -> H
         .chain(later.take(ROWS_AROUND_CURSOR))
         .collect();
     ids.sort_unstable();
-    let current = s.selected()[0].or_else(|| {
+    let current = s.selection.selected()[0].or_else(|| {
         ids.iter()
             .copied()
             .rfind(|id| Some(*id) <= s.explained_event())
@@ -50,7 +50,7 @@ pub(crate) fn ClockTable(ControlProps { model, on_command }: &ControlProps) -> H
         && HALVES_ROWS.contains(&ids.len());
     let row = |id: &RecordId| {
         let (row, id) = (clock_row(&s, *id), *id);
-        let is_current = current == Some(id) || s.selected()[1] == Some(id);
+        let is_current = current == Some(id) || s.selection.selected()[1] == Some(id);
         let cells = row
             .clocks
             .map_or(["?".into(), "?".into()], |[before, after]| {
@@ -158,7 +158,7 @@ pub(crate) fn RelationView(ControlProps { model, .. }: &ControlProps) -> Html {
     let Some((a, b, relation)) = related_events(&s) else {
         return placeholder("Once two events have happened, their clocks are compared here.");
     };
-    if s.are_clocks_hidden(a.max(b)) || s.hides_explanations() {
+    if s.question.are_clocks_hidden(a.max(b)) || s.question.hides_explanations() {
         return placeholder("Hidden until you answer.");
     }
     let ClockComparison {

@@ -13,7 +13,7 @@ pub(crate) fn EventTable(props: &ControlProps) -> Html {
     let s = props.model.get();
     let total = s.run().trace().len();
     let selected_page = use_state(|| None::<u32>);
-    let focus = s.selected()[0].unwrap_or(s.frame().position.saturating_sub(1));
+    let focus = s.selection.selected()[0].unwrap_or(s.frame().position.saturating_sub(1));
     let page = selected_page
         .unwrap_or(focus / ROWS_PER_PAGE)
         .min(total.saturating_sub(1) / ROWS_PER_PAGE);
@@ -23,7 +23,7 @@ pub(crate) fn EventTable(props: &ControlProps) -> Html {
     };
     let row = |id: u32| {
         let [_, ms, process, kind, description, lamport, vector] = event_cells(&s, id);
-        let is_selected = s.selected().contains(&Some(id));
+        let is_selected = s.selection.selected().contains(&Some(id));
         let class = classes!(
             (id >= s.frame().position).then_some("ahead"),
             is_selected.then_some("chosen")

@@ -25,9 +25,9 @@ pub(crate) fn WhySection(props: &SectionProps) -> Html {
     let (s, on_command) = (props.model.get(), &props.frame.on_command);
     let content = html! {
         <>
-            if props.frame.is_hidden {} else if s.hides_explanations() {
+            if props.frame.is_hidden {} else if s.question.hides_explanations() {
                 <p class="note">{ "Hidden until you answer." }</p>
-            } else if let Some((a, b, relation)) = s.selected_relation().filter(|_| hovered_event(&s).is_none()) {
+            } else if let Some((a, b, relation)) = s.selection.relation(s.run()).filter(|_| hovered_event(&s).is_none()) {
                 { render_relation(&s, a, b, relation) }
                 if props.frame.is_expanded {
                     { render_comparison_details(&s, a, b, relation, on_command) }
@@ -40,9 +40,9 @@ pub(crate) fn WhySection(props: &SectionProps) -> Html {
             } else {
                 <p class="note">{ "Nothing has happened yet." }</p>
             }
-            if s.hides_explanations() {} else if s.selected() == [None, None] {
+            if s.question.hides_explanations() {} else if s.selection.selected() == [None, None] {
                 <p class="note hint">{ "Click any event to have it explained." }</p>
-            } else if s.selected()[1].is_none() {
+            } else if s.selection.selected()[1].is_none() {
                 <p class="note hint">
                     { if platform::matches_media("(pointer: coarse)") {
                         "Press and hold another event to compare."
@@ -65,11 +65,19 @@ pub(crate) fn WhySection(props: &SectionProps) -> Html {
 #[component]
 pub(crate) fn ScreenReaderStatus(props: &ControlProps) -> Html {
     let s = props.model.get();
-    let text = match (s.is_playing(), s.selected(), s.inspected_event()) {
+    let text = match (
+        s.playback.is_playing(),
+        s.selection.selected(),
+        s.inspected_event(),
+    ) {
         (true, ..) => String::new(),
         _ if let Some(explanation) = s.pinned_explanation() => explanation.sentence.clone(),
         (_, [Some(a), Some(b)], _) => {
-            let relation_text = match s.selected_relation().filter(|_| !s.hides_explanations()) {
+            let relation_text = match s
+                .selection
+                .relation(s.run())
+                .filter(|_| !s.question.hides_explanations())
+            {
                 Some((_, _, Relation::Before)) => "happened before",
                 Some((_, _, Relation::After)) => "happened after",
                 Some((_, _, Relation::Concurrent)) => "is concurrent with",
@@ -98,25 +106,30 @@ pub(crate) fn ScreenReaderStatus(props: &ControlProps) -> Html {
 /// Whether an event is only the last of the processes' starts, whose lane may even be hidden. A
 /// program's start runs code.
 fn is_idle_start(s: &Session, id: RecordId) -> bool {
-    let is_chosen = s.hover() == Some(id) || s.selected().contains(&Some(id));
+    let is_chosen = s.selection.hover() == Some(id) || s.selection.selected().contains(&Some(id));
     s.run().trace().record(id).kind == RecordKind::Boot && s.program().is_none() && !is_chosen
 }
 
 /// The hovered event, unless it is selected.
 fn hovered_event(s: &Session) -> Option<RecordId> {
-    s.hover().filter(|id| !s.selected().contains(&Some(*id)))
+    s.selection
+        .hover()
+        .filter(|id| !s.selection.selected().contains(&Some(*id)))
 }
 
 /// Where clocks are not the subject, an event's clocks and relations are among its details.
 fn leads_with_facts(s: &Session, id: RecordId) -> bool {
     let has_clocks =
         s.lab().spec().clocks != ClockLabels::None || s.lab().spec().own_clock.is_some();
-    s.selected()[0] == Some(id) && has_clocks && s.explanation(id).is_none()
+    s.selection.selected()[0] == Some(id) && has_clocks && s.explanation(id).is_none()
 }
 
 /// The facts take a pass over the whole run, and playback does not wait for that.
 fn render_facts(s: &Session, id: RecordId) -> Html {
-    let Some(facts) = (!s.is_playing()).then(|| event_facts(s, id)).flatten() else {
+    let Some(facts) = (!s.playback.is_playing())
+        .then(|| event_facts(s, id))
+        .flatten()
+    else {
         return html! {};
     };
     html! {
@@ -148,7 +161,7 @@ fn render_event(
     let what = html! {
         <h3 class="what">{ event_description(s, id) }</h3>
     };
-    if s.are_clocks_hidden(id) {
+    if s.question.are_clocks_hidden(id) {
         return html! {
             <>
                 { what }
@@ -162,12 +175,13 @@ fn render_event(
         let answer = explanation
             .map(|e| e.sentence)
             .or_else(|| explain_handler(s, id))
-            .or_else(|| s.reason_for_step(id));
+            .or_else(|| s.story.reason_for_step(s.run(), id));
         let answer = answer.or_else(|| reasons.into_iter().next().map(|(_, text, _)| text));
         // The list of steps already says what has happened. Beside the editor there is no list.
-        let step = s.steps().iter().find(|step| step.explained == id);
-        let step =
-            step.filter(|_| s.selected()[0].is_none() && s.hover().is_none() && answer.is_some());
+        let step = s.story.steps().iter().find(|step| step.explained == id);
+        let step = step.filter(|_| {
+            s.selection.selected()[0].is_none() && s.selection.hover().is_none() && answer.is_some()
+        });
         let class = classes!(
             "answer",
             (record.kind == RecordKind::Violation).then_some("bad")
@@ -236,7 +250,7 @@ fn render_event(
             if !leads_with_facts(s, id) {
                 { render_facts(s, id) }
             }
-            if record.kind.ticks() && !matches!(s.clock_labels(), ClockLabels::None | ClockLabels::Own) {
+            if record.kind.ticks() && !matches!(s.detail.clock_labels(), ClockLabels::None | ClockLabels::Own) {
                 { render_clocks(s, id) }
             }
             { render_process_state(s, id) }
@@ -247,8 +261,9 @@ fn render_event(
 
 /// What a program's handler decided and changed. Playback does not wait for that.
 fn explain_handler(s: &Session, id: RecordId) -> Option<String> {
-    let is_due = !s.is_playing() && s.run().trace().record(id).kind != RecordKind::Violation;
-    let handler = is_due.then(|| s.handler(id))??;
+    let is_due =
+        !s.playback.is_playing() && s.run().trace().record(id).kind != RecordKind::Violation;
+    let handler = is_due.then(|| s.debugger().handler(id))??;
     s.run().explain_handler(&handler)
 }
 
@@ -368,7 +383,7 @@ fn render_clocks(s: &Session, id: RecordId) -> Html {
     let is_incorrect = after != stamp;
     let own_index = usize::from(record.node);
     // Hide the vectors while the diagram shows only Lamport clocks.
-    let shows_vectors = s.clock_labels() != ClockLabels::Lamport;
+    let shows_vectors = s.detail.clock_labels() != ClockLabels::Lamport;
     let row = |(i, name): (usize, &String)| {
         let class = if i == own_index {
             "own"

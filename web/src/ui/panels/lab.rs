@@ -9,8 +9,7 @@ use lightcone_core::trace::frame::{Cell, Highlight, Panel};
 use lightcone_core::trace::hints::Hue;
 use lightcone_figures::{Hotspot, HotspotAction, View};
 use lightcone_model::Model;
-use lightcone_model::command::Command;
-use lightcone_model::session::view_state::ViewCommand;
+use lightcone_model::command::{Command, ViewCommand};
 use selectable::SelectionContext;
 use yew::prelude::*;
 

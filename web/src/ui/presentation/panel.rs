@@ -30,7 +30,7 @@ pub(crate) fn PresentationPanel(props: &Props) -> Html {
     let progress = if count > 0 {
         done as f64 / count as f64
     } else {
-        s.view_us() / s.end_us().max(1.0)
+        s.playback.view_us() / s.end_us().max(1.0)
     };
     let step = |i: usize| {
         html! {

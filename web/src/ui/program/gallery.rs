@@ -1,13 +1,11 @@
 //! The gallery of programs and labs, each with a picture of its first scenario.
 
 use crate::platform;
-use crate::ui::controls::manual_link;
-use crate::ui::controls::use_modal;
+use crate::ui::controls::{manual_link, use_modal};
 use crate::ui::start::Thumbnail;
 use lightcone_core::diagram::theme::Theme;
-use lightcone_core::labs::LABS;
-use lightcone_core::labs::program;
 use lightcone_core::labs::program::examples::{self, Summary};
+use lightcone_core::labs::{LABS, program};
 use lightcone_core::protocol::Lab;
 use lightcone_core::spec::ExampleProgram;
 use lightcone_model::command::Command;

@@ -19,7 +19,7 @@ pub(super) struct Props {
 pub(super) fn GuideStep(props: &Props) -> Html {
     let (session, step) = (props.model.get(), props.step);
     let violation = session.run().violations().into_iter().next();
-    let has_ended = session.view_us() >= session.run().scenario().until_us as f64;
+    let has_ended = session.playback.view_us() >= session.run().scenario().until_us as f64;
     let unchecked = session.run().unchecked_rules().into_iter().next();
     let is_complete = has_ended
         && (session.run().interruption().is_none()

@@ -45,7 +45,7 @@ fn halt_reason(session: &Session, rejected: Option<&RejectedEdit>) -> Option<Hal
         None => {
             let is_behind = |kind| {
                 kind != InterruptionKind::Yielded
-                    || session.view_us() > session.run().now_us() as f64
+                    || session.playback.view_us() > session.run().now_us() as f64
             };
             let Interruption {
                 kind,
@@ -154,7 +154,7 @@ pub(crate) fn ProgramPanel(
                 text={&text}
                 error={error.clone()}
                 {handler}
-                is_selected={session.selected()[0].is_some()}
+                is_selected={session.selection.selected()[0].is_some()}
                 original={original.filter(|original| *changes && text != *original)}
                 {on_command}
             />

@@ -227,7 +227,7 @@ impl Cell<'_> {
 }
 
 fn render_table(s: &Session, focus: Option<NodeId>, on_select: &Callback<HistoryTarget>) -> Html {
-    let (processes, names) = (s.process_variables(), s.run().display_names());
+    let (processes, names) = (s.debugger().process_variables(), s.run().display_names());
     let mut rows: Vec<&str> = processes
         .iter()
         .flat_map(|p| &p.variables)
@@ -431,7 +431,11 @@ fn VariableHistory(
     let (run, name) = (s.run(), &target.name);
     // Replaying for every frame would slow playback down, so the list is completed at the next
     // pause.
-    let known_records = if s.is_playing() { 0 } else { run.trace().len() };
+    let known_records = if s.playback.is_playing() {
+        0
+    } else {
+        run.trace().len()
+    };
     let end = run
         .trace()
         .len()

@@ -272,8 +272,8 @@ fn run_menu_items(s: &Session, on_command: &Callback<Command>) -> Html {
             on_command,
         ) }
             <hr />
-            { history("Undo", "Ctrl+Z", s.undo_history().undo_label(), BranchCommand::Undo) }
-            { history("Redo", "Ctrl+Shift+Z", s.undo_history().redo_label(), BranchCommand::Redo) }
+            { history("Undo", "Ctrl+Z", s.undo_history.undo_label(), BranchCommand::Undo) }
+            { history("Redo", "Ctrl+Shift+Z", s.undo_history.redo_label(), BranchCommand::Redo) }
         </>
     }
 }

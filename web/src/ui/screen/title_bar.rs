@@ -14,7 +14,7 @@ use lightcone_model::page::PageMode;
 use lightcone_model::panel_layout::PanelLayout;
 use lightcone_model::screen::{ScreenCommand, Section, Sheet, Tool};
 use lightcone_model::script::ScriptCommand;
-use lightcone_model::session::{DrawCommand, Session};
+use lightcone_model::session::{DrawCommand, Session, can_draw};
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
@@ -38,7 +38,7 @@ pub(crate) fn TitleBar(props: &Props) -> Html {
         PageMode::Normal => true,
     };
     let is_embedded = props.mode.is_embedded();
-    let is_searching = has_menus && (props.is_search_open || s.view_state().search_state.is_some());
+    let is_searching = has_menus && (props.is_search_open || s.search.is_some());
     let has_clocks =
         s.lab().spec().clocks != ClockLabels::None || s.lab().spec().own_clock.is_some();
     let has_clock_menu = has_clocks && !platform::is_narrow_screen();
@@ -48,11 +48,11 @@ pub(crate) fn TitleBar(props: &Props) -> Html {
             if !is_embedded {
                 <ScenarioPicker
                     lab={s.lab()}
-                    builtin_id={s.builtin_id()}
+                    builtin_id={s.tree().builtin_id}
                     title={s.title()}
                     {on_command}
                 />
-                if let Some(change) = s.undoable_edit() {
+                if let Some(change) = s.undo_history.undoable_edit(s.tree()) {
                     <button
                         class="quiet more undo"
                         title={format!("Undo: {change} (Ctrl+Z)")}
@@ -88,7 +88,7 @@ pub(crate) fn TitleBar(props: &Props) -> Html {
                 ) }
                 { tools_menu(&s, props, on_command) }
             }
-            if s.is_zoomed() {
+            if s.viewport.is_zoomed() {
                 <button
                     class="fit"
                     onclick={on_command.reform(|_| Command::Session(SessionCommand::Fit))}
@@ -155,7 +155,7 @@ fn description(s: &Session, on_command: &Callback<Command>) -> Html {
 }
 
 fn draw_button(s: &Session, on_command: &Callback<Command>) -> Html {
-    let title = match s.can_draw() {
+    let title = match can_draw(s.run()) {
         true => "Add, move and delete events and messages",
         false => {
             "Runs with faults or generated load cannot be drawn. Edit the script or start a new \
@@ -166,7 +166,7 @@ fn draw_button(s: &Session, on_command: &Callback<Command>) -> Html {
         <button
             class="quiet"
             aria-pressed={s.is_drawing().to_string()}
-            disabled={!s.can_draw()}
+            disabled={!can_draw(s.run())}
             {title}
             onclick={on_command.reform(|_| Command::Draw(DrawCommand::Toggle))}
         >
@@ -197,7 +197,7 @@ fn tools_menu(s: &Session, props: &Props, on_command: &Callback<Command>) -> Htm
             }
             { tools(&[Tool::Events, Tool::Metrics, Tool::History, Tool::MemoryTrace]) }
             { item(
-                if s.view_state().cut.is_some() {
+                if s.cut.is_some() {
                     "Remove the cut"
                 } else {
                     "Draw a cut"
@@ -207,7 +207,7 @@ fn tools_menu(s: &Session, props: &Props, on_command: &Callback<Command>) -> Htm
             ) }
             <hr/>
             <h3>{ "Try other runs" }</h3>
-            if is_phone && s.can_draw() {
+            if is_phone && can_draw(s.run()) {
                 { item("Draw", "", Command::Draw(DrawCommand::Toggle)) }
             }
             if !is_embedded {

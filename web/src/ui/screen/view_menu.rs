@@ -6,11 +6,10 @@ use lightcone_core::base::format::capitalised;
 use lightcone_core::diagram::{Axis, LINK_LAYER, Orientation};
 use lightcone_core::spec::ClockLabels;
 use lightcone_core::trace::NodeId;
-use lightcone_model::command::{Command, LayoutCommand, SessionCommand};
+use lightcone_model::command::{Command, LayoutCommand, SessionCommand, ViewCommand};
 use lightcone_model::panel_layout::{MainArea, PanelLayout, PanelSlot};
 use lightcone_model::screen::ScreenCommand;
 use lightcone_model::session::Session;
-use lightcone_model::view_state::ViewCommand;
 use yew::prelude::*;
 
 fn clock_choices(s: &Session, on_command: &Callback<Command>) -> Html {
@@ -27,7 +26,7 @@ fn clock_choices(s: &Session, on_command: &Callback<Command>) -> Html {
     let choice = |(labels, name): (ClockLabels, &str)| {
         menu_choice(
             name,
-            labels == s.clock_labels(),
+            labels == s.detail.clock_labels(),
             Command::Session(SessionCommand::SetClockLabels(labels)),
             on_command,
         )
@@ -67,9 +66,9 @@ pub(super) fn view_menu(
     let on_detail = on_command.reform(|_| Command::View(ViewCommand::ToggleRoutine));
     let on_overview = on_command.reform(|_| Command::View(ViewCommand::ToggleOverview));
     // The link layer is hidden by default, so it does not count.
-    let is_hidden = |kind: &&&str| **kind != LINK_LAYER && s.hidden_kinds().contains(kind);
+    let is_hidden = |kind: &&&str| **kind != LINK_LAYER && s.detail.hidden_kinds().contains(kind);
     let hidden_count =
-        s.index().kinds().iter().filter(is_hidden).count() + s.view_state().collapsed.len();
+        s.index().kinds().iter().filter(is_hidden).count() + s.lane_settings.collapsed().len();
     let zoom = [
         SessionCommand::ZoomAtCursor(1.25),
         SessionCommand::ZoomAtCursor(0.8),
@@ -83,8 +82,8 @@ pub(super) fn view_menu(
                 Command::Screen(ScreenCommand::Search { open: true }),
                 on_command,
             ) }
-            { checkbox("Overview", s.is_overview(), on_overview) }
-            { checkbox("Every event", !s.is_summary(), on_detail) }
+            { checkbox("Overview", s.viewport.is_overview(), on_overview) }
+            { checkbox("Every event", !s.detail.is_summary(), on_detail) }
             if has_clocks {
                 <div class="row">
                     <span>{ "Clocks" }</span>
@@ -100,7 +99,7 @@ pub(super) fn view_menu(
                 { segmented_buttons(
                     "Axis",
                     &axes,
-                    s.axis(),
+                    s.viewport.axis(),
                     on_command.reform(|axis| Command::Session(SessionCommand::SetAxis(axis))),
                 ) }
             </div>
@@ -109,12 +108,12 @@ pub(super) fn view_menu(
                 { segmented_buttons(
                     "Time runs",
                     &orientations,
-                    s.view_state().orientation,
+                    s.lane_settings.orientation(),
                     on_orientation,
                 ) }
             </div>
             { zoom_row(zoom.map(Command::Session), "Whole run", on_command) }
-            if s.is_zoomed() {
+            if s.viewport.is_zoomed() {
                 { menu_item(
                     "Follow the current time",
                     "f",
@@ -175,13 +174,13 @@ fn filters(s: &Session, on_command: &Callback<Command>) -> Html {
             on_command.reform(move |_| Command::Session(SessionCommand::ToggleMessageKind(kind)));
         checkbox(
             &capitalised(kind),
-            !s.hidden_kinds().contains(&kind),
+            !s.detail.hidden_kinds().contains(&kind),
             onchange,
         )
     };
     let lane = |(node, name): (NodeId, &String)| {
         let onchange = on_command.reform(move |_| Command::View(ViewCommand::ToggleLane(node)));
-        checkbox(name, !s.view_state().collapsed.contains(&node), onchange)
+        checkbox(name, !s.lane_settings.collapsed().contains(&node), onchange)
     };
     html! {
         <>

@@ -9,7 +9,7 @@ use lightcone_core::engine::MessageInTransit;
 use lightcone_core::script::MessageFate;
 use lightcone_model::Model;
 use lightcone_model::command::Command;
-use lightcone_model::session::{HeldMessage, Session};
+use lightcone_model::session::{HeldMessage, Session, held_messages_to, message_route};
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -37,7 +37,7 @@ fn place(s: &Session, scene: &Scene) -> Vec<(HeldMessage, f32)> {
         .lanes()
         .into_iter()
         .filter(|_| s.is_holding())
-        .map(|node| (node, s.held_messages_to(node)))
+        .map(|node| (node, held_messages_to(s.run(), node)))
         .collect();
     let mut spare = scene.height
         - HEADING_PX
@@ -101,7 +101,7 @@ pub(crate) fn HeldMessages(
     let (pointed, list) = (use_state_eq(|| None::<MessageInTransit>), use_node_ref());
     let placed = place(&s, &scene);
     let item = |(held, gap): &(HeldMessage, f32)| {
-        let (message, route) = (held.message, s.message_route(held.message.id));
+        let (message, route) = (held.message, message_route(s.run(), held.message.id));
         let [from, to] =
             [message.from, message.to].map(|node| &s.run().display_names()[usize::from(node)]);
         let point = |at: Option<MessageInTransit>| {

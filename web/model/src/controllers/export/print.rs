@@ -9,7 +9,7 @@ use lightcone_split::split_point;
 /// zoomed to it.
 #[split_point("tools")]
 pub fn printable_figure_html(s: &Session, base_url: &str) -> String {
-    let range = if s.follows_cursor() {
+    let range = if s.viewport.follows_cursor() {
         ExportRange::Highlights
     } else {
         ExportRange::Visible

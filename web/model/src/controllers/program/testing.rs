@@ -67,7 +67,7 @@ pub(super) fn start(page: &mut Page) {
     let has_hidden_tests = has_hidden_tests(lab);
     let tests = program.tests.filter(|_| !has_hidden_tests);
     let [processes, tests] = [program.processes, tests].map(|text| text.map(String::from));
-    page.store.change(Session::pause);
+    page.store.change(|s| s.playback.pause());
     page.notices.dismiss();
     let report = TestReport::default();
     page.program.tests = Some(Rc::new(TestRun {

@@ -23,8 +23,8 @@ fn session_snapshot(s: &Session) -> (u64, u32, u32, Vec<RecordId>, Option<Record
         s.run().hash(),
         s.run().position(),
         s.run().trace().len(),
-        s.highlighted_events().to_vec(),
-        s.clocks_hidden_from(),
+        s.selection.highlighted().to_vec(),
+        s.question.clocks_hidden_from(),
     )
 }
 
@@ -62,7 +62,7 @@ fn a_guides_changes_are_one_undo_step_after_the_users_own() {
         let crash = |name: &str| format!("{{\"crash\":{{\"node\":\"{name}\"}}}}");
         s.apply_action_json(&crash(&name))
             .expect("the action is valid");
-        let (user_scenario, at_us) = (s.run().scenario().clone(), s.view_us());
+        let (user_scenario, at_us) = (s.run().scenario().clone(), s.playback.view_us());
         for i in 0..player.guide.steps.len() {
             player
                 .go_to_step(&mut s, i, false)
@@ -74,7 +74,7 @@ fn a_guides_changes_are_one_undo_step_after_the_users_own() {
         assert_ne!(*s.run().scenario(), user_scenario);
         assert_eq!(s.undo().as_deref(), Some("the guide's changes"));
         assert_eq!(
-            (s.run().scenario(), s.view_us()),
+            (s.run().scenario(), s.playback.view_us()),
             (&user_scenario, at_us),
             "{}",
             player.source
@@ -85,7 +85,7 @@ fn a_guides_changes_are_one_undo_step_after_the_users_own() {
         player
             .go_to_step(&mut s, 0, false)
             .expect("the guide has this step");
-        s.pause();
+        s.playback.pause();
         let name = s.run().names()[1].clone();
         s.apply_action_json(&crash(&name))
             .expect("the action is valid");
@@ -107,9 +107,10 @@ fn a_step_simulates_ahead_only_to_the_events_it_mentions() {
                 .expect("the guide has this step");
             let now_us = s.run().now_us();
             let ringed = s
-                .highlighted_events()
+                .selection
+                .highlighted()
                 .iter()
-                .filter(|_| s.question().is_none());
+                .filter(|_| s.question.open().is_none());
             let ringed_us = ringed
                 .map(|&id| s.run().trace().record(id).at_us)
                 .max()
@@ -149,7 +150,7 @@ fn answers_are_checked_and_remembered_and_clocks_are_hidden_until_then() {
                 .question
                 .as_ref()
                 .is_some_and(|ask| ask.query.is_clock());
-            assert_eq!(s.clocks_hidden_from().is_some(), clock);
+            assert_eq!(s.question.clocks_hidden_from().is_some(), clock);
             assert!(player.has_unrevealed_solution());
             assert_eq!(
                 player.submit_answer(&mut s, vec!["nothing".into()], false),
@@ -158,13 +159,13 @@ fn answers_are_checked_and_remembered_and_clocks_are_hidden_until_then() {
             assert_eq!(player.progress[i].status, AnswerStatus::Wrong);
             player.submit_answer(&mut s, answer.correct_input(), false);
             assert_eq!(
-                (player.progress[i].status, s.clocks_hidden_from()),
+                (player.progress[i].status, s.question.clocks_hidden_from()),
                 (AnswerStatus::Right, None)
             );
             assert!(!player.has_unrevealed_solution() && !player.has_deviated(&s));
             player.go_to_step(&mut s, i, false).expect("again");
             assert_eq!(
-                (player.progress[i].status, s.clocks_hidden_from()),
+                (player.progress[i].status, s.question.clocks_hidden_from()),
                 (AnswerStatus::Right, None)
             );
         }
@@ -218,8 +219,8 @@ fn playing_stops_where_the_guide_wants_it() {
         .go_to_step(&mut s, with_play, true)
         .expect("the guide has this step")
         .expect("the step has an animation");
-    assert!(s.is_playing());
-    while s.view_us() < target.at_us as f64 {
+    assert!(s.playback.is_playing());
+    while s.playback.view_us() < target.at_us as f64 {
         s.tick(0.016);
     }
     target.jump(&mut s);
@@ -241,7 +242,8 @@ fn a_guide_in_the_first_released_form_plays() {
         .go_to_step(&mut s, 0, false)
         .expect("the guide has this step");
     assert!(
-        s.highlighted_events()
+        s.selection
+            .highlighted()
             .iter()
             .map(|id| s.run().label(*id))
             .eq(["rejected: write 1 by c1"])

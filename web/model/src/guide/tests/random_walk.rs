@@ -7,8 +7,7 @@ use crate::session::Session;
 use lightcone_base::random::{Purpose, in_range, random_u64};
 use lightcone_diagram::Axis;
 use lightcone_guides::Guide;
-use lightcone_labs::BUILT_IN;
-use lightcone_labs::{self as labs, LABS};
+use lightcone_labs::{self as labs, BUILT_IN, LABS};
 use lightcone_spec::ClockLabels;
 use lightcone_trace::Action;
 
@@ -73,27 +72,32 @@ impl RandomWalker {
     fn assert_fresh_session(&mut self, context: &str) {
         let s = &mut self.session;
         assert!(
-            s.highlighted_events().is_empty() && s.clocks_hidden_from().is_none(),
+            s.selection.highlighted().is_empty() && s.question.clocks_hidden_from().is_none(),
             "{context}: a guide's signs live on"
         );
         assert!(
-            s.selected() == [None, None] && s.hover().is_none(),
+            s.selection.selected() == [None, None] && s.selection.hover().is_none(),
             "{context}: something is chosen"
         );
         assert!(
-            s.comparison().is_none() && s.load_test().is_none() && s.long_seek_progress().is_none(),
+            s.comparison().is_none()
+                && s.load_test().is_none()
+                && s.playback.long_seek_target_us().is_none(),
             "{context}: work goes on"
         );
         assert!(
-            s.view_state().search_state.is_none() && s.view_state().cut.is_none(),
+            s.search.is_none() && s.cut.is_none(),
             "{context}: a search or a cut is there"
         );
-        assert!(s.is_playing(), "{context}: it stands still");
-        let before = s.view_us();
+        assert!(s.playback.is_playing(), "{context}: it stands still");
+        let before = s.playback.view_us();
         for _ in 0..4 {
             s.tick(0.016);
         }
-        assert!(s.view_us() > before, "{context}: the clock does not run");
+        assert!(
+            s.playback.view_us() > before,
+            "{context}: the clock does not run"
+        );
         if let Some(player) = &self.player {
             let is_same_lab = s.lab().spec().id
                 == player

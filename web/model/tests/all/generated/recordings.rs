@@ -104,20 +104,20 @@ fn visit_program(lab: &str) -> Result<Vec<LinkTarget>, String> {
 
 fn visit_run(mut session: Session) {
     session.set_diagram_length(1_000.0);
-    session.pause();
+    session.playback.pause();
     look_at_views(&session);
     session.seek_time(session.end_us());
     look_at_views(&session);
     for id in 0..session.run().trace().len() {
         session.seek_event(id);
-        session.handler(id);
+        session.debugger().handler(id);
         look_at_views(&session);
     }
 }
 
 fn look_at_views(session: &Session) {
     session.panels();
-    session.process_variables();
+    session.debugger().process_variables();
 }
 
 #[test]
@@ -159,8 +159,7 @@ fn play_paxos() {
         session.seek_time(session.end_us() * fraction);
         assert!(!session.panels().is_empty());
     }
-    let sentences: Vec<&str> = session
-        .steps()
+    let sentences: Vec<&str> = session.story.steps()
         .iter()
         .map(|step| step.event.step.says.as_str())
         .collect();

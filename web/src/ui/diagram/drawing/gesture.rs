@@ -6,7 +6,10 @@ use lightcone_core::diagram::scene::{Point, Scene};
 use lightcone_core::diagram::svg::format_number;
 use lightcone_core::trace::{NodeId, RecordId, RecordKind};
 use lightcone_model::command::{Command, SessionCommand};
-use lightcone_model::session::{DrawCommand, LanePoint, Session};
+use lightcone_model::session::{
+    DrawCommand, LanePoint, Session, first_free_point, lane_point_of, message_text,
+    unused_message_text,
+};
 use yew::prelude::*;
 
 /// A shorter movement counts as a click.
@@ -48,7 +51,8 @@ impl DrawGesture {
 
     fn lane_point(&self, s: &Session, node: NodeId, at: Point) -> LanePoint {
         let (first, length) = self.scene.plot_span();
-        s.first_free_point(
+        first_free_point(
+            s.run(),
             node,
             px_to_us(
                 s,
@@ -64,7 +68,7 @@ impl DrawGesture {
         let id = self
             .scene
             .event_at(self.start)
-            .filter(|id| *id < trace.len() && s.lane_point_of(*id).is_some())?;
+            .filter(|id| *id < trace.len() && lane_point_of(s.run(), *id).is_some())?;
         Some(
             id + RecordId::from(
                 trace.record(id).kind == RecordKind::Request && id + 1 < trace.len(),
@@ -81,7 +85,7 @@ impl DrawGesture {
         let end = self.lane_point(s, last, self.current);
         if first == last {
             return Some(DrawCommand::Move(
-                s.lane_point_of(self.pressed_event(s)?)?,
+                lane_point_of(s.run(), self.pressed_event(s)?)?,
                 end.at_us,
             ));
         }
@@ -96,7 +100,7 @@ impl DrawGesture {
         Some(DrawCommand::AddMessage {
             from,
             to,
-            text: s.unused_message_text(),
+            text: unused_message_text(s.run()),
         })
     }
 
@@ -139,9 +143,8 @@ impl DrawGesture {
                 self.lane_point(s, node, self.start),
             ))),
             (None, _, Some(arrow)) => {
-                let label = s
-                    .lane_point_of(arrow.origin)
-                    .zip(s.message_text(arrow.origin));
+                let label =
+                    lane_point_of(s.run(), arrow.origin).zip(message_text(s.run(), arrow.origin));
                 GestureOutcome {
                     command: None,
                     label: label.map(|(send, text)| MessageLabel {
@@ -161,7 +164,8 @@ impl DrawGesture {
             self.scene.along((
                 fraction_to_px(
                     self.scene.plot_span(),
-                    s.fraction_of_time(lane_point.at_us as f64),
+                    s.viewport
+                        .fraction_of_time(s.run(), s.index(), lane_point.at_us as f64),
                 ),
                 self.scene.lanes[usize::from(lane_point.node)],
             ))

@@ -1,16 +1,15 @@
-//! The parts of a session that can change without touching the run.
+//! The axis of the diagram, and the part of it that is in view.
 
-use super::WINDOW_SPAN_MIN;
-use super::framing::initial_axis;
 use lightcone_diagram::{
-    Axis, AxisScale, DefaultView, DetailLevel, FIT_TOLERANCE, Framing, LINK_LAYER, LOGICAL_STEP,
-    message_kind_of_record, range_with_margins,
+    Axis, AxisScale, DefaultView, DiagramIndex, FIT_TOLERANCE, Framing, LOGICAL_STEP,
+    range_with_margins,
 };
 use lightcone_engine::Run;
-use lightcone_spec::ClockLabels;
 use lightcone_trace::RecordId;
 use std::rc::Rc;
 
+/// Room on either side of the steps when playback ends, as a fraction of their distance.
+const STORY_MARGIN_FRACTION: f64 = 0.06;
 /// The diagram's assumed width until it is measured.
 const DEFAULT_WIDTH_PX: f64 = 1_440.0;
 const LANE_NAMES_PX: f64 = 90.0;
@@ -23,25 +22,28 @@ const CURSOR_FRACTION_MAX: f64 = 0.86;
 /// Limits on the logical units in the default window.
 const WINDOW_UNITS_MIN: f64 = 5.0;
 const WINDOW_UNITS_MAX: f64 = 30.0;
-
 /// Steps of the logical axis in the default window of a run that is too long to fit.
 const WINDOW_STEPS: f64 = 100.0;
+/// Room on either side of revealed arrows, as a fraction of the window.
+const MARGIN_FRACTION: f64 = 0.08;
+/// Smallest window, in microseconds (or thousandths of a step).
+pub(crate) const WINDOW_SPAN_MIN: f64 = 50.0;
 
-pub(super) struct Viewport {
-    pub axis: Axis,
+pub struct Viewport {
+    axis: Axis,
     /// Left and right edge.
-    pub window: (f64, f64),
+    window: (f64, f64),
     /// The window comes from a link or a reload, so the next resize must keep it.
-    pub is_window_restored: bool,
+    is_window_restored: bool,
     /// Whether the window scrolls with the cursor.
-    pub follows_cursor: bool,
+    follows_cursor: bool,
     /// The diagram's length along the time axis.
-    pub width_px: f64,
-    pub default_view: DefaultView,
+    width_px: f64,
+    default_view: DefaultView,
     /// Whether the story axis returns when the comparison ends.
-    pub returns_to_story: bool,
+    returns_to_story: bool,
     /// The end of the logical axis, if the run has been simulated in advance.
-    pub logical_end: Option<f64>,
+    logical_end: Option<f64>,
     /// The spacing of the story axis, and the length of the axis for which it was made.
     fitted: Option<(Rc<AxisScale>, f64)>,
 }
@@ -61,9 +63,18 @@ impl Viewport {
         }
     }
 
-    pub(super) fn set_framing(&mut self, framing: Option<&Framing>) {
+    /// Returns whether the window may adapt to the framing, because the user has not chosen it.
+    pub(super) fn set_framing(
+        &mut self,
+        run: &Run,
+        framing: Option<&Framing>,
+        logical_end: Option<f64>,
+    ) -> bool {
+        let is_unzoomed = self.window == self.default_window(run) || self.has_natural_span();
         self.fitted =
             framing.and_then(|framing| Some((Rc::clone(framing.scale.as_ref()?), framing.axis_px)));
+        self.logical_end = logical_end;
+        is_unzoomed && !self.is_window_restored
     }
 
     pub(super) fn scale(&self) -> Option<&AxisScale> {
@@ -75,7 +86,7 @@ impl Viewport {
 
     /// Converts axis units to the pixels of the scale, in which the picture is linear. Without a
     /// scale, they are equal.
-    pub(super) fn px(&self, units: f64) -> f64 {
+    fn px(&self, units: f64) -> f64 {
         self.scale().map_or(units, |scale| scale.px(units))
     }
 
@@ -98,19 +109,19 @@ impl Viewport {
         (px - from) / span
     }
 
-    pub(super) fn px_at_fraction(&self, fraction: f64) -> f64 {
+    fn px_at_fraction(&self, fraction: f64) -> f64 {
         let (from, span) = self.window_px();
         from + fraction * span
     }
 
     /// The ends of a scale also stand for all earlier and later times.
-    pub(super) fn clamped(&self, units: f64) -> f64 {
+    fn clamped(&self, units: f64) -> f64 {
         self.scale()
             .map_or(units, |scale| units.clamp(scale.range().0, scale.range().1))
     }
 
     /// Whether the window shows the scale at the size for which it was made.
-    pub(super) fn has_natural_span(&self) -> bool {
+    fn has_natural_span(&self) -> bool {
         self.scale().is_some()
             && self
                 .fitted
@@ -119,8 +130,7 @@ impl Viewport {
     }
 
     /// Shows the scale at its own size, and keeps the window's start if the run does not fit.
-    /// `default` is the window for an axis without a scale.
-    pub(super) fn restore_natural_span(&mut self, default: (f64, f64)) {
+    pub(super) fn restore_natural_span(&mut self, run: &Run) {
         match self.fitted.clone().filter(|_| self.axis == Axis::Story) {
             Some((scale, axis_px))
                 if self.px(self.window.0) > 1.0 && scale.length() > axis_px + 1.0 =>
@@ -130,7 +140,7 @@ impl Viewport {
                     axis_px,
                 );
             }
-            _ => self.window = default,
+            _ => self.reset_window(run),
         }
     }
 
@@ -143,7 +153,9 @@ impl Viewport {
     }
 
     /// The default window. On the story axis it shows as much as stays readable.
-    pub(super) fn default_window(&self, until_us: f64, span_max_us: f64) -> (f64, f64) {
+    pub(super) fn default_window(&self, run: &Run) -> (f64, f64) {
+        let until_us = run.scenario().until_us as f64;
+        let span_max_us = run.scenario().lab.spec().diagram.span_us as f64;
         range_with_margins(match (self.axis, &self.fitted) {
             (Axis::Story, Some((scale, axis_px))) => return scale.first_window(*axis_px),
             (Axis::Story, None) => {
@@ -246,62 +258,199 @@ impl Viewport {
             self.place(now, 0.7);
         }
     }
-}
 
-#[derive(Default)]
-pub(super) struct Selection {
-    pub hover: Option<RecordId>,
-    /// The selected event, and a second one to compare it with.
-    pub selected: [Option<RecordId>; 2],
-    /// Events that a guide highlights.
-    pub highlighted: Vec<RecordId>,
-}
-
-impl Selection {
-    /// The event that the inspector describes.
-    pub(super) fn inspected(&self) -> Option<RecordId> {
-        self.hover.or(self.selected[1]).or(self.selected[0])
+    pub fn axis(&self) -> Axis {
+        self.axis
     }
 
-    /// The event whose causal past and future are highlighted.
-    pub(super) fn focus(&self) -> Option<RecordId> {
-        match self.selected[1] {
-            // The pointer is still on the event just clicked, which must not hide the comparison.
-            Some(_) => self.hover.filter(|id| !self.selected.contains(&Some(*id))),
-            None => self.hover.or(self.selected[0]),
+    /// Left and right edge, in axis units.
+    pub fn window(&self) -> (f64, f64) {
+        self.window
+    }
+
+    pub fn follows_cursor(&self) -> bool {
+        self.follows_cursor
+    }
+
+    pub(crate) fn follow_cursor(&mut self) {
+        self.follows_cursor = true;
+    }
+
+    /// Whether the user has zoomed or panned.
+    pub fn is_zoomed(&self) -> bool {
+        !self.follows_cursor
+    }
+
+    pub fn is_overview(&self) -> bool {
+        self.scale().is_some_and(AxisScale::is_overview)
+    }
+
+    pub fn has_fitted_axis(&self) -> bool {
+        self.scale().is_some()
+    }
+
+    pub(crate) fn has_length_changed(&self, width_px: f64) -> bool {
+        (width_px - self.width_px).abs() >= 1.0
+    }
+
+    pub(super) fn fraction_of_units(&self, units: f64) -> f64 {
+        self.fraction_of_px(self.px(units))
+    }
+
+    pub(crate) fn units_at_fraction(&self, fraction: f64) -> f64 {
+        self.units(self.px_at_fraction(fraction))
+    }
+
+    /// Where a time lies in the window, from 0 at its start to 1 at its end.
+    pub fn fraction_of_time(&self, run: &Run, index: &DiagramIndex, us: f64) -> f64 {
+        match self.scale() {
+            Some(scale) => self.fraction_of_px(scale.px_at_time(us)),
+            None => self.fraction_of_units(index.units_at(self.axis, run.trace(), us)),
+        }
+    }
+
+    pub fn time_at_fraction(&self, run: &Run, index: &DiagramIndex, fraction: f64) -> f64 {
+        match self.scale() {
+            Some(scale) => scale.time_at(self.px_at_fraction(fraction)),
+            None => index.us_at(self.axis, run.trace(), self.units_at_fraction(fraction)),
+        }
+    }
+
+    pub(super) fn width_px(&self) -> f64 {
+        self.width_px
+    }
+
+    pub(super) fn default_view(&self) -> &DefaultView {
+        &self.default_view
+    }
+
+    pub(super) fn returns_to_story(&self) -> bool {
+        self.returns_to_story
+    }
+
+    pub(super) fn set_returns_to_story(&mut self, returns_to_story: bool) {
+        self.returns_to_story = returns_to_story;
+    }
+
+    pub(super) fn set_axis(&mut self, axis: Axis) {
+        self.axis = axis;
+    }
+
+    pub(super) fn set_window(&mut self, window: (f64, f64)) {
+        self.window = window;
+    }
+
+    pub(super) fn set_follows_cursor(&mut self, follows_cursor: bool) {
+        self.follows_cursor = follows_cursor;
+    }
+
+    pub(super) fn reset_window(&mut self, run: &Run) {
+        self.window = self.default_window(run);
+    }
+
+    /// Sets a window that the next resize must keep.
+    pub(super) fn restore_window(&mut self, window: (f64, f64)) {
+        self.window = window;
+        self.is_window_restored = true;
+    }
+
+    /// Lets a restored window adapt again.
+    pub(super) fn release_window(&mut self) {
+        self.is_window_restored = false;
+    }
+
+    /// Takes over the axis and the width from before a restart.
+    pub(super) fn inherit(&mut self, previous: &Viewport, run: &Run) {
+        self.axis = previous.axis;
+        self.width_px = previous.width_px;
+        self.reset_window(run);
+    }
+
+    /// A record's position on the axis.
+    pub(super) fn position_of(&self, run: &Run, index: &DiagramIndex, id: RecordId) -> f64 {
+        self.clamped(index.units(self.axis, run.trace(), id))
+    }
+
+    pub(super) fn centre_if_hidden(&mut self, at: f64) {
+        if !self.contains(at) {
+            let half = self.span() / 2.0;
+            self.window = (at - half, at + half);
+        }
+    }
+
+    /// Adapts the window to a new width. Returns false if that takes a new framing instead.
+    pub(super) fn resize(&mut self, run: &Run, width_px: f64, now: f64) -> bool {
+        let is_default_window = self.window == self.default_window(run);
+        let ratio = width_px / self.width_px.max(1.0);
+        self.width_px = width_px;
+        // A restored window has no previous width to scale from.
+        if self.is_window_restored || self.scale().is_some() {
+            return false;
+        }
+        if is_default_window {
+            self.reset_window(run);
+        } else if self.axis == Axis::Story && self.follows_cursor {
+            let (from, to) = self.window;
+            self.window = (now - (now - from) * ratio, now + (to - now) * ratio);
+        }
+        true
+    }
+
+    /// Shows the run up to `end`, and follows the cursor from `now` on.
+    pub(super) fn fit(&mut self, run: &Run, end: f64, now: f64, has_clocks: bool) {
+        self.follows_cursor = true;
+        match self.scale() {
+            // Clocks are never squeezed out, so a run with many of them scrolls.
+            Some(_) if has_clocks => {
+                self.reset_window(run);
+                self.scroll_with_cursor(now, run.scenario().until_us as f64);
+            }
+            Some(scale) => self.window = scale.range(),
+            None if self.axis == Axis::Logical && self.logical_end.is_some() => {
+                self.reset_window(run)
+            }
+            None => self.window = (-0.02 * end, (1.03 * end).max(WINDOW_SPAN_MIN)),
+        }
+    }
+
+    /// Shows the times of the first and the last step, if the first has scrolled away.
+    pub(super) fn show_steps(&mut self, times_us: [u64; 2]) {
+        let Some(scale) = self.scale() else { return };
+        let [from, to] = times_us.map(|us| scale.px_at_time(us as f64));
+        if self.follows_cursor && !scale.is_overview() && self.fraction_of_px(from) < 0.0 {
+            let span = (to - from) * (1.0 + 2.0 * STORY_MARGIN_FRACTION);
+            let span = span.max(self.px_at_fraction(1.0) - self.px_at_fraction(0.0));
+            let start = (from - span * STORY_MARGIN_FRACTION)
+                .min(scale.length() - span)
+                .max(0.0);
+            self.window = (
+                scale.units(start),
+                scale.units((start + span).min(scale.length())),
+            );
         }
     }
 }
 
-#[derive(Clone)]
-pub(super) struct DetailSettings {
-    pub clock_labels: ClockLabels,
-    /// Whether the diagram shows every event instead of a summary.
-    pub shows_routine: bool,
-    pub level: DetailLevel,
-    /// Hidden message kinds.
-    pub hidden_kinds: Vec<&'static str>,
+/// The story axis is fitted to a short run. A long one with evenly spread events is drawn to scale.
+pub(super) fn initial_axis(default: &DefaultView) -> Axis {
+    if default.length.is_some() {
+        Axis::Story
+    } else {
+        default.axis
+    }
 }
 
-impl DetailSettings {
-    pub(super) fn new(labels: ClockLabels) -> DetailSettings {
-        DetailSettings {
-            clock_labels: labels,
-            shows_routine: false,
-            level: DetailLevel::Automatic,
-            hidden_kinds: vec![LINK_LAYER],
-        }
+/// The window that shows a range and differs least from `window`.
+pub(super) fn window_covering(window: (f64, f64), (from, to): (f64, f64)) -> (f64, f64) {
+    if window.0 <= from && to <= window.1 {
+        return window;
     }
-
-    pub(super) fn hides(&self, run: &Run, id: RecordId) -> bool {
-        message_kind_of_record(run, run.trace().record(id))
-            .is_some_and(|kind| self.hidden_kinds.contains(&kind))
-    }
-
-    pub(super) fn toggle_hidden(&mut self, kind: &'static str) {
-        match self.hidden_kinds.iter().position(|k| *k == kind) {
-            Some(i) => drop(self.hidden_kinds.remove(i)),
-            None => self.hidden_kinds.push(kind),
-        }
-    }
+    let span = (window.1 - window.0)
+        .max((to - from) / (1.0 - 2.0 * MARGIN_FRACTION))
+        .max(WINDOW_SPAN_MIN);
+    let start = window
+        .0
+        .max(to + span * MARGIN_FRACTION - span)
+        .min(from - span * MARGIN_FRACTION);
+    (start, start + span)
 }

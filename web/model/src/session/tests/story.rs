@@ -1,12 +1,12 @@
 //! Steps, their editor, and what plays after an action.
 
-use super::*;
 use crate::command::{Command, SessionCommand};
 use crate::faults::{FaultOption, crash_options, partition_options, recovery_options};
+use crate::session::{Session, StepEdit};
 use lightcone_labs as labs;
 use lightcone_labs::BUILT_IN;
 use lightcone_spec::LinkChange;
-use lightcone_trace::Action;
+use lightcone_trace::{Action, RecordId, RecordKind};
 
 fn open(lab: &str, scenario: &str) -> Session {
     let builtin = labs::find(lab)
@@ -30,6 +30,7 @@ fn open_at_end(lab: &str, scenario: &str) -> Session {
 
 fn texts(session: &Session) -> Vec<&str> {
     session
+        .story
         .steps()
         .iter()
         .map(|step| step.event.step.says.as_str())
@@ -37,7 +38,7 @@ fn texts(session: &Session) -> Vec<&str> {
 }
 
 fn play_to_end(session: &mut Session) {
-    while session.is_playing() {
+    while session.playback.is_playing() {
         session.update_framing();
         session.tick(0.1);
     }
@@ -73,16 +74,30 @@ fn action_of(options: Vec<FaultOption>, label: &str) -> Action {
 fn forward_and_back_visit_every_step_between_the_start_and_the_end() {
     for lab in labs::LABS {
         let mut session = open(lab.spec().id, "intro");
-        let count = session.steps().len();
+        let count = session.story.steps().len();
         assert!(count >= 3, "{}", lab.spec().id);
         session.seek_edge(false);
-        for index in session.current_step().map_or(0, |current| current + 1)..count {
+        for index in session
+            .story
+            .current_step(session.run())
+            .map_or(0, |current| current + 1)..count
+        {
             session.seek_step(true);
-            assert_eq!(session.current_step(), Some(index), "{}", lab.spec().id);
+            assert_eq!(
+                session.story.current_step(session.run()),
+                Some(index),
+                "{}",
+                lab.spec().id
+            );
         }
         for index in (0..count - 1).rev() {
             session.seek_step(false);
-            assert_eq!(session.current_step(), Some(index), "{}", lab.spec().id);
+            assert_eq!(
+                session.story.current_step(session.run()),
+                Some(index),
+                "{}",
+                lab.spec().id
+            );
         }
         session.go_to_step(count - 1);
         session.seek_step(true);
@@ -93,13 +108,14 @@ fn forward_and_back_visit_every_step_between_the_start_and_the_end() {
 #[test]
 fn playback_rests_for_a_second_at_each_step() {
     let mut session = open("raft-lock", "intro-crash");
-    let mut frames_at_step = vec![0; session.steps().len()];
-    while session.is_playing() {
+    let mut frames_at_step = vec![0; session.story.steps().len()];
+    while session.playback.is_playing() {
         session.tick(0.05);
         let step = session
+            .story
             .steps()
             .iter()
-            .position(|step| step.at_us as f64 == session.view_us());
+            .position(|step| step.at_us as f64 == session.playback.view_us());
         step.into_iter()
             .for_each(|index| frames_at_step[index] += 1);
     }
@@ -136,7 +152,7 @@ fn an_isolated_leader_is_replaced_beyond_the_scenarios_end() {
     );
     let reason = session
         .run()
-        .rule_for_event(session.steps()[0].explained)
+        .rule_for_event(session.story.steps()[0].explained)
         .map(|(text, _)| text);
     assert_eq!(
         reason,
@@ -195,8 +211,8 @@ fn a_network_setting_at_the_end_replays_the_run_as_a_branch() {
     );
     assert_eq!(
         (
-            session.view_us(),
-            session.is_playing(),
+            session.playback.view_us(),
+            session.playback.is_playing(),
             session.tree().branches().len()
         ),
         (0.0, true, 2)
@@ -215,7 +231,7 @@ fn a_network_setting_at_the_end_replays_the_run_as_a_branch() {
 #[test]
 fn edited_steps_are_stored_in_the_scenario_and_leave_the_run_alone() {
     let mut session = open_at_end("raft-lock", "intro-crash");
-    let (hash, original) = (session.run().hash(), session.steps().to_vec());
+    let (hash, original) = (session.run().hash(), session.story.steps().to_vec());
     let first_send = (0..).find(|id| session.run().trace().record(*id).kind == RecordKind::Send);
     assert_eq!(
         session.edit_steps(StepEdit::Add),
@@ -246,7 +262,12 @@ fn edited_steps_are_stored_in_the_scenario_and_leave_the_run_alone() {
         texts(&reopened),
         ["S1 asks <b>for</b> votes.", says(1), says(0), says(2)]
     );
-    let events: Vec<RecordId> = reopened.steps().iter().map(|step| step.event.id).collect();
+    let events: Vec<RecordId> = reopened
+        .story
+        .steps()
+        .iter()
+        .map(|step| step.event.id)
+        .collect();
     assert_eq!(
         events,
         [
@@ -256,7 +277,7 @@ fn edited_steps_are_stored_in_the_scenario_and_leave_the_run_alone() {
             original[2].event.id
         ]
     );
-    assert_eq!(reopened.steps()[0].event.step.notes, "Ask the class.");
+    assert_eq!(reopened.story.steps()[0].event.step.notes, "Ask the class.");
     reopened.seek_edge(true);
     assert_eq!(reopened.run().hash(), hash);
 }

@@ -1,0 +1,535 @@
+//! Applies actions and load tests to the run, and plays on until their consequences are over.
+
+use super::effects::FirstEffect;
+use super::planned_actions::{
+    action_time_us, refused_actions, set_network_from_start, with_stable_references,
+    with_stable_references_where,
+};
+use super::script::recompiled;
+use super::{ActionRow, Session, action_label, completed_run};
+use crate::load_test::{LoadTest, LoadTestStatus, starts_workload};
+use lightcone_base::format::with_thousands;
+use lightcone_base::json::InputError;
+use lightcone_diagram::DiagramIndex;
+use lightcone_engine::Run;
+use lightcone_scenario::Scenario;
+use lightcone_script::action_command;
+use lightcone_spec::{LinkChange, TIME_US_MAX};
+use lightcone_trace::causality::is_event;
+use lightcone_trace::frame::Status;
+use lightcone_trace::{
+    Action, ActionTime, MessageChange, MessageId, MessageSelector, PlannedAction, RecordId,
+    RecordKind,
+};
+
+/// Records that are simulated at once to reach an action.
+const CATCH_UP_RECORDS_MAX: u32 = 5_000;
+/// The time that passes after an action in a run in which nothing else happens.
+const AFTER_ACTION_US: u64 = 10_000;
+/// Records between deadline checks: tens of microseconds.
+const LOAD_RECORDS_PER_CHECK: u32 = 32;
+
+impl Session {
+    /// Extends the run by the lab's typical time span.
+    fn extend_run(&mut self) {
+        self.run
+            .extend(self.playback.view_us() as u64 + self.lab().spec().diagram.span_us);
+    }
+
+    /// Clears all faults and plays until the system is idle.
+    pub fn settle(&mut self) {
+        if self.is_at_end()
+            && self
+                .try_acting_in_script(&[Action::Settle], &action_label(&self.run, &Action::Settle))
+        {
+            return self.play_story();
+        }
+        let from_us = self.playback.view_us();
+        self.run.seek_time(from_us as u64, u32::MAX);
+        self.before_settling(&action_label(&self.run, &Action::Settle));
+        self.run.settle_from(from_us as u64);
+        self.after_action();
+        self.seek_time(from_us);
+        self.selection.select(None);
+        self.playback.forget_stops_from(self.run.position());
+        self.viewport.follow_cursor();
+        self.playback.set_playing(true);
+    }
+
+    /// Acts at the cursor. A finished run resumes to show the effect.
+    pub(crate) fn apply_action(&mut self, action: Action) {
+        let label = action_label(&self.run, &action);
+        self.apply_actions(vec![action], &label);
+    }
+
+    /// Performs several actions at the same instant, as one undo step.
+    pub(crate) fn apply_actions(&mut self, actions: Vec<Action>, label: &str) {
+        self.cancel_long_seek();
+        if self.try_acting_in_script(&actions, label) {
+            return;
+        }
+        let finished = self.is_at_end();
+        let should_compare = self.is_in_the_past() && !self.is_guide_acting;
+        let first = self.run.position();
+        self.before_action(label);
+        self.prepare_later_actions(&actions);
+        // Fork only now, or this action would seem to have prevented those that were dropped.
+        let run_without_actions = should_compare.then(|| self.run.fork());
+        for (i, action) in actions.iter().enumerate() {
+            if i > 0 && matches!(action, Action::Message { .. }) {
+                // The action before this one may still have to send the message.
+                self.run.seek_time(self.playback.view_us() as u64, u32::MAX);
+            }
+            self.run
+                .apply_action(action.clone(), self.playback.view_us() as u64);
+        }
+        // Finish the step, so that the action's effect is visible.
+        if self.run.frame().mid_step {
+            // Go no further: the user has not seen later events yet.
+            self.run.seek_time(self.playback.view_us() as u64, u32::MAX);
+        }
+        if let Some(before) = run_without_actions
+            .as_ref()
+            .filter(|_| !self.is_script_acting)
+        {
+            self.drop_impossible_actions(before);
+        }
+        self.after_action();
+        self.on_cursor_moved();
+        self.selection.select(None);
+        self.playback.forget_stops_from(self.run.position());
+        self.viewport.follow_cursor();
+        if finished {
+            self.playback.set_playing(true);
+        }
+        // The effect may wait for a timer: a disk, a bus, an election.
+        if finished
+            && self.is_script_acting
+            && self
+                .frame
+                .processes
+                .iter()
+                .any(|process| !process.timers.is_empty())
+        {
+            self.extend_run();
+        }
+        self.switch_axis_if_marks_overlap();
+        let now_us = self.playback.view_us() as u64;
+        let effect = run_without_actions
+            .and_then(|without| FirstEffect::find(&self.run, without, &actions, first, now_us));
+        self.playback.await_effect(effect);
+    }
+
+    /// Goes back to a message's send event and changes its delivery.
+    pub(crate) fn change_sent_message(&mut self, message: MessageId, change: MessageChange) {
+        self.seek_event(self.run.trace().message(message).send);
+        self.apply_action(Action::Message {
+            which: MessageSelector::Id(message),
+            surgery: change,
+        });
+    }
+
+    /// Acts for a script, which extends a finished run by a fixed time.
+    pub fn apply_action_json(&mut self, text: &str) -> Result<(), InputError> {
+        let action = self.run.scenario().read_action(text)?;
+        self.is_script_acting = true;
+        self.apply_action(action);
+        self.is_script_acting = false;
+        Ok(())
+    }
+
+    /// The last refusal, if the newest record is one.
+    pub fn refusal(&self) -> Option<String> {
+        let id = self.frame.event?;
+        (self.run.trace().record(id).kind == RecordKind::Refused)
+            .then(|| self.run.display_label(id))
+    }
+
+    /// The branch's actions, sorted by time.
+    pub fn action_rows(&self) -> Vec<ActionRow> {
+        let actions = &self.run.scenario().acts;
+        let user_added = self.tree.user_added_flags(actions);
+        let row = |(index, planned): (usize, &PlannedAction)| ActionRow {
+            at_us: action_time_us(&self.run, planned.when),
+            label: action_label(&self.run, &planned.act),
+
+            is_user_added: user_added[index],
+        };
+        let mut rows: Vec<ActionRow> = actions.iter().enumerate().map(row).collect();
+        rows.sort_by_key(|r| r.at_us.unwrap_or(u64::MAX));
+        rows
+    }
+
+    /// Removes the user's later actions that the run now refuses, unless it did `before` too.
+    fn drop_impossible_actions(&mut self, before: &Run) {
+        let actions = &self.run.scenario().acts;
+        let (user_added, mut later) = (
+            self.tree.user_added_flags(actions),
+            self.run.planned_action_indices(),
+        );
+        later.retain(|index| user_added[*index]);
+        let Some(last_us) = later
+            .last()
+            .and_then(|last| action_time_us(&self.run, actions[*last].when))
+        else {
+            return;
+        };
+        let [refused_before, refused] =
+            [before, &self.run].map(|run| refused_actions(run.fork(), last_us));
+        later.retain(|index| {
+            refused.contains(&actions[*index]) && !refused_before.contains(&actions[*index])
+        });
+        self.script.set_dropped(
+            later
+                .iter()
+                .map(|index| action_command(self.run.scenario(), &actions[*index].act))
+                .collect(),
+        );
+        if !later.is_empty() {
+            self.run.remove_planned_actions(&later);
+        }
+    }
+
+    /// Makes later actions independent of ids. Guides and `window.lightcone` leave the user's in
+    /// the old branch instead, as they did when they were released, unless `actions` only change
+    /// messages.
+    fn prepare_later_actions(&mut self, actions: &[Action]) {
+        let (position, trace) = (self.run.position(), self.run.trace());
+        let Some(last) = trace.len().checked_sub(1).filter(|&last| last >= position) else {
+            return;
+        };
+        let simulated_us = trace.record(last).at_us;
+        let is_after_cursor =
+            |when: ActionTime| matches!(when, ActionTime::After(id) if id >= position);
+        let planned_actions = &self.run.scenario().acts;
+        let is_by_user = !self.is_guide_acting && !self.is_script_acting;
+        if is_by_user
+            || actions
+                .iter()
+                .all(|action| matches!(action, Action::Message { .. }))
+        {
+            let now_us = self.playback.view_us() as u64;
+            let acts = with_stable_references_where(&self.run, |when, at_us| {
+                is_after_cursor(when) || (is_by_user && at_us > now_us)
+            });
+            if acts != *planned_actions {
+                self.replace_run(Run::new(Scenario {
+                    acts,
+                    ..self.run.scenario().clone()
+                }));
+                self.index = DiagramIndex::default();
+                self.run.seek(position);
+            }
+            return;
+        }
+        let user_added = self.tree.user_added_flags(planned_actions);
+        let is_executed_user_action = |index: &usize| {
+            user_added[*index]
+                && matches!(planned_actions[*index].when, ActionTime::At(us) if us <= simulated_us)
+        };
+        let later: Vec<usize> = self
+            .run
+            .planned_action_indices()
+            .into_iter()
+            .filter(is_executed_user_action)
+            .collect();
+        self.run.remove_planned_actions(&later);
+    }
+
+    pub(super) fn replace_actions(&mut self, actions: Vec<PlannedAction>, description: String) {
+        self.push_undo_step(description);
+        let mut scenario = self.run.scenario().clone();
+        let last_us = actions
+            .iter()
+            .filter_map(|a| {
+                if let ActionTime::At(us) = a.when {
+                    Some(us)
+                } else {
+                    None
+                }
+            })
+            .max();
+        scenario.until_us = scenario.until_us.max(last_us.unwrap_or(0));
+        scenario.acts = actions;
+        self.replay(scenario);
+    }
+
+    pub(super) fn stop_at_first_effect(&mut self) {
+        let Some(effect) = self.playback.reached_effect() else {
+            return;
+        };
+        let happened =
+            |&id: &RecordId| id < self.run.position() && is_event(self.run.trace().record(id));
+        self.selection.select(effect.record.filter(happened));
+        self.playback.pause();
+    }
+
+    /// Attributes the changes in `change` to a guide.
+    pub(crate) fn as_guide<T>(&mut self, change: impl FnOnce(&mut Session) -> T) -> T {
+        self.is_guide_acting = true;
+        let result = change(self);
+        self.is_guide_acting = false;
+        result
+    }
+
+    /// While set, all changes share one undo step.
+    pub(crate) fn set_guide_acting(&mut self, guided: bool) {
+        self.is_guide_acting = guided;
+    }
+
+    pub(crate) fn close_load_test(&mut self) {
+        self.pause_load_test();
+        self.load_test = None;
+    }
+
+    /// Plays on after the user's action. Returns a sentence about its first effect, if it changed a
+    /// known future.
+    pub(crate) fn play_consequences(&mut self) -> Option<String> {
+        let effect = self.playback.take_awaited_effect();
+        if !self.is_ended_by_script() {
+            self.extend_past_consequences(self.playback.view_us() as u64);
+        }
+        if !self.is_holding() {
+            self.play_story();
+        }
+        effect.map(|effect| effect.description)
+    }
+
+    /// Extends the run until everything up to `from_us` has played out.
+    fn extend_past_consequences(&mut self, from_us: u64) {
+        let mut run = self.run.fork();
+        if run.seek_time(from_us, CATCH_UP_RECORDS_MAX) {
+            // An action without consequences needs some time after it, to show that there are none.
+            // The next action then does not share its instant.
+            let played_us = run.played_out_us(from_us);
+            let pause_us = if played_us == from_us {
+                AFTER_ACTION_US
+            } else {
+                0
+            };
+            let earliest_us = from_us + self.running_timeouts_us().min().unwrap_or(pause_us);
+            self.extend_to(played_us.max(earliest_us));
+        }
+    }
+
+    fn extend_to(&mut self, end_us: u64) {
+        self.run
+            .extend(end_us.next_multiple_of(1_000).min(TIME_US_MAX));
+        self.tree.update_current(&self.run);
+    }
+
+    /// The lengths of the timers that can expire.
+    fn running_timeouts_us(&self) -> impl Iterator<Item = u64> {
+        let running = self
+            .frame
+            .processes
+            .iter()
+            .filter(|process| process.status == Status::Up);
+        running
+            .flat_map(|process| &process.timers)
+            .map(|timer| timer.due_us.saturating_sub(timer.armed_us))
+    }
+
+    /// Whether the run has ended although more would happen.
+    pub fn can_keep_running(&self) -> bool {
+        let has_ended = self.playback.view_us() >= self.end_us()
+            && self.run.position() == self.run.trace().len();
+        has_ended && !self.playback.is_playing() && self.run.has_pending_events()
+    }
+
+    /// Plays on until the run has played out, and for at least its longest timeout.
+    pub(super) fn keep_running(&mut self) {
+        let now_us = self.playback.view_us() as u64;
+        self.push_undo_step("keep running".into());
+        let duration_us = self
+            .running_timeouts_us()
+            .max()
+            .unwrap_or(self.lab().spec().diagram.span_us);
+        self.extend_to(now_us + duration_us);
+        self.viewport.follow_cursor();
+        self.play_consequences();
+    }
+
+    /// Whether a change of the network would come too late to have an effect.
+    pub(crate) fn has_nothing_left_to_send(&self) -> bool {
+        let sends_later = |run: Run| {
+            let trace = run.trace();
+            (0..trace.message_count()).any(|id| {
+                let message = trace.message(id);
+                let is_drawn =
+                    message.send >= self.run.trace().len() || !self.index.is_routine_message(id);
+                message.send >= self.run.position() && is_drawn
+            })
+        };
+        self.is_at_end() || !sends_later(completed_run(&self.run))
+    }
+
+    /// Plays the run again as a branch in which a setting of the network holds from the start.
+    pub(crate) fn replay_with_network(&mut self, change: LinkChange, name: &str) {
+        self.push_undo_step(format!("replay with {name}"));
+        let mut scenario = self.run.scenario().clone();
+        scenario.acts = with_stable_references(&self.run, 0);
+        set_network_from_start(&mut scenario, change);
+        let last_action_us = scenario
+            .acts
+            .iter()
+            .filter_map(|planned| action_time_us(&self.run, planned.when))
+            .max();
+        self.seek_time(0.0);
+        self.fork(name);
+        let (scenario, dropped) = recompiled(self.labs, scenario);
+        self.script.set_dropped(dropped);
+        self.replace_run(Run::new(scenario));
+        self.on_run_replaced(0.0, None);
+        if !self.has_script() {
+            self.extend_past_consequences(last_action_us.unwrap_or(0));
+        }
+        self.play_story();
+    }
+
+    /// Starts workloads given as JSON, as one undo step. They run at full speed if `at_full_speed`,
+    /// else at playback speed.
+    pub(crate) fn start_load_test(
+        &mut self,
+        texts: &[String],
+        at_full_speed: bool,
+    ) -> Result<(), InputError> {
+        if texts.is_empty() {
+            return Ok(());
+        }
+        let scenario = self.run.scenario();
+        let actions = texts
+            .iter()
+            .map(|text| scenario.read_action(text))
+            .collect::<Result<Vec<Action>, _>>()?;
+        let workloads = actions.iter().filter_map(|action| {
+            if let Action::Workload(w) = action {
+                Some(w.clone())
+            } else {
+                None
+            }
+        });
+        let workloads: Vec<_> = workloads.collect();
+        let label = match actions.as_slice() {
+            [action] => action_label(&self.run, action),
+            _ => format!(
+                "load of {} requests",
+                with_thousands(workloads.iter().map(|w| w.count).sum())
+            ),
+        };
+        let before = self.run.position();
+        let from_us = self.playback.view_us() as u64;
+        self.apply_actions(actions, &label);
+        let is_start = |id: &u32| starts_workload(&self.run, *id, &workloads[0]);
+        let first = (before..self.run.position())
+            .find(is_start)
+            .unwrap_or(before);
+        let load_test = LoadTest::new(workloads, first, from_us);
+        self.run.extend(load_test.planned_end_us());
+        self.after_action();
+        self.load_test = at_full_speed.then_some(load_test);
+        self.playback.set_playing(!at_full_speed);
+        Ok(())
+    }
+
+    pub fn is_load_test_running(&self) -> bool {
+        self.load_test
+            .as_ref()
+            .is_some_and(|load_test| load_test.status == LoadTestStatus::Running)
+    }
+
+    pub(crate) fn pause_load_test(&mut self) {
+        if let Some(load_test) = self
+            .load_test
+            .as_mut()
+            .filter(|load_test| load_test.status == LoadTestStatus::Running)
+        {
+            load_test.status = LoadTestStatus::Paused;
+            self.on_cursor_moved();
+        }
+    }
+
+    /// Resumes from the end of the trace, or discards the load test if it is not in this run.
+    pub(crate) fn resume_load_test(&mut self) {
+        self.run.seek(self.run.trace().len());
+        match self
+            .load_test
+            .as_mut()
+            .filter(|load_test| load_test.belongs_to_run(&self.run))
+        {
+            Some(load_test) => load_test.status = LoadTestStatus::Running,
+            None => self.load_test = None,
+        }
+        self.playback.pause();
+        self.viewport.follow_cursor();
+        self.show_run_time();
+    }
+
+    /// Runs the load test until `should_yield` returns true.
+    pub(crate) fn continue_load_test(&mut self, mut should_yield: impl FnMut() -> bool) {
+        let Some(mut load_test) = self.load_test.take() else {
+            return;
+        };
+        self.playback.pause();
+        if !load_test.belongs_to_run(&self.run) {
+            return;
+        }
+        while load_test.status == LoadTestStatus::Running && !should_yield() {
+            for _ in 0..LOAD_RECORDS_PER_CHECK {
+                if !self.run.step() || load_test.is_stuck(self.run.now_us()) {
+                    load_test.status = LoadTestStatus::Finished;
+                    break;
+                }
+            }
+            load_test.update_counts(&self.run);
+            if load_test.remaining_requests() == 0 {
+                load_test.status = LoadTestStatus::Finished;
+            }
+            // Stop at a violation, before later events bury it.
+            if self
+                .run
+                .violations()
+                .iter()
+                .any(|v| self.playback.should_stop_at(v.id))
+            {
+                load_test.status = LoadTestStatus::Paused;
+            }
+        }
+        self.index.update(&self.run);
+        if load_test.status == LoadTestStatus::Finished {
+            // The last instant is played to its end.
+            self.run.seek_time(self.run.now_us(), u32::MAX);
+            self.run.extend(self.run.now_us());
+            load_test.update_counts(&self.run);
+        }
+        self.playback.set_view_us(self.run.now_us() as f64);
+        self.keep_cursor_in_view();
+        let running = load_test.status == LoadTestStatus::Running;
+        self.load_test = Some(load_test);
+        if !running {
+            self.tree.update_current(&self.run);
+            self.on_cursor_moved();
+            self.stop_at_violation();
+        }
+    }
+
+    /// Updates the view to the load test's progress.
+    pub(crate) fn show_load_test_progress(&mut self) {
+        self.on_cursor_moved();
+        self.keep_cursor_in_view();
+    }
+
+    /// Makes an action at the cursor get a step, although the scenario has steps of its own.
+    pub(super) fn continue_own_steps(&mut self) {
+        if !self.run.scenario().own_steps().is_empty() {
+            let (mut scenario, now_us) =
+                (self.run.scenario().clone(), self.playback.view_us() as u64);
+            scenario.set_automatic_steps_from_us(Some(
+                scenario
+                    .automatic_steps_from_us()
+                    .map_or(now_us, |us| us.min(now_us)),
+            ));
+            self.run.set_steps(scenario.steps);
+        }
+    }
+}

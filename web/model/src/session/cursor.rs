@@ -1,0 +1,605 @@
+//! Moves the cursor: playing, stepping and seeking. A long seek runs a few milliseconds per frame.
+
+use super::lookahead::{LOOKAHEAD_RECORDS_MAX, blocking_interruption, last_significant_arrival_us};
+use super::playback::Course;
+use super::{OpenQuestion, Session};
+use crate::command::SessionCommand;
+use lightcone_diagram::violation_summary;
+use lightcone_protocol::InterruptionKind;
+use lightcone_trace::RecordId;
+
+/// Keeps frames short at any speed.
+const RECORDS_PER_FRAME: u32 = 6_000;
+/// How far playback continues past the end while messages are in flight, as a fraction of the
+/// window.
+const OVERRUN_FRACTION: f64 = 1.0;
+/// Records simulated synchronously: tens of milliseconds in the busiest lab.
+pub(super) const SYNCHRONOUS_RECORDS_MAX: u32 = 10_000;
+/// Records between deadline checks.
+const RECORDS_PER_DEADLINE_CHECK: u32 = 64;
+/// Message delays to show after a violation when comparing.
+const DELAYS_AFTER_VIOLATION: f64 = 2.5;
+/// A seek stops at this many records, which take a few hundred megabytes.
+pub const RECORDS_MAX: u32 = 1_000_000;
+
+/// The state of a long seek.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum SeekProgress {
+    InProgress,
+    Arrived,
+    /// The run has [`RECORDS_MAX`] records and goes no further.
+    RecordLimitReached,
+}
+
+impl Session {
+    pub fn handle(&mut self, command: SessionCommand) {
+        match command {
+            SessionCommand::TogglePlay => self.toggle_play(),
+            SessionCommand::Step { forward } => self.step(forward),
+            SessionCommand::SeekEdge { end } => self.seek_edge(end),
+            SessionCommand::SeekStep { forward } => self.seek_step(forward),
+            SessionCommand::GoToStep(index) => self.go_to_step(index),
+            SessionCommand::Seek(us) => self.start_long_seek(us),
+            SessionCommand::Skip(fraction) => {
+                let to = (self.playback.view_us() + fraction * self.end_us())
+                    .min(self.end_us())
+                    .max(0.0);
+                self.start_long_seek(to);
+            }
+            SessionCommand::SeekEvent(id) => self.seek_event(id),
+            SessionCommand::Hover(event) => self.selection.set_hover(event),
+            SessionCommand::Select(event) => self.select_event(event),
+            SessionCommand::CompareWith(event) => self.select_second_event(event),
+            SessionCommand::SelectNext { forward, extend } => self.select_next(forward, extend),
+            SessionCommand::ZoomAtCursor(factor) => {
+                self.zoom(factor, self.viewport.fraction_of(self.cursor_units()))
+            }
+            SessionCommand::Zoom { factor, centre } => self.zoom(factor, centre),
+            SessionCommand::Pan(fraction) => self.viewport.pan(fraction),
+            SessionCommand::Fit => self.fit(),
+            SessionCommand::FollowCursor => self.viewport.resume_following(self.cursor_units()),
+            SessionCommand::SetClockLabels(labels) => self.detail.set_clock_labels(labels),
+            SessionCommand::SetAxis(axis) => self.set_axis(axis),
+            SessionCommand::ToggleMessageKind(kind) => self.detail.toggle_hidden(kind),
+            SessionCommand::Settle => self.settle(),
+            SessionCommand::KeepRunning => self.keep_running(),
+            SessionCommand::Speed { faster } => self.playback.change_pace(faster),
+            SessionCommand::SetPace(pace) => self.playback.set_pace(pace),
+        }
+    }
+
+    /// Updates derived state after the cursor has moved.
+    pub(super) fn on_cursor_moved(&mut self) {
+        self.hide_future_during_question();
+        self.index.update(&self.run);
+        self.frame = self.run.frame();
+        self.panels.take();
+        if let Some(load_test) = &mut self.load_test
+            && load_test.belongs_to_run(&self.run)
+        {
+            load_test.update_counts(&self.run);
+        }
+        self.refresh_tools();
+        if let Some(comparison) = &mut self.comparison {
+            comparison.seek(
+                comparison
+                    .unlinked_time_us
+                    .unwrap_or(self.playback.view_us() as u64),
+            );
+        }
+    }
+
+    /// Whether the scenario has ended and its messages have arrived.
+    pub fn is_at_end(&self) -> bool {
+        let until = self.run.scenario().until_us as f64;
+        if self.playback.view_us() < until {
+            return false;
+        }
+        last_significant_arrival_us(&self.run, &self.frame, &self.index).is_none()
+            || self.playback.view_us() >= until + self.viewport.span() * OVERRUN_FRACTION
+    }
+
+    /// Goes to the first violation. With `settle`, includes those that appear only after settling.
+    pub(crate) fn go_to_violation(&mut self, settle: bool) {
+        self.run.seek_time(self.run.scenario().until_us, u32::MAX);
+        if settle {
+            self.run.settle();
+        }
+        self.on_cursor_moved();
+        self.stop_at_violation();
+        self.fit();
+    }
+
+    /// Moves by one record, skipping hidden ones.
+    pub fn step(&mut self, forward: bool) {
+        self.playback.pause();
+        self.playback.take_awaited_effect();
+        self.cancel_long_seek();
+        loop {
+            let before = self.run.position();
+            if forward {
+                self.run.step();
+            } else {
+                self.run
+                    .seek(before.saturating_sub(1).max(self.first_position()));
+            }
+            let position = self.run.position();
+            if position == before
+                || position <= self.first_position()
+                || !self.detail.hides(&self.run, position - 1)
+            {
+                break;
+            }
+        }
+        self.show_run_time();
+        self.viewport.follow_cursor();
+        self.keep_cursor_in_view();
+    }
+
+    /// The earliest cursor position: just after all processes have booted.
+    pub fn first_position(&self) -> u32 {
+        self.run.names().len() as u32
+    }
+
+    /// Pauses just after a record.
+    pub fn seek_event(&mut self, id: RecordId) {
+        self.playback.pause();
+        self.playback.forget_targets();
+        self.run
+            .seek(id.saturating_add(1).max(self.first_position()));
+        self.show_run_time();
+        self.scroll_to_cursor();
+    }
+
+    pub fn seek_time(&mut self, at_us: f64) {
+        let at_us = at_us.max(0.0);
+        self.playback.forget_targets();
+        self.run.seek_time(at_us as u64, u32::MAX);
+        self.playback.set_view_us(at_us);
+        self.on_cursor_moved();
+        self.scroll_to_cursor();
+    }
+
+    fn select_next(&mut self, forward: bool, extend: bool) {
+        match self
+            .selection
+            .neighbour(&self.run, &self.frame, forward, extend)
+        {
+            Some(id) if extend => self.select_second_event(id),
+            Some(id) => self.select_event(Some(id)),
+            None => {}
+        }
+    }
+
+    /// Plays and follows the cursor, without resting at steps.
+    pub(crate) fn play_and_follow(&mut self) {
+        self.playback.play_without_rests();
+        self.viewport.follow_cursor();
+    }
+
+    /// Removes a guide's circles, and shows what its question hides.
+    pub(crate) fn leave_guide_step(&mut self) {
+        self.selection.set_highlighted(Vec::new());
+        self.question.set_open(None);
+    }
+
+    /// Simulates up to a time without moving the cursor.
+    pub(crate) fn simulate_until(&mut self, until_us: u64) {
+        let position = self.run.position();
+        self.run.seek_time(until_us, u32::MAX);
+        self.run.seek(position);
+        self.index.update(&self.run);
+    }
+
+    /// Selects the next event that runs a line, starting again from the beginning if necessary.
+    pub fn go_to_line(&mut self, line: u32) -> bool {
+        let Some(id) = self
+            .run
+            .next_event_on_line(line, self.run.position())
+            .or_else(|| self.run.next_event_on_line(line, 0))
+        else {
+            return false;
+        };
+        self.seek_event(id);
+        self.selection.select(Some(id));
+        self.selection.set_highlighted(Vec::new());
+        true
+    }
+
+    /// Where the cursor lies in the window.
+    pub fn cursor_fraction(&self) -> f64 {
+        match self.viewport.scale() {
+            Some(scale) => self.viewport.fraction_of_px(scale.px_of_cursor(
+                self.run.trace(),
+                self.frame.event,
+                self.playback.view_us() as u64,
+            )),
+            None => self.viewport.fraction_of_units(self.cursor_units()),
+        }
+    }
+
+    /// Simulates to the end, or [`LOOKAHEAD_RECORDS_MAX`] records, without moving the cursor.
+    pub(crate) fn simulate_ahead(&mut self) {
+        let position = self.run.position();
+        self.run
+            .seek_time(self.run.scenario().until_us, LOOKAHEAD_RECORDS_MAX);
+        self.run.seek(position);
+        self.index.update(&self.run);
+    }
+
+    /// Stops just after a record and clears the selection, so that the inspector explains this
+    /// record.
+    pub(crate) fn inspect_record(&mut self, id: RecordId) {
+        self.selection.select(None);
+        self.seek_event(id);
+    }
+
+    /// Seeks and pauses.
+    pub(crate) fn pause_at(&mut self, at_us: f64) {
+        self.playback.pause();
+        self.seek_time(at_us);
+    }
+
+    /// Plays or pauses. At the end, plays the run again.
+    pub(crate) fn toggle_play(&mut self) {
+        self.playback.take_awaited_effect();
+        if self.playback.long_seek_target_us().is_some() {
+            return self.cancel_long_seek();
+        }
+        if self.playback.is_playing() {
+            return self.playback.pause();
+        }
+        if self.is_at_end() {
+            self.seek_time(0.0);
+            self.viewport.follow_cursor();
+            self.playback.set_last_violation_stop(None);
+        }
+        self.play_story();
+    }
+
+    pub(super) fn play_story(&mut self) {
+        self.playback.play_story();
+        // "Why?" follows the steps again.
+        self.selection.select(None);
+    }
+
+    /// Advances playback by `seconds` of real time. Returns whether to repaint.
+    pub fn tick(&mut self, seconds: f64) -> bool {
+        if !self.playback.is_playing() {
+            return false;
+        }
+        match blocking_interruption(&self.run) {
+            None | Some(InterruptionKind::Yielded) => {}
+            Some(InterruptionKind::Pending) => return false,
+            Some(InterruptionKind::NotStarted | InterruptionKind::Stopped) => {
+                self.playback.pause();
+                return true;
+            }
+        }
+        let course = Course {
+            until_us: self.run.scenario().until_us as f64,
+            last_arrival_us: last_significant_arrival_us(&self.run, &self.frame, &self.index),
+            steps: self.story.steps(),
+            fitted_axis: self.viewport.scale().zip(self.axis_px()),
+        };
+        let target_us = self.playback.next_target_us(seconds, &course);
+        let before = self.run.position();
+        let has_arrived = self.run.seek_time(target_us as u64, RECORDS_PER_FRAME)
+            && blocking_interruption(&self.run) != Some(InterruptionKind::Yielded);
+        self.playback.set_view_us(if has_arrived {
+            target_us
+        } else {
+            self.run.now_us() as f64
+        });
+        if self.run.position() != before {
+            self.on_cursor_moved();
+            self.stop_at_violation();
+        }
+        self.stop_at_first_effect();
+        self.keep_cursor_in_view();
+        if self.is_at_end() {
+            self.playback.pause();
+            self.show_whole_story();
+        }
+        true
+    }
+
+    /// Shows the steps, or those since the user's change, if the first has scrolled away.
+    /// Clocks are never squeezed out for this.
+    fn show_whole_story(&mut self) {
+        let earlier = self
+            .story
+            .steps()
+            .partition_point(|step| Some(step.event.id) < self.overview.latest_action());
+        let steps = &self.story.steps()[earlier..];
+        if !self.detail.has_clocks()
+            && let (Some(first), Some(last)) = (steps.first(), steps.last())
+        {
+            self.viewport.show_steps([first.at_us, last.at_us]);
+        }
+    }
+
+    pub(super) fn stop_at_violation(&mut self) {
+        let Some(first) = self
+            .run
+            .violations()
+            .into_iter()
+            .find(|v| self.playback.should_stop_at(v.id))
+        else {
+            return;
+        };
+        self.playback.set_last_violation_stop(Some(first.id));
+        self.run.seek(first.id + 1);
+        self.playback.set_view_us(self.run.now_us() as f64);
+        self.playback.pause();
+        self.selection.select(first.events.last().copied());
+        self.on_cursor_moved();
+    }
+
+    /// Pauses at the start or the end.
+    pub(super) fn seek_edge(&mut self, end: bool) {
+        self.playback.pause();
+        self.viewport.follow_cursor();
+        self.start_long_seek(if end { self.end_us() } else { 0.0 });
+        if end {
+            self.show_whole_story();
+        }
+    }
+
+    /// Where a time lies on the time slider, from 0 to 1. The slider is spaced like a fitted axis.
+    pub fn slider_fraction(&self, us: f64) -> f64 {
+        match self.slider_scale() {
+            _ if us >= self.end_us() => 1.0,
+            Some(scale) if us > 0.0 => scale.px_at_time(us) / scale.px_at_time(self.end_us()),
+            _ => us / self.end_us(),
+        }
+    }
+
+    pub fn time_at_slider_fraction(&self, fraction: f64) -> f64 {
+        match self.slider_scale() {
+            Some(scale) if 0.0 < fraction && fraction < 1.0 => scale
+                .time_at(fraction * scale.px_at_time(self.end_us()))
+                .min(self.end_us()),
+            _ => fraction.clamp(0.0, 1.0) * self.end_us(),
+        }
+    }
+
+    /// A run that would play by itself waits at its start instead. One opened at a given time stays
+    /// there.
+    pub(crate) fn wait_at_start(&mut self) {
+        if self.playback.is_playing() {
+            self.pause_at(0.0);
+        }
+    }
+
+    /// Makes the violations after the cursor stop playback again.
+    pub(crate) fn restore_stops(&mut self) {
+        self.playback.set_last_violation_stop(self.frame.event);
+    }
+
+    /// Continues an interrupted run up to the time that is shown.
+    pub(crate) fn resume_interrupted(&mut self) {
+        let (position, was_blocked) = (
+            self.run.position(),
+            blocking_interruption(&self.run).is_some(),
+        );
+        if self
+            .run
+            .interruption()
+            .is_some_and(|interruption| interruption.kind != InterruptionKind::Yielded)
+        {
+            // The event may lie after that time, if the page was looking ahead.
+            self.run.seek(self.run.trace().len() + 1);
+            self.run.seek(position);
+            self.on_cursor_moved();
+        }
+        if self.is_open_ended {
+            self.run.extend_until_settled();
+        }
+        if was_blocked {
+            self.start_long_seek(
+                self.playback
+                    .long_seek_target_us()
+                    .unwrap_or(self.playback.view_us()),
+            );
+        }
+    }
+
+    pub(crate) fn set_question(&mut self, question: Option<OpenQuestion>) {
+        self.question.set_open(question);
+        self.on_cursor_moved();
+    }
+
+    fn hide_future_during_question(&mut self) {
+        let position = self.run.position();
+        if self.question.is_open() && position != self.run.trace().len() {
+            self.run.discard_future();
+            self.selection.forget_from(position);
+        }
+    }
+
+    /// Lets time pass up to the next event, so that its message is drawn as about to arrive.
+    pub(crate) fn approach_during_question(&mut self, next_event_us: u64) {
+        if self.question.is_open() {
+            self.playback.set_view_us(next_event_us as f64);
+            self.scroll_to_cursor();
+        }
+    }
+
+    /// Goes to the end of a step's instant, where its consequences are drawn, unless the next step
+    /// is there too.
+    pub fn go_to_step(&mut self, index: usize) {
+        let Some(step) = self.story.steps().get(index).cloned() else {
+            return;
+        };
+        self.selection.select(None);
+        self.pause_at(step.at_us as f64);
+        if self
+            .story
+            .steps()
+            .get(index + 1)
+            .is_some_and(|next| next.event.id < self.run.position())
+        {
+            self.seek_event(step.stop);
+        }
+        self.overview.set_open_steps(&self.run, vec![step.event.id]);
+    }
+
+    /// Goes to the next or previous step. The run's start and end come before and after them.
+    pub(crate) fn seek_step(&mut self, forward: bool) {
+        self.playback.pause();
+        if forward && self.story.is_partial() {
+            self.simulate_ahead();
+        }
+        self.update_framing();
+        let target = self
+            .story
+            .adjacent_step(&self.run, self.playback.view_us() as u64, forward);
+        match target {
+            Some(index) => self.go_to_step(index),
+            None => {
+                self.selection.select(None);
+                self.seek_edge(forward);
+            }
+        }
+    }
+
+    /// Seeks immediately if that is quick. Otherwise [`Session::continue_long_seek`] continues in
+    /// each frame.
+    pub(crate) fn start_long_seek(&mut self, at_us: f64) {
+        if self
+            .playback
+            .take_awaited_effect()
+            .is_some_and(|awaited| awaited.started_playback)
+        {
+            self.playback.pause();
+        }
+        self.playback.set_long_seek_target_us(None);
+        if self
+            .run
+            .seek_time(at_us.max(0.0) as u64, SYNCHRONOUS_RECORDS_MAX)
+        {
+            self.seek_time(at_us);
+            return;
+        }
+        self.playback.pause();
+        self.playback.set_long_seek_target_us(Some(at_us));
+        self.show_long_seek_progress();
+    }
+
+    /// Pauses and seeks synchronously. Returns false if it stopped at [`RECORDS_MAX`].
+    pub fn run_until(&mut self, at_us: f64) -> bool {
+        self.playback.pause();
+        let remaining = RECORDS_MAX.saturating_sub(self.run.trace().len());
+        let has_arrived = self.run.seek_time(at_us.max(0.0) as u64, remaining);
+        self.seek_time(if has_arrived {
+            at_us
+        } else {
+            self.run.now_us() as f64
+        });
+        has_arrived
+    }
+
+    /// Continues the seek until `should_yield` returns true.
+    pub(crate) fn continue_long_seek(
+        &mut self,
+        mut should_yield: impl FnMut() -> bool,
+    ) -> SeekProgress {
+        let Some(target_us) = self.playback.long_seek_target_us() else {
+            return SeekProgress::Arrived;
+        };
+        loop {
+            if self
+                .run
+                .seek_time(target_us as u64, RECORDS_PER_DEADLINE_CHECK)
+            {
+                self.seek_time(target_us);
+                return SeekProgress::Arrived;
+            }
+            if self.run.trace().len() >= RECORDS_MAX {
+                self.cancel_long_seek();
+                return SeekProgress::RecordLimitReached;
+            }
+            if should_yield() {
+                return SeekProgress::InProgress;
+            }
+        }
+    }
+
+    /// Updates the view to the seek's progress.
+    pub(crate) fn show_long_seek_progress(&mut self) {
+        self.show_run_time();
+        self.keep_cursor_in_view();
+    }
+
+    pub(crate) fn cancel_long_seek(&mut self) {
+        if self.playback.long_seek_target_us().is_some() {
+            self.playback.set_long_seek_target_us(None);
+            self.show_long_seek_progress();
+        }
+    }
+
+    /// Plays a few message delays past a violation, since a correct protocol takes longer to reach
+    /// its result.
+    pub(crate) fn play_past_violation(&mut self, violation_us: u64) {
+        self.run
+            .extend(violation_us + (DELAYS_AFTER_VIOLATION * self.index.story_unit()) as u64);
+        self.seek_time(self.run.scenario().until_us as f64);
+        self.select_event(None);
+        self.fit();
+    }
+
+    /// Shows a minimised run to its end, where its arrows are complete, with the lanes of a
+    /// violation's events adjacent.
+    pub(crate) fn present_violation(&mut self, record: RecordId) {
+        self.playback.pause();
+        self.seek_time(self.run.scenario().until_us as f64);
+        self.select_event(None);
+        if let Some(violation) = self
+            .run
+            .violations()
+            .iter()
+            .find(|violation| violation.id == record)
+        {
+            self.set_lane_order(violation_summary::violation_lane_order(
+                &self.run, violation,
+            ));
+        }
+    }
+
+    /// Scrolls to the cursor after a seek, even if the user had scrolled away.
+    pub(super) fn scroll_to_cursor(&mut self) {
+        if self.reveal_cursor() {
+            self.viewport.follow_cursor();
+        }
+        self.keep_cursor_in_view();
+    }
+
+    pub(super) fn reveal_cursor(&mut self) -> bool {
+        self.viewport
+            .reveal(self.cursor_units(), self.playback.view_us() < self.end_us())
+    }
+
+    pub(super) fn keep_cursor_in_view(&mut self) {
+        if self.viewport.follows_cursor() {
+            self.viewport
+                .scroll_with_cursor(self.cursor_units(), self.run.scenario().until_us as f64);
+        }
+    }
+
+    /// The cursor's position on the axis.
+    pub(crate) fn cursor_units(&self) -> f64 {
+        self.index.cursor_units(
+            self.viewport.axis(),
+            self.run.trace(),
+            self.frame.event,
+            self.playback.view_us(),
+        )
+    }
+
+    /// Moves the view to the time that the run has reached.
+    pub(super) fn show_run_time(&mut self) {
+        self.playback.set_view_us(self.run.now_us() as f64);
+        self.on_cursor_moved();
+    }
+}

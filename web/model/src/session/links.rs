@@ -1,0 +1,523 @@
+//! Writes a session into a link or storage, and restores it from there.
+
+use super::Session;
+use super::moments::Moments;
+use super::playback::SPEEDS;
+use super::viewport::WINDOW_SPAN_MIN;
+use crate::branches::SavedSession;
+use crate::share_link::{Link, join_sentences};
+use lightcone_diagram::{Axis, DetailLevel, Orientation, lane_order};
+use lightcone_scenario::{Labs, Scenario};
+use lightcone_spec::{ClockLabels, TIME_US_MAX};
+use lightcone_trace::{NodeId, RecordId, RecordKind};
+use std::rc::Rc;
+
+/// Records of a linked run simulated synchronously, in about 0.1 s. The rest is a long seek.
+const LINK_SYNCHRONOUS_RECORDS_MAX: u32 = 200_000;
+/// Largest window edge accepted, in microseconds: beyond any run.
+const WINDOW_EDGE_MAX: f64 = (1u64 << 50) as f64;
+const CLOCK_LABEL_NAMES: [(ClockLabels, &str); 5] = [
+    (ClockLabels::None, "none"),
+    (ClockLabels::Lamport, "lamport"),
+    (ClockLabels::Vector, "vector"),
+    (ClockLabels::Both, "both"),
+    (ClockLabels::Own, "own"),
+];
+const DETAIL_NAMES: [(Option<DetailLevel>, &str); 4] = [
+    (None, "1"),
+    (Some(DetailLevel::Summary), "0"),
+    (Some(DetailLevel::Overview), "overview"),
+    (Some(DetailLevel::Automatic), "auto"),
+];
+/// Stands for the default window, which depends on the diagram's width.
+const DEFAULT_WINDOW: &str = "usual";
+/// Axes by their names in a link. New links use an axis's first name; `logical` is the command
+/// line's.
+const AXIS_NAMES: [(Axis, &str); 4] = [
+    (Axis::Time, "time"),
+    (Axis::Logical, "order"),
+    (Axis::Logical, "logical"),
+    (Axis::Story, "story"),
+];
+/// The key of the selection.
+pub(super) const SELECTION_KEY: &str = "i";
+
+/// View settings as key-value pairs.
+pub type ViewSettings = Vec<(String, String)>;
+
+/// Applies one setting and returns whether its value is valid.
+type SettingParser = fn(&mut Session, Option<&str>) -> bool;
+
+const SETTING_PARSERS: [(&str, SettingParser); 14] = [
+    ("l", Session::apply_labels_setting),
+    ("a", Session::apply_axis_setting),
+    ("p", Session::apply_speed_setting),
+    ("pace", Session::apply_pace_setting),
+    ("h", Session::apply_hidden_setting),
+    ("w", Session::apply_window_setting),
+    ("f", Session::apply_follow_setting),
+    ("d", Session::apply_direction_setting),
+    ("o", Session::apply_order_setting),
+    ("c", Session::apply_collapsed_setting),
+    ("g", Session::apply_groups_setting),
+    ("q", Session::apply_search_setting),
+    ("r", Session::apply_detail_setting),
+    (SELECTION_KEY, Session::apply_selection_setting),
+];
+
+impl Session {
+    /// The state to store for a reload.
+    pub(crate) fn snapshot_for_storage(&mut self, hash: String) -> SavedSession {
+        let step = self.capture_undo_step(String::new());
+        let (at_us, position) = (step.at_us as u64, step.position);
+        let compared = self
+            .comparison
+            .as_ref()
+            .map(|comparison| (comparison.branch, comparison.variant.clone()));
+        SavedSession {
+            hash,
+            tree: step.tree,
+            at_us,
+            position,
+            view_settings: step.view_settings,
+            compared,
+        }
+    }
+
+    /// Restores a stored session, paused.
+    pub(crate) fn from_saved(labs: Labs, saved: SavedSession) -> Session {
+        let mut session = Session::new(labs, (*saved.tree.current().scenario).clone());
+        session.tree = saved.tree;
+
+        session.shown_branch = session.tree.current().id;
+        session.playback.pause();
+        session.load_current_branch(saved.at_us as f64, Some(saved.position));
+        let _ = session.apply_view_settings(&saved.view_settings);
+        if let Some((other, variant)) = saved.compared {
+            session.compare_with(Some(other));
+            if let Some(comparison) = &mut session.comparison {
+                comparison.variant = variant;
+            }
+        }
+        session
+    }
+
+    /// Opens a link's run at the link's time. Also returns a warning about invalid fields.
+    pub(crate) fn from_link(
+        labs: Labs,
+        scenario: Scenario,
+        link: &Link,
+    ) -> (Session, Option<String>) {
+        let mut session = Session::new(labs, scenario);
+        if let Some(at_us) = link
+            .value("t")
+            .and_then(|t| t.parse().ok())
+            .filter(|t| (1..=TIME_US_MAX).contains(t))
+        {
+            session.playback.pause();
+            // The link's other fields refer to past events.
+            session.run.seek_time(at_us, LINK_SYNCHRONOUS_RECORDS_MAX);
+            session.start_long_seek(at_us as f64);
+        }
+        let warning = session.apply_link_view(link);
+        (session, warning)
+    }
+
+    /// Applies a link's view settings and moment. Returns a warning about invalid ones.
+    pub(crate) fn apply_link_view(&mut self, link: &Link) -> Option<String> {
+        let warning = self.apply_link_fields(|key| link.value(key));
+        let selected = self.selection.selected();
+        let moment_warning = link
+            .value("moment")
+            .and_then(|name| self.seek_named_moment(&name).err());
+        self.selection.set_selected(selected);
+        join_sentences([warning, moment_warning])
+    }
+
+    /// Applies a link's built-in scenario, branch name, position and view. Returns a warning about
+    /// invalid view settings.
+    pub(crate) fn apply_link_fields(
+        &mut self,
+        value: impl Fn(&str) -> Option<String>,
+    ) -> Option<String> {
+        let spec = self.lab().spec();
+        if let Some(builtin) = value("b").and_then(|id| spec.scenario(&id))
+            && let Ok(origin) = self.labs.parse(&builtin.json())
+        {
+            self.tree.builtin_id = Some(builtin.id);
+            self.tree.original_scenario = Rc::new(origin);
+        }
+        if let Some(name) = value("n") {
+            let id = self.tree.current().id;
+            self.tree.rename(id, &name);
+        }
+        if let Some(position) = value("e").and_then(|e| e.parse::<u32>().ok()) {
+            self.on_run_replaced(self.playback.view_us(), Some(position));
+        }
+        let view_settings: ViewSettings = SETTING_PARSERS
+            .iter()
+            .filter_map(|(key, _)| value(key).map(|v| (key.to_string(), v)))
+            .collect();
+        if view_settings.is_empty() {
+            None
+        } else {
+            self.apply_view_settings(&view_settings)
+        }
+    }
+
+    /// A link's fields other than the scenario and the time.
+    pub(crate) fn link_fields(&self) -> ViewSettings {
+        let mut pairs = ViewSettings::new();
+        let mut put = |key: &str, value: String| pairs.push((key.to_string(), value));
+        if let Some(builtin) = self
+            .tree
+            .builtin_id
+            .filter(|_| self.run.scenario().builtin().is_none())
+        {
+            put("b", builtin.to_string());
+        }
+        if self.run.trace().count_until(self.playback.view_us() as u64) != self.run.position() {
+            put("e", self.run.position().to_string());
+        }
+        let branch = self.tree.current();
+        if branch.parent.is_some() || self.tree.branches().len() > 1 {
+            put("n", branch.name.clone());
+        }
+        pairs.extend(self.view_settings());
+        pairs
+    }
+
+    /// Simulates ahead to find key moments, unless they are scripted.
+    pub(crate) fn find_moments(&mut self) {
+        if self.moments().scripted_chapters().is_empty() {
+            self.simulate_ahead();
+        }
+    }
+
+    /// Goes to a moment given by an event's id, by its 1-based number or by part of its label.
+    pub(crate) fn seek_named_moment(&mut self, query: &str) -> Result<(), String> {
+        if let Some(id) = self.record_with_id(query) {
+            self.inspect_record(id);
+            return Ok(());
+        }
+        self.find_moments();
+        let moment = self.moments().find(query)?;
+        match moment.record {
+            Some(id) => self.inspect_record(id),
+            None => self.pause_at(moment.at_us as f64),
+        }
+        Ok(())
+    }
+
+    /// Finds the event `KIND.PROCESS.N` or `KIND.N`. Its parts come from the trace format, so
+    /// rewording cannot break it.
+    fn record_with_id(&mut self, id: &str) -> Option<RecordId> {
+        let (event, n) = id.trim().rsplit_once('.')?;
+        let n = n.parse::<usize>().ok()?.checked_sub(1)?;
+        let (kind, process) = event
+            .split_once('.')
+            .map_or((event, None), |(kind, process)| (kind, Some(process)));
+        let kind = RecordKind::ALL
+            .into_iter()
+            .find(|candidate| candidate.name() == kind)?;
+        self.simulate_ahead();
+        let (trace, names) = (self.run.trace(), self.run.names());
+        let matches = |id: &RecordId| {
+            let record = trace.record(*id);
+            let name = names.get(usize::from(record.node)).map(String::as_str);
+            record.kind == kind && (process.is_none() || name == process)
+        };
+        (0..trace.len()).filter(matches).nth(n)
+    }
+
+    /// The view settings. Always: `l` clock labels, `a` axis, `w` window, `f` follow, `h` hidden
+    /// kinds. Unless default: `pace`, `d` direction, `o` lane order, `c` collapsed lanes, `g`
+    /// toggled groups, `r` detail, `q` search, `i` selection.
+    pub fn view_settings(&self) -> ViewSettings {
+        let labels = name_of(&CLOCK_LABEL_NAMES, self.detail.clock_labels());
+        let axis = name_of(&AXIS_NAMES, self.viewport.axis());
+        let mut pairs = vec![
+            ("l", labels.to_string()),
+            ("a", axis.to_string()),
+            (
+                "w",
+                if self.viewport.window() == self.viewport.default_window(&self.run) {
+                    DEFAULT_WINDOW.into()
+                } else {
+                    format!("{},{}", self.viewport.window().0, self.viewport.window().1)
+                },
+            ),
+            ("f", u8::from(self.viewport.follows_cursor()).to_string()),
+            ("h", self.detail.hidden_kinds().join(",")),
+        ];
+
+        let selected: Vec<String> = self
+            .selection
+            .selected()
+            .iter()
+            .flatten()
+            .map(u32::to_string)
+            .collect();
+        let optional = [
+            (
+                "pace",
+                if self.playback.pace() == 1.0 {
+                    String::new()
+                } else {
+                    self.playback.pace().to_string()
+                },
+            ),
+            (
+                "d",
+                if self.lane_settings.orientation() == Orientation::Down {
+                    "down".into()
+                } else {
+                    String::new()
+                },
+            ),
+            ("o", format_lanes(self.lane_settings.order())),
+            ("c", format_lanes(self.lane_settings.collapsed())),
+            ("g", format_lanes(self.lane_settings.toggled_groups())),
+            ("r", self.detail_setting().into()),
+            (
+                "q",
+                self.search
+                    .as_ref()
+                    .map_or_else(String::new, |f| f.text().into()),
+            ),
+            (SELECTION_KEY, selected.join(",")),
+        ];
+        pairs.extend(optional.into_iter().filter(|(_, value)| !value.is_empty()));
+        pairs
+            .into_iter()
+            .map(|(key, value)| (key.to_string(), value))
+            .collect()
+    }
+
+    /// Applies view settings. Skips invalid ones and returns a warning that lists them.
+    pub fn apply_view_settings(&mut self, settings: &ViewSettings) -> Option<String> {
+        let value = |key: &str| {
+            settings
+                .iter()
+                .find(|(k, _)| k == key)
+                .map(|(_, v)| v.as_str())
+        };
+        if value("a").is_none() && value("w").is_some_and(|window| window != DEFAULT_WINDOW) {
+            // In released versions, such a window was in the units of this axis.
+            self.viewport.set_axis(self.viewport.default_view().axis);
+        }
+        let is_valid = SETTING_PARSERS.map(|(key, apply)| apply(self, value(key)));
+        if value("r").is_none()
+            && value("f") == Some("0")
+            && value("w").is_some_and(|window| window != DEFAULT_WINDOW)
+        {
+            // A released link that is zoomed in is about messages that an overview might close.
+            self.detail.choose_level(Some(DetailLevel::Summary));
+        }
+        self.update_framing();
+        // The default window may be narrower here and miss the cursor.
+        if value("w") == Some(DEFAULT_WINDOW) && !self.viewport.contains(self.cursor_units()) {
+            self.keep_cursor_in_view();
+        }
+        let invalid = SETTING_PARSERS
+            .iter()
+            .zip(is_valid)
+            .filter(|(_, is_valid)| !is_valid);
+        let invalid: Vec<String> = invalid
+            .map(|((key, _), _)| format!("“{key}={}”", value(key).unwrap_or_default()))
+            .collect();
+        (!invalid.is_empty()).then(|| {
+            format!(
+                "Part of the link is invalid and was ignored: {}.",
+                invalid.join(", ")
+            )
+        })
+    }
+
+    fn apply_labels_setting(&mut self, value: Option<&str>) -> bool {
+        let parsed = parse_name(&CLOCK_LABEL_NAMES, value);
+        let parsed =
+            parsed.filter(|l| *l != ClockLabels::Own || self.lab().spec().own_clock.is_some());
+        self.detail
+            .set_clock_labels(parsed.unwrap_or(self.detail.clock_labels()));
+        parsed.is_some() || value.is_none()
+    }
+
+    fn apply_axis_setting(&mut self, value: Option<&str>) -> bool {
+        let parsed = parse_name(&AXIS_NAMES, value);
+        if let Some(axis) = parsed.filter(|axis| *axis != self.viewport.axis()) {
+            self.viewport.set_axis(axis);
+            self.viewport.reset_window(&self.run);
+        }
+        parsed.is_some() || value.is_none()
+    }
+
+    /// Older links give simulated seconds per real second.
+    fn apply_speed_setting(&mut self, value: Option<&str>) -> bool {
+        let parsed = value.and_then(|p| SPEEDS.get(p.parse::<usize>().ok()?));
+        if let Some(speed) = parsed {
+            self.playback.set_speed(*speed);
+        }
+        parsed.is_some() || value.is_none()
+    }
+
+    fn apply_pace_setting(&mut self, value: Option<&str>) -> bool {
+        let parsed = value
+            .and_then(|pace| pace.parse::<f64>().ok())
+            .filter(|pace| *pace > 0.0);
+        self.playback
+            .set_pace(parsed.unwrap_or(self.playback.pace()));
+        parsed.is_some() || value.is_none()
+    }
+
+    fn apply_window_setting(&mut self, value: Option<&str>) -> bool {
+        if value == Some(DEFAULT_WINDOW) {
+            self.viewport.reset_window(&self.run);
+            return true;
+        }
+        let edge = |text: &str| {
+            text.parse::<f64>()
+                .ok()
+                .filter(|e| e.abs() <= WINDOW_EDGE_MAX)
+        };
+        let edges = value
+            .and_then(|w| w.split_once(','))
+            .and_then(|(a, b)| Some((edge(a)?, edge(b)?)));
+        let parsed = edges.filter(|(from, to)| to - from >= WINDOW_SPAN_MIN);
+        if let Some(window) = parsed {
+            self.viewport.restore_window(window);
+        }
+        parsed.is_some() || value.is_none()
+    }
+
+    fn apply_follow_setting(&mut self, value: Option<&str>) -> bool {
+        self.viewport.set_follows_cursor(value != Some("0"));
+        value.is_none_or(|f| f == "0" || f == "1")
+    }
+
+    fn apply_direction_setting(&mut self, value: Option<&str>) -> bool {
+        self.lane_settings
+            .set_orientation(if value == Some("down") {
+                Orientation::Down
+            } else {
+                Orientation::Right
+            });
+        value.is_none_or(|d| d == "down" || d == "right")
+    }
+
+    fn apply_order_setting(&mut self, value: Option<&str>) -> bool {
+        let (first, is_valid) = self.parse_lanes(value);
+        self.lane_settings.set_order(Vec::new());
+        if !first.is_empty() {
+            self.set_lane_order(lane_order(self.run.names().len(), &first));
+        }
+        is_valid
+    }
+
+    fn apply_collapsed_setting(&mut self, value: Option<&str>) -> bool {
+        let (collapsed, is_valid) = self.parse_lanes(value);
+        self.lane_settings.set_collapsed(collapsed);
+        is_valid
+    }
+
+    fn apply_groups_setting(&mut self, value: Option<&str>) -> bool {
+        let (toggled, is_valid) = self.parse_lanes(value);
+        self.lane_settings.set_toggled_groups(toggled);
+        is_valid
+    }
+
+    fn apply_search_setting(&mut self, value: Option<&str>) -> bool {
+        // The search field shows its own errors.
+        self.start_search(value.unwrap_or_default().into());
+        self.refresh_tools();
+        true
+    }
+
+    fn apply_detail_setting(&mut self, value: Option<&str>) -> bool {
+        let parsed = parse_name(&DETAIL_NAMES, value);
+        self.detail
+            .choose_level(parsed.unwrap_or(Some(DetailLevel::default())));
+        parsed.is_some() || value.is_none()
+    }
+
+    fn detail_setting(&self) -> &'static str {
+        let is_default = self.detail.chosen_level() == Some(DetailLevel::Automatic)
+            && !self.viewport.is_zoomed();
+        if is_default {
+            ""
+        } else {
+            name_of(&DETAIL_NAMES, self.detail.chosen_level())
+        }
+    }
+
+    /// Selects one or two events by id, ignoring unknown ids.
+    fn apply_selection_setting(&mut self, value: Option<&str>) -> bool {
+        let Some(value) = value else { return true };
+        let ids: Vec<Option<RecordId>> = value.split(',').map(|id| id.parse().ok()).collect();
+        let existing_id = |index: usize| {
+            ids.get(index)
+                .copied()
+                .flatten()
+                .filter(|&id| id < self.run.trace().len())
+        };
+        self.selection
+            .set_selected(match (existing_id(0), existing_id(1)) {
+                (None, second) => [second, None],
+                both => both.into(),
+            });
+        ids.len() <= 2 && ids.iter().all(Option::is_some)
+    }
+
+    /// Parses 1-based lane numbers. Also returns whether all are valid and distinct.
+    fn parse_lanes(&self, value: Option<&str>) -> (Vec<NodeId>, bool) {
+        let (mut lanes, mut is_valid) = (Vec::new(), true);
+        for text in value
+            .unwrap_or_default()
+            .split(',')
+            .filter(|text| !text.is_empty())
+        {
+            let lane = text.parse::<NodeId>().ok().and_then(|n| n.checked_sub(1));
+            match lane.filter(|&n| usize::from(n) < self.run.names().len() && !lanes.contains(&n)) {
+                Some(lane) => lanes.push(lane),
+                None => is_valid = false,
+            }
+        }
+        (lanes, is_valid)
+    }
+
+    fn apply_hidden_setting(&mut self, value: Option<&str>) -> bool {
+        let Some(names) = value else { return true };
+        self.index.update(&self.run);
+        self.detail.set_hidden_kinds(&self.run, &self.index, names);
+        names
+            .split(',')
+            .all(|name| name.is_empty() || self.detail.hidden_kinds().contains(&name))
+    }
+
+    pub(super) fn moments(&self) -> Moments<'_> {
+        Moments {
+            run: &self.run,
+            index: &self.index,
+            builtin_id: self.tree.builtin_id,
+        }
+    }
+}
+
+/// Lanes as numbers, counted from 1.
+fn format_lanes(lanes: &[NodeId]) -> String {
+    lanes
+        .iter()
+        .map(|lane| (lane + 1).to_string())
+        .collect::<Vec<_>>()
+        .join(",")
+}
+
+fn parse_name<T: Copy>(names: &[(T, &str)], text: Option<&str>) -> Option<T> {
+    let (value, _) = names.iter().find(|(_, name)| text == Some(name))?;
+    Some(*value)
+}
+
+fn name_of<T: PartialEq>(names: &[(T, &'static str)], value: T) -> &'static str {
+    let entry = names.iter().find(|(other, _)| *other == value);
+    entry.map_or("", |(_, name)| name)
+}

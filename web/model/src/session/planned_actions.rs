@@ -1,0 +1,149 @@
+//! What becomes of later actions when the user acts in the past. Record and message ids shift, so
+//! those actions are anchored to times instead of records, and name messages by their position on a
+//! link.
+
+use super::effects::EFFECT_RECORDS_MAX;
+use lightcone_base::json::{InputError, JsonValue, millis_text};
+use lightcone_engine::Run;
+use lightcone_scenario::Scenario;
+use lightcone_spec::{LinkChange, TIME_US_MAX};
+use lightcone_trace::{Action, ActionTime, MessageSelector, PlannedAction, RecordKind};
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct ActionRow {
+    /// `None` if the action waits for a record that does not exist yet.
+    pub at_us: Option<u64>,
+    pub label: String,
+
+    /// Whether the user added it.
+    pub is_user_added: bool,
+}
+
+/// Parses milliseconds and returns microseconds.
+pub fn parse_millis_as_us(text: &str) -> Result<u64, InputError> {
+    let parsed = JsonValue::parse(text.trim()).and_then(|doc| doc.millis(0, TIME_US_MAX));
+    parsed.map_err(|_| {
+        let max = millis_text(TIME_US_MAX);
+        InputError::new(
+            "time",
+            format!("expected milliseconds from 0 to {max} with at most three decimals"),
+        )
+    })
+}
+
+/// An action's label, for the list and for branch names.
+pub(crate) fn action_label(run: &Run, action: &Action) -> String {
+    let trace = run.trace();
+    let label = |id| {
+        if id < trace.message_count() {
+            run.quoted_message_label(id)
+        } else {
+            id.to_string()
+        }
+    };
+    action.plain_label(run.display_names(), &label)
+}
+
+pub(super) fn action_time_us(run: &Run, when: ActionTime) -> Option<u64> {
+    match when {
+        ActionTime::At(us) => Some(us),
+        ActionTime::After(id) => (id < run.trace().len()).then(|| run.trace().record(id).at_us),
+    }
+}
+
+/// Prepares the actions for an edit at `from_us`. Later records and messages will be
+/// renumbered, so their ids are replaced by times and link positions.
+pub(super) fn with_stable_references(run: &Run, from_us: u64) -> Vec<PlannedAction> {
+    with_stable_references_where(run, |_, at_us| at_us >= from_us)
+}
+
+pub(super) fn with_stable_references_where(
+    run: &Run,
+    which: impl Fn(ActionTime, u64) -> bool,
+) -> Vec<PlannedAction> {
+    let trace = run.trace();
+    let stabilise = |planned: &PlannedAction| {
+        let mut next = planned.clone();
+        let Some(at_us) = action_time_us(run, planned.when).filter(|&at| which(planned.when, at))
+        else {
+            return next;
+        };
+        next.when = ActionTime::At(at_us);
+        if let Action::Message { which, .. } = &mut next.act
+            && let MessageSelector::Id(id) = *which
+            && (id as usize) < trace.messages.len()
+        {
+            let m = trace.message(id);
+            *which = MessageSelector::OnLink {
+                from: m.from,
+                to: m.to,
+                n: m.n,
+            };
+        }
+        next
+    };
+    run.scenario().acts.iter().map(stabilise).collect()
+}
+
+pub(super) fn refused_actions(mut run: Run, until_us: u64) -> Vec<PlannedAction> {
+    let first = run.position();
+    run.seek_time(until_us, EFFECT_RECORDS_MAX);
+    let refusals =
+        (first..run.position()).filter(|id| run.trace().record(*id).kind == RecordKind::Refused);
+    refusals
+        .filter_map(|id| {
+            Some(PlannedAction {
+                when: ActionTime::At(run.trace().record(id).at_us),
+                act: run.action_of(id)?.clone(),
+            })
+        })
+        .collect()
+}
+
+/// Applies the user's changes to `base` to a new version of it.
+pub(super) fn rebase(edited: Scenario, base: &Scenario, new: &Scenario) -> Scenario {
+    fn pick<T: PartialEq + Clone>(edited: T, base: &T, new: &T) -> T {
+        if new == base { edited } else { new.clone() }
+    }
+    let added = edited
+        .acts
+        .iter()
+        .filter(|action| !base.acts.contains(action));
+    let merged = new.acts.iter().chain(added).cloned().collect();
+    Scenario {
+        lab: new.lab,
+        title: pick(edited.title, &base.title, &new.title),
+        seed: pick(edited.seed, &base.seed, &new.seed),
+        setup: pick(edited.setup, &base.setup, &new.setup),
+        network: pick(edited.network, &base.network, &new.network),
+        until_us: pick(edited.until_us, &base.until_us, &new.until_us),
+        steps: edited.steps,
+        acts: if new.acts == base.acts {
+            edited.acts
+        } else {
+            merged
+        },
+    }
+}
+
+/// Makes a change of the network hold from the start.
+pub(super) fn set_network_from_start(scenario: &mut Scenario, change: LinkChange) {
+    let network = &mut scenario.network;
+    network.delay = change.delay.unwrap_or(network.delay);
+    network.loss_ppm = change.loss_ppm.unwrap_or(network.loss_ppm);
+    network.duplicate_ppm = change.duplicate_ppm.unwrap_or(network.duplicate_ppm);
+    network.fifo = change.fifo.unwrap_or(network.fifo);
+    // A later change of the same setting would take the new value back.
+    scenario.acts.retain_mut(|planned| {
+        let Action::Network(later) = &mut planned.act else {
+            return true;
+        };
+        later.delay = later.delay.filter(|_| change.delay.is_none());
+        later.loss_ppm = later.loss_ppm.filter(|_| change.loss_ppm.is_none());
+        later.duplicate_ppm = later
+            .duplicate_ppm
+            .filter(|_| change.duplicate_ppm.is_none());
+        later.fifo = later.fifo.filter(|_| change.fifo.is_none());
+        *later != LinkChange::default()
+    });
+}

@@ -1,0 +1,104 @@
+//! The events that the user has selected or points at.
+
+use lightcone_base::clock::Relation;
+use lightcone_engine::Run;
+use lightcone_trace::RecordId;
+use lightcone_trace::causality::{self, is_event};
+use lightcone_trace::frame::Frame;
+
+#[derive(Default)]
+pub struct Selection {
+    hover: Option<RecordId>,
+    /// The selected event, and a second one to compare it with.
+    selected: [Option<RecordId>; 2],
+    /// Events that a guide highlights.
+    highlighted: Vec<RecordId>,
+}
+
+impl Selection {
+    /// The event that the inspector describes.
+    pub(super) fn inspected(&self) -> Option<RecordId> {
+        self.hover.or(self.selected[1]).or(self.selected[0])
+    }
+
+    /// The event whose causal past and future are highlighted.
+    pub(super) fn focus(&self) -> Option<RecordId> {
+        match self.selected[1] {
+            // The pointer is still on the event just clicked, which must not hide the comparison.
+            Some(_) => self.hover.filter(|id| !self.selected.contains(&Some(*id))),
+            None => self.hover.or(self.selected[0]),
+        }
+    }
+
+    pub fn hover(&self) -> Option<RecordId> {
+        self.hover
+    }
+
+    pub fn selected(&self) -> [Option<RecordId>; 2] {
+        self.selected
+    }
+
+    pub(crate) fn highlighted(&self) -> &[RecordId] {
+        &self.highlighted
+    }
+
+    pub(crate) fn set_selected(&mut self, events: [Option<RecordId>; 2]) {
+        self.selected = events;
+    }
+
+    pub(crate) fn set_highlighted(&mut self, events: Vec<RecordId>) {
+        self.highlighted = events;
+    }
+
+    pub(super) fn set_hover(&mut self, hover: Option<RecordId>) {
+        self.hover = hover;
+    }
+
+    pub(super) fn select(&mut self, event: Option<RecordId>) {
+        self.selected = [event, None];
+    }
+
+    /// Forgets the events that have been discarded.
+    pub(super) fn forget_from(&mut self, position: RecordId) {
+        self.hover.take_if(|id| *id >= position);
+        if self.selected.iter().flatten().any(|id| *id >= position) {
+            self.select(None);
+        }
+    }
+
+    /// The causal relation between the two selected events.
+    pub fn relation(&self, run: &Run) -> Option<(RecordId, RecordId, Relation)> {
+        let [Some(a), Some(b)] = self.selected else {
+            return None;
+        };
+        let len = run.trace().len();
+        if a >= len || b >= len {
+            return None;
+        }
+        causality::relation(run.trace(), a, b).map(|r| (a, b, r))
+    }
+
+    /// The event after or before the selected one, or else the cursor. With `extend`, it is to be
+    /// the second of a pair.
+    pub(super) fn neighbour(
+        &self,
+        run: &Run,
+        frame: &Frame,
+        forward: bool,
+        extend: bool,
+    ) -> Option<RecordId> {
+        let trace = run.trace();
+        let first = self.selected[0].filter(|_| extend);
+        let from = self.selected[1]
+            .filter(|_| extend)
+            .or(self.selected[0])
+            .or(frame.event);
+        let start = from.unwrap_or(0).min(trace.len());
+        let is_selectable = |id: &u32| is_event(trace.record(*id)) && first != Some(*id);
+        if forward {
+            (start + 1..trace.len()).find(is_selectable)
+        } else {
+            (0..start).rev().find(is_selectable)
+        }
+    }
+}

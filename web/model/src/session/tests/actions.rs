@@ -1,0 +1,193 @@
+//! Acting in the past.
+
+use crate::session::{Session, default_session};
+use lightcone_labs as labs;
+use lightcone_labs::BUILT_IN;
+use lightcone_trace::{Action, MessageChange, RecordKind};
+
+/// Crashes P2 at the end of the first scenario, restarts it, and goes back to before that.
+fn crashed_and_rewound() -> (Session, u32) {
+    let mut session = default_session();
+    session.playback.pause();
+    session.seek_time(session.end_us());
+    let end = session.run.position();
+    session.apply_action(Action::Crash(1));
+    session.apply_action(Action::Restart(1));
+    assert_eq!(session.tree.branches().len(), 1);
+    session.seek_event(end - 1);
+    (session, end)
+}
+
+fn count_crashes(session: &mut Session) -> usize {
+    session.seek_time(session.end_us() + 1e6);
+    let trace = session.run.trace();
+    (0..trace.len())
+        .filter(|&id| trace.record(id).kind == lightcone_trace::RecordKind::Crash)
+        .count()
+}
+
+#[test]
+fn the_api_acting_in_the_past_leaves_later_user_actions_in_the_old_branch() {
+    let (mut session, _) = crashed_and_rewound();
+    let planned = session.run.scenario().acts.len();
+    session
+        .apply_action_json(r#"{"crash":{"node":"P3"}}"#)
+        .expect("the action is valid");
+    assert_eq!(
+        (
+            session.tree.branches().len(),
+            session.run.scenario().acts.len()
+        ),
+        (2, planned - 1)
+    );
+    assert_eq!(count_crashes(&mut session), 1);
+    session.enter_branch(0);
+    assert_eq!(count_crashes(&mut session), 1, "the old future has its own");
+    assert_eq!(
+        session
+            .action_rows()
+            .iter()
+            .filter(|row| row.is_user_added)
+            .count(),
+        2
+    );
+}
+
+#[test]
+fn dropping_a_past_message_keeps_the_other_actions() {
+    let (mut session, end) = crashed_and_rewound();
+    // One action that waits for a record, too.
+    session.seek_event(end - 2);
+    session.apply_action(Action::Pause(0));
+    let (planned, message) = (session.run.scenario().acts.len(), 0);
+    session.change_sent_message(message, lightcone_trace::MessageChange::Drop);
+    let rows = session.action_rows();
+    assert_eq!(rows.len(), planned + 1);
+    assert_eq!(
+        rows.iter().filter(|row| row.is_user_added).count(),
+        4,
+        "the crash, the restart, the pause and the loss"
+    );
+    assert!(
+        rows.iter()
+            .any(|row| row.label == "pause P1" && row.at_us.is_some())
+    );
+}
+
+/// The first scenario, fully simulated, with the cursor at `at_us`.
+fn session_rewound_to(at_us: f64) -> Session {
+    let mut s = default_session();
+    s.seek_time(1e6);
+    s.seek_time(at_us);
+    s.playback.pause();
+    s
+}
+
+fn play_to_effect(s: &mut Session) -> Option<String> {
+    assert!(s.playback.is_playing(), "it plays on by itself");
+    while s.playback.is_playing() {
+        s.tick(0.016);
+    }
+    s.playback.take_effect_description()
+}
+
+#[test]
+fn an_action_in_the_past_plays_to_its_first_effect() {
+    let mut s = session_rewound_to(20_000.0);
+    let message = s.frame().in_flight[0]
+        .message
+        .expect("a message is under way");
+    let due_us = s.run().trace().message(message).due_us;
+    s.change_sent_message(message, MessageChange::Drop);
+    let description = play_to_effect(&mut s).expect("the action has an effect");
+    assert_eq!(s.playback.view_us() as u64, due_us);
+    assert!(
+        description.starts_with("No longer happens"),
+        "{description}"
+    );
+    assert!(
+        s.tree()
+            .current()
+            .name
+            .contains(&s.run().message_label(message)),
+        "{}",
+        s.tree().current().name
+    );
+
+    let mut s = session_rewound_to(20_000.0);
+    s.change_sent_message(message, MessageChange::DeliverIn(90_000));
+    play_to_effect(&mut s).expect("the delayed message arrives");
+    assert_eq!(
+        s.playback.view_us() as u64,
+        s.run().trace().message(message).sent_us + 90_000
+    );
+    let selected = s.selection.selected()[0].expect("the arrival is selected");
+    assert_eq!(
+        (
+            s.run().trace().record(selected).kind,
+            s.run().trace().record(selected).message
+        ),
+        (RecordKind::Receive, message)
+    );
+
+    let mut s = session_rewound_to(20_000.0);
+    s.apply_action_json(
+        r#"{"request":{"node":"P3","op":"send","args":{"to":"P1","message":"x"}}}"#,
+    )
+    .expect("the action is valid");
+    let description = play_to_effect(&mut s).expect("the message arrives");
+    assert!(description.contains("P1"), "{description}");
+}
+
+#[test]
+fn no_effect_is_awaited_at_the_latest_event_or_after_stepping() {
+    let mut s = default_session();
+    s.seek_time(20_000.0);
+    s.playback.pause();
+    s.apply_action_json(r#"{"crash":{"node":"P2"}}"#)
+        .expect("the action is valid");
+    assert!(!s.playback.is_playing() && !awaits_effect(&mut s));
+    let mut s = session_rewound_to(20_000.0);
+    s.apply_action_json(r#"{"crash":{"node":"P2"}}"#)
+        .expect("the action is valid");
+    assert!(s.playback.is_playing() && awaits_effect(&mut s));
+    s.step(true);
+    assert!(!s.playback.is_playing() && !awaits_effect(&mut s));
+    // An effect awaited in one branch must not stop another.
+    let mut s = session_rewound_to(20_000.0);
+    let main = s.tree().current().id;
+    s.apply_action_json(r#"{"crash":{"node":"P2"}}"#)
+        .expect("the action is valid");
+    assert!(awaits_effect(&mut s));
+    s.enter_branch(main);
+    assert!(!awaits_effect(&mut s));
+}
+
+#[test]
+fn a_crash_in_the_middle_has_an_effect_in_every_lab() {
+    for lab in labs::LABS {
+        let mut s = Session::new(
+            BUILT_IN,
+            labs::parse(&lab.spec().scenarios[0].json()).expect("built-in scenarios parse"),
+        );
+        let until = s.run().scenario().until_us as f64;
+        s.seek_time(until);
+        s.seek_time(until / 4.0);
+        s.apply_action(Action::Crash(0));
+        if s.refusal().is_some() {
+            continue;
+        }
+        let description = play_to_effect(&mut s);
+        assert!(
+            description.is_some() || !s.run().violations().is_empty(),
+            "{}",
+            lab.spec().id
+        );
+    }
+}
+
+fn awaits_effect(s: &mut Session) -> bool {
+    let effect = s.playback.take_awaited_effect();
+    s.playback.await_effect(effect.clone());
+    effect.is_some()
+}
