@@ -10,6 +10,7 @@ use crate::{
     program, session,
 };
 use lightcone_diagram::{Axis, Orientation};
+use lightcone_engine::Run;
 use lightcone_spec::{ClockLabels, LabSpec, LinkChange};
 use lightcone_trace::explanation::{Explanation, Question};
 use lightcone_trace::frame::Status;
@@ -216,6 +217,20 @@ pub enum MenuTarget {
     Link(u16, u16),
     /// The field for a new name.
     Name(NameTarget),
+}
+
+impl MenuTarget {
+    /// The run may be replaced under an open menu, or during the gesture that leads to it.
+    pub fn exists_in(self, run: &Run) -> bool {
+        let has_node = |node: NodeId| usize::from(node) < run.names().len();
+        match self {
+            MenuTarget::Node(node) | MenuTarget::Name(NameTarget::Process(node)) => has_node(node),
+            MenuTarget::Name(NameTarget::Event(id)) => id < run.trace().len(),
+            MenuTarget::Message(id, _) => id < run.trace().message_count(),
+            MenuTarget::RequestOptions(DrawnArrow { from, to, .. })
+            | MenuTarget::Link(from, to) => has_node(from.max(to)),
+        }
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]

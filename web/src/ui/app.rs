@@ -66,7 +66,10 @@ impl Component for App {
 
     fn view(&self, ctx: &Context<Self>) -> Html {
         let page = &self.page;
-        let on_command = ctx.link().callback(Message::Command);
+        let shown = page.run_identity();
+        let on_command = ctx
+            .link()
+            .callback(move |command| Message::FromControl(command, shown.clone()));
         if let Some(file) = page.imported_file() {
             return self.imported_view(&file, &on_command);
         }

@@ -62,7 +62,7 @@ pub(crate) fn ContextMenu(props: &Props) -> Html {
     // A long press opens the menu under the finger. Lifting it must not activate an entry.
     let pressed = use_mut_ref(|| false);
     let s = props.model.get();
-    if !target_exists(&s, props.menu.target) {
+    if !props.menu.target.exists_in(s.run()) {
         return html! {};
     }
     // The menu starts under the pointer, or the second half of a double click would close it.
@@ -211,19 +211,6 @@ fn rename_command(menu: MenuRequest) -> Option<Command> {
         target: MenuTarget::Name(NameTarget::Process(node)),
         ..menu
     })))
-}
-
-/// Whether the target still exists. The run may have been replaced under the menu.
-fn target_exists(s: &Session, target: MenuTarget) -> bool {
-    let has = |node: u16| usize::from(node) < s.frame().processes.len();
-    match target {
-        MenuTarget::Node(node) | MenuTarget::Name(NameTarget::Process(node)) => has(node),
-        MenuTarget::Name(NameTarget::Event(id)) => id < s.run().trace().len(),
-        MenuTarget::Message(id, _) => id < s.run().trace().message_count(),
-        MenuTarget::RequestOptions(DrawnArrow { from, to, .. }) | MenuTarget::Link(from, to) => {
-            has(from) && has(to)
-        }
-    }
 }
 
 fn node_entries(s: &Session, node: u16, menu: MenuRequest) -> (String, Vec<MenuEntry>) {

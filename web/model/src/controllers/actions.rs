@@ -34,6 +34,21 @@ pub fn perform(page: &mut Page, action: impl FnOnce(&mut Session)) {
     }
 }
 
+pub(crate) fn perform_action(page: &mut Page, action: Action) {
+    // A setting may have changed since the request was offered.
+    if matches!(action, Action::Request(_)) {
+        let s = page.store.read();
+        if let Err(error) = s
+            .run()
+            .scenario()
+            .read_action(&action.json(s.run().names()))
+        {
+            return page.notices.error(error.to_string());
+        }
+    }
+    perform(page, |s| s.apply_action(action));
+}
+
 pub(crate) fn perform_json(page: &mut Page, json: &str) {
     let parsed = page.store.read().run().scenario().read_action(json);
     match parsed {
@@ -68,6 +83,10 @@ pub(crate) fn request_from_arrow(
     menu_position: (i32, i32),
 ) -> Option<MenuRequest> {
     let DrawnArrow { from, to, .. } = arrow;
+    let target = MenuTarget::RequestOptions(arrow);
+    if !target.exists_in(page.store.read().run()) {
+        return None;
+    }
     let before_us = at_us.map(|at_us| {
         let before_us = page.store.read().playback.view_us();
         page.store.change(|s| s.pause_at(at_us));
@@ -116,7 +135,7 @@ pub(crate) fn request_from_arrow(
         }),
         _ => {
             return Some(MenuRequest {
-                target: MenuTarget::RequestOptions(arrow),
+                target,
                 position_px: menu_position,
             });
         }

@@ -40,7 +40,7 @@ impl Page {
             Command::Layout(command) => self.handle_layout_command(command),
             Command::Screen(command) => self.handle_screen_command(command),
             Command::ToggleCut => self.toggle_cut(),
-            Command::Action(action) => actions::perform(self, |s| s.apply_action(action)),
+            Command::Action(action) => actions::perform_action(self, action),
             Command::ActionJson(json) => actions::perform_json(self, &json),
             Command::ChangeSentMessage(id, change) => {
                 actions::perform(self, |s| s.change_sent_message(id, change))

@@ -73,6 +73,11 @@ impl Page {
             // It must happen at the time that the user has chosen.
             self.store.change(|s| s.playback.pause());
         }
+        // The run may be replaced during the download.
+        let message = match message {
+            Message::Command(command) => Message::FromControl(command, self.run_identity()),
+            other => other,
+        };
         self.downloads.waiting.push((missing, message));
         self.download(missing);
         None
@@ -136,18 +141,15 @@ impl Page {
 /// counts: an earlier one may name processes that are gone, or replace the run that the later one
 /// is about.
 fn is_superseded(waiting: &Message, newer: &Message) -> bool {
-    let is_edit = |message: &Message| {
-        matches!(
-            message,
-            Message::Command(Command::Script(ScriptCommand::Edit(_)))
-        )
-    };
+    let is_edit = |command: &Command| matches!(command, Command::Script(ScriptCommand::Edit(_)));
     match (waiting, newer) {
         (_, Message::Navigated) => true,
         // A timer sends this.
         (_, Message::Command(Command::Program(ProgramCommand::Resume))) => false,
-        _ if is_edit(waiting) => is_edit(newer),
-        (Message::Command(command), _) => !opens_content(command),
+        (Message::FromControl(command, _), _) if is_edit(command) => {
+            matches!(newer, Message::Command(newer) if is_edit(newer))
+        }
+        (Message::FromControl(command, _), _) => !opens_content(command),
         _ => false,
     }
 }

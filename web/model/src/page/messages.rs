@@ -1,8 +1,7 @@
 //! Everything that can happen to the page, and the work that follows each event.
 
 use super::canvases::DiagramSizeKey;
-use super::stale_commands::{fits_run, has_menu_target};
-use super::{KeyPress, Page, PageMode, WorkerRole};
+use super::{KeyPress, Page, PageMode, RunIdentity, WorkerRole};
 use crate::branches::BranchCommand;
 use crate::command::Command;
 use crate::controllers::open_files::message_for_paste;
@@ -28,7 +27,10 @@ pub enum Message {
     ChangedByScript,
     /// A size changed.
     Resized,
+    /// A command from the page itself, or from a key.
     Command(Command),
+    /// A command from a control, with the run that it was rendered for.
+    FromControl(Command, RunIdentity),
     Key(KeyPress),
     Notice {
         text: String,
@@ -85,7 +87,11 @@ impl Page {
                         .then(|| s.set_diagram_length(width))
                 });
             }
-            Message::Command(command) if !fits_run(&self.store.read(), &command) => return false,
+            Message::FromControl(command, shown) => {
+                // After a late click, rendering brings its control up to date.
+                return !self.still_applies(&command, &shown)
+                    || self.update(Message::Command(command));
+            }
             Message::Command(command) if command.is_frequent_view_change() => {
                 // The diagram updates immediately; the panels are throttled.
                 self.handle_command(command);
@@ -117,7 +123,7 @@ impl Page {
         }
         self.dialogs
             .context_menu
-            .take_if(|menu| !has_menu_target(&self.store.read(), menu.target));
+            .take_if(|menu| !menu.target.exists_in(self.store.read().run()));
         script::after_change(self);
         guide::check_progress(self);
         // The list of steps is rendered before the diagram is painted.
@@ -170,7 +176,7 @@ fn program_budget_ms(message: &Message) -> Option<f64> {
             | BranchCommand::ToggleCompareWithOriginal,
         )) => None,
         // The messages that these stand for have their own budgets.
-        Message::Pasted(_) | Message::Downloaded { .. } => None,
+        Message::FromControl(..) | Message::Pasted(_) | Message::Downloaded { .. } => None,
         Message::Command(Guide(_) | Challenge(_) | Explore(_) | History(_)) => None,
         _ => Some(PROGRAM_COMMAND_BUDGET_MS),
     }

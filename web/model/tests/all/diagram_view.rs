@@ -116,7 +116,15 @@ fn keys_zoom_around_the_cursor_without_changing_the_time() {
     pause_at_ms(&mut tab, 60);
     let cursor = tab.session().cursor_fraction();
     let run_width = |tab: &Tab| {
-        tab.session().viewport.fraction_of_time(tab.session().run(), tab.session().index(), 150_000.0) - tab.session().viewport.fraction_of_time(tab.session().run(), tab.session().index(), 30_000.0)
+        tab.session().viewport.fraction_of_time(
+            tab.session().run(),
+            tab.session().index(),
+            150_000.0,
+        ) - tab.session().viewport.fraction_of_time(
+            tab.session().run(),
+            tab.session().index(),
+            30_000.0,
+        )
     };
     for (key, factor) in [("+", 1.25), ("+", 1.25), ("=", 1.25), ("-", 0.8)] {
         let before = run_width(&tab);
@@ -151,7 +159,10 @@ fn keys_pan_follow_the_cursor_and_fit_the_run() {
     tab.press("+");
     tab.press("0");
     assert_eq!(
-        (tab.session().viewport.is_zoomed(), tab.session().viewport.window()),
+        (
+            tab.session().viewport.is_zoomed(),
+            tab.session().viewport.window()
+        ),
         (false, whole)
     );
 }
@@ -181,7 +192,12 @@ fn a_collapsed_lane_shows_only_the_events_of_steps() {
     tab.run(Command::View(ViewCommand::ToggleLane(0)));
     for id in events(&tab) {
         let is_collapsed = tab.session().run().trace().record(id).node == 0;
-        let is_step = tab.session().story.steps().iter().any(|step| step.event.id == id);
+        let is_step = tab
+            .session()
+            .story
+            .steps()
+            .iter()
+            .any(|step| step.event.id == id);
         assert_eq!(
             locate(&tab, id).is_some(),
             !is_collapsed || is_step,
@@ -261,7 +277,12 @@ fn a_link_with_the_logical_axis_fills_the_width() {
         let mut tab = Tab::open(link);
         tab.go_to_end();
         let session = tab.session();
-        let (start, end) = (session.viewport.fraction_of_time(session.run(), session.index(), 0.0), session.cursor_fraction());
+        let (start, end) = (
+            session
+                .viewport
+                .fraction_of_time(session.run(), session.index(), 0.0),
+            session.cursor_fraction(),
+        );
         assert!(
             (0.0..0.2).contains(&start) && (0.8..=1.0).contains(&end),
             "{link}: from {start} to {end}"

@@ -44,7 +44,10 @@ fn the_latest_command_waits_while_the_run_can_still_be_viewed() {
     tab.run(Command::OpenBuiltin(spec, spec.scenarios[0].id));
     tab.press("End");
     assert_eq!(
-        (tab.session().lab().spec().id, tab.session().playback.view_us()),
+        (
+            tab.session().lab().spec().id,
+            tab.session().playback.view_us()
+        ),
         ("vector-clocks", tab.session().end_us())
     );
     assert_eq!(

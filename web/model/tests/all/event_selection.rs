@@ -55,7 +55,11 @@ fn n_and_p_go_from_event_to_event_and_shift_selects_a_second() {
     select(&mut tab, all[2]);
     for (key, index) in [("n", 3), ("n", 4), ("p", 3)] {
         tab.press(key);
-        assert_eq!(tab.session().selection.selected(), [Some(all[index]), None], "{key}");
+        assert_eq!(
+            tab.session().selection.selected(),
+            [Some(all[index]), None],
+            "{key}"
+        );
     }
     for (key, index) in [("Shift+N", 4), ("Shift+P", 2)] {
         tab.press(key);
@@ -81,7 +85,10 @@ fn the_relation_of_each_pair_matches_the_timestamps() {
                 (_, true) => Relation::After,
                 _ => Relation::Concurrent,
             };
-            assert_eq!(tab.session().selection.relation(tab.session().run()), Some((a, b, expected)));
+            assert_eq!(
+                tab.session().selection.relation(tab.session().run()),
+                Some((a, b, expected))
+            );
             assert_eq!(tab.session().frame().event, Some(a));
         }
     }

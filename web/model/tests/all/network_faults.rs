@@ -78,7 +78,10 @@ fn at_the_end_a_network_setting_replays_the_run_as_a_branch() {
         let original = tab.hash();
         tab.run(Command::SetNetwork(change, name.into()));
         assert_eq!(
-            (tab.session().playback.view_us(), tab.session().playback.is_playing()),
+            (
+                tab.session().playback.view_us(),
+                tab.session().playback.is_playing()
+            ),
             (0.0, true)
         );
         let effect = format!("No message was left to send, so the run plays again with {name}.");

@@ -27,7 +27,9 @@ fn after_five_actions() -> Tab {
 /// The title, the steps and the subtitle.
 fn story(tab: &Tab) -> Vec<String> {
     let session = tab.session();
-    let steps = session.story.steps()
+    let steps = session
+        .story
+        .steps()
         .iter()
         .map(|step| step.event.step.says.clone());
     [session.title()]
@@ -157,7 +159,9 @@ fn the_choice_of_the_summary_is_part_of_a_link() {
     let mut tab = after_five_actions();
     assert!(Tab::open(&tab.share()).session().is_overview());
     tab.run(Command::View(ViewCommand::ToggleOverview));
-    assert!(!tab.session().viewport.is_overview() && !Tab::open(&tab.share()).session().is_overview());
+    assert!(
+        !tab.session().viewport.is_overview() && !Tab::open(&tab.share()).session().is_overview()
+    );
 }
 
 #[test]
@@ -205,8 +209,8 @@ fn why_has_an_answer_for_the_step_of_a_request_in_every_lab() {
         send_first_request(&mut tab);
         let session = tab.session();
         let id = session.explained_event().expect("the run has steps");
-        let has_reason =
-            session.story.reason_for_step(session.run(), id).is_some() || !session.run().reasons(id).is_empty();
+        let has_reason = session.story.reason_for_step(session.run(), id).is_some()
+            || !session.run().reasons(id).is_empty();
         assert!(
             has_reason || session.explanation(id).is_some(),
             "{}",

@@ -9,7 +9,9 @@ use lightcone_model::screen::Section;
 const FASTEST: Command = Command::Session(SessionCommand::SetPace(f64::INFINITY));
 
 fn step_texts(tab: &Tab) -> Vec<String> {
-    tab.session().story.steps()
+    tab.session()
+        .story
+        .steps()
         .iter()
         .map(|step| step.event.step.says.clone())
         .collect()
@@ -17,7 +19,9 @@ fn step_texts(tab: &Tab) -> Vec<String> {
 
 fn current_step_text(tab: &Tab) -> String {
     step_texts(tab).remove(
-        tab.session().story.current_step(tab.session().run())
+        tab.session()
+            .story
+            .current_step(tab.session().run())
             .expect("the cursor has reached a step"),
     )
 }
@@ -46,10 +50,16 @@ fn space_pauses_and_plays_unless_a_button_takes_it() {
 fn playback_stops_at_the_end_and_replays_from_the_start() {
     let mut tab = Tab::open("#lab=vector-clocks");
     tab.run(FASTEST);
-    assert_eq!((shown_ms(&tab), tab.session().playback.is_playing()), (175.0, false));
+    assert_eq!(
+        (shown_ms(&tab), tab.session().playback.is_playing()),
+        (175.0, false)
+    );
     tab.run(Command::Session(SessionCommand::SetPace(1.0)));
     tab.press(" ");
-    assert_eq!((shown_ms(&tab), tab.session().playback.is_playing()), (0.0, true));
+    assert_eq!(
+        (shown_ms(&tab), tab.session().playback.is_playing()),
+        (0.0, true)
+    );
 }
 
 #[test]
@@ -173,7 +183,10 @@ fn future_steps_are_listed_and_lead_to_their_events() {
         .unwrap();
     tab.run(Command::Session(SessionCommand::GoToStep(crash_step)));
     assert_eq!(
-        (shown_ms(&tab), tab.session().story.current_step(tab.session().run())),
+        (
+            shown_ms(&tab),
+            tab.session().story.current_step(tab.session().run())
+        ),
         (400.0, Some(crash_step))
     );
     tab.press("PageDown");

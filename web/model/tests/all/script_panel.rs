@@ -89,7 +89,10 @@ fn clicks_edit_the_text_and_keep_its_comments() {
 fn a_line_and_its_event_select_each_other() {
     let mut tab = started("A: a, b send m\nB: c, d recv m");
     tab.run(Command::Script(ScriptCommand::Select(24)));
-    assert_eq!(tab.session().selection.selected()[0], Some(event_named(&tab, "d")));
+    assert_eq!(
+        tab.session().selection.selected()[0],
+        Some(event_named(&tab, "d"))
+    );
     tab.run(Command::Session(SessionCommand::Select(Some(event_named(
         &tab, "a",
     )))));
@@ -192,7 +195,9 @@ fn a_delivered_message_has_a_step_that_says_why_it_waits() {
         "lab causal-kv\nclient1 put node1 x 1, node1 recv\nclient2 put node1 y 2, node1 recv\nnode3 recv y=2",
     );
     let says = tab
-        .session().story.steps()
+        .session()
+        .story
+        .steps()
         .last()
         .unwrap()
         .event

@@ -24,7 +24,9 @@ fn keys_control_playback() {
     assert_keys(tab, &[(".", 4), (",", 3)], |tab| {
         tab.session().frame().position
     });
-    assert_keys(tab, &[(">", 2.0), ("<", 1.0)], |tab| tab.session().playback.pace());
+    assert_keys(tab, &[(">", 2.0), ("<", 1.0)], |tab| {
+        tab.session().playback.pace()
+    });
     assert_keys(tab, &[("k", true), ("k", false)], |tab| {
         tab.session().playback.is_playing()
     });
@@ -75,7 +77,10 @@ fn the_page_keys_go_through_the_steps() {
     ] {
         tab.press(key);
         let session = tab.session();
-        let step = &session.story.steps()[session.story.current_step(session.run()).expect("a current step")];
+        let step = &session.story.steps()[session
+            .story
+            .current_step(session.run())
+            .expect("a current step")];
         assert!(
             step.event.step.says.contains(words),
             "{}",

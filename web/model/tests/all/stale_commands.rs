@@ -1,10 +1,16 @@
 //! Input from controls that still show the previous run.
 
 use crate::tab::Tab;
+use lightcone_core::trace::frame::Status;
 use lightcone_core::trace::{Action, MessageChange};
-use lightcone_model::command::{Command, DrawnArrow, MenuRequest, MenuTarget, SessionCommand, ViewCommand};
+use lightcone_model::branches::BranchCommand;
+use lightcone_model::command::{
+    Command, DrawnArrow, MenuRequest, MenuTarget, SessionCommand, ViewCommand,
+};
+use lightcone_model::page::Message;
 use lightcone_model::requests::options_for_node;
-use lightcone_model::session::{DrawCommand, LanePoint};
+use lightcone_model::script::ScriptCommand;
+use lightcone_model::session::{DrawCommand, LanePoint, StepEdit};
 
 fn menu(target: MenuTarget) -> Command {
     Command::Menu(Some(MenuRequest {
@@ -13,12 +19,78 @@ fn menu(target: MenuTarget) -> Command {
     }))
 }
 
+/// Sends commands faster than the controls are rendered.
+fn run_without_rendering(tab: &mut Tab, commands: impl IntoIterator<Item = Command>) {
+    let shown = tab.page.run_identity();
+    for command in commands {
+        tab.send(Message::FromControl(command, shown.clone()));
+    }
+}
+
+fn crash(node: u16) -> Command {
+    Command::Action(Action::Crash(node))
+}
+
+fn set_processes(count: u16) -> Command {
+    Command::SetSetupField("processes", count.to_string())
+}
+
+#[test]
+fn a_late_click_spares_the_next_runs_process_of_the_same_number() {
+    let spec = Tab::open("#lab=vector-clocks").session().lab().spec();
+    for replace in [
+        Command::OpenBuiltin(spec, spec.scenarios[1].id),
+        Command::Reset,
+        set_processes(2),
+    ] {
+        let mut tab = Tab::open("#lab=vector-clocks");
+        run_without_rendering(&mut tab, [replace, crash(0)]);
+        assert_eq!(tab.session().process_status(0), Status::Up);
+        tab.run(crash(0));
+        assert_eq!(tab.session().process_status(0), Status::Crashed);
+    }
+}
+
+#[test]
+fn a_click_counts_after_the_field_that_it_leaves_has_changed_the_run() {
+    for change in [
+        Command::EditSteps(StepEdit::SetTitle("Mine".into())),
+        Command::Branch(BranchCommand::SetSeed("7".into())),
+    ] {
+        let mut tab = Tab::open("#lab=vector-clocks");
+        run_without_rendering(&mut tab, [change, crash(0)]);
+        assert_eq!(tab.session().process_status(0), Status::Crashed);
+    }
+}
+
+#[test]
+fn quick_changes_of_a_setting_and_quick_undos_all_count() {
+    let mut tab = Tab::open("#lab=vector-clocks");
+    run_without_rendering(&mut tab, [4, 5, 6].map(set_processes));
+    assert_eq!(tab.session().run().names().len(), 6);
+    run_without_rendering(&mut tab, vec![Command::Branch(BranchCommand::Undo); 2]);
+    assert_eq!(tab.session().run().names().len(), 4);
+}
+
+#[test]
+fn quick_typing_and_quick_clicks_all_reach_the_script() {
+    let mut tab = Tab::open("#lab=vector-clocks");
+    let texts = ["lab mesi\n", "lab raft-lock\n"];
+    run_without_rendering(
+        &mut tab,
+        texts.map(|text| Command::Script(ScriptCommand::Edit(text.into()))),
+    );
+    assert_eq!(tab.session().script_text(), texts[1]);
+    run_without_rendering(&mut tab, [crash(0), crash(1)]);
+    assert_eq!(tab.session().script_text().matches("crash").count(), 2);
+}
+
 #[test]
 fn commands_for_another_run_change_nothing() {
-    let request = options_for_node(&Tab::open("#lab=mesi").session(), 0)
-        .remove(0)
-        .action;
-    let mut tab = Tab::open("#lab=vector-clocks");
+    let mut tab = Tab::open("#lab=mesi");
+    let request = options_for_node(&tab.session(), 0).remove(0).action;
+    let shown = tab.page.run_identity();
+    tab.follow_link("#lab=vector-clocks");
     tab.go_to_end();
     let link = tab.share();
     let missing = tab.session().run().names().len() as u16;
@@ -52,9 +124,12 @@ fn commands_for_another_run_change_nothing() {
         Command::View(ViewCommand::PlaceCut(vec![(0.0, 0)])),
         menu(MenuTarget::Message(999, 0)),
     ] {
-        tab.run(command.clone());
+        tab.send(Message::FromControl(command.clone(), shown.clone()));
         assert_eq!(
-            (tab.page.dialogs.context_menu, tab.session().selection.selected()),
+            (
+                tab.page.dialogs.context_menu,
+                tab.session().selection.selected()
+            ),
             (None, [None; 2]),
             "{command:?}"
         );

@@ -121,7 +121,7 @@ impl Tab {
 
     /// Sends a command, as a control does.
     pub(crate) fn run(&mut self, command: Command) {
-        self.send(Message::Command(command));
+        self.send(Message::FromControl(command, self.page.run_identity()));
     }
 
     /// Performs an action in the form of a scenario's `act`.

@@ -1,6 +1,8 @@
 //! Undo and redo, and the view state that must stay valid when they replace the run.
 
-use crate::helpers::{action_count, branch_names, branched, choose_scenario, current_branch, textbook};
+use crate::helpers::{
+    action_count, branch_names, branched, choose_scenario, current_branch, textbook,
+};
 use crate::tab::Tab;
 use lightcone_model::branches::BranchCommand;
 use lightcone_model::command::{Command, SessionCommand, ViewCommand};

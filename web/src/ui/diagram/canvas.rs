@@ -444,7 +444,7 @@ impl Diagram {
         let Some(pointer) = self.pointers.iter_mut().find(|d| d.id == e.pointer_id()) else {
             let event = ctx.props().scene.painted.borrow().event_at(at);
             update_lane_name_tooltip(ctx.props(), e, at);
-            let before = ctx.props().model.get().hover();
+            let before = ctx.props().model.get().selection.hover();
             if event != before {
                 on_command.emit(Command::Session(SessionCommand::Hover(event)));
             }
@@ -735,7 +735,7 @@ impl Diagram {
             *moved_to = Some(to);
         }
         Self::begin_drag(ctx);
-        if ctx.props().model.get().is_playing() {
+        if ctx.props().model.get().playback.is_playing() {
             ctx.props()
                 .on_command
                 .emit(Command::Session(SessionCommand::TogglePlay));

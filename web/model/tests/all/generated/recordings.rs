@@ -159,7 +159,9 @@ fn play_paxos() {
         session.seek_time(session.end_us() * fraction);
         assert!(!session.panels().is_empty());
     }
-    let sentences: Vec<&str> = session.story.steps()
+    let sentences: Vec<&str> = session
+        .story
+        .steps()
         .iter()
         .map(|step| step.event.step.says.as_str())
         .collect();
